@@ -71,8 +71,8 @@ export function formatLocalTime(wall: WallTime): string {
 }
 
 /**
- * The lease as a fraction of deadtime. A node whose heartbeats go unacknowledged for this long
- * stops its resources. It has the rest of deadtime to do so, after which another node may take
- * over.
+ * The length of the lease, as a fraction of deadtime. A node stops its resources if its heartbeats
+ * are not acknowledged for this long. The stops must finish in the rest of deadtime, because
+ * another node may then take over.
  */
 export const LEASE_FRACTION = 0.75;

@@ -1,6 +1,6 @@
 /**
- * Checks that the simulator's coverage counters can still parse hb's datagrams. After an unnoticed
- * format change, they would wrongly report situations as untested.
+ * Checks that the simulator's coverage counters can still parse hb's datagrams. If the datagram
+ * format changed unnoticed, the counters would report tested situations as untested.
  */
 import { assertEquals } from "@std/assert";
 import { asNodeName } from "../../src/model/mod.ts";

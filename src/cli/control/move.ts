@@ -65,9 +65,9 @@ const nodesRunning = (unit: UnitView, { snapshot }: StatusDocument): readonly No
     : nodesWithAnyResourceActive(unit, snapshot);
 
 /**
- * Returns a function that derives the progress of a resource move from the cluster status. That
- * function remembers whether the move has begun, so that it can tell a failed move from a pending
- * one.
+ * Returns a function that reads the cluster status and reports the progress of a resource move. The
+ * function remembers whether the move has begun. It needs this to distinguish a failed move from a
+ * move that has not started yet.
  */
 function judgeMove(
   before: StatusDocument,

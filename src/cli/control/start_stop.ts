@@ -102,7 +102,10 @@ export const restartCommand: Command = {
   }),
 };
 
-/** True if the unit or any of the selected resources has the target role stopped. */
+/**
+ * True if the target role is "stopped" for any of the selected resources, or for the group or clone
+ * that contains them.
+ */
 export const hasTargetRoleStopped = ({ unit, resources }: ResourceOperand): boolean =>
   unit.targetRole === "stopped" || resources.some(({ targetRole }) => targetRole === "stopped");
 

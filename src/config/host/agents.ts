@@ -162,8 +162,8 @@ function checkTimes(
       ...timeout === undefined && depth === 0
         ? []
         : shorter(`timeout of ${name}`, given, minRecommended(advised, "timeout")),
-      // Do not warn of a short interval for a role-specific monitor: it also updates the promotion
-      // scores, so it is meant to run often.
+      // Do not warn about the short interval of a role-specific monitor. Such a monitor updates the
+      // promotion scores, so it is meant to run often.
       ...depth === 0 && (isDefaultInterval(interval) || role !== null)
         ? []
         : shorter(`interval of ${name}`, interval, minRecommended(advised, "interval")),
@@ -209,8 +209,8 @@ const minRecommended = (
 };
 
 /**
- * Returns true if the interval is within 10% of the default monitor interval. The tolerance is
- * needed because hb varies the interval slightly for the monitors that it adds itself.
+ * Returns true if the interval is within 10% of the default monitor interval. An exact comparison
+ * would miss the monitors that hb adds automatically, because their intervals vary slightly.
  */
 const isDefaultInterval = (interval: Millis): boolean =>
   Math.abs(interval - DEFAULT_MONITOR_INTERVAL) <= DEFAULT_MONITOR_INTERVAL / 10;

@@ -55,9 +55,9 @@ export class RemovedResourceTracker {
   }
 
   /**
-   * Delays the stop of a resource that was removed from cluster.toml while the resources that
-   * depended on it are stopping. Only stops that are running or can begin now cause a delay, so
-   * there is no deadlock.
+   * Makes a resource that was removed from cluster.toml wait to stop until its former dependents
+   * have stopped. To avoid a deadlock, it waits only for stops that are in progress or can begin
+   * now.
    */
   orderStops(transition: TransitionPlan, nodes: readonly ClusterNodeState[]): TransitionPlan {
     if (this.#dependents.size === 0) return transition;

@@ -1,16 +1,18 @@
 /**
- * Verifies that a peer's generation is running now ("Verified sender" in docs/internals/safety.md).
+ * Verifies that a peer's messages come from a daemon that is running now, and are not replays. See
+ * "Verified sender" in docs/internals/safety.md.
  *
- * A replayed message also has a valid signature. A new generation must therefore prove that it is
- * current, in one of three ways:
- * - It echoes a message that this node sent recently, which no replay can do.
- * - A verified peer vouches for it. This covers a node that receives nothing and so cannot echo.
- * - It names the verified generation as its predecessor in the same boot.
+ * A signature is not enough, because a replayed message also has a valid signature. A peer's new
+ * daemon (generation) is *verified* once it has proved that it is running, in one of three ways:
+ * - It acknowledges (echoes) a message that this node sent recently. A replay cannot do that.
+ * - Another, already verified peer vouches for it. This covers a daemon that receives no messages
+ *   and therefore cannot acknowledge any.
+ * - It names that node's verified daemon as its predecessor in the same boot.
  *
- *     heartbeat of an unverified generation ─► is it proved current?
- *         no ──► echo it, but do not trust it
- *         yes ─► is another generation of that node alive?   no ──► verified
- *                                                            yes ─► duplicate name (`sameName`)
+ *     heartbeat from an unverified daemon ─► does it prove that the daemon is running?
+ *         no ──► acknowledge it, but do not trust it
+ *         yes ─► is another daemon of that node alive?   no ──► verified
+ *                                                        yes ─► duplicate name (`sameName`)
  */
 import { assert } from "../../base/mod.ts";
 import {
@@ -137,10 +139,10 @@ export class PeerGenerationVerifier {
   }
 
   /**
-   * Returns a `sameName` event if two hosts use the name `node`. That is the case if two
-   * generations of that node's daemon are alive at once.
-   * @param echoedSentAt the send time of this node's message that the peer's trusted generation has
-   * just acknowledged.
+   * Detects that two hosts use the name `node`, which shows as two daemons with that name being
+   * alive at once. Returns a `sameName` event in that case.
+   * @param echoedSentAt the time at which this node sent the message that the peer's trusted daemon
+   * has just acknowledged.
    */
   reportDuplicate(node: NodeName, echoedSentAt: Instant): readonly Event[] {
     const generation = this.#unverified.duplicateOf(node, echoedSentAt);
@@ -153,12 +155,13 @@ export class PeerGenerationVerifier {
   }
 
   /**
-   * Detects that this host was rolled back to a snapshot or was cloned. There are two signs:
-   * - A peer acknowledges a message that this daemon has not sent yet.
-   * - A peer flags this daemon as cloned.
+   * Detects that this host was rolled back to a snapshot or was cloned. A peer's heartbeat can
+   * reveal this in two ways:
+   * - It acknowledges a message that this daemon has not sent yet.
+   * - It flags this daemon as cloned.
    *
-   * The peer's heartbeat needs no replay check, because even a replayed one cannot acknowledge a
-   * future message.
+   * The heartbeat does not need to pass the replay check. A replay of an old heartbeat cannot
+   * acknowledge a message that has not been sent yet.
    */
   detectRollback({ hears }: FullHeartbeatMessage): void {
     this.#isRolledBack ||= hears.some((each) =>

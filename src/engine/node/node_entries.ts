@@ -67,18 +67,18 @@ export class NodeEntries {
    */
   #entries: PeerGenerationRecordsByNode;
   /**
-   * The peers whose recorded shutdown or fencing can be trusted, because they cannot have rejoined
-   * since it was recorded.
+   * The peers that are known to be still shut down or fenced. They cannot have rejoined since their
+   * shutdown or fencing was recorded.
    */
   readonly #valid = new Set<NodeName>();
   /**
-   * For each fenced peer, the time at which this daemon learned of the fencing. Only a heartbeat
-   * that arrives later shows that the fencing failed.
+   * For each fenced peer, the time at which this daemon learned of the fencing. Heartbeats that
+   * arrived before this time do not prove that the fencing failed.
    */
   readonly #fencedAt = new Map<NodeName, Instant>();
   /**
-   * The peers whose fencing evidently failed, each with the generation that kept sending
-   * heartbeats. If other members report that generation as fenced, this node ignores them.
+   * Maps each peer whose fencing failed to the generation that kept sending heartbeats afterwards.
+   * This node ignores reports from other members that this generation was fenced.
    */
   readonly #refuted = new Map<NodeName, number>();
   #reported = NOTHING_TO_REPORT;
@@ -112,9 +112,9 @@ export class NodeEntries {
   }
 
   /**
-   * Handles a reboot or stall of this host. This node stops trusting its records of which peers
-   * have shut down or were fenced. In a two-node cluster it discards them, because the peer may
-   * have returned and fenced this node.
+   * Called after this host has rebooted or stalled. Peers may have rejoined in the meantime, so
+   * this node stops trusting its records of their shutdown or fencing. In a two-node cluster it
+   * deletes those records, because the peer may have returned and fenced this node.
    */
   noteInterruption(): void {
     this.#valid.clear();
@@ -160,7 +160,10 @@ export class NodeEntries {
     return isFencing(this.endingOf(node, config, now));
   }
 
-  /** True if that generation was fenced, even if it still sends heartbeats. */
+  /**
+   * True if the node's daemon with the given generation is recorded as fenced, even if that daemon
+   * still sends heartbeats.
+   */
   wasFenced(node: NodeName, generation: number): boolean {
     const entry = this.#entries[node];
     return entry !== undefined && this.#valid.has(node) && isFencing(entry.ending) &&
@@ -229,8 +232,8 @@ export class NodeEntries {
   }
 
   /**
-   * True if the peer is alive in its recorded generation and no member reports it as fenced. In
-   * this common case its record needs no update.
+   * True in the common case that a peer's record needs no update. The peer is alive, its generation
+   * matches the record, and no member reports it as fenced.
    */
   #isRunning(node: NodeName, members: readonly NodeReport[]): boolean {
     const [peer, entry] = [this.parts.membership.peer(node), this.#entries[node]];
@@ -271,8 +274,9 @@ export class NodeEntries {
     now: Instant,
   ): void {
     const { self, leadership, membership } = this.parts;
-    // An administrator who overrides quorum thereby confirms that the absent nodes are off. That
-    // confirmation lasts until the node returns, even if this daemon restarts.
+    // A quorum override counts as the administrator's confirmation that the absent nodes are off.
+    // For each such node, the confirmation lasts until that node returns, even if this daemon
+    // restarts.
     if (membership.proxyFor.includes(node) && !leadership.isReachable(node)) {
       this.noteFenced(node, this.lastGenerationOf(node), "off", now);
     }
@@ -371,9 +375,10 @@ export function wouldNoticeIfAbsentNodeReturned(
 ): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
   // In a two-node cluster, the absent node can run resources alone only after it has fenced the
-  // other node. The fenced node reboots and discards its records (`noteInterruption`). So a record
-  // that still exists proves that the absent node has not run resources. The proof fails if the
-  // fencing method leaves the host running.
+  // remaining node. The remaining node would then reboot and delete its record of the absent node's
+  // shutdown or fencing (`noteInterruption`). If the record still exists, the absent node therefore
+  // has not run resources. This argument does not hold for fencing methods that leave the host
+  // running.
   if (config.nodes.length === 2) {
     const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
     return !hasWatchdog &&

@@ -73,9 +73,8 @@ export type RuntimeSettingExpiry = "over" | {
   readonly until: WallTime;
   readonly length: Millis;
   /**
-   * Identifies the write of the setting to which this expiry applies, by its
-   * `SettingLogicalTimestamp.counter`. The expiry does not apply to a later write of the same
-   * setting.
+   * The version of the setting that this expiry belongs to (its `SettingLogicalTimestamp.counter`).
+   * If the setting is written again, the expiry no longer applies.
    */
   readonly of: number;
 };
@@ -92,9 +91,9 @@ const LIFETIME: RuntimeSettingValueCodec<RuntimeSettingExpiry> = {
 };
 
 /**
- * Encodes a ban's scope as text, such as `promoted except n1 n2`. While such a ban is being lifted,
- * "ending" replaces "except". The two words have the same length, so the text cannot outgrow the
- * size limit of a setting.
+ * Encodes the role and nodes that a ban applies to, for example as `any on n1` or `promoted except
+ * n1 n2`. While an "except" ban is being lifted, the word "ending" replaces "except". Both words
+ * have the same length, so this change cannot exceed the size limit of a setting.
  */
 const BAN: RuntimeSettingValueCodec<BanScope> = {
   write: ({ promoted, legacyRole, except, nodes, lifting }) =>

@@ -78,8 +78,9 @@ export function setDefaultRouteSource(index: number, source: number): Result<boo
   // rejects them in a request.
   fixed.set([(fixed[8] ?? 0) & RTNH_F_ONLINK, 0, 0, 0], 8);
   const body = buildNetlinkBody(fixed, [...kept, [RTA_PREFSRC, wanted]]);
-  // Delete the copies of the default route that hb added earlier. They may have an outdated
-  // gateway. If one is identical to the new copy, adding that would fail with EEXIST.
+  // First delete the copies of the default route that hb added earlier. An old copy may have an
+  // outdated gateway. It may also be identical to the new copy, which would make the addition fail
+  // with EEXIST.
   for (const { fixed, attributes } of routes.value) {
     const isCopy = fixed[5] === RTPROT_STATIC &&
       String(attributes.get(RTA_PREFSRC)) === String(wanted) &&

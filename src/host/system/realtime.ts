@@ -203,8 +203,8 @@ export function lockableMemoryRanges(maps: string): readonly LockableRange[] {
 const hex = (digits: string): bigint => BigInt(`0x${digits}`);
 
 /**
- * Lowers this process's OOM score. It writes through libc, because the write is often denied in
- * containers, and Deno's file API would then take 30 ms to throw its exception.
+ * Lowers this process's OOM score. Containers often deny this write, and Deno's file API takes 30
+ * ms to throw the resulting exception. The function therefore writes through libc.
  */
 function shieldFromOomKiller(): string | null {
   const file = "/proc/self/oom_score_adj";

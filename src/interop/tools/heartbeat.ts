@@ -13,8 +13,9 @@ import {
 } from "./tool.ts";
 
 /**
- * Heartbeat's classification of a running resource or group: `local` if it runs on its preferred
- * node (from haresources) or prefers none, and `foreign` if it runs on the other node.
+ * Heartbeat's classification of a running resource or group:
+ * - `local`: it runs on the node that haresources prefers for it, or it has no preferred node.
+ * - `foreign`: it runs on the other node.
  */
 type Locality = "local" | "foreign";
 

@@ -99,8 +99,8 @@ export interface CloneRow {
    */
   readonly without: readonly LabelledNodeList[];
   /**
-   * The names of the clone's stopped instances. They are shown if clone-max instances are already
-   * running, and then replace the list of nodes that have no instance.
+   * The names of the clone's stopped instances. If clone-max instances are already running, the
+   * output shows these names instead of the nodes that have no instance.
    */
   readonly idle: readonly string[];
 }

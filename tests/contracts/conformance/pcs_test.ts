@@ -1,4 +1,7 @@
-/** The real pcs is slow, so this runs two scripts. `deno task conformance --pcs` runs all. */
+/**
+ * Compares hb with the real pcs. pcs is slow, so this test runs only two of the test scripts. `deno
+ * task conformance --pcs` runs all of them.
+ */
 import { existsSync } from "node:fs";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 import { compareWithPcs } from "./pcs_oracle.ts";

@@ -65,8 +65,9 @@ export function withRandomExtraSettings(cib: XmlTree, seed: number): XmlTree {
 }
 
 /**
- * Randomly assigns containers to some top-level primitives. Returns a map from a primitive's id to
- * the id of its container, which is an earlier primitive.
+ * Randomly picks values for the `container` meta attribute of some top-level primitives. Returns a
+ * map from each such primitive's id to its container's id. The container is a primitive that
+ * appears earlier in the CIB.
  */
 function containersIn(random: Random, cib: XmlTree): Map<string, string> {
   const resources = [...walkXmlTree(cib)].find(({ name }) => name === "resources")?.children ?? [];

@@ -1,6 +1,6 @@
 /**
- * The simulated hosts on which one sequence of faults and commands runs: their true state, and
- * operations such as stop, crash and isolate.
+ * The simulated hosts for one sequence of faults and commands. The class exposes the hosts' actual
+ * state, and can stop, crash or isolate a host.
  */
 import { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig, FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
@@ -41,7 +41,10 @@ export class SimulatedSite {
   readonly stoppedManually = new Set<NodeName>();
   /** Called before a daemon shuts down, restarts or hangs, and before a command. */
   onFault: (fault: Fault) => void = () => {};
-  /** Called when a daemon starts without an inherited lease, or resumes after a hang. */
+  /**
+   * Called when a daemon resumes after a hang, or starts without taking over the lease of the
+   * previous daemon on its host.
+   */
   onColdStart: (name: NodeName) => void = () => {};
   /**
    * The configuration files, already parsed, so that the simulated hosts need not parse the files

@@ -1,7 +1,8 @@
 /**
- * Generates runs with routine administration: a running service is added to cluster.toml, daemons
- * are stopped during start-up, and maintenance and bans begin and end during partitions and
- * shutdowns.
+ * Generates simulation runs with routine administration:
+ * - A service that already runs is added to cluster.toml.
+ * - Daemons are stopped during start-up.
+ * - Maintenance mode and bans begin and end during network partitions and shutdowns.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { asNodeName, asResourceId, type NodeName } from "../../../src/model/mod.ts";

@@ -7,8 +7,9 @@ import { generateFocusedRun } from "./focused.ts";
 import type { RunSpec } from "./run_spec.ts";
 
 /**
- * Generates a run with MTU black holes during and after network partitions. A node that rejoins
- * must exchange full reports, which are the largest messages.
+ * Generates a run in which network paths silently drop large packets (MTU black holes) during and
+ * after partitions. This affects rejoining nodes, because they must exchange full reports, which
+ * are the largest messages.
  */
 export function generateMtuRun(seed: number): RunSpec {
   const random = new Random(seed).fork();

@@ -15,8 +15,8 @@ const TWO_LINKS = `
   done`;
 
 /**
- * Load libc outside the tests. It stays open until the process exits, so a test would report it as
- * a leak.
+ * Load libc before any test starts. The library stays open until the process exits, so Deno would
+ * report a leak if a test loaded it.
  */
 libc();
 
@@ -307,9 +307,9 @@ Deno.test("if a link goes down before an event listener is registered, the liste
   };
   links.listen(events);
   links.listen(events);
-  // Configuring the same link with its fields in another order must not reopen it. This happens
-  // after a daemon restart, when the links are first read from a file that the previous daemon left
-  // in /run.
+  // A link must not be reopened if only the order of its configuration fields changes. The order
+  // can change after a daemon restart, because the new daemon first reads the links from a file in
+  // /run.
   const { name, ...rest } = bcast("nowhere0");
   links.configure([{ ...rest, name }], ONE);
   links.configure([bcast("nowhere1")], ONE);

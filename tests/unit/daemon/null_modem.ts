@@ -30,7 +30,8 @@ export class NullModem {
     this.#masters = [ends[0].master, ends[1].master];
     let carried = performance.now();
     this.#timer = setInterval(() => {
-      // Use the elapsed time, so that late ticks on a busy machine do not reduce the throughput.
+      // Compute the byte count from the elapsed time, so that a late timer on a busy machine does
+      // not reduce the throughput.
       const bytes = Math.floor((performance.now() - carried) * baud / 10 / 1000);
       if (bytes === 0) return;
       carried += bytes * 10 * 1000 / baud;

@@ -34,8 +34,8 @@ interface Verification extends Pick<StandbyReadinessReport, "request" | "answere
 
 /**
  * The maximum number of events to log after one check of whether this host could start its
- * resources. Without a limit, one missing interface could log a thousand virtual IPs. The remaining
- * events are logged after the next check.
+ * resources. Further events are logged after the next check. Without this limit, one missing
+ * interface could produce an event for each of a thousand virtual IPs.
  */
 const EVENTS_PER_RESULT = 10;
 
@@ -143,8 +143,8 @@ export class ResourceReadinessTracker {
    * Records the result of checking whether this host could start its resources. Returns an event
    * for each resource whose result has changed.
    *
-   * @param excluded returns the resources that this node is not expected to run. They cause no
-   * event.
+   * @param excluded a function that returns the resources that this node is not expected to run. No
+   * events are returned for those resources.
    */
   finish(
     findings: readonly ResourceReadinessProblem[],

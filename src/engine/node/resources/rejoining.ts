@@ -1,7 +1,8 @@
 /**
- * Keeps resources off a returning node until enough nodes have recorded its return on disk. Until
- * then, their saved state may say that the node is shut down or fenced. After a power loss they
- * would trust that state, and would not fence the node even if it ran resources.
+ * Keeps resources off a rejoining node until enough of its peers have saved its return to disk.
+ * Before that, a peer's saved state may still list the node as shut down or fenced. After a power
+ * loss, the peer would trust that state and skip fencing the node, although the node might be
+ * running resources.
  */
 import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
 import { type NodeEntriesDependencies, wouldNoticeIfAbsentNodeReturned } from "../node_entries.ts";
@@ -51,8 +52,8 @@ export class RejoiningNodeTracker {
       ) {
         return node;
       }
-      // Record the node's return as complete only while this node has quorum. Without quorum, the
-      // unreachable nodes may still have it saved as shut down or fenced.
+      // Mark the returning node as rejoined only if the local node has quorum. Without quorum,
+      // unreachable nodes may still record the returning node as shut down or fenced.
       if (leadership.quorum.held) this.#rejoined.set(node, current);
       return [];
     });

@@ -106,7 +106,10 @@ function insert(table: Table, slot: Slot): void {
   if (table.slots.length <= table.count + Math.floor(table.count / 16)) grow(table);
 }
 
-/** Resizes the table in place, as GLib does: an entry that is displaced is rehashed next. */
+/**
+ * Resizes the hash table in place, as GLib does. If a rehashed entry lands in a slot that holds an
+ * entry not yet moved, that entry is rehashed next.
+ */
 function grow(table: Table): void {
   const before = table.slots.length;
   const wanted = Math.trunc(table.count * 1.333);

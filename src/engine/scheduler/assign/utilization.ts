@@ -103,11 +103,11 @@ function addGroupNeed(group: Group, all: ReadonlySet<Resource>, sum: Map<string,
 }
 
 /**
- * Adds the utilization of one clone instance to `sum`. `all` is the set of resources that the
- * caller counts.
- * - An instance that is in `all` adds nothing.
- * - An instance that is a group adds its utilization if only its members are in `all`.
- * - If neither case applies to any instance, the first instance's utilization is added.
+ * Adds a clone's utilization to `sum`, without counting an instance twice. `all` contains the
+ * resources that the caller counts itself.
+ * - An instance that is in `all` is skipped.
+ * - A group instance that is not in `all`, but has a member in `all`, is added.
+ * - If no instance matches either case, the first instance is added.
  */
 function addCloneNeed(clone: Clone, all: ReadonlySet<Resource>, sum: Map<string, number>): void {
   let existing = false;

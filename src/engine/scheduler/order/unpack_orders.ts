@@ -229,8 +229,9 @@ function orderBetween(
   const firstAction = back ? inverse(first.action) : first.action;
   const thenAction = back ? inverse(then.action) : then.action;
   const flags = flagsOf(sets.kind, thenAction, symmetry);
-  // With require-all = false, one member of the first set is enough. This applies only to starts
-  // and promotions. After stops and demotions, the next set waits for all members.
+  // With require-all = false, the second set waits for only one member of the first set to start or
+  // be promoted. If the first set is stopped or demoted, the second set still waits for all
+  // members.
   const goesDown = firstAction === "stop" || firstAction === "demote";
   if (!first.input.requireAll && !goesDown) {
     orderAfterAny(working, first, firstAction, then, thenAction, flags);

@@ -1,5 +1,6 @@
 /**
- * Queries for the current and next node and role of any resource, and for its resource-discovery.
+ * Queries on a primitive, group or clone: its current and planned node, its current and planned
+ * role, and its `resource-discovery` settings.
  */
 import {
   type LocationConstraintScores,

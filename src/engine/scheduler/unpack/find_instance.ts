@@ -30,8 +30,9 @@ export function findResourceByHistoryName(
 }
 
 /**
- * Finds instance 0 of an anonymous clone. An operation history names the cloned primitive, with an
- * instance number only in older histories.
+ * Returns instance 0 of the anonymous clone that the name `recorded` refers to. The name comes from
+ * an operation history. It is the id of the cloned primitive, which older histories follow with an
+ * instance number.
  */
 function zeroth(working: WorkingSet, recorded: string) {
   const instance = working.byId.get(`${stripInstanceSuffix(recorded)}:0`);

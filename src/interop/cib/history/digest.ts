@@ -53,8 +53,8 @@ export class OperationDigestComparer {
   /**
    * Compares the parameter digests of an operation history entry with the current configuration.
    *
-   * @param expired true if the entry is an expired failure. The entry is then treated as if its
-   * `op-restart-digest` had changed, so that the operation is scheduled again.
+   * @param expired true if the entry is a failure whose failure-timeout has passed. Its
+   * `op-restart-digest` then counts as changed, so that the operation is scheduled again.
    */
   compare(
     primitive: CibPrimitive,

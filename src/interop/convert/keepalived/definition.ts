@@ -174,8 +174,9 @@ function scriptParams(
 }
 
 /**
- * Converts `vrrp_track_process` to parameters of `ocf:hb:check`. hb polls every second, so a delay
- * of N seconds becomes a `fall` or `rise` count of N + 1.
+ * Converts `vrrp_track_process` to parameters of `ocf:hb:check`. keepalived specifies delays in
+ * seconds, but hb counts checks, which run once per second. A delay of N seconds therefore becomes
+ * a `fall` or `rise` count of N + 1.
  */
 function processParams(
   directives: Directives,

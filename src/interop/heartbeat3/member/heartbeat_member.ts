@@ -393,8 +393,8 @@ export class Heartbeat3MemberEngine {
   }
 
   /**
-   * Joins the cluster once all resources are probed, and the peer has either sent its node list or
-   * is offline.
+   * Joins the cluster once two conditions are met. All resources must have been probed, and the
+   * peer must have sent its node list or be offline.
    */
   #join(now: Instant): void {
     const { state, name } = this.#partner;

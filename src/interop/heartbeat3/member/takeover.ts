@@ -13,7 +13,8 @@ export interface GroupOwnershipProtocol {
   /** Takes over the peer's groups after it was declared dead or has shut down. */
   partnerGone(how: "silent" | "left"): void;
   /**
-   * Gives back the groups taken over from a peer that was declared dead but was only unreachable.
+   * Called when a peer that was declared dead turns out to have been only unreachable. Gives back
+   * the groups that this node took over from it.
    */
   partnerReturned(): void;
   partnerRestarted(): void;

@@ -40,7 +40,10 @@ export interface IncidentNarrative {
   readonly summary: IncidentSummary;
   /** The names of all resources, groups and clones that the incident involves. */
   readonly about: readonly string[];
-  /** The DC, whose log has the reasons for the actions. Null if it is this node or is unknown. */
+  /**
+   * The name of the DC, whose log contains the reasons for the actions. Null if the DC is this node
+   * or is unknown.
+   */
   readonly coordinator: NodeName | null;
 }
 
@@ -232,7 +235,8 @@ function narrate(
       steps.push({ at, text });
       texts.set(event, text);
     };
-    // A prefix for sentences that do not name the node that recorded the event.
+    // A prefix such as "On n1: ", which names the nodes that recorded the event. It is used for
+    // sentences that would not name them otherwise.
     const on = isLocal ? "" : `On ${formatAbbreviatedList([recorder, ...alsoOn].sort())}: `;
     switch (event.kind) {
       case "peerDead":
@@ -390,8 +394,8 @@ const isStart = ({ event }: RecordedEvent): boolean =>
 
 /**
  * Returns the last successful start in the incident, as an estimate of when the service recovered.
- * Returns undefined if no estimate is needed, because the DC recorded the recovery as a `serves`
- * event.
+ * Returns undefined if the incident has a `serves` event, in which the DC recorded the actual
+ * recovery.
  */
 const lastStart = (incident: readonly RecordedEvent[]): RecordedEvent | undefined =>
   incident.some(({ event }) => event.kind === "serves") ? undefined : incident.findLast(isStart);

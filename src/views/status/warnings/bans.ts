@@ -20,7 +20,7 @@ import {
   resourceGroupAndCloneNames,
 } from "../queries.ts";
 
-/** The bans of a unit and of its members. */
+/** Returns the bans that apply to a resource, group or clone, including bans of its members. */
 export const bansOfUnitAndItsMembers = (
   unit: UnitView,
   { bans = [] }: ClusterStatusSnapshot,

@@ -21,7 +21,7 @@ import {
   type ScriptedResult,
 } from "./fencing_simulation.ts";
 
-/** The outcome of a device's next call, whichever node makes it. */
+/** The outcome of the next call to a fence device, regardless of which node makes the call. */
 type DeviceBehaviour = "does" | "fails" | "hangs" | "doesAndFails";
 
 const devices: fc.Arbitrary<readonly FenceDeviceConfig[]> = fc.array(

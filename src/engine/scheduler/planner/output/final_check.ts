@@ -101,9 +101,9 @@ function violationsIn(
 }
 
 /**
- * Whether the resource's state on `node` conflicts with an action that is planned on another node.
- * A start conflicts if `node` may already run the resource. A promotion conflicts if `node` may
- * already run the promoted instance.
+ * Returns true if the resource's state on `node` conflicts with an action that is planned on
+ * another node. A start conflicts if the resource may already be running on `node`. A promotion
+ * conflicts if the resource may already be promoted on `node`.
  */
 function mayConflict(
   { kind, resource }: PlannedAction,
