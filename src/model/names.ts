@@ -44,9 +44,10 @@ export const cloneInstanceNumberOf = (id: string): string | undefined =>
 export const carrierLossAttributeName = (address: ResourceId): string => `cable-${address}`;
 
 /**
- * Returns the name of the transient node attribute that is "out" while a virtual IP's interface has
- * lost only its default route. Such a node can still serve its own subnet. The attribute for a lost
- * carrier is not used here, because a location rule may ban the node for it.
+ * Returns the name of the transient node attribute that marks a lost default route on a virtual
+ * IP's interface. Its value is then "out". A lost carrier has a separate attribute, for which a
+ * location rule may ban the node. That ban would be wrong here, because the node can still serve
+ * its own subnet.
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 
@@ -68,8 +69,8 @@ export function virtualIpConnectivityOf(
 }
 
 /**
- * Returns the node attribute values that publish a virtual IP's connectivity level. A null value
- * deletes the attribute.
+ * Returns the node attribute updates that record which clients this node can reach on a virtual
+ * IP's interface. A null value deletes the attribute.
  */
 export const vipConnectivityAttributeUpdates = (
   address: ResourceId,

@@ -62,7 +62,8 @@ export const firewallRuleSetsBlockingPort = (
   );
 
 /**
- * Returns the zones and ports on which this node receives heartbeats, with the index of each link.
+ * Returns the firewalld zones and ports on which this node receives heartbeats. In each entry,
+ * `link` is the link's index in the configuration.
  */
 export function heartbeatFirewallPorts(
   firewall: FirewalldRules,
@@ -86,10 +87,11 @@ export function heartbeatFirewallPorts(
 }
 
 /**
- * Returns the firewalld zone that receives a link's traffic. firewalld selects a zone by source
- * address, then by interface. A zone's source may match the sender only possibly, for example if it
- * is an ipset or part of a broadcast subnet. Such a zone is chosen only if it accepts the link's
- * port.
+ * Returns the firewalld zone that receives a link's traffic. It is the first of these that exists:
+ * 1. A zone with a source that certainly matches the sender.
+ * 2. A zone that accepts the link's port and has a source that might match the sender. Examples are
+ *    an ipset and part of a broadcast subnet.
+ * 3. The zone of the link's interface.
  */
 function zoneOf(
   firewall: FirewalldRules,

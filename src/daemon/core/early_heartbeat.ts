@@ -137,8 +137,8 @@ const keepaliveOf = (
   listening: 0,
   succeeds,
   lent: null,
-  // This first heartbeat does not advertise the node's quorum configuration (`terms`). Until the
-  // next heartbeat, peers keep using the one that the previous daemon advertised.
+  // This first heartbeat omits the node's quorum settings (the `terms` field). Until the next
+  // heartbeat, peers keep using the settings that they received from this node's previous daemon.
   terms: null,
   keys: null,
   isolated: false,

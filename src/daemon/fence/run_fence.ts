@@ -115,7 +115,10 @@ const secretsOf = ({ agent, params }: FenceDeviceConfig): readonly string[] =>
     agent.kind === "command" ? { ...params, command: agent.command.join(" ") } : params,
   );
 
-/** Builds the call for the device's kind of agent, or returns why there is nothing to call. */
+/**
+ * Builds the command line that calls the fence device's agent. Returns an error message if no
+ * program can be called, as with manual or watchdog fencing.
+ */
 async function callOf(
   operation: FenceAgentOperation,
   host: FenceAgentPathsAndNames,
@@ -141,8 +144,9 @@ async function callOf(
 }
 
 /**
- * Builds the call of a command device: `COMMAND… off|on|reboot|status NODE`, with the device's own
- * name for the node, or `COMMAND… monitor`. The device's parameters are passed in the environment.
+ * Builds the command line for a fence device that runs a custom command. It is `COMMAND… monitor`
+ * or `COMMAND… off|on|reboot|status NODE`. NODE is the name by which the device knows the target.
+ * The device's parameters are passed as environment variables.
  */
 function commandCall(
   [program, ...args]: readonly string[],

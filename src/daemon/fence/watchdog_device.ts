@@ -18,8 +18,8 @@ export interface WatchdogDevice {
   /** The driver's name, such as `Software Watchdog`. */
   readonly identity: string;
   /**
-   * True if the timer keeps running when the file is closed without the magic character, as when hb
-   * crashes.
+   * True if the watchdog keeps running when its file is closed without first writing the magic
+   * character `V`. Such a close happens when hb crashes.
    */
   readonly survivesClose: boolean;
   /** True if the device cannot be stopped, even by a magic close. */

@@ -1,9 +1,9 @@
 /**
- * Times `failback_delay`. Until it has passed, the planner treats auto_failback as false.
+ * The timer for `failback_delay`. Until it expires, the planner treats `auto_failback` as false.
  *
- * One timer serves all resources. It restarts whenever a node may have become a better place for
- * one of them, so no resource fails back to a node that keeps failing. A new DC also restarts the
- * timer.
+ * All resources share one timer. It restarts on every change that could make a node more attractive
+ * for a resource. Resources therefore do not fail back to a node that keeps failing. The timer also
+ * restarts when a new DC is elected.
  */
 import {
   type ClusterConfig,

@@ -17,7 +17,7 @@ export interface ResourceAgentOperation {
   readonly id: number;
   readonly resource: ResourceConfig;
   readonly action: AgentAction;
-  /** OCF_CHECK_LEVEL of a monitor; 0 otherwise. */
+  /** The value of OCF_CHECK_LEVEL for a monitor operation. It is 0 for all other operations. */
   readonly depth: number;
   /** The interval of a recurring monitor in milliseconds; 0 for other operations. */
   readonly interval: Millis;
@@ -47,8 +47,8 @@ export interface ResourceAgentOperation {
   /** If set, the service is sent SIGCONT, because it may be frozen and unable to stop. */
   readonly resumesService?: true;
   /**
-   * True if the node runs this operation to stop its resources on its own, without orders from a
-   * DC.
+   * True if the operation runs because the node itself decided to stop its resources, not because
+   * the DC requested it.
    */
   readonly isLocal?: true;
   /** After this time the agent's process group is killed. */
@@ -119,7 +119,7 @@ export type RawAgentRunResult =
     readonly transient?: true;
   };
 
-/** The input that reports a finished operation to the engine. */
+/** The result of a finished agent operation, which the daemon passes back to the cluster logic. */
 export interface FinishedOperation {
   /** The operation's id. */
   readonly operation: number;
@@ -128,7 +128,10 @@ export interface FinishedOperation {
   readonly took: Millis;
 }
 
-/** The effects that the executor asks the daemon to perform. */
+/**
+ * The requests that the executor sends to the daemon: run an agent, cancel an agent, or publish an
+ * event.
+ */
 export type ExecutorEffect =
   | { readonly kind: "runAgent"; readonly operation: ResourceAgentOperation }
   | { readonly kind: "cancelAgent"; readonly operation: number }

@@ -40,7 +40,10 @@ export interface DispatchedFenceCallResult {
 
 export class DispatchedFenceCallTracker {
   readonly #underWay = new Map<number, DispatchedFenceCall>();
-  /** The fence devices that each node is still calling because a different DC ordered it. */
+  /**
+   * For each node, the fence devices on which it is still running a call that a different DC
+   * requested.
+   */
   readonly #foreign = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   readonly #failing = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   #serial = 0;

@@ -48,7 +48,10 @@ export class Fencer {
     }
   }
 
-  /** Reads the results in the fencing report of a peer or of this node. */
+  /**
+   * Processes the results of fence device calls that a node has reported. The node may be the DC
+   * itself.
+   */
   confirm(node: NodeName, report: FencingReport): void {
     for (const result of this.#calls.confirm(node, report)) this.#take(result);
   }

@@ -121,7 +121,10 @@ export class ConfigActivationStateMachine {
   #stage: Stage;
   #number: number;
   #isOutdated = false;
-  /** True if this node has seen peers that activated a later quorum configuration without it. */
+  /**
+   * True if this node has learned that its peers activated newer quorum settings, which this node
+   * has not activated.
+   */
   #isBehind = false;
   /**
    * The last time that this node received a heartbeat from a running cluster to which it does not
@@ -308,7 +311,10 @@ export class ConfigActivationStateMachine {
     return [{ kind: "configJoint" }];
   }
 
-  /** Advances the key rotation and the configuration change, if that is safe. */
+  /**
+   * Performs the next step of any key rotation or configuration change in progress, if that step is
+   * safe now.
+   */
   settle(view: MembershipAndLeadership, now: Instant): readonly Event[] {
     return [...this.#settleKeys(view, now), ...this.#settleQuorumConfig(view, now)];
   }

@@ -173,8 +173,8 @@ export function buildNetlinkBody(
   let offset = fixed.length;
   for (const [type, value] of attributes) {
     const length = 4 + value.length;
-    // Write the header bytes directly. Creating a DataView would move this small array out of V8's
-    // heap, which is slower than building the whole message.
+    // Write the header bytes without a DataView, for speed. Creating one would make V8 move this
+    // small array out of its heap, which takes longer than building the whole message.
     body.set([length, length >> 8, type, type >> 8], offset);
     body.set(value, offset + 4);
     offset += align(length);

@@ -18,7 +18,7 @@ export function renderTransitionSummaryLines(working: WorkingSet): readonly stri
   const columns = new Columns();
   const lines = () =>
     working.resources.flatMap(primitivesOf).flatMap((resource) => changeLines(resource, columns));
-  // The first pass only finds the widths of the columns.
+  // Format the lines once and discard them, only to measure the column widths.
   lines();
   return [...fencings(working), ...lines()].map((text) => formatBulletLine(1, text));
 }

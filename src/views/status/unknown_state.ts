@@ -8,8 +8,8 @@ import { joinWithAnd } from "./format.ts";
 import { isNodeUp } from "./queries.ts";
 
 /**
- * Returns a message that the other nodes' state is unknown because this node has no quorum. Null if
- * it has quorum or no-quorum-policy is `ignore`.
+ * If this node has no quorum, returns a message that the state of the other nodes is unknown.
+ * Returns null if it has quorum, or if no-quorum-policy is `ignore`.
  */
 export const describeMissingQuorum = (
   { node, quorum, properties }: ClusterStatusSnapshot,
@@ -18,7 +18,10 @@ export const describeMissingQuorum = (
     ? null
     : `${node} has no quorum, so the state of the other nodes is unknown`;
 
-/** The nodes that may run one of the resources although no current report shows it. */
+/**
+ * Returns the nodes that might be running one of the given resources, but for which hb has no
+ * current information.
+ */
 export const nodesWithUnknownResourceState = (
   resources: readonly ResourceView[],
   { nodes }: ClusterStatusSnapshot,
@@ -33,8 +36,8 @@ export const nodesWithUnknownResourceState = (
   }).map(({ name }) => name);
 
 /**
- * Whether the node certainly runs no resources: it is confirmed off, or was added to the cluster
- * and has not started yet.
+ * True if the node is known to run no resources. Either it is confirmed to be powered off, or it
+ * was added to the cluster and has not started yet.
  */
 export const isKnownToRunNoResources = ({ stopEvidence, witness }: NodeView): boolean =>
   stopEvidence === "fenced" || (stopEvidence === "neverEligible" && !witness);

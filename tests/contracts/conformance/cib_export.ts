@@ -250,7 +250,8 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
   });
   return {
     ...config,
-    // With a placement strategy, ties can depend on node ids, which hb does not have.
+    // Reset all cluster options except `symmetric`, in particular the placement strategy. With such
+    // a strategy, Pacemaker may break ties by node id, and hb has no node ids.
     options: { ...PACEMAKER_DEFAULT_CLUSTER_OPTIONS, symmetric: config.options.symmetric },
     // Sort the nodes by name, because Pacemaker breaks ties in that order. The exported CIB
     // mentions this difference.

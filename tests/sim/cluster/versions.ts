@@ -1,7 +1,8 @@
 /**
- * Simulates a cluster with two versions of hb. Each daemon generation gets a random version, so
- * crashes and restarts can change it. The newer version supports one more protocol level, adds
- * fields to its messages, and sometimes sends a kind of message that the older one does not know.
+ * Simulates a cluster that runs two versions of hb. Each daemon start picks a version at random, so
+ * a crash or restart can change a node's version. The newer hb supports one more protocol version
+ * and adds fields to its messages. It also sometimes sends a message kind that the older hb does
+ * not know.
  */
 import type {
   ClusterConfig,

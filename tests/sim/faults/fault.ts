@@ -22,7 +22,10 @@ import type { AgentFault } from "../cluster/host.ts";
 export type ConfigChangeFault =
   /** An administrator adds a node attribute with `hb set`. */
   | { readonly kind: "set"; readonly node: NodeName }
-  /** A manual edit of cluster.toml. Edits with the same number add the same value. */
+  /**
+   * An administrator edits cluster.toml manually. `edit` identifies the change: two faults with the
+   * same number add the same value to the file.
+   */
   | {
     readonly kind: "edit";
     readonly node: NodeName;
@@ -290,8 +293,8 @@ export function guaranteeRowsOf(
 }
 
 /**
- * On an overloaded host, the daemon hangs for at most this multiple of the fault's `stall` time. It
- * counts once for the daemon, and once for each of four running agents.
+ * The longest daemon hang on a simulated overloaded host, as a multiple of the fault's `stall`
+ * time. A hang lasts one `stall`, plus one for each of up to four running agents.
  */
 const MAX_STALL_FACTOR = 5;
 

@@ -1,11 +1,13 @@
 /**
  * Runs the current version of hb together with a simulated future version
- * (`tests/contracts/future_version.ts`). The tests cover both roles and every order of upgrade and
- * downgrade, and the saved state must survive.
+ * (`tests/contracts/future_version.ts`). Each version is tested as the active and as the standby
+ * node. The saved state must survive every order of upgrade and downgrade.
  *
- * With deadtime 3 s, replacing a daemon immediately causes no downtime, and a planned move does not
- * wait for deadtime. Crashes and repairs have the limits of the crash and partition tests. Only a
- * partitioned two-node cluster may have a split brain.
+ * The tests use a deadtime of 3 s, and expect the following:
+ * - Replacing a daemon without a pause causes no downtime.
+ * - A planned move does not wait for deadtime.
+ * - Crashes and repairs have the same downtime limits as in the crash and partition tests.
+ * - Only a partitioned two-node cluster may have a split brain.
  */
 import { assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import {

@@ -59,7 +59,10 @@ function cluster(shape: Partial<ClusterShape> = {}, more = ""): TrialRig {
 const url = (port: number): string => `http://127.0.0.1:${port}/`;
 const setPort = (port: number): string => `set resource.app.check.http ${url(port)}`;
 
-/** Runs the command on n2 with /new.toml as an edited copy of the configuration. */
+/**
+ * Runs an hb command on n2. If the command reads a file, such as /new.toml, it gets the cluster's
+ * configuration as modified by `edit`.
+ */
 const withFile = (rig: Rig, line: string, edit: (text: string) => string): Promise<string> =>
   hb(rig, n2, line, { readFile: () => Promise.resolve(ok(edit(configTextOf(rig.config)))) });
 

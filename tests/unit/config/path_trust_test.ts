@@ -9,8 +9,8 @@ import {
 const ROOT = { uid: 0, gid: 0 };
 
 /**
- * Builds the `PathPermissions` of a path from strings such as `/etc 755 0:0`, and prepends a root
- * directory that only root can write to.
+ * Parses strings such as `/etc 755 0:0` (path, mode, uid:gid), one for each component of a path. An
+ * entry for `/`, writable only by root, is added first.
  */
 const way = (...lines: readonly string[]): readonly PathPermissions[] =>
   ["/ 755 0:0", ...lines].map((line) => {

@@ -15,9 +15,8 @@ import { runLocalHealthCheck } from "./local_check.ts";
 const TIME_LIMIT: Millis = 10_000;
 const MAX_CONCURRENT = 16;
 /**
- * The maximum number of attempts when a health check is test-run. A check gets fewer attempts if
- * its `fall` setting is lower. `fall` is the number of failures after which the check fails in
- * normal operation.
+ * The maximum number of attempts when hb tests a new or changed health check. If the check's `fall`
+ * setting (the number of failures that make it fail) is lower, that number is used instead.
  */
 const MAX_ATTEMPTS = 3;
 const RETRY_DELAY: Millis = 200;

@@ -30,7 +30,8 @@ const BLOCK_DEVICE = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)
 const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
 
 /**
- * The character limits for the text of one readiness problem, and for all such texts in a report.
+ * Length limits, in characters, for the messages that explain why this node could not start a
+ * resource. `REASON_LIMIT` applies to each message, and `TOTAL_LIMIT` to all messages together.
  */
 const REASON_LIMIT = 400;
 const TOTAL_LIMIT = 32 * 1024;
@@ -90,8 +91,9 @@ function explains({ resource, related }: Provider, finding: ResourceReadinessPro
     }
     case "interface":
       return isRelated && INTERFACE.test(resource.agent.type);
-    // hb cannot know which files a preflight command reads, so any related inactive resource could
-    // explain its failure.
+    // A `preflight` command is the administrator's own test of whether a node could start a
+    // resource. hb cannot know which files it reads, so any related resource that is not running
+    // could explain its failure.
     case "preflight":
       return isRelated;
     case "inconclusive":

@@ -154,8 +154,8 @@ function blockedUnits(sources: ClusterSnapshotSources): readonly BlockedUnit[] {
 
 /**
  * Returns the groups, clones and standalone resources that cannot run because the DC's
- * configuration is older and lacks one of their resources. The DC cannot report this problem
- * itself.
+ * configuration lacks one of their resources. The DC cannot report this problem, because it does
+ * not know that resource.
  */
 function unitsUnknownTo(
   node: NodeName,

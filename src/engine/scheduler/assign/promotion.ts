@@ -191,8 +191,8 @@ function promotionNode(
 }
 
 /**
- * Returns the instance's assigned node if it may be promoted there, or null. For a group, all
- * members must be eligible.
+ * Returns the node that is assigned to a clone instance, if the instance may be promoted on that
+ * node. Otherwise returns null. A group may be promoted only if all its members may.
  */
 function eligiblePromotionNode(
   usable: Uint8Array,

@@ -71,10 +71,16 @@ interface ResourceBase {
   nextRoleBecause: string | null;
   /** The nodes on which the resource is active, in the order in which they were found. */
   readonly runningOn: SchedulerNode[];
-  /** By node index: 1 if the resource has been probed on the node. */
+  /**
+   * One flag per node, indexed by the node's index. The flag is 1 if the resource has been probed
+   * on that node.
+   */
   known: Uint8Array;
   allowed: ResourceScoresByNode;
-  /** The assigned node. A group has that of its first assigned member. */
+  /**
+   * The node that the scheduler has chosen for the resource. For a group, it is the node of the
+   * first member that has one.
+   */
   assignedTo: SchedulerNode | null;
   /** The resource's location constraints, including those for node health. */
   readonly locations: LocationConstraintScores[];
@@ -91,8 +97,8 @@ interface ResourceBase {
    */
   discovery: ResourceProbePolicy | null | undefined;
   /**
-   * The named components of the resource's scores, for `hb explain`. Null unless scores are
-   * collected.
+   * The individual contributions to the resource's node scores, which `hb explain` shows. Null if
+   * this scheduler run does not record them.
    */
   parts: NodeScoreComponent[] | null;
 }
@@ -170,7 +176,10 @@ export interface Clone extends ResourceBase {
   readonly ordered: boolean;
   readonly cloneMax: number;
   readonly cloneNodeMax: number;
-  /** The notification pseudo actions of each operation. Null until they are created. */
+  /**
+   * The pseudo actions that order the clone's notifications before and after each kind of
+   * operation. Each entry is null until its actions are created.
+   */
   notifications: {
     start: NotificationPseudoActions | null;
     stop: NotificationPseudoActions | null;
@@ -247,7 +256,10 @@ export interface TicketDependency {
   readonly state: SchedulerTicketState | null;
 }
 
-/** The clone that contains the resource or is the resource itself. Null if there is none. */
+/**
+ * Returns the clone that contains the resource, or null if the resource is not cloned. A clone
+ * returns itself.
+ */
 export function enclosingCloneOf(resource: Resource): Clone | null {
   for (let one: Resource | null = resource; one !== null; one = one.parent) {
     if (one.kind === "clone") return one;

@@ -1,6 +1,6 @@
 /**
- * Records that a resource is active on a node, and applies multiple-active if it is active on
- * several.
+ * Records that a resource is active on a node. If the resource is active on several nodes, its
+ * `multiple-active` policy is applied.
  */
 import {
   addNodeScore,
@@ -39,8 +39,8 @@ export function recordResourceActiveOnNode(
 }
 
 /**
- * Whether the resource is active on more than one node. An unclean node counts only if the
- * resource requires fencing, and any other node only if it is online.
+ * True if the resource is active on more than one node. An unclean node is counted only if the
+ * resource requires fencing. A clean node is counted only if it is online.
  */
 function isMultiplyActive(resource: Primitive): boolean {
   const fenced = needsFencing(resource);

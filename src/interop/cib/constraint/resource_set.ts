@@ -123,7 +123,10 @@ export function resolveConstraintReference(
   };
 }
 
-/** Wraps a single resource in a set, for a constraint whose other side is a template or tag. */
+/**
+ * Converts one side of a constraint to a resource set. A single resource becomes a set with one
+ * member. This is needed if the constraint's other side is a template or tag.
+ */
 export const toResourceSet = (
   meant: ResolvedConstraintReference,
   settings: Partial<Pick<ConstraintResourceSet, "role" | "action">>,

@@ -29,7 +29,10 @@ export interface VrrpSyncGroup {
   readonly members: readonly VrrpVirtualRouter[];
 }
 
-/** One virtual router: the matching instances on all hosts. Never empty. */
+/**
+ * A VRRP virtual router, represented by its `vrrp_instance` from each host that defines it. The
+ * list is never empty.
+ */
 export type VrrpVirtualRouter = readonly VrrpInstance[];
 
 export function readVrrpInstancesAndSyncGroups(

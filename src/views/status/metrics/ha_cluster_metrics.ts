@@ -1,8 +1,9 @@
 /**
- * The status under the metric names of ha_cluster_exporter, for existing dashboards and alert
- * rules. Sources: its doc/metrics.md, and crm_mon's XML, which it reads. Metrics without an
- * equivalent in hb are omitted: the time of the last configuration change, location constraints,
- * SBD and DRBD.
+ * Exports the cluster status with the metric names of ha_cluster_exporter, so that existing
+ * dashboards and alert rules keep working. Metrics that have no equivalent in hb are omitted: the
+ * time of the last configuration change, location constraints, SBD and DRBD.
+ *
+ * Sources: the exporter's doc/metrics.md, and the crm_mon XML that the exporter reads.
  */
 import { formatAgentRef, INFINITY } from "../../../model/mod.ts";
 import type {

@@ -26,7 +26,10 @@ const query = (rig: Rig, node: NodeName): Promise<string> =>
 const banCounts = (rig: Rig): readonly number[] =>
   rig.names.map((node) => engineOf(rig, node).snapshot(rig.now).bans?.length ?? 0);
 
-/** Like crm-fence-peer.sh, this creates the constraint only if the local CIB lacks it. */
+/**
+ * Imitates DRBD's crm-fence-peer.sh, which bans promotion on all nodes except `node`. Like that
+ * script, the primary skips this if its CIB already has the constraint.
+ */
 async function fencePeer(rig: Rig, node = PRIMARY, clone = "disk"): Promise<string> {
   if (node === PRIMARY && (await query(rig, node)).includes(idOf(clone))) return "[0] ";
   const xml = `<rsc_location rsc="${clone}" id="${idOf(clone)}">` +

@@ -38,8 +38,8 @@ const activeNodeOf = (
   )?.name ?? null;
 
 /**
- * Requests a move and executes plans until the cluster is idle. Returns the unit's final node, or
- * null if it has none.
+ * Requests a move of a resource, group or clone, and executes plans until the cluster is idle.
+ * Returns its active node afterwards, or null if it has none.
  */
 function afterMove(
   idleCluster: ScheduleInput,
@@ -66,8 +66,9 @@ function afterMove(
 }
 
 /**
- * Moves a unit of a random cluster to another node, and returns whether it arrived there.
- * Constraints or a target in standby can prevent that.
+ * Moves a resource, group or clone of a randomly generated cluster to another node. Returns false
+ * if it does not arrive, for example because of a constraint or because the target node is in
+ * standby.
  */
 function arrives(seed: number, which: number, picks: readonly number[]): boolean {
   const drawn = randomCluster(seed);

@@ -83,9 +83,9 @@ const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): bo
   isFencingEnabled(fencing) && powerFenceDevicesOf(fencing, name).length > 0;
 
 /**
- * Returns true if the node must be fenced because its partition has lost quorum. With `no_quorum =
- * "fence"`, such a partition fences its own members, and the DC last. A partition that never had
- * quorum only stops its resources.
+ * True if the node must be fenced because its partition has lost quorum. With `no_quorum =
+ * "fence"`, such a partition fences its own members, ending with the DC. A partition that never had
+ * quorum stops its resources instead.
  */
 export const mustFenceNodeAfterQuorumLoss = (
   node: ClusterNodeState,
@@ -174,11 +174,12 @@ export const unitsBlockedByFencing = (
 
 /**
  * Returns how long to wait before fencing `target` when the cluster has split into equal halves.
- * The delay decides which half wins the fence race.
+ * Both halves try to fence each other, and the half that waits loses.
  *
- * This half waits if `target` runs more resources than each of its own nodes, so that those
- * resources survive. In a tie, the first node in the configuration survives. If resources have
- * priorities, the scheduler computes the delay instead (Pacemaker: priority-fencing-delay).
+ * The local half waits if `target` runs more resources than any local node, so that `target`
+ * survives. In a tie, the node listed first in the configuration survives. If resources have
+ * priorities, this returns 0 and the scheduler computes the delay (Pacemaker:
+ * priority-fencing-delay).
  */
 function evenSplitDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
   const { nodes, config: { fencing: { priorityDelay } } } = input;

@@ -1,8 +1,8 @@
 /**
- * Resolves a split brain: a unit that is active on several nodes, for example after a network
- * partition. The DC chooses the node that keeps the unit (`kept`), and the unit is not restarted
- * there. The extra copies on the other nodes (duplicates) are hidden from the scheduler, and their
- * stops are added to its plan.
+ * Resolves a split brain, in which a resource or group is active on several nodes, for example
+ * after a network partition. The DC chooses one node on which it keeps running without a restart.
+ * The extra copies on the other nodes are hidden from the scheduler. Actions that stop those copies
+ * are then added to the scheduler's plan.
  */
 import {
   type LocalStopOrDemoteStep,
@@ -34,8 +34,9 @@ import {
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
- * Whether any resource of the unit is wrongly active on several nodes. Resources with `overlap` are
- * exempt while the DC has quorum.
+ * True if a standalone resource or a group member is active on several nodes although it must not
+ * be. The `overlap` setting lets a resource run on two nodes during a move, but only while the DC
+ * has quorum.
  */
 export function isWronglyActiveOnSeveralNodes(
   unit: Unit,
