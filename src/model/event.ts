@@ -32,8 +32,8 @@ interface Events {
   coordinator: { node: NodeName | null; epoch: number };
   quorum: { held: boolean; votes: number; of: number };
   /**
-   * After an operator's quorum override, this node casts the votes of `nodes`. The list is empty
-   * when the override has ended.
+   * An administrator has overridden quorum, so this node adds the votes of `nodes` to its own. An
+   * empty list means that the override has ended.
    */
   quorumOverride: { nodes: readonly NodeName[] };
   /**
@@ -62,7 +62,9 @@ interface Events {
    * generation.
    */
   putBack: null;
-  /** The peer sends heartbeats but does not receive this node's. */
+  /**
+   * This node receives the peer's heartbeats, but the peer does not receive this node's heartbeats.
+   */
   notHeard: { node: NodeName };
   /**
    * In a two-node cluster, this node has become isolated or is no longer isolated. An isolated node
@@ -174,7 +176,10 @@ interface Events {
   };
   /** A device has failed its monitor, or works again. */
   fenceDevice: { device: FenceDeviceName; works: boolean; why: string };
-  /** This node has obtained or lost its access to shared storage. */
+  /**
+   * This node has gained access to shared storage (`unfenced`), or has lost it
+   * (`storageAccessLost`).
+   */
   unfenced: { device: FenceDeviceName };
   storageAccessLost: { device: FenceDeviceName };
   /** The state of this node's sbd daemon has changed. `problem` is null if it works. */
@@ -189,8 +194,8 @@ interface Events {
   strayFound: { node: NodeName; stray: StrayResource };
   strayCleared: { node: NodeName; stray: StrayResource };
   /**
-   * This node has become unable to run a resource, or able again. `problem` is the reason why it is
-   * not ready, or null if it is ready.
+   * A check found that this node could not run the resource, or that it can run it again. `problem`
+   * gives the reason, and is null once the node can run the resource.
    */
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
   /**
@@ -236,8 +241,8 @@ interface Events {
    */
   configWithdrawn: null;
   /**
-   * All nodes have loaded a change to the quorum configuration. Quorum now requires a majority
-   * under both the old and the new configuration (joint consensus).
+   * All nodes have loaded new settings for quorum. Quorum now requires a majority under both the
+   * old and the new settings, as in Raft's joint consensus.
    */
   configJoint: null;
   configNotKept: { problem: string };
@@ -245,8 +250,8 @@ interface Events {
   revisionInstalled: { number: number; what: string; by: NodeName; user: string | null };
   revisionNotInstalled: { number: number; why: string };
   /**
-   * A cluster.toml revision from another partition has replaced revision `number`. `backup` is the
-   * file name suffix under which the discarded file was saved.
+   * Revision `number` of cluster.toml was discarded in favor of a revision from another partition.
+   * The discarded file was saved with the file name suffix `backup`.
    */
   revisionDiscarded: { number: number; backup: string };
   legacyFileInstalled: { backup: string };

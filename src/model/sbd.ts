@@ -1,7 +1,7 @@
 /**
- * SBD (storage-based death). The fence agent writes a poison pill to a shared disk, waits, and
- * reports success whether or not anything reads the pill. The result therefore counts only if the
- * target had reported that its sbd daemon watches those disks.
+ * Fencing with SBD (storage-based death). The fence agent writes a poison pill to a shared disk and
+ * waits. It then reports success even if nothing has read the pill. hb therefore trusts the result
+ * only if the target had reported that its sbd daemon watches that disk.
  */
 import * as v from "valibot";
 import type { FenceDeviceConfig, FencingConfig } from "./fencing.ts";

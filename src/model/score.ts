@@ -5,7 +5,10 @@ export type Score = number;
 /** The score that stands for infinity. Source: Pacemaker Explained, "Scores". */
 export const INFINITY: Score = 1_000_000;
 
-/** The sum of two scores: −INFINITY beats INFINITY, INFINITY beats any finite number. */
+/**
+ * Adds two scores. If either is -INFINITY, the sum is -INFINITY. Otherwise, if either is INFINITY,
+ * the sum is INFINITY.
+ */
 export function addScores(one: Score, other: Score): Score {
   if (one <= -INFINITY || other <= -INFINITY) return -INFINITY;
   if (one >= INFINITY || other >= INFINITY) return INFINITY;

@@ -3,8 +3,8 @@ import { runCommand } from "../../tools/command.ts";
 import { V8_FLAGS } from "../../tools/v8_flags.ts";
 
 /**
- * A script that fills V8's old heap generation in small steps, and returns to the event loop after
- * each.
+ * A script that allocates long-lived objects in small batches, to fill V8's old space. It returns
+ * to the event loop after each batch.
  */
 const ALLOCATE = `
   const kept = [];

@@ -1,7 +1,7 @@
 /**
- * The steps that turn a host into a cluster node. Starting hb is the last step, so a host on which
- * hb runs is fully set up. On any other host, all steps can safely be repeated, because each is
- * idempotent.
+ * The steps that turn a host into a cluster node. Starting hb is the last step, so a host that runs
+ * hb is fully set up. If hb does not run there yet, all steps can safely be repeated, because each
+ * is idempotent.
  */
 import { generateKeysFileText, parseKeysFile } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../host/mod.ts";

@@ -1,4 +1,4 @@
-/** The keys of a resource's health check. */
+/** The schema of the cluster.toml keys that configure a resource's health check. */
 import { healthCheckEndpoint } from "../../model/mod.ts";
 import { sourcePositionOf } from "../toml/tree.ts";
 import { absolutePathReader, commandArgumentReader, hostNameReader } from "./cluster_values.ts";

@@ -194,8 +194,8 @@ interface Turn {
 }
 
 /**
- * Builds the state of the arbiter's vote from an etcd transaction that read KEY (the node that has
- * the vote) and KEY/turn (the last node that had it).
+ * Parses etcd's response into the state of the arbiter's vote. The response covers two keys: one
+ * names the node that has the vote, and the other (`…/turn`) names the last node that had it.
  */
 function readRecord(answer: UntypedJsonObject): ArbiterVoteState {
   const [held, turn] = readKeys(answer.responses);

@@ -62,8 +62,8 @@ export interface ConfirmedEndedGeneration {
   readonly node: NodeName;
   readonly generation: number;
   /**
-   * True if the node was fenced only by a watchdog or by cutting off its storage, not by a power
-   * device. Resources that are in maintenance mode may then still be running on it.
+   * True if no power device fenced the node: it was fenced only by a watchdog or by cutting off its
+   * storage. Resources in maintenance mode may then still be running on it.
    */
   readonly mayBeRunning?: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * Converts a resource's record to its report for the other nodes, and to the state that is saved
- * across daemon restarts.
+ * Converts the executor's state of a resource into two forms: the report that other nodes receive,
+ * and the state that is saved across daemon restarts.
  */
 import * as v from "valibot";
 import {
@@ -27,7 +27,10 @@ import { backoffAfterFailure } from "./failure/backoff.ts";
 import { digestOfFailingDefinition, failcountOf } from "./failure/failures.ts";
 import { type ExecutorResourceState, pendingActionOf } from "./resource_record.ts";
 
-/** The value of `ResourceReport.manualControl` for a started resource whose monitors are paused. */
+/**
+ * Marks a resource that is started but whose monitors are paused. It is a value of
+ * `ResourceReport.manualControl`.
+ */
 export const MANUAL_CONTROL_UNMONITORED = "unmonitored";
 
 export function resourceReportOf(

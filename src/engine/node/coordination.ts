@@ -40,8 +40,8 @@ import { deriveNodeStates } from "./node_states.ts";
 const STALE_ORDER_DEADTIMES = 1.5;
 
 /**
- * The interval between dry runs of the planner on a standby node. They keep the planner fast,
- * because V8 discards the compiled code of functions that have not run recently.
+ * The interval between dry runs of the planner on a node that is not the DC. Without them, V8 would
+ * discard the planner's compiled code, and the first real plan would be slow.
  */
 const REHEARSE_EVERY: Millis = 300_000;
 
@@ -128,8 +128,8 @@ export class Coordination {
     }
     const isNew = millisBetween(coordinating.since, now) < config.deadtime;
     if (isNew && this.#isWaitingForJoins(nodes, config)) return null;
-    // A DC without quorum does not plan, because it could stop resources that nodes are allowed to
-    // keep running. Each node stops its own resources when its lease expires.
+    // A DC without quorum does not plan, because its plan could stop resources that are allowed to
+    // keep running. Instead, each node stops its own resources when its lease expires.
     if (mustStopWithoutQuorum(config) && !leadership.quorum.held) return null;
     // Do not plan until this node has loaded the cluster's latest cluster.toml. A plan from an
     // outdated configuration could start a disabled resource, or skip fencing.
@@ -206,9 +206,9 @@ export class Coordination {
   }
 
   /**
-   * True if a connected peer has not finished joining the cluster. A new DC delays planning for
-   * such peers, so that it can spread resources over all nodes. Joining takes one exchange of
-   * messages, or longer on busy hosts.
+   * True if a connected peer has not finished joining the cluster. A new DC waits for such peers
+   * before it plans, so that it can spread resources over all nodes. Joining normally takes one
+   * exchange of messages, but takes longer on busy hosts.
    */
   #isWaitingForJoins(nodes: readonly NodeStateWithoutDcOrders[], config: ClusterConfig): boolean {
     const peers = this.parts.leadership.mutualPeers();

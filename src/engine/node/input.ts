@@ -1,4 +1,4 @@
-/** The inputs that a driver passes to `Node.step`. */
+/** The inputs that the daemon or the simulator passes to the engine through `Node.step`. */
 import type { AgentTraitsMap, FinishedOperation } from "../executor/mod.ts";
 import type { ArbiterResponse } from "../arbiter/mod.ts";
 import type { FenceAgentResult } from "../fencing/mod.ts";
@@ -38,8 +38,8 @@ export type EngineInput =
   | { readonly kind: "wake"; readonly queued?: readonly ReceivedLinkDatagram[] }
   | { readonly kind: "datagram" } & ReceivedLinkDatagram
   /**
-   * Several local inputs, combined into one `Node.step` call. This saves time, because each call
-   * goes through all resources.
+   * Several local inputs that the engine handles in one step. This saves time, because every step
+   * iterates over all resources.
    */
   | { readonly kind: "batch"; readonly inputs: readonly EngineInput[] }
   | { readonly kind: "agentFinished" } & FinishedOperation
@@ -70,7 +70,10 @@ export type EngineInput =
   | { readonly kind: "watchdog"; readonly state: WatchdogDeviceStatus }
   /** The result of each check of this host's sbd daemon. */
   | { readonly kind: "sbd"; readonly reports: readonly SbdDaemonReport[] }
-  /** This node's external health checks have new results. */
+  /**
+   * New results of the health checks that this node runs over the network against services on other
+   * nodes.
+   */
   | { readonly kind: "externalChecks"; readonly report: StandbyHealthCheckReport }
   /**
    * The systemd units that are active or enabled on this host, and the virtual IPs that the host
@@ -159,7 +162,10 @@ export type AdminOrAgentRequest =
   | RuntimeSettingRequest
   | BanRequest
   | ClearBanRequest
-  /** Clears the record of a split brain; of all split brains if `unit` is null. */
+  /**
+   * Clears the record of a past split brain of the resource, group or clone `unit`. If `unit` is
+   * null, all such records are cleared.
+   */
   | { readonly kind: "acknowledge"; readonly unit: string | null }
   /** Changes nothing, and succeeds if a quorum is reachable. */
   | { readonly kind: "checkQuorum" }
@@ -221,13 +227,13 @@ export interface BanRequest extends BanScope, Expiring, Forced {
   readonly kind: "ban";
   readonly name: string;
   /**
-   * The ID of the ban. Null selects the generated ID `cli-ban-RESOURCE-on-NODE`, which is allowed
-   * only if the ban names exactly one node.
+   * The ID of the ban. If null, hb generates the ID `cli-ban-RESOURCE-on-NODE`, and the ban must
+   * name exactly one node.
    */
   readonly id: string | null;
   /**
-   * A precondition for a compare-and-swap update. If set, a ban with this ID must already exist and
-   * have this scope. If null, no ban with this ID may exist.
+   * A precondition for a compare-and-swap update. If it is a scope (nodes and role), a ban with
+   * this ID and scope must already exist. If it is null, no ban with this ID may exist.
    */
   readonly replaces?: BanScope | null | undefined;
   /** Checks the request locally and stores nothing. */
@@ -248,8 +254,8 @@ export interface ClearBanRequest {
    */
   readonly id: string | null;
   /**
-   * The phase of a two-phase removal of the ban; see lift_ban.ts. Two phases are used for a ban
-   * that applies to every node except those listed. DRBD's fence-peer handler creates such bans.
+   * The current phase, if the ban is removed in two phases (see lift_ban.ts). That is necessary for
+   * bans of the form "all nodes except these", which DRBD's fence-peer handler creates.
    */
   readonly stage?: "announce" | "commit" | undefined;
 }

@@ -69,8 +69,8 @@ export interface ConfigRolloutStatus {
   readonly installs:
     readonly (Omit<ConfigInstallResultRecord, "id"> & { readonly node: NodeName })[];
   /**
-   * The most recent configuration changes that were requested on this node. Each has the revision
-   * number that it proposed, in `number`.
+   * The most recent configuration changes that were requested on this node. `number` is the
+   * revision number that a change proposed for cluster.toml.
    */
   readonly changes: readonly (Pick<ConfigChangeOutcome, "state" | "why"> & {
     readonly id: string;
@@ -147,9 +147,9 @@ export class ConfigTransactions {
   }
 
   /**
-   * Whether this node is lastingly behind the committed cluster.toml: installing the file has
-   * failed, or has been pending for `deadtime`. The brief lag during a normal change is ignored, so
-   * that it does not cause a DC election.
+   * True if this node has failed to install the cluster's latest cluster.toml, or has not installed
+   * it within `deadtime`. A shorter delay is normal during a change, and must not cause a DC
+   * election.
    */
   staysBehind(now: Instant): boolean {
     this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;

@@ -1,9 +1,10 @@
 /**
  * Kills a program with all its descendants.
  *
- * A child may have left the process group, for example with setsid. So each run has a unique mark
- * in its environment, which its children inherit. Only a child that has cleared its environment
- * escapes. Source: proc(5), /proc/PID/environ.
+ * Killing the process group is not enough, because a child may have left it, for example with
+ * setsid. Each run of a program therefore gets a unique ID in an environment variable, which its
+ * children inherit. Only a child that has cleared its environment escapes. Source: proc(5),
+ * /proc/PID/environ.
  */
 
 /** The environment variable whose value identifies one run of a program and all its descendants. */

@@ -12,9 +12,9 @@ export type ShellScriptStdin = string | { readonly executable: true };
 
 export interface RootShell {
   /**
-   * Runs a script as root. The script appears in process lists and in sudo's log, so secrets belong
-   * in `input`. The script can compare `$input_bytes` with what it has read, to detect truncated
-   * input.
+   * Runs a script as root. Pass secrets in `input`, because the script itself appears in process
+   * lists and in sudo's log. The shell variable `$input_bytes` holds the size of `input`, so that
+   * the script can detect truncation.
    */
   readonly run: (script: string, input?: ShellScriptStdin) => Promise<ShellScriptResult>;
   readonly close: () => Promise<void>;
@@ -62,8 +62,8 @@ const RUN_AND_CLEAN_UP = `signals='HUP INT QUIT PIPE TERM'; trap : $signals; "$@
 trap '' $signals; rm -rf "$0"; exit $status`;
 
 /**
- * Opens a root shell, and may prompt for passwords on the terminal. @param destination an ssh
- * destination, or null for this host.
+ * Opens a root shell, and may prompt for passwords on the terminal.
+ * @param destination an ssh destination, or null for this host.
  */
 export async function openRootShell(
   destination: string | null,
@@ -99,7 +99,7 @@ export async function openRootShell(
  * when its standard input closes, so it does not outlive hb even if hb is killed.
  */
 async function connect(destination: string): Promise<Result<Login, string>> {
-  // A socket's path is limited to 107 bytes, which TMPDIR may exceed.
+  // Use /tmp instead of TMPDIR, which may be too long: a socket's path is limited to 107 bytes.
   const directory = await Deno.makeTempDir({ dir: "/tmp", prefix: "hb-ssh-" });
   const ssh = (...options: readonly string[]): readonly string[] => [
     ...["ssh", ...SSH_OPTIONS, "-S", `${directory}/socket`],

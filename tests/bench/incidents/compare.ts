@@ -1,6 +1,6 @@
 /**
- * `deno task bench incidents`: the client's downtime in common incidents, with the cluster that
- * `hb setup` builds, with keepalived and with Pacemaker. See docs/reference/benchmarks.md.
+ * `deno task bench incidents`: measures a client's downtime during common incidents. It compares
+ * keepalived, Pacemaker, and an hb cluster built by `hb setup`. See docs/reference/benchmarks.md.
  */
 import { parseArgs } from "node:util";
 import { findProgram, type HbExecutableArgv, sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
@@ -73,8 +73,8 @@ const applies = (incident: Incident, manager: ClusterManager): boolean =>
 let lastTurn: Promise<unknown> = Promise.resolve();
 
 /**
- * Runs `work` after all earlier calls have finished. Booting hosts uses every processor, so it must
- * not overlap another incident's measurement.
+ * Runs `work` after the work of all earlier calls has finished. This keeps the booting of hosts,
+ * which uses every processor, from distorting another incident's measurement.
  */
 function exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
   const turn = lastTurn.then(work);

@@ -1,6 +1,7 @@
 /**
- * The web site of the incident benchmark. On each host, nginx is a proxy for a local backend, which
- * it finds by name. The backend responds with the host's name, and no cluster manager controls it.
+ * The web site of the incident benchmark. On each host, nginx forwards requests to a local backend
+ * server, which it looks up by host name. The backend responds with the name of its host. No
+ * cluster manager controls the backend.
  */
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 

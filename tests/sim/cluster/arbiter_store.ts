@@ -22,8 +22,8 @@ export class ArbiterStore {
   }
 
   /**
-   * The node that holds the arbiter's vote, or null if none does. If the nodes use several etcd
-   * keys for the vote, the first key that is held counts.
+   * The node that has the arbiter's vote, or null if no node has it. If the vote is stored under
+   * several etcd keys, this is the owner of the first key that has an owner.
    */
   get holder(): string | null {
     return [...this.#votes.values()].find(({ holder }) => holder !== null)?.holder ?? null;

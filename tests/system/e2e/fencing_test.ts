@@ -30,8 +30,8 @@ import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding
 import { installPowerSwitch, type PowerSwitch } from "../../support/lab/power_switch.ts";
 
 /**
- * The maximum age of the last heartbeat at a crash: the keepalive interval plus a margin for
- * rounding.
+ * The longest time between a node's last heartbeat and its crash, in milliseconds. It is the
+ * keepalive interval plus a margin for rounding.
  */
 const KEEPALIVE = 210;
 /** The timeout of one call to the fence device. */
@@ -280,8 +280,8 @@ fencingScenario("hb fence powers a healthy node off and on again", {}, async (
     async () => (await nodeView(n2, "n1"))?.standing === "online",
   );
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-  // There may be more than one "off" call. If n1 was the DC when it was fenced, the next DC has no
-  // confirmation and fences it again.
+  // The device may get more than one "off" call. If n1 was the DC, the next DC does not know that
+  // fencing succeeded, and fences n1 again.
   const acts = power.calls.filter(({ action }) => action !== "status").map(({ action }) => action);
   assertEquals([acts.at(-1), new Set(acts)], ["on", new Set(["off", "on"])]);
 });

@@ -30,7 +30,10 @@ export class PidNamespace {
 
   constructor(private readonly node: LabNode) {}
 
-  /** Runs the script as PID 1 of the namespace, where it then stays to reap orphans. */
+  /**
+   * Runs the script as PID 1 of the namespace. That process then keeps running, to reap orphaned
+   * processes.
+   */
   start(script: string): void {
     const [program = "", ...args] = this.node.space.enter([
       "unshare",

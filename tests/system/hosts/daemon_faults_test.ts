@@ -1,5 +1,6 @@
 /**
- * Under systemd, a failed reload, restart or start never leaves resources running without a daemon.
+ * Tests failed reloads, restarts and starts of hb under systemd. None of them may leave resources
+ * running without a daemon.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
@@ -30,7 +31,7 @@ hostScenario(
     await n1.shell(`cp /root/good ${FILE} && systemctl reload hb`);
     assertEquals((await n1.status())?.rejected, []);
 
-    // This executable runs but rejects the file, like an older version.
+    // Replace hb with a script that acts like an older version: it runs, but rejects cluster.toml.
     await n1.shell(`mv ${HB} /root/hb`);
     await n1.write(HB, '#!/bin/sh\n[ "$1" = version ] || exit 78\n', 0o755);
     await assertReloadFails(n1, "New executable not loaded", "/root/hb");

@@ -1,4 +1,4 @@
-/** The DRBD warnings of `hb check`, with the real drbdadm. */
+/** Tests the warnings of `hb check` about DRBD, using the real drbdadm. */
 import { assertEquals } from "@std/assert";
 import { checkDrbd } from "../../../src/cli/check/drbd.ts";
 import { productionCliIo } from "../../../src/cli/production_io.ts";

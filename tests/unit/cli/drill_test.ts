@@ -65,8 +65,8 @@ function rehearsal(changes: Partial<UnescapedCliIo> = {}, first: StatusDocument 
   const io = fakeIo({
     changes: {
       confirm: () => true,
-      // hb drill's downtime measurement runs concurrently with the moves, so yield to the event
-      // loop.
+      // Yield to the event loop in every pause, so that the drill's downtime measurement can run
+      // during the moves.
       pause: async (length) => {
         await clock.pause(length);
         await new Promise((resolve) => setTimeout(resolve, 0));

@@ -1,6 +1,6 @@
 /**
- * Generates the lab's cluster.toml, with short timeouts and groups of a virtual IP and a web
- * server.
+ * Generates cluster.toml for the demo and test cluster. It has short timeouts, and each group
+ * consists of a virtual IP and a web server.
  */
 
 export interface LabResourceGroupOptions {

@@ -33,8 +33,8 @@ export interface NodeAssignmentScratchState {
   /** Cache for `groupNodesByAttributeValue`, by attribute name. */
   readonly nodeClasses: Map<string, Int32Array>;
   /**
-   * The number of times that this scheduler run has merged the node scores of colocated resources.
-   * The limit is `MAX_MERGES`.
+   * Counts how often this scheduler run has combined the node scores of colocated resources. The
+   * limit is `MAX_MERGES`.
    */
   merges: number;
 }
@@ -70,9 +70,11 @@ export function hasEligibleNode(a: NodeAssignmentScratchState, scores: Int32Arra
 }
 
 /**
- * Returns a mutable copy of a resource's node scores. Unless placement-strategy is `default`, it
- * also counts the copy with `recordScoreTableCopy`, because Pacemaker's tie-breaking node order
- * changes each time it copies its hash table of scores.
+ * Returns a mutable copy of a resource's node scores.
+ *
+ * Pacemaker breaks ties by the order of the nodes in a hash table, and that order changes with each
+ * copy. To reproduce this, `recordScoreTableCopy` records the copy. The `default` placement
+ * strategy does not need this.
  */
 export function copyNodeScores(
   { working }: NodeAssignmentScratchState,
@@ -88,10 +90,11 @@ export function replaceNodeScores(resource: Resource, scores: Int32Array): void 
 }
 
 /**
- * Returns a class number for each node index. Nodes with the same value of `attribute` share a
- * number, and so count as one location in a colocation. Values are case-insensitive, and all nodes
- * without the attribute share a number. Returns null for `#uname` and `#id`, which differ on every
- * node.
+ * Groups the nodes by their value of `attribute`, and returns a group number for each node index. A
+ * colocation treats the nodes of one group as one location.
+ *
+ * Values are case-insensitive, and all nodes without the attribute form one group. Returns null for
+ * `#uname` and `#id`, which differ on every node.
  */
 export function groupNodesByAttributeValue(
   a: NodeAssignmentScratchState,

@@ -26,8 +26,10 @@ type End =
 
 /**
  * Records that the action `first` must run before the action `then`. `flags` are bits of
- * `ORDERING_FLAGS`. Instead of an action, either argument may give a resource and a task name.
- * These are looked up once all actions exist, and match on every node. Source: pcmk__new_ordering.
+ * `ORDERING_FLAGS`. Source: pcmk__new_ordering.
+ *
+ * Either action may be given as a resource and a task name. The matching actions, on any node, are
+ * looked up after all actions have been created.
  */
 export function addActionOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
   if (flags === ORDERING_FLAGS.none) return;

@@ -31,7 +31,7 @@ export const ORDERING_FLAGS = {
   impliesThen: 1 << 4,
   /**
    * Pacemaker's `pe_order_implies_then_on_node`: if the earlier action is required, so is the later
-   * one, but only for clone instances on the earlier action's node.
+   * one. This applies only to clone instances on the same node as the earlier action.
    */
   impliesThenThere: 1 << 5,
   /**
@@ -67,8 +67,8 @@ export const ORDERING_FLAGS = {
    */
   showsFirst: 1 << 12,
   /**
-   * Pacemaker's `pe_order_implies_then_printed`: if the earlier action is required, the later one
-   * enters the plan even if it is optional.
+   * Pacemaker's `pe_order_implies_then_printed`: if the earlier action is required, the plan
+   * includes the later action, even an optional one.
    */
   showsThen: 1 << 13,
   /**

@@ -1,4 +1,7 @@
-/** Changes fencing levels. Unlike Pacemaker, hb gives every device of a node exactly one level. */
+/**
+ * Edits the fencing levels in cluster.toml. Unlike in Pacemaker, each device that can fence a node
+ * belongs to exactly one of that node's levels.
+ */
 import type { XmlElement } from "../../cib/mod.ts";
 import { expandFencingLevel } from "../pacemaker/fence_levels.ts";
 import type { CibChange } from "./cib_change.ts";

@@ -136,7 +136,10 @@ export class FencingSimulation {
     this.fencer.drop(node);
   }
 
-  /** Exchanges fence orders and reports between the DC and the nodes until nothing changes. */
+  /**
+   * Passes the DC's fencing commands to the nodes, and their results back to the DC, until nothing
+   * changes.
+   */
   #settle(): void {
     for (let news = true; news;) {
       for (const node of this.members) this.fencer.confirm(node, this.#executorOf(node).report);

@@ -138,7 +138,8 @@ Deno.test("invalid or oversized attribute names and values are refused", () => {
     for (const value of ["\x00", "\x1b[2J", "\x08", "\udfff"]) {
       assertEquals(ask("x", value, scope), false, JSON.stringify(value));
     }
-    // Pacemaker accepts these values. Control characters are escaped on output.
+    // hb accepts these unusual values because Pacemaker does. It escapes their control characters
+    // when it prints them.
     for (const value of ["", "a\n\tb", "\x9b2J", "\u202e"]) {
       assertEquals(ask("x", value, scope), true, JSON.stringify(value));
     }

@@ -1,6 +1,6 @@
 /**
- * crm_mon's options and rare states. tests/system/e2e/status_commands_test.ts compares it with
- * Pacemaker.
+ * Tests the options of hb's crm_mon, and its output for rare states.
+ * tests/system/e2e/status_commands_test.ts compares the output with Pacemaker's.
  */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { asUnitName } from "../../../../src/model/mod.ts";
