@@ -80,9 +80,9 @@ function judgeMove(
   const asked = before.snapshot.units.find((one) => one.name === name);
   const failedBefore = asked === undefined ? 0 : lastFailureBeside(asked, from);
   /**
-   * The nodes on which the resource was active before the move. Activity on these nodes does not
-   * show that the move has begun. The resource may still be stopping there, or the node's report
-   * may be late.
+   * The nodes on which the resource was already active before the move. If the status shows the
+   * resource on one of them, that does not mean that the move has begun. The resource may still be
+   * stopping there, or the node's report may be outdated.
    */
   let leftOvers = asked === undefined ? [] : nodesRunning(asked, before);
   return (document) => {

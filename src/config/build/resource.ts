@@ -86,8 +86,9 @@ const buildOnFail = (
   );
 
 /**
- * Returns the actions that can run on this resource; for example, promote requires a promotable
- * clone. [defaults] and templates may contain settings for actions that do not apply.
+ * Returns the actions that can run on this resource. For example, promote can run only in a
+ * promotable clone. The resource may inherit settings for other actions from [defaults] or a
+ * template, and those settings do not apply.
  */
 function applicableActions(
   resource: ResourceMergedWithTemplate,

@@ -1,7 +1,7 @@
 /**
- * Compares two configurations. All nodes must apply a change to the quorum settings together; each
- * node applies other changes as soon as it loads its file. The daemon classifies changes by the
- * same rules.
+ * Compares two configurations and sorts the changes into two classes, by the same rules as the
+ * daemon. All nodes must apply changes to the quorum settings together. Each node applies the other
+ * changes as soon as it loads its file.
  */
 import {
   type ClusterConfig,
@@ -201,8 +201,9 @@ function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly str
 const TIMES: readonly string[] = ["keepalive", "warntime", "deadtime", "initdead", "failbackDelay"];
 
 /**
- * The label that a list of changes shows for a `ClusterConfig` field, where it differs from the
- * field's name. An empty label means that the changed keys are shown without a prefix.
+ * Maps a `ClusterConfig` field to its label in the list of configuration changes. Other fields are
+ * labelled with their own key in cluster.toml. An empty label means that the changed keys are
+ * listed without a prefix.
  */
 const TABLES: Readonly<Record<string, string>> = {
   heartbeat: "[compat]",

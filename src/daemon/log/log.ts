@@ -71,7 +71,8 @@ globalThis.addEventListener("unload", () => {
 type WriteLine = (wall: WallTime, level: LogLevel, text: string) => void;
 
 /**
- * Uses the raw message and bypasses logtape's placeholders, because a message may contain braces.
+ * Wraps `writeLine` as a sink for the LogTape library. The sink writes the raw message, because
+ * LogTape would interpret braces in it as placeholders.
  */
 function toSink(writeLine: WriteLine): Sink {
   return ({ timestamp, level, rawMessage }: LogRecord) => {

@@ -75,10 +75,11 @@ export class PeerGenerationVerifier {
   }
 
   /**
-   * Decides whether to trust a message from a peer's new generation. The message must prove that it
-   * is not a replay. If another generation of that peer is still alive, the new one must also name
-   * it as its predecessor.
-   * @param maxAge the maximum age of this node's message that the peer acknowledges.
+   * Decides whether to trust a message from a peer's newly started daemon. The message must prove
+   * that it is not a replay. If an earlier daemon of that peer still counts as alive, the message
+   * must also name that daemon as its predecessor.
+   * @param maxAge the peer can give this proof by acknowledging a message that this node sent at
+   * most `maxAge` ms ago.
    */
   check(
     received: ReceivedDatagram,

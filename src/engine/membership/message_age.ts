@@ -1,13 +1,14 @@
 /**
  * Estimates how old a message is on arrival, without synchronized clocks. The network or an
- * attacker can delay a message, and an old one does not show that its sender is alive.
+ * attacker can delay a message, and an old message does not prove that its sender is still alive.
  *
  *     offset = local clock − sender's timestamp = clock difference + transit time
  *     age    = offset − smallest recent offset
  *
- * The smallest offset may rise slowly, to allow for clock drift. It rises immediately if an echo
- * proves that the message is newer, for example after a pause in which the sender's clock stood
- * still.
+ * The smallest offset may rise slowly, to allow for clock drift. It can also jump. A message cannot
+ * be older than the message from this node that it acknowledges. If the estimate contradicts this,
+ * the smallest offset is corrected immediately. This happens, for example, after the sender's clock
+ * was paused.
  */
 import { type Instant, type Millis, millisBetween } from "../../model/mod.ts";
 import type { ReceivedDatagram } from "../wire/mod.ts";

@@ -47,7 +47,10 @@ export interface NodeEntriesInput {
   readonly config: ClusterConfig;
   /** The nodes that are being added by a configuration change in which this node takes part. */
   readonly added: readonly NodeName[];
-  /** True if the node's final report shows no resource that would require fencing. */
+  /**
+   * Returns true if the last report that the node sent before it left shows no resource that would
+   * require fencing.
+   */
   readonly hasLeftCleanly: (node: NodeName) => boolean;
 }
 
@@ -62,8 +65,8 @@ const GRACE_FRACTION = 0.25;
 
 export class NodeEntries {
   /**
-   * The record of each peer. The object is replaced on each change and never mutated, so callers
-   * can compare it by identity.
+   * For each peer, its last generation and how that generation ended. The object is replaced on
+   * each change and never mutated, so callers can compare it by identity.
    */
   #entries: PeerGenerationRecordsByNode;
   /**
@@ -264,8 +267,9 @@ export class NodeEntries {
   }
 
   /**
-   * Marks a peer as shut down or fenced, based on the members' reports. It is enough that one
-   * member has verified this, or that sufficiently many nodes have it on record.
+   * Marks a peer as shut down or fenced, based on the members' reports. One report is enough if its
+   * sender knows that the peer has not rejoined since. Without such a report, enough nodes must
+   * have the same record that one of them would have noticed the peer's return.
    */
   #adopt(
     node: NodeName,

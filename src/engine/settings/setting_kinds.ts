@@ -50,8 +50,9 @@ const GENERATION_CODEC: RuntimeSettingValueCodec<number> = {
 };
 
 /**
- * Wraps the codec of a setting's value so that it also stores a generation number. The number
- * identifies the daemon that accepted the administrator's command; see `fence_requests.ts`.
+ * Extends a codec so that it encodes a pair: the setting's value and a generation number. The
+ * generation identifies the daemon that accepted the administrator's command. See
+ * `fence_requests.ts`.
  */
 const withRequester = <Value>(
   first: RuntimeSettingValueCodec<Value>,
@@ -247,8 +248,8 @@ export const RUNTIME_SETTING_KINDS = {
         : null,
   ),
   /**
-   * The resources that a node may keep running after its lease expires, such as unmanaged ones; see
-   * `exemptions.ts`.
+   * The resources that a node may keep running after its lease expires, for example unmanaged
+   * resources. See `exemptions.ts`.
    */
   exemption: new RuntimeSettingDefinition<[NodeName, string], string>(
     "exemption/NODE/PART",
@@ -292,7 +293,8 @@ export function describeRuntimeSettingChange(key: string, text: string | null): 
     const description = kind.describe(key, text);
     if (description !== undefined) return description;
   }
-  // Release 0.1.0 distributed cluster.toml in these settings, and saved states still contain them.
+  // Do not log these obsolete settings. Release 0.1.0 used them to distribute cluster.toml, and
+  // saved state files still contain them.
   if (/^(given|givenText|verdict|applied)(\/|$)/.test(key)) return null;
   return `${key} (a setting of a newer hb version) is ${text ?? "not set"}`;
 }

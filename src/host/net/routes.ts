@@ -34,8 +34,8 @@ const RTA_ENCAP = 22;
 const RTNH_F_ONLINK = 4;
 
 /**
- * The route attributes that hb's copy of the default route keeps from the original. RTA_METRICS
- * includes the MTU.
+ * hb copies the default route to change its source address. These are the attributes that the copy
+ * keeps from the original route. RTA_METRICS includes the MTU.
  */
 const INHERITED = [
   RTA_OIF,
@@ -54,10 +54,11 @@ interface DefaultRoute {
 }
 
 /**
- * Makes `source` the source address of traffic over the interface's default route. To do so, it
- * prepends a copy of that route with the new source, as `ip route prepend` does. The kernel removes
- * the copy when the address is removed. The original route is never changed, so it survives even if
- * hb crashes.
+ * Makes `source` the source address of traffic that uses the interface's default route.
+ *
+ * The function inserts a copy of the route with the new source before the original, as `ip route
+ * prepend` does. The kernel deletes the copy when the address is removed. The original route is
+ * never changed, so it stays intact even if hb crashes.
  *
  * @returns false if the interface has no default route.
  */
@@ -92,8 +93,8 @@ export function setDefaultRouteSource(index: number, source: number): Result<boo
 }
 
 /**
- * The routing protocol number with which hb marks its routes. No routing protocol uses this number,
- * so hb cannot delete one of the host's own routes by mistake.
+ * The value of the route's protocol field that marks a route as added by hb. No routing protocol
+ * uses this number, so hb cannot mistake one of the host's routes for its own and delete it.
  */
 const RTPROT_HB = 104;
 const RT_SCOPE_LINK = 253;

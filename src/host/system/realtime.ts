@@ -1,10 +1,10 @@
 /**
- * Keeps heartbeats on time on a busy host. The daemon gets real-time priority, its code is locked
- * in memory, and the OOM killer prefers other processes.
+ * Keeps heartbeats on time on a busy host. This module gives the daemon real-time priority, locks
+ * its code in memory, and makes the OOM killer prefer other processes.
  *
- * mlockall is not used: V8 releases memory with a call that fails on locked pages, and then aborts,
- * sometimes only after minutes. So only mapped files, the C heap and the stack are locked. The
- * systemd unit protects V8's heap from swapping (MemorySwapMax=0).
+ * Only mapped files, the C heap and the stack are locked. mlockall would also lock V8's heap, but
+ * V8 releases memory with a system call that fails on locked pages. V8 then aborts, sometimes only
+ * after minutes. hb's systemd unit keeps V8's heap out of swap instead (MemorySwapMax=0).
  */
 import { cInt, cString, lastSystemError, libc, O_CLOEXEC, O_WRONLY } from "./libc.ts";
 
@@ -54,11 +54,14 @@ const threadIds = (): readonly number[] =>
   });
 
 /**
- * Gives all present and future threads real-time priority. Returns null, or a warning.
+ * Gives all present and future threads real-time priority. Returns null on success, or a warning.
  *
- * Each asynchronous file operation takes a lock that the runtime's worker threads share. A worker
- * with ordinary priority would block the engine until it gets a processor (priority inversion).
- * Children would inherit the priority too, so the daemon starts them only with `process/child.ts`.
+ * Deno's worker threads need the priority too, because each asynchronous file operation takes a
+ * lock that they share. A normal-priority worker that holds the lock while it waits for a CPU would
+ * block the main thread (priority inversion).
+ *
+ * Child processes must not inherit the priority, so the daemon starts them only through
+ * `process/child.ts`.
  */
 export function enableRealtimePriority(): string | null {
   isRealtime = setRealtime(0);
@@ -103,7 +106,7 @@ async function readRange(
     using file = await Deno.open(path);
     await file.seek(offset, Deno.SeekMode.Start);
     for (let at = start; at < end;) {
-      // The length is limited to the range, because a lock beyond it would fail.
+      // Do not read past the end of the mapped range, because locking memory beyond it would fail.
       const read = await file.read(buffer.subarray(0, Number(end - at)));
       if (read === null) break;
       libc().mlock2(at, BigInt(read), 0);

@@ -94,8 +94,8 @@ export class BanChecker {
 
   /**
    * Throws if a resource starts on a node from which it is banned. The check is skipped for one
-   * deadtime after a runtime setting changes, because the DC may have ordered the start before the
-   * ban.
+   * deadtime after a runtime setting changes. In that period, the node may still execute a start
+   * that the DC requested before the ban.
    */
   checkStart(node: NodeName, resource: ResourceId): void {
     const { now, config } = this.cluster;

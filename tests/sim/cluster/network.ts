@@ -74,8 +74,8 @@ export class SimulatedNetwork {
   /** Reduces the rates of lost and late datagrams to the usual level. */
   restoreUsualConditions(): void {
     const { loss, late = 0 } = this.conditions;
-    // Limit the rate of late datagrams too, because one that arrives after deadtime is effectively
-    // lost.
+    // Limit late datagrams as well as lost ones. A datagram that arrives after deadtime has the
+    // same effect as a lost one.
     this.conditions = {
       ...this.conditions,
       loss: Math.min(loss, USUAL_LOSS),

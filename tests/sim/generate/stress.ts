@@ -1,7 +1,8 @@
 /**
- * Generates two stress workloads. `harsh` extends the general `world` workload with more packet
- * loss, up to 5% clock drift, and two links that fail independently. `many` has up to 32 nodes and
- * few faults.
+ * Generates two stress workloads for the simulator:
+ * - `harsh` is the general-purpose workload (`world`) with more packet loss, up to 5% clock drift,
+ *   and two links that fail independently.
+ * - `many` has up to 32 nodes and few faults.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { asLinkName, asNodeName, type Millis } from "../../../src/model/mod.ts";

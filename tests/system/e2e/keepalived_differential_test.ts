@@ -107,8 +107,9 @@ async function inject({ lab, start, stop }: Cluster, fault: KeepalivedFault): Pr
 }
 
 /**
- * Describes where the addresses are: "n1", "none", "n1+n2" for a split brain, or "n1/n2" for a
- * divided sync group.
+ * Describes which hosts have the virtual IPs, for example "n1" or "none". "n1+n2" means that both
+ * hosts have the same address (split brain). "n1/n2" means that the addresses of a sync group are
+ * on different hosts.
  */
 function placement({ lab }: Cluster, addresses: readonly string[]): string {
   const hosts = addresses.map((address) =>

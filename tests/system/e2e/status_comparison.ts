@@ -17,8 +17,9 @@ export interface RecordedCluster {
 }
 
 /**
- * A command that prints only the `CLUSTER ...` summary line of `crm_mon -s`. The rest of its result
- * is not compared, because `crm_mon -s` is broken as a Nagios plugin in Pacemaker 2.1.5.
+ * A command that prints only the `CLUSTER ...` summary line of `crm_mon -s`. Other output and the
+ * exit status are not compared, because the Nagios plugin behavior of `crm_mon -s` is broken in
+ * Pacemaker 2.1.5.
  */
 const SIMPLE = "crm_mon -s 2>&1 | grep -o 'CLUSTER.*'";
 const IN_EVERY_STATE = ["crm_mon -1rfA", SIMPLE, "pcs status xml", "pcs status"];

@@ -25,8 +25,9 @@ export const PACKAGE_PATH = "/root/package";
 const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-debian)";
 
 /**
- * The rpm commands. They use `--nodeps` because the hosts run Debian, so rpm's database lacks the
- * dependencies. The scriptlets run without a network, as with the unshare plugin of rpm 4.20.
+ * The rpm commands. They use `--nodeps`, because the test hosts run Debian and their rpm database
+ * lists no dependencies as installed. `unshare --net` runs the install scriptlets without a
+ * network, as the unshare plugin of rpm 4.20 does.
  */
 export const RPM_PACKAGE_MANAGER: PackageManager = {
   name: "rpm",

@@ -157,7 +157,8 @@ linksTest(
   async ({ spaces, one, two }) => {
     await spaces.sh([
       "ip -n one addr add 10.0.0.9/24 dev eth0",
-      // The kernel uses a deprecated address as the source only if a socket binds to it.
+      // `preferred_lft 0` marks fd00::9 as deprecated. The kernel therefore uses it as a source
+      // address only for sockets that bind to it.
       "ip -n one addr add fd00::1/64 dev eth0 nodad",
       "ip -n one addr add fd00::9/64 dev eth0 nodad preferred_lft 0",
       "ip -n two addr add fd00::2/64 dev eth0 nodad",

@@ -37,7 +37,10 @@ export interface AgentParameter {
   readonly reloadable: boolean;
   /** The value must be redacted in output (Pacemaker: `private`). */
   readonly secret: boolean;
-  /** OCF 1.1 marks this with `deprecated`. For older agents it is inferred from the description. */
+  /**
+   * True if the parameter is deprecated. OCF 1.1 agents declare this with `deprecated`. For older
+   * agents, hb infers it from the parameter's description.
+   */
   readonly deprecated: boolean;
   /**
    * The parameter's former name, which the agent still accepts (fence-agents: `obsoletes`). Empty

@@ -35,9 +35,9 @@ export function shellScriptForSystemdOperation(
 }
 
 /**
- * Marker lines that hb's systemctl shell scripts print for hb to parse. The scripts print a
- * human-readable line after each marker, because hb shows the last line of output as the reason for
- * a failure.
+ * Machine-readable lines that the systemctl shell scripts print for hb to parse. Each is followed
+ * by a human-readable line, because hb shows a script's last line of output as the reason for a
+ * failure.
  */
 const NO_RESPONSE = "Responding=no";
 const RESTARTED_STRAY = "RestartedStray=yes";
@@ -208,13 +208,15 @@ esac
 `;
 
 /**
- * A shell snippet that starts the systemd unit. It prints a hint if systemd refused the start
- * because of the unit's start rate limit. hb's drop-in disables that limit
- * (`daemon/agent/unit_overrides.ts`), but another drop-in can enable it again.
+ * A shell snippet that starts the systemd unit, and prints a hint if the unit's start rate limit
+ * refused the start. hb's drop-in disables that limit (`daemon/agent/unit_overrides.ts`), but
+ * another drop-in can enable it again.
  *
- * After such a refusal, systemd's `Result` property may still show an earlier failure. So the
- * snippet also assumes a refusal if the unit went from "failed" directly to "failed" again. The
- * only other cause of that transition is `Result=resources`, which the snippet excludes.
+ * The snippet detects such a refusal in two ways:
+ * - systemd's `Result` property names the start limit. This is not reliable, because `Result` may
+ *   still show an earlier failure.
+ * - The unit's state changed from "failed" directly to "failed". The only other cause of this
+ *   change is `Result=resources`, which the snippet rules out.
  */
 const START = `run_job || {
   read_state
@@ -281,9 +283,9 @@ trap 'kill $!' EXIT
 `;
 
 /**
- * Stops the unit and kills surviving processes, because they may hold the service's port or write
- * to its disk. systemctl exits with 5 if the unit is not loaded; the unit's state then decides the
- * result.
+ * A shell snippet that stops the systemd unit and kills its surviving processes. Such processes
+ * could keep the service's port open or write to its disk. If systemctl exits with 5 (unit not
+ * loaded), the snippet reads the unit's state to decide whether the stop succeeded.
  */
 const STOP = `find_group || { read_state; find_group; }
 while :; do

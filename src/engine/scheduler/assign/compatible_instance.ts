@@ -1,4 +1,7 @@
-/** Finds the clone instance that pairs with another resource, as interleaving requires. */
+/**
+ * Finds the clone instance that is on the same node as another resource. Interleaved clones use
+ * this to pair their instances.
+ */
 import {
   type ChildResource,
   type Clone,

@@ -33,9 +33,10 @@ export function addNodeCapacity(capacity: Map<string, number>, used: Amounts): v
 /**
  * Bans the resource from nodes with too little capacity. Source: pcmk__ban_insufficient_capacity.
  *
- * Normally a node must fit the resource and all resources colocated with it, and the result is
- * null. If no node fits them all, a node needs to fit only the resource itself. The result is then
- * the node with the most free capacity.
+ * A node normally needs capacity for the resource and for all resources colocated with it. If no
+ * node has that much, a node needs capacity only for the resource itself.
+ *
+ * @returns null in the normal case, and the node with the most free capacity in the fallback case.
  */
 export function banNodesWithoutCapacity(
   a: NodeAssignmentScratchState,

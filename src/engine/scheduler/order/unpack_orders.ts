@@ -1,6 +1,6 @@
 /**
- * Turns order constraints, including those with resource sets, into orderings
- * (pcmk__unpack_ordering).
+ * Turns order constraints, including those with resource sets, into dependencies between actions.
+ * Source: Pacemaker's pcmk__unpack_ordering.
  */
 import type {
   ConstraintResourceSet,
@@ -23,8 +23,10 @@ import {
 type Kind = OrderConstraint["kind"];
 
 /**
- * `one-way` is an asymmetrical constraint. `symmetric` and `inverse` are the forward and reverse
- * directions of a symmetrical one.
+ * The direction of an order constraint that is being processed:
+ * - `one-way`: the only direction of an asymmetrical constraint.
+ * - `symmetric`: the forward direction of a symmetrical constraint.
+ * - `inverse`: the reverse direction of a symmetrical constraint.
  */
 type Symmetry = "one-way" | "symmetric" | "inverse";
 
@@ -112,8 +114,10 @@ function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
 
 /**
  * Returns how many instances of the clone `first` must be runnable before the dependent action may
- * run. This is clone-min if that is set, or 1 if require-all is false. Otherwise it is 0, which
- * means no minimum.
+ * run:
+ * - clone-min, if it is set;
+ * - otherwise 1, if require-all is false;
+ * - otherwise 0, which means that no instance count applies.
  */
 function enoughInstances(first: Resource, order: OrderConstraint): number {
   if (first.kind !== "clone") return 0;
@@ -245,8 +249,9 @@ function orderBetween(
 }
 
 /**
- * Returns the members of a resource set that need an ordering with the neighbouring set. For a
- * sequential set, this is only the first or the last member. For any other set, it is all members.
+ * Returns the members of a resource set that must be ordered relative to the adjacent set. In a
+ * sequential set, only the first or the last member is needed, as `end` selects. In any other set,
+ * all members are needed.
  */
 function ends(set: OrderedSet, end: "first" | "last"): readonly Resource[] {
   if (!set.input.orderedByEnds) return set.members;

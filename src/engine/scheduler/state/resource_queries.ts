@@ -57,11 +57,11 @@ export const isResourceOrChildBlocked = (resource: Resource): boolean =>
   (resource.kind !== "primitive" && resource.children.some(isResourceOrChildBlocked));
 
 /**
- * Returns the resource's current node, or null if it is inactive. If it is active on several nodes,
- * the first applicable choice is returned (source: pe__find_active_on):
- * - the source node of an unfinished live migration;
- * - the first clean online node, if the resource does not require fencing;
- * - the first node.
+ * Returns the resource's current node, or null if it is inactive. If the resource is active on
+ * several nodes, the first matching rule picks the node (source: pe__find_active_on):
+ * - During an unfinished live migration, the source node.
+ * - If the resource does not require fencing, the first node that is online and not unclean.
+ * - The first node in `runningOn`.
  */
 export function currentNodeOf(resource: Resource): SchedulerNode | null {
   const { runningOn } = resource;

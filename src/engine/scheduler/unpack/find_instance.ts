@@ -40,10 +40,14 @@ function zeroth(working: WorkingSet, recorded: string) {
 }
 
 /**
- * Chooses the instance of an anonymous clone that represents this node's operation history. The
- * order of preference is: the instance active on this node, an inactive instance, a new orphan
- * instance. The instances are interchangeable, so their numbers matter only within this scheduler
- * run. Source: find_anonymous_clone.
+ * Chooses the instance of an anonymous clone to which this node's operation history is assigned.
+ * The choices are, in order of preference:
+ * - the instance that is active on this node;
+ * - an inactive instance;
+ * - a new orphan instance, beyond clone-max.
+ *
+ * The instances are interchangeable, so their numbers matter only within this scheduler run.
+ * Source: Pacemaker's find_anonymous_clone.
  */
 function instanceOn(
   working: WorkingSet,
@@ -77,8 +81,9 @@ function instanceOn(
 }
 
 /**
- * Whether assigning this history to the instance would tie the instance to an offline or unclean
- * node, although a healthy node could start it.
+ * Returns true if the clone instance should not be given the operation history of `node`. That is
+ * the case if the node is offline or unclean, and the instance could instead start on a healthy
+ * node.
  */
 function isWasted(
   working: WorkingSet,

@@ -212,7 +212,8 @@ const escape = (value: string): string =>
   );
 
 /**
- * Escapes a non-printable byte as Pacemaker's C code does, including the sign extension of `char`.
+ * Escapes a non-printable byte in octal, as Pacemaker's C code does. Bytes above 127 are
+ * sign-extended to 32 bits, because that code uses a signed `char`.
  */
 const octal = (byte: number): string =>
   `\\${(byte > 127 ? 0x1_0000_0000 - 256 + byte : byte).toString(8).padStart(3, "0")}`;

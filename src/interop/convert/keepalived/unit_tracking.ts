@@ -30,8 +30,8 @@ export function checksTrackedByVrrpUnit(
 }
 
 /**
- * Returns the checks that keepalived applies without a `track_interface` line: those of the
- * instance's interface and of its addresses' interfaces.
+ * Returns the interface checks that keepalived performs even without a `track_interface` line. They
+ * cover the VRRP instance's own interface and the interfaces of its virtual IPs.
  */
 function implicitlyTracked(instance: VrrpInstance): readonly VrrpTrackedCheck[] {
   const { host, directives, addresses } = instance;

@@ -153,9 +153,9 @@ export class Heartbeat3MemberEngine {
       isAutoFailback: () => this.#config.autoFailback,
     };
     this.#takeover = new TakeoverClass(host, this.#groups, () => this.#lines);
-    // Ignore past deadlines, which would cause a busy loop. If a deadline has passed and its work
-    // is not done, that work is waiting for another condition. The condition is checked again with
-    // every heartbeat that this node sends.
+    // Ignore deadlines that have already passed, because they would cause a busy loop. Work that is
+    // still pending after its deadline is waiting for some other condition. This node rechecks such
+    // work whenever it sends a heartbeat.
     const ahead = (at: Instant) => at > this.#now ? at : NEVER;
     this.#deadlines = new ComponentDeadlines({
       keepalive: () => this.#nextHeartbeatAt,
@@ -189,9 +189,9 @@ export class Heartbeat3MemberEngine {
   }
 
   /**
-   * Whether this node may assign the virtual IP `id` to itself. The peer may have taken over while
-   * this daemon was stalled, and Heartbeat 3 has no leases to rule that out. So after a stall this
-   * returns false for one `deadtime`, which gives the peer time to announce a takeover.
+   * Returns true if this node may assign the virtual IP `id` to itself. After this daemon has
+   * stalled, the result is false for one `deadtime`. The peer may have taken over during the stall,
+   * because Heartbeat 3 has no leases. The wait gives the peer time to report that takeover.
    */
   mayClaimAddress(id: ResourceId, now: Instant): boolean {
     return this.#phase === "joined" && !this.#isLate(now) &&

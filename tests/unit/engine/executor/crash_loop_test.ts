@@ -1,6 +1,6 @@
 /**
- * hb disables systemd's start limit for the services that it manages, so the fail count must end a
- * crash loop.
+ * Tests that hb's fail count ends the crash loop of a systemd service. systemd cannot end it,
+ * because hb disables the start rate limit of the services that it manages.
  */
 import { assertEquals } from "@std/assert";
 import { asInstant, asResourceId, INFINITY } from "../../../../src/model/mod.ts";

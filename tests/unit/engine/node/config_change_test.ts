@@ -1,6 +1,6 @@
 /**
- * Changes of the quorum configuration that are reloaded node by node, with and without link
- * failures.
+ * Tests changes to the quorum configuration that the nodes reload one at a time, with and without
+ * link failures.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
@@ -63,9 +63,9 @@ for (const [what, shape, change] of CHANGES) {
         if (shape.nodes === 2) cluster.splitBrains.length = 0;
         cluster.rig.run(40_000);
         if (shape.nodes > 2) assertEquals(cluster.splitBrains, []);
-        // Require a running resource only if the change had time to complete. During the change,
-        // quorum needs a majority of both the old and the new configuration, and a partition may
-        // leave no side with both.
+        // Assert that a resource runs only if the configuration change had time to complete. An
+        // unfinished change requires a majority in both the old and the new configuration. After a
+        // network partition, neither side may have both majorities.
         if (wait > 0) assert(cluster.rig.names.some((name) => cluster.rig.runsOn(name).length > 0));
       });
     }
@@ -286,8 +286,8 @@ Deno.test("if a node missed a change of the quorum settings, it starts no resour
 Deno.test("if a node reverts new quorum settings after all nodes have loaded them, its peers still activate the new settings", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, config, activeNode, others } = cluster;
-  // Choose a node other than the DC to miss messages. The DC must stay connected, so that it can
-  // see that all nodes have loaded the change.
+  // The node `one` will miss messages, and must not be the DC. The DC has to stay connected, so
+  // that it sees that all nodes have loaded the change.
   const { coordinator } = rig.daemons.get(activeNode)!.node.snapshot(rig.now);
   const [one, other] = others[0] === coordinator ? others.toReversed() : others;
   const file = { ...config, ...SLOW };

@@ -1,6 +1,6 @@
 /**
- * The outbox, which sends a node's messages: oversized messages, requests for missing reports, and
- * the number of messages sent.
+ * Tests the outbox, which sends a node's messages. The tests cover oversized messages, requests for
+ * missing reports, and the number of messages sent.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
@@ -158,8 +158,8 @@ Deno.test("a node reports an operation as pending only if the operation is slow"
     rig.steps.length = 0;
     const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
     assertEquals(rig.sendRequest(N1, { kind: "move", unit: asUnitName("web"), to: N2 }), null);
-    // If n1 is the DC, it has already sent a report that shows the first stop as pending. Clear the
-    // recorded messages, so that the count below excludes that report.
+    // If n1 is the DC, it has already sent a report that shows the first stop as pending. This
+    // report must not be counted, so clear the recorded messages.
     if (dc === N1) rig.steps.length = 0;
     rig.run(1000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);

@@ -58,7 +58,10 @@ Deno.test("haveCommonProtocolLevel is true only if two ranges of protocol levels
   }));
 });
 
-/** Connected `MessageCodec`s that trust every sender without a replay check. */
+/**
+ * A test cluster that consists of one `MessageCodec` per node. The codecs trust every sender
+ * without a replay check.
+ */
 class CodecCluster {
   readonly #codecs = new Map<NodeName, MessageCodec>();
 

@@ -1,9 +1,11 @@
 /**
- * The last stage of planning. It checks the finished plan against the unmodified cluster state: no
- * action may start or promote a resource on more nodes than its limit allows.
+ * A safety check that is the last stage of planning. It verifies that no action starts or promotes
+ * a resource on more nodes than allowed. It uses the original cluster state, not the version that
+ * earlier stages have adjusted.
  *
- * A violation is a bug in an earlier stage, and the tests and the simulator assert that none
- * occurs. In production the check withholds the action and reports the resource as blocked.
+ * A violation indicates a bug in an earlier stage, so the tests and the simulator assert that there
+ * is none. In production, the check removes the action from the plan and reports the resource as
+ * blocked.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import type { ClusterNodeState, DispatchedActionName, NodeName } from "../../../../model/mod.ts";
@@ -23,8 +25,7 @@ import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.t
 type Rules = Pick<LiveClusterSchedulerInput, "limitOf" | "fencing">;
 
 /**
- * Maps each kind of action that activates or promotes a resource to the kinds of action that
- * reverse it.
+ * Maps each action that starts or promotes a resource on a node to the actions that undo it there.
  */
 const UNDONE_BY: Partial<Record<DispatchedActionName, readonly DispatchedActionName[]>> = {
   start: ["stop", "migrate_to"],
