@@ -31,8 +31,8 @@ export interface Command {
    */
   readonly operands: string;
   /**
-   * The minimum number of operands. Set it if an option can replace operands that the usage shows
-   * as required.
+   * The minimum number of operands. By default, it is the number of operands that the usage shows
+   * as required. Set a lower number if an option can replace an operand.
    */
   readonly fewest?: number;
   /** The command's one-line description in the help. It starts with a verb and has no full stop. */
@@ -66,7 +66,10 @@ export interface CommandWithHeading extends Command {
   readonly heading: string;
 }
 
-/** Access to all commands, for the commands that document or call others. */
+/**
+ * The registry of all hb commands. A command uses it to print help for other commands or to run
+ * them.
+ */
 export interface CommandRegistry {
   /** Loads all commands, in the order in which the help lists them. */
   readonly all: () => Promise<readonly CommandWithHeading[]>;

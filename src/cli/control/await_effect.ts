@@ -138,7 +138,10 @@ export interface ControlRequestToAwait {
   readonly body: unknown;
   /** The message to print with `--no-wait`. */
   readonly asked: string;
-  /** True if this node can observe the request's effect even without quorum. */
+  /**
+   * True if the local node can confirm the request's effect without quorum. By default, the command
+   * keeps waiting while the node has no quorum.
+   */
   readonly isLocal?: boolean;
   /**
    * The resources, groups or clones that the request acts on. The command uses them to fail early.
@@ -281,8 +284,8 @@ async function isIdle(
 ): Promise<boolean> {
   if (!watch.isDue(io.now())) return false;
   const answer = await fetchPlannerClusterState(given, io);
-  // Treat the cluster state as unknown if this node has no quorum, because it is then stale. Do the
-  // same if the fetch failed. The next status query will report an unreachable daemon.
+  // Without quorum, this node's cluster state is stale, so treat it as unknown. A failed fetch also
+  // counts as unknown. If the daemon is unreachable, the next status query reports the error.
   const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
     ? answer.value
     : null;
@@ -290,9 +293,8 @@ async function isIdle(
 }
 
 /**
- * Builds the error message for a request that has not taken effect, although the cluster has
- * nothing left to do. The message also lists other resources that failed to stop, because they may
- * be the cause.
+ * Builds the error message for a request that had no effect although no more actions are planned.
+ * The message also lists other resources that failed to stop, because they may be the cause.
  */
 function explainIdle(
   { what, affects = [], isOneShot }: ControlRequestToAwait,

@@ -67,8 +67,8 @@ function checkAddresses(
   if (kind !== "ucast" || addresses === undefined) return;
   const nodes = nodeNames(checking);
   const absent = nodes.filter((node) => !Object.hasOwn(addresses ?? {}, node));
-  // Report missing addresses only if all node names are valid. Otherwise, the address that seems to
-  // be missing may be listed under the invalid name.
+  // Report missing addresses only if all node names are valid. If a name is invalid, the link may
+  // list the address under that name.
   if (absent.length > 0 && nodes.length === checking.draft.node?.length) {
     checking.error(
       addresses === null ? path : [...path, "addresses"],

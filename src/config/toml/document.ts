@@ -24,7 +24,10 @@ export interface TomlValueDefinition {
 }
 
 export interface TomlDocument {
-  /** The text without a byte order mark. The ranges of all nodes refer to it. */
+  /**
+   * The TOML source without a byte order mark. The character ranges of all syntax nodes are offsets
+   * into this text.
+   */
   readonly text: string;
   readonly root: TomlTable;
   /** All definitions, in source order. */
@@ -98,7 +101,8 @@ export const isTable = (value: TomlValue | undefined): value is TomlTable =>
  */
 export interface TomlPathResolution {
   /**
-   * The part of the requested path that exists, with array elements identified by numeric index.
+   * The longest prefix of the requested path that exists in the document. Array elements appear as
+   * numeric indexes, even if they were requested by name.
    */
   readonly path: TomlPath;
   readonly value: TomlValue;

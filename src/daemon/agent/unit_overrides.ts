@@ -48,15 +48,16 @@ export class SystemdDropInWriter {
   }
 
   /**
-   * Removes all of hb's systemd drop-ins when the daemon shuts down. `systemctl daemon-reload` is
-   * not needed, because systemd reads a unit's files when an administrator starts that unit.
+   * Removes all of hb's systemd drop-ins when the daemon shuts down. It skips `systemctl
+   * daemon-reload`, because systemd reads the files of a service when an administrator starts that
+   * service.
    */
   close(): void {
     this.#units.forEach(removeOverride);
     this.#units = [];
   }
 
-  /** Writes the unit's drop-in. Returns true if the file changed. */
+  /** Writes hb's drop-in file for a systemd unit. Returns true if the file changed. */
   #writeOverride(unit: string): boolean {
     const [path, text] = [pathOf(unit), textFor(unit)];
     const there = readTextSync(path);

@@ -34,7 +34,10 @@ const MIN_FOR_RESTART: Millis = 2000;
  */
 const MIN_WITH_WATCHDOG: Millis = 3000;
 
-/** Replacing the executable suspends heartbeats for 100 to 200 ms (measured). */
+/**
+ * The minimum deadtime at which the daemon may execute an upgraded binary without stopping
+ * resources. The daemon sends no heartbeats for 100 to 200 ms during that restart (measured).
+ */
 const MIN_DEADTIME_FOR_REEXEC: Millis = 600;
 
 const PROGRAM = ownExecutablePath();
@@ -50,8 +53,8 @@ const ANSWER_WITHIN: Millis = 5000;
  */
 const CHECK_WITHIN: Millis = 40_000;
 /**
- * The output limit of `hb check`. It is generous because errors come first, and longer output loses
- * its beginning.
+ * The number of bytes kept from the end of the output of `hb check`. The limit is large because the
+ * errors are at the beginning of the output.
  */
 const CHECK_OUTPUT_BYTES = 16_384;
 const WRITES_WITHIN: Millis = 5000;
@@ -73,9 +76,9 @@ export async function checkResourcesSurviveDaemonRestart(
 }
 
 /**
- * Checks whether resources can keep running while the daemon executes its upgraded binary. Returns
- * null if the binary has not been replaced. In the result, `why` is the reason why they cannot keep
- * running, or null if they can.
+ * Checks whether resources can keep running while the daemon executes its upgraded binary.
+ * @returns null if the binary has not been replaced, `{ why: null }` if resources can keep running,
+ * or else the reason in `why`.
  */
 export async function checkResourcesSurviveReexec(
   options: DaemonOptions,
@@ -140,8 +143,8 @@ async function whyNotResumed(
   const files = installed.ok ? installed : await readConfigAndKeysAtStartup(options);
   if (!files.ok) return files.problem[0] ?? "the configuration is invalid";
   if (!isReplaced()) return null;
-  // Let the new executable check cluster.toml, because its version may not support every key. All
-  // released versions accept these arguments.
+  // Run `hb check` with the upgraded executable, because that version may not support every key in
+  // cluster.toml. All released versions of hb accept these arguments.
   const { status, output } = await runHostUtility(
     [PROGRAM, "check", "--node", files.value.self, absolutePath(options.config)],
     CHECK_WITHIN,

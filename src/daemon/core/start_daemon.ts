@@ -25,8 +25,8 @@ export interface DaemonStartContext {
   readonly crashLoop: CrashLoopBackoff;
   readonly signals: DaemonSignals;
   /**
-   * Describes the heartbeat that the daemon sent early in its startup, before it had loaded the
-   * rest of its code. Null if it sent none.
+   * The state left by the early heartbeat, which the daemon sends at startup before it has loaded
+   * all its code. Null if no early heartbeat was sent.
    */
   readonly earlyHeartbeat: DaemonStateAfterEarlyHeartbeat | null;
   /**

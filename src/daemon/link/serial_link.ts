@@ -132,8 +132,8 @@ export class SerialLink implements LinkTransport {
 
   /**
    * Returns the next frame to send, other than a heartbeat. Short messages and report fragments
-   * take turns. The DC repeats its orders until a report confirms them, so the orders could
-   * otherwise block the reports.
+   * take turns. If short messages had priority, the DC's requests to run an action could block all
+   * reports, because the DC resends each request until a report confirms it.
    */
   #other(): Uint8Array | undefined {
     this.#wasShort = this.#short.length > 0 && (!this.#wasShort || this.#reports.length === 0);

@@ -44,8 +44,8 @@ export interface VipNetworkInterfaceListener {
 const ACTIVE_NODE_DELAY: Millis = 1000;
 
 /**
- * How long a standby node waits before it reports that its connectivity is restored. If the
- * connectivity is flapping, it waits for `deadtime` instead.
+ * The delay before a node that does not run a virtual IP reports that its network connectivity is
+ * restored. If the connectivity is flapping, the delay is `deadtime` instead.
  */
 const STANDBY_DELAY: Millis = 2000;
 

@@ -19,9 +19,11 @@ export interface ClusterPartitionState {
 }
 
 /**
- * Whether a change is safely stored once `nodes` have acknowledged it. A majority of all nodes is
- * always enough. Fewer nodes can have quorum too, through the arbiter's vote or in a two-node
- * cluster. The missing votes store no data, so every connected node must then have acknowledged.
+ * Whether a change is safely stored once `nodes` have acknowledged it.
+ *
+ * A majority of all nodes is always enough. Fewer nodes are enough only if they have quorum and
+ * include every connected node. This can happen with an arbiter or in a two-node cluster. The
+ * stricter rule is needed because the extra vote in those cases stores no copy of the change.
  */
 export function isAcknowledgementQuorum(
   nodes: readonly NodeName[],

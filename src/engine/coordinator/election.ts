@@ -1,6 +1,7 @@
 /**
- * The election of the DC, as a pure function that each node evaluates after every event. There are
- * no vote requests: a node claims a higher epoch, and peers follow the highest claim.
+ * Elects the DC with a pure function that each node evaluates after every event. Unlike Raft, hb
+ * sends no vote requests. A candidate declares itself DC with a higher epoch, and its peers follow
+ * the candidate with the highest epoch.
  */
 import { assert } from "../../base/mod.ts";
 import { compareEpochs, type Epoch, type NoDcReason, type NodeName } from "../../model/mod.ts";
@@ -29,7 +30,10 @@ export interface DcElectionInput {
   readonly hasVote: boolean;
   /** This node has the latest report of each of `peers`. */
   readonly hasAllReports: boolean;
-  /** This node cannot install the latest configuration revision. */
+  /**
+   * True if this node has failed to install the latest cluster.toml, or has been waiting `deadtime`
+   * to install it.
+   */
   readonly lacksRevision: boolean;
   /** The number of peers from which this node receives heartbeats. */
   readonly hears: number;

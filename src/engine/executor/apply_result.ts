@@ -69,7 +69,10 @@ interface Result {
   readonly notBegun: boolean;
 }
 
-/** Applies a cancelled operation. Its result is unknown, and it may have been partly executed. */
+/**
+ * Updates a resource's state after its operation was cancelled. The agent may have done part of its
+ * work, so a cancelled start, promotion, reload or migration marks the resource as failed.
+ */
 export function applyCancelledOperation(
   record: ExecutorResourceState,
   action: AgentAction,
@@ -371,9 +374,11 @@ function applyStop(record: ExecutorResourceState, { meaning, entry, ended }: Res
 /**
  * Applies the result of a demotion.
  *
- * After a failed demotion, the resource counts as demoted unless `on_fail` is "block". The next
- * action is then a stop, so the demotion is not retried forever. If the resource had failed
- * earlier, a successful demotion recovers it only if that failure has `on_fail = "demote"`.
+ * If the demotion failed, the resource is still recorded as demoted, unless `on_fail` is "block".
+ * hb therefore stops the resource next, and does not retry the demotion forever.
+ *
+ * If the demotion succeeded, a resource that had already failed stays failed. The exception is a
+ * failure with `on_fail = "demote"`, which the demotion repairs.
  */
 function applyDemote(record: ExecutorResourceState, result: Result): void {
   const { meaning, entry, ended: { now } } = result;

@@ -1,6 +1,6 @@
 /**
- * Defines an action that this node has been asked to run on a resource. Also decides whether such
- * an action cancels the operation that is already running.
+ * Defines a request to run an action, such as start or stop, on a local resource. Decides whether a
+ * new request cancels the operation in progress.
  */
 import type {
   AgentAction,

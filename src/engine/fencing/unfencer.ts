@@ -34,7 +34,7 @@ const RETRY_AFTER: Millis = 5000;
 /** A reason why the node must not unfence itself now. */
 export interface ReasonNotToUnfence {
   readonly why: string;
-  /** True if the reason is temporary and will soon disappear without an administrator's help. */
+  /** True if the obstacle to unfencing is temporary and needs no action from an administrator. */
   readonly passing: boolean;
 }
 
@@ -56,7 +56,7 @@ interface Registration {
   call: Call | null;
   dueAt: Instant;
   isCheckRequested: boolean;
-  /** The error of the last call. */
+  /** The error from the last call of the fence agent. Null if there was no error. */
   problem: string | null;
 }
 
@@ -96,8 +96,8 @@ export class Unfencer {
   }
 
   /**
-   * Whether this node lacks storage access, so that it must stop its resources and then unfence
-   * itself.
+   * True if a fence device has found or left this node without access to shared storage. The node
+   * must then stop its resources and unfence itself.
    */
   get isMissing(): boolean {
     return this.#all.some(({ access }) => access === "missing");
@@ -111,7 +111,10 @@ export class Unfencer {
     return this.#all.some(({ isCheckRequested }) => isCheckRequested);
   }
 
-  /** Whether this node has storage access, and the last check of every device succeeded. */
+  /**
+   * True if this node has access to shared storage, and the last call of every unfencing device's
+   * agent succeeded.
+   */
   get isConfirmed(): boolean {
     return this.isGranted && this.#all.every(({ problem }) => problem === null);
   }

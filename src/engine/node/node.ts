@@ -99,8 +99,8 @@ export class Node {
       // While the node stops all its resources by itself (the phase "releasing"), the executor only
       // waits for agents to exit. It needs no timer then.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
-      // The DC may compute a plan in several stages. This deadline makes the next stage run as soon
-      // as all other due work is done.
+      // The DC may compute a plan in several stages. This timer runs the next stage as soon as the
+      // node has finished its other pending work.
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });
@@ -133,7 +133,10 @@ export class Node {
     return effects;
   }
 
-  /** When `step` must be called with `wake`, if nothing else happens before. */
+  /**
+   * Returns the time of the next timer. If no other input arrives before then, the caller must pass
+   * a `wake` input to `step` at that time.
+   */
   deadline(): Instant {
     return this.#expected;
   }
@@ -529,8 +532,8 @@ export class Node {
   }
 
   /**
-   * Advances cluster-wide changes of cluster.toml. It runs after `#updateRole`, because such a
-   * change needs the current quorum.
+   * Advances any cluster-wide change of cluster.toml that is in progress. It needs up-to-date
+   * quorum information, so it runs after the DC election in `#updateRole`.
    */
   #runTransactions(now: Instant): void {
     const { persistence, transactions } = this.#parts;

@@ -38,9 +38,9 @@ function installOnAllNodes(cluster: SimulatedCluster, file: ClusterConfig): void
  * Copies cluster.toml to the nodes that missed a configuration change. A real administrator must do
  * the same, because a reload does not distribute the file.
  *
- * An outdated node is updated in two steps. It first gets the other nodes' active configuration,
- * and then their pending one. In each step, nodes that become witnesses are put in standby. Nodes
- * that are missing from that step's configuration are stopped temporarily.
+ * An outdated node first gets the configuration that is active on the other nodes. If they are in
+ * the middle of a change, it then gets the new configuration too. With each file, nodes that become
+ * witnesses are put in standby, and nodes that the file does not list are stopped temporarily.
  */
 function catchUp(cluster: SimulatedCluster, last: ClusterConfig): void {
   const kept = cluster.names.flatMap((name) => cluster.host(name).disk.config ?? []);

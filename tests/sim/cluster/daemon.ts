@@ -70,8 +70,8 @@ export const IDEAL_HARDWARE: HardwareProfile = {
 
 export const TEST_KEYS: ClusterKeys = [{ id: "sim", secret: new Uint8Array(32).fill(7) }];
 /**
- * Returns a separate random number generator for one run of a node's daemon. The daemon's use of it
- * does not change the simulator's other random values.
+ * Returns a random number generator for one run of a node's daemon. It is separate from the
+ * simulator's generator, so the daemon cannot affect the simulator's random sequence.
  */
 export const randomForGeneration = (name: NodeName, generation: number): Random =>
   new Random(generation * 1009 + Number(name.slice(1)));

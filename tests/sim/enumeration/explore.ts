@@ -36,12 +36,13 @@ function contentsOfShape(shape: string): ConfigVariant {
 }
 
 /**
- * Runs every sequence of up to `length` steps (faults and commands), depth first. The possible next
- * steps depend on the cluster's state, so each run returns them. A run that fails early returns
- * none.
+ * Runs every sequence of up to `length` steps (faults and commands), depth first. Each run returns
+ * the steps that are possible in the resulting cluster state. A run that fails early is not
+ * extended.
  *
- * Parallel processes (shards) divide the sequences of `length - 1` steps among themselves. To find
- * those sequences, every shard must run all shorter ones.
+ * The work is split among parallel processes, called shards. Each sequence of `length - 1` steps
+ * belongs to one shard, which runs and extends it. Every shard runs all shorter sequences, because
+ * that is the only way to discover the longer ones.
  */
 export function* allSequences(
   shape: string,

@@ -61,8 +61,8 @@ function drawEpisode(random: Random, hasPing: boolean, at: number): readonly Sch
   const pingsFor = hasPing ? random.pick([0, random.between(1, length), length, length]) : 0;
   const deaf: ScheduledFault = { at, fault: { kind: "deaf", node, pingsFor, for: length } };
   if (length < LONG_FAULT || random.chance(0.3)) return [deaf];
-  // Choose only hosts that are safe to reboot. A reboot must not give quorum to the node that
-  // receives no heartbeats.
+  // Reboot a host only if the reboot cannot give quorum to the faulty node, which receives no
+  // heartbeats.
   const mayReboot = pingsFor === length ? NAMES : pingsFor === 0 ? [peerOf(node)] : [];
   const fault = random.pick<Fault>([
     { kind: "kill", node: random.pick(NAMES), for: 50 },

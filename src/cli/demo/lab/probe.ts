@@ -26,8 +26,8 @@ export interface HttpPollSample {
   /** The name of the responding node, taken from the response body. */
   readonly from: string;
   /**
-   * The total time, up to this response, for which the polling client itself was stalled, e.g. by a
-   * busy hypervisor.
+   * The total time in milliseconds that the polling client was stalled before this response. A busy
+   * hypervisor can cause such stalls.
    */
   readonly stood: number;
 }

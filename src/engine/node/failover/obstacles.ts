@@ -22,8 +22,8 @@ import { type FailoverPredictionInput, votesAfterNodeLoss } from "./hypothetical
 import type { FailoverBlocker } from "./view.ts";
 
 /**
- * Explains why the unit must not run on the node: a fault, or an administrator's command such as a
- * ban or standby. Returns null if neither applies.
+ * Explains why a resource, group or clone must not run on the node. The reason is either a fault or
+ * an administrator's command, such as a ban or standby. Returns null if there is no such reason.
  *
  * @param objection the planner's reason for not using the node.
  */

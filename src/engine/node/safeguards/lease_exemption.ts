@@ -1,18 +1,22 @@
 /**
- * The resources that this node may keep running without a lease.
+ * Tracks this node's lease exemption: the set of resources that it may keep running without a
+ * lease.
  *
- * A node stops its resources when its lease expires, so the DC treats an expired lease as evidence
- * that they are stopped. Maintenance mode, unmanaged resources and failed stops are exceptions,
- * with the resources that they need (`resources/left_running.ts`). Both sides cannot simply read
- * the maintenance setting: it may change during a network partition, and then they disagree.
+ * A node stops its resources when its lease expires, so the DC normally assumes that they are
+ * stopped. There are exceptions: resources in maintenance mode, unmanaged resources, resources that
+ * failed to stop, and the resources that these need (`resources/left_running.ts`).
  *
- * 1. The node publishes the resources that it may leave running: its exemption.
- * 2. It keeps a resource without a lease only after peers have saved the exemption, enough of them
- *    that every later quorum contains one of them or this node.
- * 3. The DC reads the settings of a quorum before it relies on an expired lease. The state of an
- *    exempt resource on an absent node is unknown (`node_states.ts`).
- * 4. Only the node itself withdraws its exemption. Other nodes revoke it only after fencing or an
- *    operator's confirmation.
+ * The node and the DC cannot simply read the maintenance setting. It may change during a network
+ * partition, and they would then disagree. They use this protocol instead:
+ *
+ * 1. The node publishes its exemption to its peers.
+ * 2. The node uses the exemption only after enough peers have saved it. Every later quorum must
+ *    contain one of those peers or the node itself.
+ * 3. Before the DC relies on an expired lease, it reads the runtime settings from a quorum of
+ *    nodes. If an absent node has an exempt resource, that resource's state is unknown
+ *    (`node_states.ts`).
+ * 4. Normally only the node itself withdraws its exemption. Other nodes revoke it only after
+ *    fencing or an administrator's confirmation.
  */
 import type { Executor } from "../../executor/mod.ts";
 import { intersectsEveryQuorum, type PeerReportStore } from "../../coordinator/mod.ts";
@@ -56,8 +60,8 @@ export class LeaseExemptionTracker {
   #revision: string | null = null;
   #granted: ReadonlySet<ResourceId> = new Set();
   /**
-   * The previous daemon process's record of which resources may run without a lease. It is set to
-   * null once `update` has restored it.
+   * The state that the previous daemon process saved about resources that may run without a lease.
+   * It is restored once, and is null afterwards.
    */
   #previous: SavedLeaseExemption | null;
   #isPublishedAsAll = false;

@@ -209,8 +209,9 @@ function applyInterleaved(
 }
 
 /**
- * Restricts the dependent resource to the nodes that the clone `instances` are assigned to. If
- * `merged` is true, also adds each instance's node score to the dependent's score on that node.
+ * Restricts the dependent resource of a colocation to the nodes to which the given clone instances
+ * are assigned. If `merged` is true, each instance's score on its node is added to the dependent's
+ * score there.
  */
 function restrictToNodesOf(
   a: NodeAssignmentScratchState,

@@ -72,9 +72,9 @@ function scoreOfPrimitive(
 }
 
 /**
- * Whether the promotion score that is set on the node applies to this clone instance. If an
- * instance is active on the node, the score applies to that instance. Otherwise it applies to every
- * instance that could run there. Source: promotion_score_applies.
+ * Whether the promotion score stored on the node applies to this clone instance. If an instance is
+ * active on the node, the score applies to that instance. If none is active, the score applies to
+ * every instance that could run there. Source: Pacemaker's promotion_score_applies.
  */
 function promotionScoreApplies(instance: Primitive, node: SchedulerNode): boolean {
   const isAllowed = (instance.allowed.scores[node.index] as number) >= 0;

@@ -1,4 +1,7 @@
-/** Mandatory colocations: if the primary cannot start, the dependent cannot. */
+/**
+ * Prevents a resource from starting if it has a mandatory colocation with a resource that cannot
+ * start.
+ */
 import type { ActionFlagPropagator } from "./flag_propagation.ts";
 import { type GraphAction, type Resource, topLevelResourceOf } from "../state/mod.ts";
 import { clearActionFlag, findLatestResourceAction, forEachInReverse } from "../graph/mod.ts";

@@ -42,9 +42,9 @@ export class ActionFlagPropagator {
   /** The number of flag changes within each group or clone, by resource index. */
   readonly #resources: Uint32Array;
   /**
-   * For each action id, the value of `clock` when the action's orderings were last evaluated
-   * without changing a flag. If `clock` still has that value, no flag has changed since, so the
-   * evaluation is skipped.
+   * Lets `update` skip an action if no flag has changed since the action was last evaluated. For
+   * each action id, it stores the total number of flag changes (`clock`) at the last evaluation
+   * that changed nothing.
    */
   readonly #settled: Float64Array;
   readonly #wholeFlags = new Map<GraphAction, CachedFlags>();
@@ -74,7 +74,10 @@ export class ActionFlagPropagator {
     for (; container !== null; container = container.parent) this.#resources[container.index]! += 1;
   };
 
-  /** A version number that changes whenever anything that determines the action's flags changes. */
+  /**
+   * Returns a version number for the action's flags. It increases when the flags change. For a
+   * group or clone, it also increases when the flags of a member's action change.
+   */
   stateOf(action: GraphAction): number {
     const own = this.#actions[action.id] as number;
     const { resource } = action;
@@ -101,8 +104,9 @@ export class ActionFlagPropagator {
   }
 
   /**
-   * Returns the flags that `action` has in an ordering with another action on `node`. A clone's
-   * action counts as runnable if it is runnable on any node.
+   * Returns the flags of `action` for evaluating an ordering whose other action runs on `node`. For
+   * a clone, the flags are specific to that node, except that `runnable` is set if the action can
+   * run on any node.
    */
   flagsForOrdering(action: GraphAction, node: SchedulerNode | null): number {
     const flags = this.flagsOf(action, null);

@@ -9,7 +9,7 @@
  * Input: constraints and the actions from `act/`. Output: `inPlan` of actions and edges.
  *
  * Invariants
- * - Propagation reaches a fixed point because a required or unrunnable action stays so. The
+ * - Propagation ends, because an action never becomes optional or runnable again. The
  *   exception is an action that needs only some of its predecessors (`requiresAny`).
  * - An ordering is evaluated again only if one of its actions has changed.
  * - An action in the plan waits only for actions in the plan.

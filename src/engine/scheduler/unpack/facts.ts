@@ -73,7 +73,10 @@ function unpackFact(working: WorkingSet, fact: ResourceStateOnNode, node: Schedu
   if (roleRank(before) > roleRank(resource.role)) resource.role = before;
 }
 
-/** Creates an optional action for each recurring operation that is already active. */
+/**
+ * Creates an action for each recurring operation, such as a monitor, that is already set up on the
+ * node. The action is optional, so it is not executed by default.
+ */
 function noteRecurring(
   working: WorkingSet,
   resource: Primitive,
@@ -164,7 +167,10 @@ function noteNextRole(resource: Primitive, fact: ResourceStateOnNode): void {
   resource.nextRoleBecause = "failure";
 }
 
-/** Applies an incomplete migration, which also affects the resource's state on other nodes. */
+/**
+ * Records an incomplete live migration of the resource. The resource may then be active on another
+ * node too, or need a stop there.
+ */
 function noteMigration(
   working: WorkingSet,
   resource: Primitive,

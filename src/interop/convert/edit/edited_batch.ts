@@ -32,9 +32,9 @@ export function cibConfigurationDigest(xml: string): string | null {
 /**
  * Returns cluster.toml with the edits from a `pcs -f` batch file applied.
  *
- * The batch file holds the configuration twice, as XML and as TOML. A script's text substitution
- * often changes both. In that case only the TOML is used. This gives the same result as hb 0.2.0,
- * whose batch files had no XML.
+ * The batch file contains the configuration twice, as XML and as TOML. A script that edits the
+ * file, for example with sed, often changes both copies. If both have changed, only the TOML is
+ * used. hb 0.2.0 gave the same result, because its batch files had no XML.
  */
 export function applyPcsBatchFileEdits(
   batch: PcsXmlBatchFile<PcsBatchFileAsFirstWritten>,

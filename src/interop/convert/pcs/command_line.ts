@@ -54,7 +54,7 @@ export interface PcsSyntax {
 }
 
 export interface PcsSubcommand<Entry> extends PcsCommandLine {
-  /** The subcommand's name, such as "resource group add". `words` has the operands after it. */
+  /** The subcommand's name, such as "resource group add", without its operands. */
   readonly name: string;
   readonly entry: Entry;
 }

@@ -1,4 +1,7 @@
-/** Replaces the built-in hb:vip with IPaddr2, which needs one resource for each address. */
+/**
+ * Converts hb's built-in virtual IP agent (hb:vip) to IPaddr2 for the generated CIB. IPaddr2 needs
+ * one resource for each address.
+ */
 import { splitSpaceSeparatedParam } from "../../../config/mod.ts";
 import {
   asResourceId,

@@ -80,7 +80,9 @@ export function nodeListSection(screen: StatusRenderInput): StatusSection {
   };
 }
 
-/** The list of resources. Without `-r`, it has only the active ones. */
+/**
+ * Builds the resource list of `hb status`. Inactive resources are listed only with the option `-r`.
+ */
 export function resourceListSection(screen: StatusRenderInput): StatusSection {
   const all = screen.flags.inactive === true;
   const lines = formatResourceLines(screen.rows.units, layoutOf(screen, all));

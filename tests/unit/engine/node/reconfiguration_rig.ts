@@ -13,7 +13,10 @@ export class ReconfigurationRig {
   readonly others: readonly NodeName[];
   /** The times at which the resource ran on more than one node. */
   readonly splitBrains: string[] = [];
-  /** The number of simulation steps after the initial start in which no node ran the resource. */
+  /**
+   * Measures downtime: the number of simulation steps in which no node ran the resource. The
+   * cluster's initial startup is not counted.
+   */
   #stepsWithoutService = 0;
 
   constructor(shape: ClusterShape, up: number = shape.nodes, file?: ConfigEdit) {
