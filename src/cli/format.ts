@@ -14,8 +14,8 @@ export function formatDurationAsMsOrSeconds(length: Millis): string {
 }
 
 /**
- * Describes a unit's new location, e.g. `web now runs on n2 (vip, nginx)` or `dbs is now promoted
- * on n2`.
+ * Describes the new location of a resource, group or clone. Examples: `web now runs on n2 (vip,
+ * nginx)` and `dbs is now promoted on n2`.
  */
 export const describeNewResourceLocation = (unit: UnitView, holder: NodeName): string =>
   unit.clone?.promotable

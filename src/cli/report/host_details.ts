@@ -4,7 +4,10 @@
  */
 import type { CliIo } from "../io.ts";
 
-/** Only the last megabyte of a command's output is kept, which matters for the journal. */
+/**
+ * The size limit for each command's output. Only the end of a longer output is kept, such as the
+ * latest journal entries.
+ */
 const MAX_BYTES = 1024 * 1024;
 
 type CommandLine = readonly [string, ...string[]];

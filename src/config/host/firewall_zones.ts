@@ -108,9 +108,9 @@ function zoneOf(
 }
 
 /**
- * Returns the firewalld zones through which clients reach a service: the interface's zone, and a
- * zone whose source covers the whole subnet. A zone whose sources are single hosts, such as the
- * cluster's nodes, is omitted.
+ * Returns the firewalld zones through which clients reach a service. These are the interface's zone
+ * and, if one exists, a zone whose source covers the whole subnet. Zones that match only single
+ * hosts, such as the cluster's nodes, are omitted.
  */
 export function firewallZonesForClientTraffic(
   firewall: FirewalldRules,

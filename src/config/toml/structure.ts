@@ -58,7 +58,10 @@ function sectionText(path: TomlPath, value: TomlTable | readonly TomlTable[]): s
   ].join("\n");
 }
 
-/** Inserts lines before the first, or after the last, `[header]` section at or below `path`. */
+/**
+ * Inserts lines next to the `[header]` sections of the table at `path` and its subtables. `side`
+ * selects the position: before the first of those sections, or after the last.
+ */
 function beside(
   document: TomlDocument,
   side: "before" | "after",

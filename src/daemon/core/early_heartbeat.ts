@@ -27,8 +27,8 @@ import { type EarlyHeartbeatData, readAndDeleteEarlyHeartbeatData } from "../sta
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /**
- * A restarted daemon sends its first heartbeat before the rest of its startup. This is what it
- * keeps from that step: its generation, the open links and the lock on the state directory.
+ * The state that a restarted daemon carries over from sending its first heartbeat into the rest of
+ * its startup. It includes the generation, the open links and the lock on the state directory.
  */
 export interface DaemonStateAfterEarlyHeartbeat {
   /** This daemon's generation, which is already reserved on disk. */

@@ -100,9 +100,9 @@ export async function runFenceOperation(
     usesSbdFenceAgent(operation.device) && outcome.kind === "exited" &&
     /Already OFF/.test(outcome.output)
   ) {
-    // fence_sbd prints "Already OFF" if it finds a poison pill that an interrupted call left on the
-    // disk. It then returns without waiting for sbd's msgwait, so the node may still be running.
-    // Wait until the operation's timeout instead, which is longer than msgwait.
+    // fence_sbd prints "Already OFF" if an earlier, interrupted call left a poison pill on the
+    // shared disk. It then skips sbd's `msgwait` delay, so the target node may still be running. To
+    // be safe, wait until the operation's timeout, which is longer than `msgwait`.
     await new Promise((resolve) =>
       setTimeout(resolve, Math.max(0, operation.timeout - millisBetween(start, bootNow())))
     );

@@ -1,4 +1,7 @@
-/** The executor's settings, derived from the configuration and the agents' meta-data. */
+/**
+ * Derives the settings for running resource agents on this node from the configuration and the
+ * agents' meta-data.
+ */
 import { configuredVipAddresses } from "../../config/mod.ts";
 import {
   type ClusterConfig,

@@ -90,8 +90,8 @@ export type RawAgentRunResult =
     /** Address conflicts that the agent has detected. */
     readonly notes: readonly VipConflictStatusChange[];
     /**
-     * The status of the health check that the built-in agent `ocf:hb:check` runs. Absent if the
-     * agent reports no status, or if the status has not changed.
+     * The new status of the health check that the built-in agent `ocf:hb:check` runs. Present only
+     * if that agent reports a changed status.
      */
     readonly checkStatus?: HealthCheckStatus;
     /**

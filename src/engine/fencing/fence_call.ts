@@ -21,7 +21,10 @@ import {
  * because the call may be queued behind another one on the executing node.
  */
 const CALLS_BEFORE_ANSWER = 2;
-/** Extra time for the order and the result to cross the network. */
+/**
+ * Extra time that the DC waits for a fence device call, to allow for the network delay of the
+ * request and the result.
+ */
 const ANSWER_MARGIN: Millis = 30_000;
 
 export interface DispatchedFenceCall {

@@ -1,10 +1,10 @@
 /**
- * A log of the times at which this node sent its recent datagrams. When a peer acknowledges a
- * datagram, the lease is counted from that datagram's send time on the local clock.
+ * Records when this node sent each of its recent datagrams. When a peer acknowledges a datagram,
+ * this node's lease is counted from the local time at which it was sent.
  *
- * Consecutive datagrams with the same time share one entry. Without that, a few long reports could
- * evict a heartbeat's entry before its acknowledgement arrives. This node would then lose its
- * lease.
+ * The log has a fixed size, so consecutive datagrams with the same send time share one entry.
+ * Otherwise a few long reports could evict a heartbeat's entry before the acknowledgement arrives,
+ * and the node would lose its lease.
  */
 import type { Instant } from "../../model/mod.ts";
 

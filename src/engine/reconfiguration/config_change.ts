@@ -59,7 +59,10 @@ import type { ReconfigurationEffect, ReconfigurationEngineInput } from "./config
 import { ClusterKeyRotator } from "./key_rotation.ts";
 import type { StartupConfigState } from "./resume.ts";
 
-/** The status of this node's configuration relative to the other nodes. */
+/**
+ * Describes whether this node's configuration is outdated, and the progress of any configuration
+ * change or key rotation.
+ */
 export interface ConfigActivationStatus {
   /**
    * True if this node cannot get quorum, because other nodes have activated a later quorum
@@ -74,8 +77,8 @@ export interface ConfigActivationStatus {
     /** The keys of cluster.toml that differ from the active configuration. */
     readonly changes: readonly string[];
     /**
-     * The conditions that block the configuration change. The list is complete only on the DC. On
-     * other nodes it can only say that there is no DC.
+     * The reasons why the configuration change cannot proceed yet. Only the DC has the full list.
+     * On any other node, the only possible entry is that there is no DC.
      */
     readonly awaited: readonly ConfigChangeBlocker[];
   } | null;
@@ -95,7 +98,7 @@ interface ChangeInit extends StartupConfigState {
 /** A loaded configuration and the meta-data of its agents. */
 interface Loaded {
   readonly config: ClusterConfig;
-  /** Null if the agents' meta-data has not been read yet. */
+  /** The meta-data of the configured resource agents, or null if it has not been read yet. */
   readonly agents: AgentTraitsMap | null;
 }
 
@@ -109,8 +112,8 @@ export class ConfigActivationStateMachine {
   #loaded: Loaded;
   #next: Loaded | null;
   /**
-   * The pending configuration that the latest reload replaced. It is kept because the other nodes
-   * may have just agreed to activate it.
+   * The configuration that was pending before the latest reload replaced it. This node keeps it
+   * because the other nodes may already have agreed to activate it.
    */
   #former: Loaded | null = null;
   /**
@@ -127,8 +130,9 @@ export class ConfigActivationStateMachine {
    */
   #isBehind = false;
   /**
-   * The last time that this node received a heartbeat from a running cluster to which it does not
-   * belong. That heartbeat may have been a replay. Null if there has been none.
+   * The last time at which this node received a heartbeat from a running cluster that it is not
+   * part of. Null if it never has. The heartbeat was not checked for freshness, so it may have been
+   * a replay.
    */
   #otherClusterSeenAt: Instant | null = null;
   readonly #keys: ClusterKeyRotator;
@@ -222,8 +226,9 @@ export class ConfigActivationStateMachine {
   }
 
   /**
-   * Compares the configuration in a peer's heartbeat with this node's. The two also count as the
-   * same during a change, if one node's active configuration is the other's pending one.
+   * Compares the configuration in a peer's heartbeat with this node's configuration. The result is
+   * also "same" if one node has already activated the configuration that is still pending on the
+   * other.
    */
   compareWith(
     { terms, configDigest }: Pick<FullHeartbeatMessage, "terms" | "configDigest">,
@@ -299,8 +304,8 @@ export class ConfigActivationStateMachine {
     { serial, problem }: ReconfigurationEngineInput & { kind: "configKept" },
     now: Instant,
   ): readonly Event[] {
-    // Only the result of the latest write matters. An earlier write may not have contained the
-    // joint consensus state.
+    // Ignore the result unless it is for the latest disk write. An earlier write does not prove
+    // that the joint consensus state is on disk.
     if (this.#stage !== "keeping" || serial !== this.#serial) return [];
     if (problem !== null) {
       this.#enter("proposed");
@@ -364,9 +369,9 @@ export class ConfigActivationStateMachine {
   }
 
   /**
-   * Whether every other node has already activated this node's pending configuration. This compares
-   * digests. Comparing sequence numbers would not work: in a partitioned two-node cluster, each
-   * node may have counted changes of its own.
+   * True if all other nodes have already activated the configuration that is pending on this node.
+   * Configurations are compared by digest, not by their change counter. During a partition, both
+   * nodes of a two-node cluster can increment that counter independently.
    */
   #isLastToChange(
     advertised: readonly AdvertisedQuorumConfig[],
@@ -403,9 +408,9 @@ export class ConfigActivationStateMachine {
     const isLate = advertised.some((one) =>
       one.number > number && !this.#isActive(one.inForce) && !this.#isLoaded(one.inForce)
     );
-    // A node is "behind" if peers have activated a later quorum configuration without it. It stays
-    // behind even if those peers become unreachable. A node that has quorum becomes behind only if
-    // its configuration has never been in use (`number` is 0).
+    // Mark this node as behind if its peers use newer quorum settings that it has not loaded. The
+    // mark stays even if those peers become unreachable. A node with quorum is not marked, unless
+    // its own settings have never been in use (`number` is 0).
     this.#isBehind ||= isLate && (number === 0 || !leadership.quorum.held);
     const isOutdated = this.#isBehind ||
       this.#hasSeenOtherCluster(this.#loaded.config.deadtime, now);

@@ -1,9 +1,9 @@
 /**
- * Netlink requests for interfaces, addresses and routes (rtnetlink(7)), and for other processes'
- * sockets (sock_diag(7)).
+ * Sends netlink requests for interfaces, addresses and routes (rtnetlink(7)), and for other
+ * processes' sockets (sock_diag(7)).
  *
- * They run synchronously on the engine's thread. A response takes 0.05 ms, which is less than a
- * round trip to another thread.
+ * The requests run synchronously on the thread that runs the cluster logic. A response takes 0.05
+ * ms, so passing a request to another thread and back would be slower.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
@@ -129,7 +129,10 @@ export function subscribeToNetlinkGroups(groups: number): number | null {
   return null;
 }
 
-/** Empties the queue of a subscription. Returns null if notifications were lost. */
+/**
+ * Reads all queued notifications from a netlink socket. Returns null if any were lost, for example
+ * because the socket's buffer overflowed.
+ */
 export function readNetlinkNotifications(socket: number): readonly NetlinkMessage[] | null {
   let messages: NetlinkMessage[] | null = [];
   for (;;) {

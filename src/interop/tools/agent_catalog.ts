@@ -10,7 +10,10 @@ import type { ImitatedToolInvocation } from "./tool.ts";
 
 const FENCE = "stonith:";
 
-/** The most common parameters that hb handles for every fence agent, as Pacemaker's fencer does. */
+/**
+ * Help lines for the most common `pcmk_*` parameters. Like Pacemaker's fencer, hb handles these
+ * parameters itself for every fence agent.
+ */
 const FENCER_OPTIONS: readonly string[] = [
   "  pcmk_host_map: A mapping of node names to ports, for example node1:1;node2:2",
   "  pcmk_host_list: The nodes that this device can fence",

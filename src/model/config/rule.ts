@@ -26,8 +26,9 @@ export interface AttributeRule {
    */
   readonly type?: "string" | "integer" | "number" | "version";
   /**
-   * With "literal", `value` is compared directly. With "param" or "meta", it names a parameter or
-   * meta attribute of the resource.
+   * Specifies how `value` is interpreted. With "literal", it is the text to compare with. With
+   * "param" or "meta", it is the name of the resource parameter or meta attribute that holds that
+   * text.
    */
   readonly valueSource?: "literal" | "param" | "meta";
 }

@@ -1,4 +1,7 @@
-/** The cluster managers of the incident benchmark, each with the settings that a new user gets. */
+/**
+ * Sets up the cluster managers that the incident benchmark compares. Each uses the settings that a
+ * new user would get.
+ */
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { BENCHMARK_VIRTUAL_IP, COROSYNC_CONF, virtualIpXml, webGroupCib } from "../contenders.ts";
 import { startPacemaker } from "../pacemaker_host.ts";

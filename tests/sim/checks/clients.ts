@@ -98,8 +98,8 @@ export class AvailabilityChecker {
     const active = [...cluster.hosts.values()]
       .filter(({ running }) => this.#group.every((member) => running.has(member)));
     this.#expect(`${id} runs nowhere`, active.length > 0 || able.length === 0);
-    // A host counts as serving even while its service is still starting, because the service will
-    // become ready without any action by hb.
+    // A service that is still starting counts as serving clients. It will become ready without any
+    // further action by hb.
     const serves = (host: SimulatedHost): boolean => this.#hasBackend(host);
     this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves));
     cluster.at(instantAfter(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));

@@ -35,8 +35,8 @@ const UNKNOWN_KIND_PERIOD = 50;
 const text = { encode: new TextEncoder(), decode: new TextDecoder() };
 
 /**
- * Returns the hb version that a node runs in the given daemon generation. All nodes run the same
- * version if `seed` is undefined.
+ * Returns the hb version that a node runs during one run (generation) of its daemon. `seed`
+ * determines the choice. Without a seed, every node runs the current version.
  */
 export function releaseOf(
   seed: number | undefined,

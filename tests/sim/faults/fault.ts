@@ -62,8 +62,9 @@ export type Fault =
   /** The daemon is stopped with SIGSTOP. */
   | { readonly kind: "stop"; readonly node: NodeName; readonly for: Millis }
   /**
-   * The host is overloaded, so its agents are slower. The daemon alternately runs and hangs. It
-   * runs for `stall` milliseconds, and hangs for `stall` × (1 + the number of running agents).
+   * The host is overloaded, which slows its agents and makes the daemon hang repeatedly. The daemon
+   * runs for `stall` milliseconds between hangs. Each hang lasts `stall` × (1 + the number of
+   * running agents).
    */
   | { readonly kind: "busy"; readonly node: NodeName; readonly stall: Millis; readonly for: Millis }
   /** The whole host is paused or suspended. */
@@ -148,7 +149,8 @@ export type Fault =
   /** The service stops responding until it is restarted. */
   | { readonly kind: "freezeService"; readonly node: NodeName; readonly resource: ResourceId }
   /**
-   * A running resource dies: `resource` if it is set, or else the `nth` one that runs on the node.
+   * A running resource crashes. `resource` names it. If `resource` is absent, `nth` selects one of
+   * the resources that run on the node.
    */
   | {
     readonly kind: "die";
@@ -167,7 +169,7 @@ export type Fault =
     readonly kind: "mishap";
     readonly node: NodeName;
     readonly action: AgentAction;
-    /** The resource's id without an instance number. */
+    /** The resource's id, without the `:N` suffix of a clone instance. */
     readonly resource: string;
     readonly how: AgentFault;
     readonly for: Millis;

@@ -92,8 +92,8 @@ function inTwoVersions(seed: number): RunSpec {
 }
 
 /**
- * Generates a variant of the simulator workload `world`. In it, most groups and standalone
- * resources may run on both the old and the new node during a move.
+ * Generates a simulation run in which most groups and standalone resources may run on two nodes
+ * during a move. It is based on the simulator's `world` workload.
  */
 function withOverlapping(seed: number): RunSpec {
   const spec = generateWorldRun(seed);

@@ -65,8 +65,8 @@ with = "${first}"
 `;
 
 /**
- * Returns the workload's cluster.toml. A change of `megabytes` restarts the disk and the resources
- * that depend on it.
+ * Returns the cluster.toml for the service under test. If `megabytes` changes, hb restarts the disk
+ * resource and the resources that depend on it.
  */
 export function workloadConfig(
   shape: ClusterShape,

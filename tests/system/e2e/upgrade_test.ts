@@ -87,7 +87,7 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
     ROLLING,
     async ({ lab, n1, n2, probe, holding }) => {
       await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, true);
-      // The command line of each version must understand the daemon of the other.
+      // Each version's `hb status` command must work with a daemon of the other version.
       for (const node of lab.nodes) {
         for (const executable of [HB, NEXT]) {
           node.executable = executable;

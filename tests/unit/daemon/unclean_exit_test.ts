@@ -1,4 +1,7 @@
-/** After a daemon is killed, the next process either monitors its resources or stops them. */
+/**
+ * Tests the resources that a killed daemon leaves running. The next hb process must either monitor
+ * them or stop them.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { sendControlRequest } from "../../../src/daemon/mod.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
@@ -125,8 +128,8 @@ daemonTest(
 
 daemonTest("SIGTERM during start-up stops the resources", async (room) => {
   await startAndKill(room);
-  // The daemon removes the file next-life before it loads the engine, so the removal shows that
-  // start-up is in progress.
+  // Detect that start-up has begun: create the file `next-life`, and wait until it is gone. The
+  // daemon deletes that file early, before it loads most of its code.
   const file = `${room.dir}/run/next-life`;
   await Deno.writeTextFile(file, "");
   const daemon = room.start();

@@ -4,7 +4,10 @@ import { SingleFlight } from "../../../host/system/shared_calls.ts";
 
 export interface TrackFileCheckResult {
   readonly result: HealthCheckResult;
-  /** The node's score: ten times the change that keepalived would make to the VRRP priority. */
+  /**
+   * The score that the check gives this node. keepalived would change the VRRP priority by some
+   * amount, and the score is ten times that amount.
+   */
   readonly score: number;
 }
 
@@ -17,8 +20,9 @@ export const failedTrackFileCheckResult = (detail: string): TrackFileCheckResult
 });
 
 /**
- * Reads the number in a tracked file, and computes the check's result and score from it. With
- * weight 0, any number except 0 fails the check. Never rejects.
+ * Reads the number in a file, as keepalived's `track_file` does, and returns the check's result and
+ * score. If `weight` is 0, the check passes only if the number is 0. Errors are returned as
+ * results, never thrown.
  */
 export async function checkTrackedFile(
   path: string,

@@ -165,8 +165,8 @@ function stateOf(unit: Unit, node: ClusterNodeState): UnitFailoverPrediction["st
 }
 
 /**
- * The simulated loss of one node. It explains what would prevent each resource, group or clone from
- * failing over.
+ * Analyzes the simulated failure of one node. It finds the reasons that would prevent each
+ * resource, group or clone from failing over.
  */
 class Loss {
   readonly #placements: ReadonlyMap<UnitName, PlacementDecision>;
@@ -231,8 +231,8 @@ class Loss {
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): ClusterDecisionReason | null {
-    // If the node has only stopped sending heartbeats, describe it as unreachable instead of
-    // offline. It may still be running behind a network partition.
+    // If hb knows only that the node's heartbeats have stopped, report it as unreachable, not as
+    // offline. The node may still be running behind a network partition.
     if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {
       return { kind: "standing", node: name, standing: "silent" };
     }

@@ -1,4 +1,4 @@
-/** Builds the snapshot from this node's state and its peers' reports. */
+/** Builds a snapshot of the cluster's status from this node's state and its peers' reports. */
 import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
 import type { Peer } from "../../membership/mod.ts";
@@ -52,7 +52,7 @@ import { buildUnitViews } from "./unit_view.ts";
 
 export interface ClusterSnapshotSources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly generation: number;
-  /** This node's view of the state of each node. */
+  /** The state of every node in the cluster, as far as this node knows it. */
   readonly seen: readonly NodeStateWithoutDcOrders[];
 }
 
@@ -245,9 +245,9 @@ function viewSelf(seen: NodeStateWithoutDcOrders, sources: ClusterSnapshotSource
 }
 
 /**
- * Returns whether a peer is alive, has shut down, is unreachable, or was never seen.
- * @param ending the saved record that the peer shut down or was fenced. This record survives a
- * restart of the local daemon.
+ * Classifies a peer as alive, shut down, unreachable, or never seen.
+ * @param ending the reason why the peer's daemon last ended, such as a shutdown or fencing. It
+ * comes from saved state, so it is still known after the local daemon restarts.
  */
 function contactWith(peer: Peer, ending: GenerationEndReason | null): NodeView["because"] {
   if (peer.kind === "alive") return "heard";
@@ -343,7 +343,7 @@ function stateOf(
   } as const;
 }
 
-/** Maps the planner's node states to crm_mon's coarser ones. */
+/** Maps hb's detailed node states to the smaller set of states that crm_mon displays. */
 const DISPLAYED_STATUS: Readonly<Record<NodeState, NodeStatus>> = {
   online: "online",
   standby: "standby",

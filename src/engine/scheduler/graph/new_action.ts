@@ -107,8 +107,8 @@ function quorumPolicy(
 }
 
 /**
- * Whether the resource is active on any node. A node that is offline but not unclean counts only if
- * the resource is unmanaged.
+ * True if the resource is active on a node that is online or unclean. An unmanaged resource also
+ * counts as active on a cleanly offline node.
  */
 function isActive(resource: Resource): boolean {
   if (resource.kind !== "primitive") return resource.children.some(isActive);

@@ -28,8 +28,8 @@ interface ResourceBase {
   /** The meta attributes, with inherited values and defaults filled in. */
   readonly meta: ResolvedMetaAttributes;
   /**
-   * The resource's priority. While the instances to promote are being chosen, it temporarily holds
-   * an instance's promotion score.
+   * The resource's priority. While the scheduler chooses which clone instances to promote, this
+   * field temporarily holds the instance's promotion score.
    */
   priority: Score;
   stickiness: Score;
@@ -39,7 +39,10 @@ interface ResourceBase {
   failed: boolean;
   /** The resource has a failure that is displayed but not recovered (on-fail = "ignore"). */
   failureIgnored: boolean;
-  /** The resource is no longer configured, or is an instance beyond clone-max. */
+  /**
+   * True if the resource is no longer in the configuration, or if it is a clone instance in excess
+   * of `clone-max`.
+   */
   orphan: boolean;
   /** False for an anonymous clone and its instances (globally-unique = false). */
   unique: boolean;
@@ -105,8 +108,8 @@ interface ResourceBase {
 
 export interface ResourceScoresByNode {
   /**
-   * The resource's score on each node, by node index. Each is between −INFINITY and INFINITY, or is
-   * `SCORE_NOT_ALLOWED`.
+   * The resource's score on each node, indexed by the node's index. A score ranges from −INFINITY
+   * to INFINITY, or has the special value `SCORE_NOT_ALLOWED`.
    */
   readonly scores: Int32Array;
   /**

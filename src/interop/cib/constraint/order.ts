@@ -20,7 +20,10 @@ export type ParsedOrderConstraint =
   | { readonly kind: "simple"; readonly order: OrderConstraint }
   | { readonly kind: "sets"; readonly sets: OrderSetConstraint };
 
-/** Returns null, after recording a warning, if the constraint is ignored. */
+/**
+ * Parses an `rsc_order` element. If the constraint must be ignored, records a warning and returns
+ * null.
+ */
 export function readOrderConstraint(
   reading: CibReadContext,
   names: ConstraintResourceIdResolver,

@@ -51,8 +51,8 @@ export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> 
 /**
  * Writes the `agent` and `params` keys of a converted resource.
  *
- * @param alone whether an IPaddr2 resource may be replaced by the built-in agent hb:vip. It is
- * false for a template, a clone, or a resource that sets OCF_CHECK_LEVEL.
+ * @param alone true if an IPaddr2 agent may be replaced by hb's built-in agent hb:vip. It is false
+ * for a template, a clone, or a resource that sets OCF_CHECK_LEVEL.
  */
 export function writeAgentAndParams(
   configuration: CibConversionTracker,

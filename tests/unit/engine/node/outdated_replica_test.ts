@@ -42,8 +42,8 @@ const unfencePeer = (rig: Rig, clone = "disk"): Promise<string> =>
   hb(rig, SECONDARY, `tool cibadmin -D -t 8 -X <rsc_location\tid="${idOf(clone)}"/>`);
 
 /**
- * Returns whether hb promotes the DRBD secondary once it has a promotion score. The real DRBD agent
- * sets that score even if the data is outdated.
+ * Gives the DRBD secondary a promotion score, and returns whether hb then promotes it. The real
+ * DRBD agent also sets that score when the data is outdated.
  */
 function promotesSecondary(rig: Rig): boolean {
   const score = { name: "master-drbd", value: "1000", scope: "reboot" } as const;

@@ -30,8 +30,8 @@ export interface FencingRequirements {
   /** Whether this unclean node must be fenced before any node may start or promote the resource. */
   readonly isAwaited: (id: ResourceId, node: ClusterNodeState) => boolean;
   /**
-   * Returns the `requires` meta attribute to give the scheduler for the resource. The value is
-   * chosen so that the resource's start waits for fencing only if it has to.
+   * Returns the value of the resource's `requires` meta attribute for the scheduler's input. hb
+   * chooses a value that delays the resource's start for fencing only if that is necessary.
    */
   readonly requiresOf: (id: ResourceId) => ResourceMetaAttributes["requires"];
 }
