@@ -8,9 +8,9 @@ import { type BigClusterState, bigPlannerInput, bigSchedulerInput } from "./big_
 import { type BenchmarkRow, formatMedianAndRange } from "./table.ts";
 
 /**
- * The cluster sizes to measure. Each row has a node count, a resource count and three reference
- * times. These are the times of Pacemaker 2.1.5's `crm_simulate -R` in the cluster states cold,
- * started and failed.
+ * The cluster sizes to measure. Each row has a node count, a resource count, and the run times of
+ * Pacemaker 2.1.5's `crm_simulate -R` for comparison. There is one run time for each benchmark
+ * scenario: "cold", "started" and "failed".
  */
 const SIZES: readonly (readonly [number, number, readonly string[]])[] = [
   [2, 2, ["30 ms", "51 ms", "42 ms"]],

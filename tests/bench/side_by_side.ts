@@ -18,8 +18,8 @@ import { formatMedianAndRange } from "./table.ts";
 
 const TIMEOUT = 60_000;
 /**
- * Milliseconds of idle time before and after a fault or move, so that nothing else can cause the
- * measured downtime.
+ * The idle time in milliseconds before and after each fault or move. It ensures that the measured
+ * downtime has no other cause.
  */
 const QUIET = 2000;
 

@@ -1,7 +1,9 @@
 /**
- * Builds a simulated future version of hb from a patched copy of the sources, for compatibility
- * tests. It adds a field to every message, report, saved state and lease, has a new kind of message
- * and of event, and supports one more protocol level. Its behaviour is otherwise the same.
+ * Builds a simulated future version of hb for compatibility tests, by patching a copy of the
+ * sources. It behaves like the current version, except that it has:
+ * - an extra field in every message, report, saved state and lease;
+ * - a new kind of message and a new kind of event;
+ * - support for one more protocol level.
  */
 import { makeExecutable } from "../../tools/executable.ts";
 import { isNewerThanSources, ROOT } from "../../tools/suite.ts";

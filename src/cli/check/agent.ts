@@ -184,7 +184,10 @@ async function showMetadata({ resource, host, timeout }: Trial, io: CliIo): Prom
 /** One step of `--cycle`: its label, the agent action and the expected result. */
 type Step = readonly [step: string, action: AgentAction, expected: "running" | "stopped" | "done"];
 
-/** The test sequence for init scripts from Pacemaker Administration, "LSB compliance". */
+/**
+ * The actions that `hb agent` runs with `--cycle`, and their expected results. Source: the test for
+ * init scripts in Pacemaker Administration, "LSB compliance".
+ */
 const CYCLE: readonly Step[] = [
   ["start", "start", "done"],
   ["monitor", "monitor", "running"],

@@ -70,8 +70,8 @@ export const FAILED_BECAUSE_RESOURCE_REMOVED: ControlRequestProgress = {
 };
 
 /**
- * Returns a "waiting" result if the state of the resources is unknown on `node` (default: on any
- * node), so that they may be running there. Otherwise returns null.
+ * Returns a "waiting" result if the resources may be running on a node on which their state is
+ * unknown. Otherwise returns null. If `node` is given, only that node is checked.
  */
 export function progressIfResourceStateUnknown(
   resources: readonly ResourceView[],

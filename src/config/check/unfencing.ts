@@ -55,8 +55,9 @@ const SET_KEYS = "copy each node's reservation_key from /etc/multipath.conf, as 
   'nodes = { node1 = "1", node2 = "2" }';
 
 /**
- * Validates the reservation keys of fence_mpath. The agent compares keys as text, so it would
- * report a node whose key has another format as already fenced.
+ * Validates the format of the reservation keys for fence_mpath. The agent compares keys as text. If
+ * a key had another format, the agent would not find it and would report the node as already
+ * fenced.
  */
 function multipathKeyProblem(device: ParsedFenceDeviceTable): string | null {
   if (device.nodes === undefined) return null;

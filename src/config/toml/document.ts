@@ -82,7 +82,8 @@ function plainValue(tree: TomlTree): TomlValue {
   if (tree.kind === "table") return plainTable(tree);
   if (tree.kind === "array") return tree.items.map(plainValue);
   if (tree.kind === "number" && !/^0[xob]/.test(tree.text)) {
-    // An agent receives a number as it is written, so 1.10 must not become 1.1.
+    // Keep a number as a string if parsing would change its spelling, for example from 1.10 to 1.1.
+    // An agent must receive its parameters as they were written.
     const written = tree.text.replaceAll("_", "");
     if (written.replace(/^\+/, "") !== String(tree.value)) return written;
   }

@@ -15,7 +15,8 @@ import { runHostUtility } from "../../host/process/run_tool.ts";
 
 const UNITS = "/run/systemd/system";
 /**
- * The last drop-in by name wins, so this name sorts after the override.conf of `systemctl edit`.
+ * The file name of hb's systemd drop-in. systemd applies drop-ins in alphabetical order, so this
+ * file takes precedence over the override.conf of `systemctl edit`.
  */
 const NAME = "zz-hb.conf";
 

@@ -42,11 +42,11 @@ export interface ConfigAndKeysFileFingerprints {
 }
 
 /**
- * Reads both files, or returns all errors, one per line.
+ * Reads cluster.toml and the keys file. On failure, returns one line for each error.
  *
- * At `start`, a problem with this host, such as a missing interface, is only a warning, because a
- * node with a failed network interface must still start. At `reload` it is an error, and the old
- * configuration stays active.
+ * `when` determines how a problem with this host, such as a missing interface, is treated. At
+ * startup it is only a warning, because a node with a failed network interface must still start. At
+ * a reload it is an error, and the old configuration stays active.
  */
 export async function readConfigAndKeys(
   path: string,

@@ -126,8 +126,9 @@ async function whyNotResumed(
 ): Promise<string | null> {
   const { deadtime, heartbeat, nodes, watchdog } = config;
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
-  // A restart normally has to finish before the peers declare this node dead. That limit does not
-  // apply if the node's lease needs no peer. Only a watchdog then limits the restart time.
+  // A restart must normally finish before the peers declare this node dead. There is no such limit
+  // if the node can keep its lease without any peer, as in a single-node cluster. A watchdog still
+  // limits the restart time.
   const needsNoPeer = nodes.length === 1 || isTwoNodeSurvivorLease(lease) ||
     lease?.proxyFor !== undefined;
   const isUnhurried = watchdog === null && needsNoPeer;

@@ -1,6 +1,6 @@
 /**
- * Detects changes of interfaces, their carriers and their addresses. The listener reads the new
- * state itself, so lost or duplicate kernel notifications are harmless.
+ * Calls a listener when a network interface, its carrier or its addresses change. The listener
+ * reads the current state itself, so lost or duplicate kernel notifications are harmless.
  */
 import { libc, POLLIN } from "../../host/system/libc.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
@@ -78,8 +78,8 @@ export class NetworkInterfaceChangeWatcher {
     this.#pending = undefined;
     const began = performance.now();
     this.changed();
-    // The callback is expensive, because it visits every virtual IP. Pause after it, so that it
-    // uses at most about a tenth of the thread's time.
+    // The `changed` callback is expensive, because it checks every virtual IP. Delay the next call,
+    // so that the callback uses at most about a tenth of the thread's time.
     const ended = performance.now();
     this.#quietUntil = ended + Math.min(Math.max(BATCH_MS, 9 * (ended - began)), MAX_BATCH_MS);
   };

@@ -1,14 +1,15 @@
 /**
- * A link over a serial line. The line is slow (9600 baud is 960 bytes per second), so frames are
- * paced at line speed. Otherwise heartbeats would queue in the kernel and arrive later and later.
- * Frames are sent in this priority:
+ * A link over a serial line. The line is slow (9600 baud is 960 bytes per second), so hb writes
+ * frames only as fast as the line sends them. Faster writes would queue in the kernel and delay the
+ * heartbeats more and more. Frames are sent in this order of priority:
  *
- * 1. the latest full heartbeat, then the latest short one; each replaces an unsent older one;
- * 2. short messages, such as orders and requests, alternating with fragments of reports.
+ * 1. The latest full heartbeat, then the latest abbreviated heartbeat. A new heartbeat replaces an
+ *    unsent one of the same kind.
+ * 2. Short messages, such as the DC's requests to run an action. They alternate with fragments of
+ *    reports.
  *
- * If the report queue is too long, all reports of one event loop turn are dropped together. A
- * fragmented message is useless if one part is missing, and a node that misses a report requests it
- * again.
+ * If the report queue is too long, all reports from one event loop iteration are dropped together,
+ * because an incomplete message is useless. A node that misses a report requests it again.
  */
 import {
   type Millis,
@@ -24,8 +25,8 @@ import { SerialLine } from "./serial_line.ts";
 
 /**
  * The maximum backlog of each send queue, in milliseconds of transmission time. Further messages
- * are dropped. This is safe, because the DC repeats its orders and nodes request missing reports
- * again.
+ * are dropped. Dropping is safe, because the DC resends its requests to run actions, and a node
+ * requests a missing report again.
  */
 const MAX_WAIT = { short: 300, reports: 1000 } as const;
 const RETRY_MS = 2000;
@@ -58,8 +59,8 @@ export class SerialLink implements LinkTransport {
    */
   #wasShort = false;
   /**
-   * Whether the reports of the current event loop iteration are being dropped. The decision is made
-   * at the iteration's first report, and is null before then.
+   * True if outgoing reports are dropped in this event loop iteration because the queue is full. It
+   * is null until the iteration's first report, which decides for all of them.
    */
   #isLeftOut: boolean | null = null;
   #timer: ReturnType<typeof setTimeout> | null = null;

@@ -54,17 +54,18 @@ export type DcElectionDecision =
   | { readonly kind: "unable" };
 
 /**
- * Elects the DC. Of the nodes that claim to be DC, the one with the highest epoch wins. If no node
- * claims, the connected nodes choose a candidate:
+ * Elects the DC. If several nodes claim to be DC, the node with the highest epoch wins. If no node
+ * claims to be DC, the connected nodes rank the candidates by these criteria:
  *
- * 1. the node that has the arbiter's vote, because that vote counts only if its owner is DC;
- * 2. otherwise, a node that has the latest configuration revision (Raft: election restriction);
- * 3. otherwise, the node that receives heartbeats from the most peers;
- * 4. otherwise, the first node in the configuration.
+ * 1. It has the arbiter's vote. That vote counts only if its owner is DC.
+ * 2. It has the latest cluster.toml (Raft: election restriction).
+ * 3. It receives heartbeats from the most peers.
+ * 4. It comes first in the configuration.
  *
- * A node makes no claim while a peer follows a DC that the node cannot reach, so a node with a
- * broken link does not unseat a working DC. A node without enough votes never leads, so no node
- * waits for it.
+ * A node does not stand for election while a peer follows a DC that the node cannot reach. This
+ * prevents a node with a broken link from replacing a working DC.
+ *
+ * A node without enough votes never becomes DC, so the other nodes do not wait for it.
  */
 export function electCoordinator(view: DcElectionInput): DcElectionDecision {
   const result = electIgnoringVotes(view);
@@ -141,8 +142,8 @@ function electWithoutClaims(view: DcElectionInput): DcElectionDecision {
   if (phase === "releasing") {
     return { kind: "apart", because: { kind: "releasing" } };
   }
-  // A node that is still being added to the cluster has no vote, so it is not a candidate. It waits
-  // for another node to become DC.
+  // Only peers that are ready and in the configuration are candidates. A node that is still being
+  // added to the cluster has no vote, so it waits for another node to become DC.
   const candidates = peers
     .filter(({ name, keepalive }) => keepalive.phase === "ready" && order.includes(name))
     .map(({ name, keepalive: { lent, hears, lacksRevision = false } }) => ({

@@ -56,8 +56,8 @@ function hasRelevantChange(
 }
 
 /**
- * The fields of a resource's report that are only informational, so a change in them needs no new
- * plan.
+ * The purely informational fields of a resource's report. If only these fields change, the DC does
+ * not compute a new plan.
  */
 const INFORMATIONAL_FIELDS = ["startedFor", "history", "remark"] as const;
 const IGNORED_FIELDS: ReadonlySet<string> = new Set(INFORMATIONAL_FIELDS);

@@ -305,9 +305,9 @@ function applyProbe(
       return [{ kind: "adopted", resource: record.id }];
     case "stopped":
       markResourceStopped(record);
-      // If the probe finds the resource stopped but reports a hard error, its software is not
-      // installed on this node. Count a failure now, so that the resource is not moved here later
-      // only to fail.
+      // A hard error together with "stopped" means that the resource's software is not installed on
+      // this node. Record a failure now, so that the DC does not try to start the resource here
+      // later.
       if (isHardFailure(meaning)) recordOperationFailure(record, entry, true, now);
       return [];
     case "failed":
@@ -333,9 +333,11 @@ function applyMonitor(record: ExecutorResourceState, result: Result, repeated: b
 }
 
 /**
- * Implements Pacemaker's start-failure-is-fatal: a failed start bans the resource from this node.
- * If the agent could not be executed, the resource stays stopped; a temporary cause, such as a lack
- * of memory, counts as a single failure.
+ * Applies the result of a start. With Pacemaker's start-failure-is-fatal option, a failed start
+ * bans the resource from this node.
+ *
+ * If the agent could not be executed at all, the resource stays stopped. If the cause was
+ * temporary, such as a lack of memory, the fail count increases only by one.
  */
 function applyStart(record: ExecutorResourceState, result: Result): void {
   const { operation, meaning, entry, ended, notBegun } = result;

@@ -50,7 +50,9 @@ export function shouldCancelRunningAction(
   }
 }
 
-/** Whether the resource runs with its currently configured definition after this action. */
+/**
+ * Whether this agent action applies the resource's current configuration to the running resource.
+ */
 export const actionAppliesResourceConfig = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 

@@ -1,12 +1,17 @@
 /**
- * Obtains and monitors this node's storage access, through the fence devices with `unfencing`.
+ * Obtains and monitors this node's access to shared storage, through the fence devices that have
+ * `unfencing` set. The diagram shows the states of that access. `status` and `on` are fence agent
+ * actions.
  *
  *     unknown ── status ──► missing ── on ──► granted ── status is off, or `revoke` ──► missing
  *        └── status is on, and an earlier daemon unfenced the node in this boot ──► granted
  *
- * A key that is registered from an earlier boot is not enough: it may belong to an old SCSI
- * session, and the agents need the files that `on` writes to /run. The `status` action replaces
- * `monitor`, because the monitors of fence_scsi and fence_mpath never read the disk.
+ * The node must run `on` after every boot, even if its SCSI reservation key is still registered.
+ * The key may belong to an old SCSI session, and the agents need the files that `on` writes to
+ * /run.
+ *
+ * Access is checked with `status`, because the `monitor` action of fence_scsi and fence_mpath never
+ * reads the disk.
  */
 import { createHash } from "node:crypto";
 import {
@@ -43,8 +48,8 @@ interface Call {
   readonly action: "on" | "status";
   readonly givenUpAt: Instant;
   /**
-   * True if this node may have been fenced while the fence agent was running. The agent's result
-   * then does not show whether the node has storage access.
+   * True if a peer may have fenced this node while this fence agent call was in progress. The
+   * call's result is then unreliable, because the node may have lost storage access since.
    */
   isOutdated: boolean;
 }

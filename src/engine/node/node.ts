@@ -154,7 +154,7 @@ export class Node {
     return this.#parts.leadership.coordinating?.last ?? null;
   }
 
-  /** The planner's input, as known to this node. */
+  /** Returns this node's view of the cluster state, in the form that the planner takes as input. */
   clusterState(now: Instant): ClusterState {
     return this.#coordination.clusterState(this.#view(now), now);
   }
@@ -216,8 +216,8 @@ export class Node {
           storeNodeAttributeFromAgentResult(input, this.#parts.attributes, this.#parts.self),
           now,
         );
-        // Emit the agent's result now, so that it precedes the events that it causes in the rest of
-        // this step.
+        // Emit the agent's result now. Later parts of this step may emit events that the result
+        // causes, and those must come after it.
         const effects = executor.drain(now);
         this.#parts.readiness.noteResults(effects);
         return void this.#out.push(...effects);
@@ -655,14 +655,15 @@ export class Node {
     this.#out.push(...outbox.sendDue(ownState, attributes, keepalive, now));
     this.#emit(...outbox.tooLong(self, now));
     if (lifecycle.phase !== "left") return;
-    // The final heartbeat is sent three times, because peers cannot request it again.
+    // Send the final heartbeat two more times in case it is lost. The daemon is about to exit and
+    // cannot resend it later.
     this.#out.push(...outbox.repeat(ownState, 2, now));
     this.#out.push({ kind: "exit", code: executor.stuck().length === 0 ? 0 : 1 });
   }
 
   /**
-   * Saves the state for the next daemon process. A clean shutdown saves neither transient
-   * attributes nor a lease.
+   * Saves the state for the next daemon process. After a clean shutdown, the saved state has no
+   * transient node attributes and no lease.
    */
   #save(now: Instant): void {
     const { attributes, executor, leadership, lifecycle } = this.#parts;

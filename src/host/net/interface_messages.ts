@@ -33,7 +33,7 @@ export interface InterfaceAddress<Ip extends IpAddress = number> {
    * (IFA_F_DADFAILED).
    */
   readonly refused: boolean;
-  /** IPv4 only: an earlier address of the interface is in the same subnet. */
+  /** True for a secondary IPv4 address: the interface already had an address in the same subnet. */
   readonly isSecondary?: boolean;
   /** The preferred lifetime in seconds with which the address is added. Default: Infinity. */
   readonly preferredLifetime?: number;

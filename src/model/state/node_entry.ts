@@ -6,13 +6,13 @@ import * as v from "valibot";
 import { GENERATION_SCHEMA, type Infer } from "../schema.ts";
 
 /**
- * The reason why a node's last daemon run can no longer start resources, from the weakest
- * evidence to the strongest:
+ * The evidence that a node's last daemon process can no longer start resources. The values are
+ * ordered from weakest to strongest:
  *
  * - `added`: the node was added to the configuration and has never joined.
- * - `left`: it shut down cleanly.
- * - `fenced`: it was fenced, possibly only by a watchdog or from its storage.
- * - `off`: a fence device or an administrator confirmed that it was powered off.
+ * - `left`: the node shut down cleanly.
+ * - `fenced`: the node was fenced, possibly only by a watchdog or by revoking its storage access.
+ * - `off`: a fence device or an administrator confirmed that the node was powered off.
  */
 export const GENERATION_END_REASON_SCHEMA = v.picklist(["added", "left", "fenced", "off"]);
 export type GenerationEndReason = Infer<typeof GENERATION_END_REASON_SCHEMA>;

@@ -165,8 +165,9 @@ function resourceLine(row: ResourceRow, { depth, paint, columns }: CrmMonLayout)
 type Instance = ResourceRow | GroupRow;
 
 /**
- * Returns the items of crm_mon's short form of a clone set: each instance in an unusual state,
- * followed by lists of nodes by role.
+ * Summarizes a clone's instances as crm_mon does. Instances in an unusual state are listed
+ * individually. The other instances are reduced to one list of nodes for each role, such as
+ * "Promoted".
  */
 export function summarizeCloneInstances(clone: CloneRow): readonly (Instance | LabelledNodeList)[] {
   const { instances, promotable, limited, max, without, idle } = clone;

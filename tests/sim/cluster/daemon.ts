@@ -55,8 +55,8 @@ export interface HardwareProfile extends DeviceTiming {
   readonly slowestWrite: Millis;
   readonly boot: Millis;
   /**
-   * The seed that selects the hb version of each daemon generation. If absent, all run the same
-   * version.
+   * The random seed that chooses which hb version each daemon runs when it starts. If absent, all
+   * daemons run the same version.
    */
   readonly versions?: number;
 }
@@ -87,8 +87,8 @@ export function startDaemon(
   { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
 ): SimulatedDaemon {
   const now = clock.at(moment);
-  // Capture the saved state now. `recreate` may run later, and must not see what this daemon has
-  // saved since its start.
+  // Read the saved state and lease now. The function below may be called again later to rebuild the
+  // node, and must then get the same initial state.
   const [left, lease] = [runtime.saved ?? saved, runtime.lease];
   const recreate = () =>
     new Node({

@@ -43,8 +43,8 @@ export function applicableSteps(
 }
 
 /**
- * True if the administrator would force quorum: the connected nodes lack it, and all absent hosts
- * are really powered off.
+ * True if the simulated administrator should force quorum. This is the case if the connected nodes
+ * have no quorum and all other hosts are powered off.
  */
 const needsOverride = ({ hasVotes, connected, absent, cluster }: SimulatedSite): boolean =>
   !hasVotes && connected.length > 0 && absent.every((name) => !cluster.host(name).powered);
@@ -153,8 +153,8 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
 function editSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
   return [
-    // The `set` step enables fencing as part of its edit. This makes the change matter for safety:
-    // a node that misses it can cause a split brain.
+    // The `set` step edits the configuration and enables fencing. A node that misses this edit can
+    // cause a split brain, so the step tests that changes are distributed safely.
     ...commandIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
     ...commandIf(true, "copy", null, () => admin.copy({ ...admin.contents, edit })),
   ];

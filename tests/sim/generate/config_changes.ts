@@ -48,8 +48,9 @@ export function generateConfigChangeRun(seed: number): RunSpec {
   const files = drawFiles(random, base, names.slice(nodes));
   const longest = (key: "deadtime" | "initdead") => Math.max(...files.map((file) => file[key]));
   const shortest = Math.min(...files.map(({ deadtime }) => deadtime));
-  // Disable packet loss if deadtime is less than eight keepalive intervals. The lease may then last
-  // only about three intervals, so two lost heartbeats would be enough to end it.
+  // Disable packet loss if deadtime is shorter than eight keepalive intervals. With such a short
+  // deadtime, a lease may last only about three intervals, and two lost heartbeats would make it
+  // expire.
   const isTight = files.some(({ keepalive, deadtime }) => keepalive * 8 > deadtime);
   const loss = random.pick([0, 0, 0.02]);
   const spec: RunSpec = {

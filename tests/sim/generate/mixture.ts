@@ -33,8 +33,8 @@ export interface MixtureOptions {
   readonly policies: readonly string[];
   readonly onFail: readonly string[];
   /**
-   * Extra lines for the `[cluster]` table. `nodes` has the extra lines for each `[[node]]` table.
-   * `more` has the lines to append to the file.
+   * Extra TOML lines for the generated file. `cluster` goes into the `[cluster]` table, `nodes`
+   * into each node's `[[node]]` table, and `more` at the end of the file.
    */
   readonly cluster: readonly string[];
   readonly nodes: Readonly<Record<string, readonly string[]>>;

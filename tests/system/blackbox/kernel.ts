@@ -33,7 +33,10 @@ function unlessExited(read: () => boolean): boolean {
   }
 }
 
-/** Reads the hosts one after another, so the result is not atomic. */
+/**
+ * Returns the hosts on which each resource runs. The hosts are read one after another, so the
+ * result is not an atomic snapshot.
+ */
 export function readPlacement(hosts: readonly BootedHost[]): ObservedPlacement {
   const booted = hosts.map(({ name, init }) => ({ name, init })).filter(({ init }) => init !== 0);
   const nodesWith = (resource: WorkloadResource): readonly string[] =>

@@ -14,9 +14,9 @@ const INTERVAL = 10;
 const REQUEST_TIMEOUT = 250;
 
 /**
- * The delay, in milliseconds, above which a late timer means that the HTTP client itself was
- * stalled, for example by a busy hypervisor. The client sends no requests during a stall, so that
- * time does not count as downtime.
+ * If a timer fires more than this many milliseconds late, the HTTP client counts as stalled, for
+ * example by a busy hypervisor. The client sends no requests during a stall, so that time does not
+ * count as downtime.
  */
 const STALL_THRESHOLD = 100;
 

@@ -108,8 +108,9 @@ export function explainWhyUnitWouldFailOnNode(
 }
 
 /**
- * Explains why the planner would not choose this node for the unit's failover. It is used for nodes
- * that no fault or administrator's command excludes. Returns null if no reason is known.
+ * Explains why the planner would not fail over a resource, group or clone to this node. Call it
+ * only if neither a fault nor an administrator's command excludes the node. Returns null if no
+ * reason is known.
  */
 export function explainWhyNodeIsNotChosen(
   unit: Unit,

@@ -52,8 +52,8 @@ export interface SavedLeaseExemption {
 
 export class LeaseExemptionTracker {
   /**
-   * The resources that this node wants to run without a lease, but that its peers have not yet
-   * acknowledged. The array keeps its identity until its content changes.
+   * The resources that this node has asked to keep running without a lease, for which the peers'
+   * acknowledgement is still missing. The same array object is kept until its content changes.
    */
   unacknowledged: readonly ResourceId[] = [];
   #published: readonly ResourceId[] = [];
@@ -101,8 +101,8 @@ export class LeaseExemptionTracker {
   }
 
   /**
-   * At shutdown, tells the peers exactly which resources the daemon will leave running without a
-   * lease.
+   * Publishes, at shutdown, the exact list of resources that the daemon has not stopped. These
+   * resources will keep running without a lease.
    */
   updateForShutdown(config: ClusterConfig): void {
     this.#publish(this.executor.notStopped(), false);
@@ -123,9 +123,9 @@ export class LeaseExemptionTracker {
   }
 
   /**
-   * At daemon startup, restores the set of resources that may run without a lease. This is needed
-   * in maintenance mode, where the new daemon has no lease yet but must not stop running resources.
-   * After a crash, the set includes only resources that the peers had acknowledged.
+   * Restores, at daemon startup, the set of resources that may run without a lease. A new daemon
+   * has no lease yet, but in maintenance mode it must not stop running resources. After a crash, a
+   * resource is restored to the set only if the peers had acknowledged it.
    */
   #restore({ unacknowledged, shutDownCleanly }: SavedLeaseExemption): void {
     const { executor, runtimeSettings: { settings, unmanaged } } = this;

@@ -249,8 +249,8 @@ function assignedScoreOf(a: NodeAssignmentScratchState, instance: ChildResource)
 }
 
 /**
- * Colocates the dependent with those instances of a promotable clone whose next role is the
- * colocation's `primaryRole`.
+ * Applies a colocation with a promotable clone. The dependent resource is placed only relative to
+ * the instances that will have the role named in the constraint, such as promoted.
  */
 function applyWithPromotable(
   a: NodeAssignmentScratchState,
@@ -273,8 +273,9 @@ function applyWithPromotable(
       scores[node.index] = addScores(old, score);
     }
   }
-  // A colocation between two promoted roles restricts only where the dependent is promoted. Do not
-  // ban any node, because its unpromoted instances may run anywhere.
+  // If both sides of the colocation are promoted roles, it restricts only where the dependent clone
+  // is promoted. Do not ban any node, because the dependent's unpromoted instances may run
+  // anywhere.
   if (dependentRole === "promoted" && primaryRole === "promoted") return;
   if (score >= INFINITY) restrictToNodesOf(a, dependent, meant, true);
 }

@@ -40,8 +40,8 @@ export function addPromotionScores(a: NodeAssignmentScratchState, clone: Clone):
 }
 
 /**
- * The instance's promotion score on the node; for a group, the sum over its members. Null if no
- * agent has set one.
+ * Returns a clone instance's promotion score on the node. For a cloned group, it is the sum of the
+ * members' scores. Returns null if no agent has set a score.
  */
 export function instancePromotionScoreOn(
   working: WorkingSet,

@@ -21,8 +21,9 @@ interface ResourceSortKey {
 }
 
 /**
- * Sorts resources by priority, then by their score on their current node, then by their scores on
- * each node, best node first.
+ * Sorts the resources into the order in which they are assigned to nodes. It compares their
+ * priority first, and then their score on their current node. Remaining ties are broken by their
+ * scores on each node, starting with the best node.
  */
 export function sortResourcesForAssignment(a: NodeAssignmentScratchState): void {
   const { working } = a;

@@ -20,8 +20,8 @@ export const ORDERING_SIDE_CHANGED_BITS = { nothing: 0, first: 1, then: 2 } as c
 const MAX_UPDATE_DEPTH = 150;
 
 /**
- * The cached flags of a group's or clone's action on a node. `state` is the action's version number
- * at the time of caching. The entry is valid until that number changes.
+ * A cache entry with the flags of a group's or clone's action. `state` is the value that `stateOf`
+ * returned for the action when the entry was stored. The entry is valid until that value changes.
  */
 interface CachedFlags {
   readonly node: SchedulerNode | null;
@@ -65,7 +65,10 @@ export class ActionFlagPropagator {
     this.#settled = new Float64Array(working.actions.length).fill(-1);
   }
 
-  /** Must be called after every change of an action's flags. */
+  /**
+   * Records that an action's flags have changed, which invalidates cached results. It must be
+   * called after every such change.
+   */
   readonly touch = (action: GraphAction): void => {
     this.clock += 1;
     this.#actions[action.id]! += 1;

@@ -21,9 +21,9 @@ import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
 import { recordResourceActiveOnNode } from "./add_running.ts";
 
 /**
- * Applies each node's recorded resource states to the working set. Online nodes are processed
- * first, so that their clone instances get the lowest instance numbers. If fencing or shutdown
- * locks are enabled, all nodes are processed in input order instead.
+ * Loads the recorded state of each resource on each node into the scheduler's working set. Online
+ * nodes are processed first, so that their clone instances get the lowest instance numbers. If
+ * fencing or `shutdown-lock` is enabled, all nodes are processed in input order instead.
  */
 export function unpackResourceStates(working: WorkingSet): void {
   const { options: { fencingEnabled, shutdownLock }, facts } = working.input;
@@ -154,8 +154,8 @@ function notePending(resource: Primitive, task: string, node: SchedulerNode): vo
 }
 
 /**
- * Sets the resource's next role to the one that a failure on this node requires. If a later
- * operation has succeeded, resets the next role to unknown.
+ * Applies the role that a failure on this node forces on the resource, such as stopped. If a later
+ * successful operation has cleared a failure, the next role is first reset to unknown.
  */
 function noteNextRole(resource: Primitive, fact: ResourceStateOnNode): void {
   if (fact.nextRoleCleared) {
@@ -234,7 +234,8 @@ function applyResourceState(
 ): void {
   if (resource.role !== "unknown") resource.known[node.index] = 1;
   noteUnreachable(working, resource, node);
-  // Fencing an unclean node resolves all its failures, so the resource may start again afterwards.
+  // Ignore the on-fail policy on an unclean node. Fencing will resolve all failures on that node,
+  // and the resource may then start again.
   const reaction = node.unclean ? "ignore" : fact.reaction ?? "ignore";
   applyOnFail(working, resource, reaction, node);
   if (roleRank(resource.role) > roleRank("stopped")) {
@@ -242,8 +243,8 @@ function applyResourceState(
     if (reaction === "demote" || reaction === "block") resource.failed = true;
     else if (reaction !== "ignore") resource.failed = resource.stopping = true;
   } else if (resource.recordedAs !== null && resource.recordedAs.includes(":")) {
-    // This clone instance is stopped, so forget the numbered name (such as `db:1`) under which its
-    // history was recorded.
+    // This clone instance is stopped, so it no longer needs its instance name from the operation
+    // history, such as `db:1`.
     resource.recordedAs = null;
   } else {
     for (const action of resource.actions) {

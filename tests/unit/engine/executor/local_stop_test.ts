@@ -17,8 +17,8 @@ interface Case extends Partial<ClusterShape> {
 }
 
 /**
- * Stops all resources as a node without a DC does, and returns the operations in order. Each
- * element lists operations that run concurrently.
+ * Stops all resources in the way that a node does if it has no DC. Returns one string for each
+ * round of concurrent operations, in order.
  */
 function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
   const config = clusterConfig({ nodes: 2, defaults: ['monitor = "off"'], ...shape });

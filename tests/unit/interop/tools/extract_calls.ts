@@ -17,7 +17,8 @@ const WORD = /\s*(?!\d>)((?:"[^"]*"|'[^']*'|[^\s"'`|&;<>()}])+)/gy;
 const UNKNOWN = "UNKNOWN";
 
 /**
- * Returns the arguments of each call, with sample values that match the cluster of `call_tool.ts`.
+ * Returns the command line of each Pacemaker tool call in an agent's source. Variables are replaced
+ * with sample values that fit the test cluster in `call_tool.ts`.
  */
 export function extractToolCalls(source: string): readonly (readonly string[])[] {
   const lines = logicalLines(source);
@@ -40,8 +41,9 @@ export function extractToolCalls(source: string): readonly (readonly string[])[]
 }
 
 /**
- * Splits the source into lines, without comments and meta-data, and joins continued lines. Rewrites
- * Python's calls and the wrappers of ocf-shellfuncs as shell commands.
+ * Splits an agent's source into lines, joins continued lines, and removes comments and the XML
+ * meta-data. Tool calls from Python or through ocf-shellfuncs wrappers are rewritten as plain shell
+ * commands.
  */
 const logicalLines = (source: string): readonly string[] =>
   source
