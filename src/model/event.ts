@@ -90,7 +90,10 @@ interface Events {
    * milliseconds.
    */
   heldUp: { by: Millis };
-  /** A node that was fenced or confirmed off still sends heartbeats. */
+  /**
+   * A node still sends heartbeats, although it was fenced or an administrator confirmed that it is
+   * off.
+   */
   stillThere: { node: NodeName; generation: number };
   releasing: { why: string; resources: readonly ResourceId[] };
   released: { took: Millis };
@@ -114,8 +117,8 @@ interface Events {
    */
   notLooked: { resource: ResourceId; action: AgentAction; why: string };
   /**
-   * A problem with a health check began or ended. If the problem makes the resource fail, an
-   * `operation` event reports that instead.
+   * A health check has begun to have a problem, or has recovered. If the problem makes the resource
+   * fail, an `operation` event is emitted instead of this one.
    */
   healthCheck: {
     resource: ResourceId;
@@ -134,8 +137,8 @@ interface Events {
   severalHolders: { unit: UnitName; holders: readonly NodeName[]; kept: NodeName; rule: string };
   oneHolder: { unit: UnitName; kept: NodeName; together: Millis };
   /**
-   * The unit is now fully started or promoted on `node`. The DC emits this event only for units
-   * that have a single active or promoted instance.
+   * A resource, group or clone is now fully started or promoted on `node`. The DC emits this event
+   * only for those that have a single active or promoted instance.
    */
   serves: {
     unit: UnitName;
@@ -143,7 +146,10 @@ interface Events {
     promoted: boolean;
     resources: readonly ResourceId[];
   };
-  /** Another host answers for a virtual IP. `mac` is null once it no longer does. */
+  /**
+   * Another host on the network uses this virtual IP. `mac` is that host's MAC address, or null
+   * when the conflict has ended.
+   */
   addressAnswered: { resource: ResourceId; address: string; mac: string | null };
   /** The DC will fence a node after `delay`. */
   fencing: { node: NodeName; action: FenceAction; because: string; delay: Millis };
@@ -157,7 +163,10 @@ interface Events {
     devices: readonly FenceDeviceName[];
     by: readonly NodeName[];
   };
-  /** All fencing levels of the node have failed. The next attempt follows after `again`. */
+  /**
+   * Fencing the node has failed on every fencing level. `again` is the delay until the next
+   * attempt.
+   */
   fencingFailed: { node: NodeName; why: string; again: Millis };
   /** This node has begun to call a fence device's agent. */
   fenceBegun: {
@@ -190,7 +199,10 @@ interface Events {
    */
   externalCheckFailed: ServiceUnreachableFromStandby & { node: NodeName };
   externalCheckCleared: { node: NodeName; resource: ResourceId };
-  /** A resource runs, or would start, outside of hb on this node or on a peer. */
+  /**
+   * A stray was found on `node`: a resource that is active, or enabled at boot, outside of hb's
+   * control.
+   */
   strayFound: { node: NodeName; stray: StrayResource };
   strayCleared: { node: NodeName; stray: StrayResource };
   /**
@@ -203,7 +215,10 @@ interface Events {
    * `why` gives the reason for the first of them. Only the DC emits this event.
    */
   failoverImpossible: { units: readonly string[]; why: string };
-  /** Failover is possible again for all units. `units` lists those that were affected. */
+  /**
+   * All resources can fail over again. `units` lists the resources, groups and clones that
+   * previously could not.
+   */
   failoverPossible: { units: readonly string[] };
   /** A watchdog caused this host's last boot. */
   watchdogReset: { device: string };
@@ -282,8 +297,8 @@ interface Events {
   restarting: null;
   leaving: null;
   /**
-   * This node has shut down. `running` lists the resources that keep running without hb, including
-   * those in `stopFailed`.
+   * This node has shut down. `running` lists the resources that keep running without hb.
+   * `stopFailed` lists those among them that failed to stop.
    */
   left: { running?: readonly ResourceId[]; stopFailed?: readonly ResourceId[] };
 }

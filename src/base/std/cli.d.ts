@@ -1,7 +1,8 @@
 /**
- * The overload of `parseArgs` that hb's commands use. The result lists the operands in `_`. The
- * `unknown` callback receives each undeclared option (with `key`) and each operand (without `key`).
- * It returns false to drop that argument.
+ * The overload of `parseArgs` that hb's commands use. The result's `_` field lists the operands.
+ *
+ * The `unknown` callback is called for each undeclared option and each operand. Only options have a
+ * `key`. If the callback returns false, the argument is dropped.
  */
 export function parseArgs(
   args: readonly string[],

@@ -59,7 +59,7 @@ export async function planHostProvisioning(
 
 /**
  * Groups the setup steps of all hosts into three phases: install hb, stop the services, and start
- * hb. No service therefore stops before hb is installed on every host.
+ * hb. This ensures that hb is installed on every host before any service stops.
  */
 export const groupStepsIntoPhases = (
   provisions: readonly HostProvisioningSteps[],
@@ -130,7 +130,8 @@ const checkLinks = (
 ): Promise<readonly string[]> =>
   runAllAndAggregateSetupErrors(links.filter((link) => link.kind !== "serial"), (link) => {
     const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
-    // Skip link-local addresses, because `addresses` lists only those of global scope.
+    // Do not check a link-local address, because the host's address list contains only addresses of
+    // global scope.
     if (own && !own.startsWith("fe80:") && !addresses.some(({ address }) => address === own)) {
       host.fail(`cluster.toml gives this node the address ${own}, which the host does not have`);
     }

@@ -1,11 +1,13 @@
 /**
- * Generates the keys file for each round of a key rotation. The first key in the file signs, and
- * all keys are accepted. A comment marks the new key, because the order of the keys alone cannot
- * show whether the nodes have finished the first round or the second.
+ * Generates the keys file for each round of a key rotation. A node signs with the first key in the
+ * file, and accepts messages signed with any of the keys.
  *
  *     round 0    round 1      round 2      round 3
  *     old        old          new # mark   new
  *                new # mark   old
+ *
+ * Rounds 1 and 2 contain the same two keys. A comment (`# mark` above) identifies the new key, so
+ * that hb can tell these rounds apart.
  *
  * Nodes that are at most one round apart accept each other's signatures, even after a restart.
  */
@@ -32,7 +34,10 @@ export function keyRotationRoundOfKeysFile(keys: ClusterKeys, newKey: ClusterKey
   return keys.length > 1 ? 2 : FINAL_KEY_ROTATION_ROUND;
 }
 
-/** Returns the text of the keys file after `round`, for a node that is not past that round. */
+/**
+ * Returns the text that a node's keys file has after the given round of a key rotation. The node
+ * must not have reached a later round.
+ */
 export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
   if (round === FINAL_KEY_ROTATION_ROUND) return formatKeysFile([newKey]);
   const line = formatClusterKeyLine(newKey);

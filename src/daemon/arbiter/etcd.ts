@@ -116,8 +116,9 @@ export class EtcdArbiterVoteClient implements ArbiterClient {
   }
 
   /**
-   * Compare-and-swap: writes only if the record's revision is `after`. The returned `record` is
-   * null on success, and the current record otherwise.
+   * Performs `writes` only if the vote's record in etcd still has the revision `after`
+   * (compare-and-swap). The returned `record` is null on success, and is the current record on
+   * failure.
    */
   async #writeAfter(after: string, writes: readonly unknown[], call: EtcdCall): Promise<{
     readonly revision: string;

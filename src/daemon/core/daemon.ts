@@ -355,8 +355,8 @@ export class Daemon {
   }
 
   /**
-   * Reads the agents' meta-data. This is slow, so it runs after the first heartbeat: a restarted
-   * daemon must be back before its peers declare it dead.
+   * Reads the resource agents' meta-data. This is slow, so it runs only after the first heartbeat.
+   * Otherwise the peers could declare a restarted daemon dead in the meantime.
    */
   async #learnAgents(): Promise<void> {
     const resources = [...this.#config.resources, ...this.files.config.resources];
@@ -430,9 +430,9 @@ export class Daemon {
   }
 
   /**
-   * Flushes pending writes before the daemon restarts. Returns null if the process may exit with
-   * its resources still running. Any other result is the reason why it may not. Writing the
-   * `restarting` event also tests that the disk works.
+   * Flushes pending writes before the daemon restarts. It also logs a `restarting` event, which
+   * tests that the disk works. Returns null if the process may exit and leave its resources
+   * running, or else the reason why it may not.
    */
   #prepareRestart(): Promise<string | null> {
     this.#events.flush();

@@ -1,6 +1,6 @@
 /**
- * The daemon's directories and sockets. Command-line options take precedence over systemd's
- * variables, and those over the defaults.
+ * The daemon's directories and sockets. Each path comes from a command-line option if there is one,
+ * then from systemd's environment variables, and then from the defaults.
  */
 import type { AgentExecutionEnvironment } from "../../engine/executor/mod.ts";
 import type { NodeName } from "../../model/mod.ts";

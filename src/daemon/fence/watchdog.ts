@@ -51,7 +51,8 @@ export class Watchdog {
   ) {}
 
   /**
-   * Disarms the device if its path or timeout has changed. A null `config` disables the watchdog.
+   * Applies a new watchdog configuration, or disables the watchdog if `config` is null. If the
+   * device path or timeout has changed, the device is disarmed until the next `feed`.
    */
   configure(config: WatchdogConfig | null): void {
     const isSame = config?.device === this.#config?.device &&

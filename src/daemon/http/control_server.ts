@@ -20,9 +20,9 @@ const GROUP = "haclient";
 const MODE = 0o660;
 
 /**
- * The limits on open connections, in total and per user. Root gets a higher limit, because agents
- * run as root and make a dozen concurrent requests. The per-user limit keeps any other user from
- * locking root out.
+ * The limits on open connections, in total and per user. The per-user limit prevents another user
+ * from locking root out. Root's limit is higher, because agents run as root and make a dozen
+ * concurrent requests.
  */
 const BOUNDS = {
   maxTotal: 64,

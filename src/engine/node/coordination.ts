@@ -34,8 +34,8 @@ import type { NodeEngineComponents } from "./node_parts.ts";
 import { deriveNodeStates } from "./node_states.ts";
 
 /**
- * The age at which an action sent by the DC is certain to have expired, in multiples of `deadtime`.
- * Every node rejects an action of this age, even with the worst clock error.
+ * The time after which an action sent by the DC has certainly expired, as a multiple of `deadtime`.
+ * Every node rejects an action that is this old, even with the worst clock error.
  */
 const STALE_ORDER_DEADTIMES = 1.5;
 

@@ -76,8 +76,8 @@ export type EngineInput =
    */
   | { readonly kind: "externalChecks"; readonly report: StandbyHealthCheckReport }
   /**
-   * The systemd units that are active or enabled on this host, and the virtual IPs that the host
-   * has. The list includes those that hb runs.
+   * The result of a scan for strays. It lists this host's virtual IPs and its active or enabled
+   * systemd units, including those that hb itself started.
    */
   | { readonly kind: "hostScanned"; readonly findings: readonly StrayResource[] }
   /**
@@ -120,8 +120,8 @@ export type EngineInput =
     readonly kind: "persisted";
     readonly problem: string | null;
     /**
-     * True if the state file may still wrongly record running peers as shut down or fenced. That
-     * happens if the write failed and the old records could not be invalidated either.
+     * True if the state file may still list running peers as shut down or fenced. That happens if
+     * hb could neither write the new file nor mark the old file's peer entries as invalid.
      */
     readonly keepsEntries?: boolean;
   }
@@ -132,8 +132,8 @@ export type EngineInput =
 export type AdminOrAgentRequest =
   | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Expiring & Forced
   /**
-   * Moves a unit once, without leaving a constraint. If `to` is null, the best other node is
-   * chosen.
+   * Moves a resource, group or clone to the node `to`, without leaving a constraint behind. If `to`
+   * is null, hb chooses the best other node.
    */
   | { readonly kind: "move"; readonly unit: UnitName; readonly to: NodeName | null } & Forced
   /** Clears failures. A null `resource` or `node` selects all resources or all nodes. */
@@ -184,7 +184,7 @@ export type AdminOrAgentRequest =
    */
   | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
   | ConfigFileChangeRequest
-  /** Sets a cluster-wide property for a resource agent. */
+  /** Sets a cluster-wide property on behalf of a resource agent. */
   | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;
 
 /**

@@ -76,8 +76,8 @@ export interface ConfigRolloutStatus {
     readonly id: string;
     readonly number: number | null;
     /**
-     * Each node's results from testing the changed health checks before the change is committed.
-     * Absent if no node tested any.
+     * Before a change is committed, the nodes test the health checks that it modifies. These are
+     * each node's results. Absent if no node tested a health check.
      */
     readonly trials?: readonly NodeHealthCheckTestResults[];
   })[];
@@ -172,8 +172,8 @@ export class ConfigTransactions {
   }
 
   /**
-   * Whether the loaded cluster.toml was applied with `--without-quorum`, which serves to remove
-   * permanently lost nodes. It must then become active without waiting for those nodes to agree.
+   * True if the loaded cluster.toml was applied with `--without-quorum`, the option for removing
+   * permanently lost nodes. The file must then become active without the agreement of those nodes.
    */
   get overridesQuorum(): boolean {
     const head = COMMITTED_REVISION_REGISTER.read(this.#replica.settings);
@@ -230,9 +230,9 @@ export class ConfigTransactions {
   }
 
   /**
-   * Advances all pending configuration changes. The file installer, the Paxos acceptor and the
-   * Paxos proposer each read what the others write. They are therefore run in a loop until the
-   * replicated settings stop changing.
+   * Advances all pending changes to cluster.toml. The file installer, the Paxos acceptor and the
+   * Paxos proposer communicate through the replicated runtime settings. They therefore run in a
+   * loop until those settings stop changing.
    */
   settle(
     written: RuntimeSettingsSaveResult | null,

@@ -1,7 +1,7 @@
 /**
- * The messages by which a node fetches a peer's recent events for an administrator. The engine only
- * forwards them, so no decision depends on them. They are always encrypted, because events contain
- * user names and configuration changes, and they are never sent on a serial link.
+ * The messages with which a node fetches a peer's recent events for an administrator. The engine
+ * only forwards these messages, and bases no decision on them. They are always encrypted, because
+ * events contain user names and configuration changes. They are never sent on a serial link.
  */
 import * as v from "valibot";
 import {
@@ -21,7 +21,10 @@ const MAX_EVENT_TRANSFER = 512 * 1024;
 
 export const GET_EVENTS_SCHEMA = v.object({
   kind: v.literal("getEvents"),
-  /** Identifies the transfer. The peer serves all its chunks from one copy of the history. */
+  /**
+   * The ID of this transfer of event history. The peer serves all chunks with the same ID from one
+   * copy of its history.
+   */
   id: WHOLE_NUMBER_SCHEMA,
   /** How many bytes of the most recent event history are requested. */
   bytes: WHOLE_NUMBER_SCHEMA,

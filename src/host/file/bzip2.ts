@@ -7,7 +7,7 @@ import type { FfiByteBuffer } from "../system/libc.ts";
 
 const LIBRARY = "libbz2.so.1";
 
-/** Source: bzlib.h, and "Error codes" of bzip2's manual. */
+/** The return codes of libbz2. Source: bzlib.h, and "Error codes" in bzip2's manual. */
 const BZ_OK = 0;
 const BZ_OUTBUFF_FULL = -8;
 

@@ -13,8 +13,8 @@ export const BAN_SCOPE_SCHEMA = v.object({
   /** If true, only the promoted role is banned. */
   promoted: v.boolean(),
   /**
-   * If true, the CIB shows the promoted role as "Master". The spelling matters because DRBD's
-   * handlers compare their constraint as text.
+   * If true, the CIB shows the promoted role under its old name, "Master". The spelling matters
+   * because DRBD's handler scripts compare the text of their constraint.
    */
   legacyRole: v.optional(v.boolean()),
   /**

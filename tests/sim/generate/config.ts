@@ -1,4 +1,7 @@
-/** Lists the simulator's workloads ("loads"), and generates configurations for them. */
+/**
+ * Lists the kinds of simulation run, which the code calls "loads", and generates cluster
+ * configurations for them.
+ */
 import { parseConfig } from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";

@@ -129,7 +129,7 @@ async function startAll({ lab, holding }: Stage): Promise<void> {
 
 fencingScenario("a crashed node's virtual IP is taken over only after the node has been fenced", {
   // Power the node off instead of rebooting it. A rebooted node could rejoin before the fence
-  // device responds, and its return would permit the takeover without any fencing result.
+  // device responds. The takeover could then go ahead without a fencing result.
   device: 'action = "off"',
 }, async (
   { n1, n2, power, holding },

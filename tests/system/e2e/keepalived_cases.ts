@@ -48,7 +48,8 @@ export function generateKeepalivedCase(seed: number): KeepalivedCase {
   // hosts would race for the virtual IP.
   const length = !nopreempt && random.chance(0.3) ? 3 : 2;
   const preferred = random.between(1, length);
-  // Weights are multiples of 10, so effective priorities never tie.
+  // The hosts' priorities differ by `step`, which is not a multiple of 10. The weights change
+  // priorities only by multiples of 10, so two hosts never tie.
   const step = random.pick([1, 11, 21]);
   const weights: Record<string, number> = {};
   for (const name of TRACKED_SCRIPTS.slice(0, random.between(1, 2))) {

@@ -57,8 +57,8 @@ const override = (setting: string): string =>
   systemctl daemon-reload`;
 
 /**
- * A shell command that fakes a record of 20 recent daemon crashes, so that the next start waits for
- * the longest back-off.
+ * A shell command that fakes a record of 20 recent daemon crashes. The next daemon then waits for
+ * the maximum back-off before it starts.
  */
 const CRASH_LOOP =
   `echo "{\\"begun\\":$(cut -d. -f1 /proc/uptime)000,\\"count\\":20,\\"why\\":\\"bug\\"}" \

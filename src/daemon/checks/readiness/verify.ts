@@ -33,8 +33,8 @@ type Test = () => Promise<StandbyReadinessProblem | null>;
 
 const TOOL_TIMEOUT: Millis = 10_000;
 /**
- * The time after which a readiness test is abandoned. Every command has a shorter timeout, so only
- * a blocked file access takes this long.
+ * The time after which hb abandons a check of whether this host could start a resource. Every
+ * command in the check has a shorter timeout, so only a blocked file access takes this long.
  */
 const BLOCKED_AFTER: Millis = 30_000;
 const BLOCKED: StandbyReadinessProblem = {

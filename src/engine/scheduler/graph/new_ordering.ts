@@ -113,9 +113,9 @@ function orderMigrations(working: WorkingSet, ordering: ActionOrdering): void {
 }
 
 /**
- * Orders an action (`task`) of the resource `first` before the `migrate_to` of the resource `then`.
- * If that migration is already half finished, the action is also ordered before the remaining
- * `migrate_from`.
+ * Orders the action `task` of one resource (`first`) before the live migration of another (`then`).
+ * The action precedes `migrate_to`. If the migration is already half finished, the action also
+ * precedes `migrate_from`.
  */
 function orderBefore(
   working: WorkingSet,

@@ -82,13 +82,13 @@ export const ORDERING_FLAGS = {
    */
   load: 1 << 15,
   /**
-   * Pacemaker's `pe_order_one_or_more`. Several earlier actions can be ordered before one later
-   * action with this flag. The later action then needs only some of them, not all.
+   * Pacemaker's `pe_order_one_or_more`: the later action needs only some, not all, of the earlier
+   * actions that are ordered before it with this flag.
    */
   oneOrMore: 1 << 16,
   /**
-   * Pacemaker's `pe_order_anti_colocation`: the earlier action removes a resource from a node that
-   * the later action's resource must not share with it.
+   * Pacemaker's `pe_order_anti_colocation`: two resources must not share a node. The earlier action
+   * removes one of them from the node, to make way for the other's action.
    */
   apart: 1 << 17,
   /**

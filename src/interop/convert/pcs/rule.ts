@@ -5,7 +5,10 @@ import { buildCibElement } from "./context.ts";
 
 const MAX_TOKENS = 400;
 
-/** @param words one word per token, or the whole expression in one word. */
+/**
+ * Parses a pcs rule expression into a CIB `<rule>` element.
+ * @param words the command-line arguments: one for each token, or one with the whole expression.
+ */
 export function readRuleExpression(words: readonly string[]): XmlElement {
   const tokens = words.length === 1
     ? [...words.join("").matchAll(/"([^"]*)"|'([^']*)'|[()]|[^\s()]+/g)]

@@ -179,7 +179,8 @@ export class FencingSimulation {
     this.calls.push(`${by}: ${device.name} ${action}${target === null ? "" : ` ${target}`}`);
     const isMonitor = (each: FenceAgentOperation): boolean => each.action === "monitor";
     const isOfDevice = (each: FenceAgentOperation) => each.device.name === device.name;
-    // Like the daemon, abort a device's running monitor when a fence call begins.
+    // As the daemon does, abort this node's running monitor of the device before calling it for
+    // another action.
     for (const each of this.#running) {
       const givesWay = each.by === by && isMonitor(each.operation) && !isMonitor(operation);
       if (givesWay && isOfDevice(each.operation)) this.#running.delete(each);

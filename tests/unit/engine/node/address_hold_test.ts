@@ -1,6 +1,6 @@
 /**
- * Two nodes without fencing: a node that boots alone delays its takeover while a virtual IP answers
- * pings.
+ * Tests a two-node cluster without fencing in which one node boots and cannot reach its peer. That
+ * node must not take over while a virtual IP still answers pings.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";

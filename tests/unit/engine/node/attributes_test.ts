@@ -12,7 +12,7 @@ const [N1, N2, N3] = nodes(3) as [
 
 const settled = () => Rig.settled({ nodes: 3, alone: ["db"] });
 
-/** Returns the attributes of `node` in the snapshot of `observer`. */
+/** Returns the attributes of `node` as the node `observer` knows them. */
 const known = (rig: Rig, observer: typeof N1, node: typeof N1) =>
   rig.daemons.get(observer)!.node.snapshot(rig.now).nodes.find(({ name }) => name === node)!
     .attributes;
@@ -147,7 +147,10 @@ Deno.test("invalid or oversized attribute names and values are refused", () => {
   assertEquals(rig.sendRequest(N1, { kind: "property", name: "a\nb", value: "1" }) === null, false);
 });
 
-/** Each character takes three bytes in UTF-8, so five such values fit within a node's limit. */
+/**
+ * An attribute value of 12 KiB, because each character takes three bytes in UTF-8. Five such values
+ * fit within a node's 64 KiB limit for attributes, but six do not.
+ */
 const DENSE = "€".repeat(4096);
 
 const setNamed = (rig: Rig, node: typeof N1, name: string, value: string | null) =>

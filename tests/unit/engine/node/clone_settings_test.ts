@@ -1,4 +1,7 @@
-/** The scheduler and the executor agree on the meaning of a clone's settings. */
+/**
+ * Tests that the scheduler and the executor, which runs the agents, interpret a clone's settings in
+ * the same way.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { Rig } from "./rig.ts";

@@ -72,7 +72,8 @@ Deno.test("a returning node installs the cluster.toml that it missed, but does n
   cluster.rig.start(away!);
   cluster.rig.run(8000);
   assertEquals(nodesUsing(cluster, file), cluster.rig.names);
-  // An administrator reverts the file manually. The distributed file must not be installed again.
+  // An administrator manually restores the old cluster.toml. A node that restarts afterwards must
+  // not install the previously distributed file again.
   cluster.reload(cluster.config, ...cluster.rig.names);
   cluster.rig.run(4000);
   cluster.rig.kill(away!);

@@ -149,8 +149,9 @@ Deno.test("once all fencing is done, executing a whole plan leaves no actions fo
   fc.assert(
     fc.property(arbitraryScheduleInput(true), picks, (first, order) => {
       const input = withFencesDone(first);
-      // With `auto_failback` or ping nodes, skip inputs that contain a move or a split brain. Once
-      // that is resolved, a second plan may move the resources again, to a better node.
+      // If `auto_failback` or ping nodes are configured, skip inputs with a requested move or a
+      // split brain. After the first plan has handled these, a second plan may move the resources
+      // to a better node.
       const better = input.config.autoFailback || input.nodes.some(({ reach }) => reach !== null);
       fc.pre(!better || sizeOf(input.kept) + sizeOf(input.moves) === 0);
       // Skip inputs with both a split brain and a requested move. One plan is not enough for them,

@@ -150,7 +150,7 @@ export function resourceViewOf(id: string, agent: string, places: readonly Resou
   return view;
 }
 
-/** The resources vip and nginx, both with the given reports. */
+/** Builds the status of the resources vip and nginx. `places` gives their state on each node. */
 export const webResourcesOn = (
   ...places: readonly ResourceStatusOnNode[]
 ): readonly ResourceView[] => [

@@ -1,5 +1,6 @@
 /**
- * How the status views show clones, and resources that are disabled, unmanaged or in maintenance.
+ * Tests how the status shows clones, and how it shows resources that are disabled, unmanaged or in
+ * maintenance mode.
  */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { asUnitName, NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";

@@ -18,14 +18,17 @@ export const lastActiveNodeOfResource = (
   { lastHolders }: Memory,
 ): NodeName | undefined => Object.hasOwn(lastHolders, id) ? lastHolders[id] : undefined;
 
-/** The last active node of each member of the unit, in member order. */
+/**
+ * Returns the last active node of each member resource, in member order. Members without a recorded
+ * node are left out.
+ */
 export const lastActiveNodesOfUnit = ({ members }: Unit, memory: Memory): readonly NodeName[] =>
   members.flatMap(({ id }) => lastActiveNodeOfResource(id, memory) ?? []);
 
 /**
- * Whether the resource may be running on `node`, a node whose state is unknown. If this DC knows
- * the resource's last active node, the resource can only be running there. Losing contact with any
- * other node therefore does not delay a restart or move.
+ * True if the resource may be running on `node`, whose state is unknown. If this DC knows the
+ * resource's last active node, the resource cannot be running anywhere else. A restart or move then
+ * need not wait for other unreachable nodes.
  */
 export const isResourcePossiblyActiveOn = (
   id: ResourceId,
@@ -34,8 +37,8 @@ export const isResourcePossiblyActiveOn = (
 ): boolean => (onlyPossiblyActiveNodeOf(id, clusterState) ?? node) === node;
 
 /**
- * The only node that may be running the resource, or undefined if any node may. After `migrate_to`
- * this is the migration target, even before `migrate_from` is dispatched.
+ * Returns the only node that may be running the resource, or undefined if any node may be. During a
+ * live migration, the target counts as that node as soon as `migrate_to` has finished.
  */
 export function onlyPossiblyActiveNodeOf(
   id: ResourceId,
