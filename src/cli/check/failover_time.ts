@@ -176,8 +176,8 @@ function measure(events: readonly RecordedEvent[]): Measured {
   const decision = next === undefined || dead === undefined ? null : next.wall - dead.wall;
   return {
     silence: dead?.event.kind === "peerDead" ? dead.event.silent : null,
-    // Use the measured scheduling time only if it is below 5 s. An action that came later after the
-    // node was declared dead is assumed to be unrelated to the failover.
+    // `decision` is the time from declaring a node dead to the next action. Ignore a value of 5 s
+    // or more, because such a late action is probably unrelated to the failover.
     decision: decision !== null && decision < 5000 ? decision : null,
     fence,
     starts,

@@ -14,9 +14,9 @@ export interface SetupCommandOptions {
 }
 
 /**
- * The error for a `--service` option that requires `--port` but has none. It has its own type so
- * that `hb setup` can first check that the systemd unit exists. A missing unit is reported instead
- * of this error.
+ * The error for a `--service` that needs `--port` when no port was given. It has its own type so
+ * that `hb setup` can first check the service's systemd unit. If the unit does not exist, hb
+ * reports that instead.
  */
 export interface MissingPortOptionError {
   readonly service: string;

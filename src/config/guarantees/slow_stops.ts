@@ -60,8 +60,9 @@ export function resourcesAtRiskFromSlowStop(
 }
 
 /**
- * Describes the condition under which a network partition causes no split brain: "the isolated node
- * stops … within …". Returns null if no resource risks stopping too slowly.
+ * Returns the text "the isolated node stops RESOURCES within TIME". It states the condition for
+ * avoiding split brain in a network partition. Returns null if no resource risks stopping too
+ * slowly.
  */
 export function describeStopDeadlineCondition(
   config: ClusterConfig,

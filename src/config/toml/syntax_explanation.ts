@@ -159,8 +159,10 @@ const whereOf = (first: number | null): string =>
   first === null ? "already defined" : `already defined on line ${first}`;
 
 /**
- * Returns the number of the line in `before` that first defines the key or table of `line`, or
- * null.
+ * Finds the first definition of a duplicate key or table. Returns its line number, or null if it is
+ * not found.
+ * @param line the line that contains the duplicate.
+ * @param before the TOML text that precedes that line.
  */
 function firstOf(line: string, before: string): number | null {
   const earlier = tryParseToml(before);

@@ -126,8 +126,8 @@ const MAX_TIMER_DELAY: Millis = 10;
 const STALLED = "this node stalled just before the call";
 
 /**
- * The process counts as having been paused if more than this time has passed since the engine last
- * ran. Executing the engine's effects never takes this long.
+ * If the engine last ran longer ago than this, the process is assumed to have been paused.
+ * Executing the engine's I/O requests normally takes much less time.
  */
 const STALE_AFTER: Millis = 500;
 

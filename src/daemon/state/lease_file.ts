@@ -45,7 +45,7 @@ export class LeaseFile {
       // Remove any trailing data from another daemon or from corruption.
       if (isFirst) this.#file.truncateSync(bytes.length);
     } catch {
-      // If the write fails, the next daemon reads an older lease, which is safe because it expires
+      // A failed write is safe to ignore. The next daemon reads an older lease, which expires
       // earlier.
     }
   }

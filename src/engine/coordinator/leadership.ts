@@ -56,7 +56,7 @@ export class Leadership {
   accepted: Epoch | null = null;
   coordinator: NodeName | null = null;
   quorum: QuorumState = { held: false, votes: 0, of: 0 };
-  /** This node's partition has had quorum since the daemon's start. */
+  /** True if this node has had quorum at any time since the daemon started. */
   hadQuorum = false;
   coordinating: Coordinator | null = null;
   /**
@@ -272,8 +272,8 @@ export class Leadership {
   }
 
   /**
-   * Whether the current election was caused by a clean shutdown of the DC, and began less than
-   * deadtime ago. Such an election is not logged as a loss of quorum.
+   * Returns true if the DC is shutting down cleanly or has done so, and this node had quorum less
+   * than `deadtime` ago. The resulting election is not logged as a loss of quorum.
    */
   #isPlannedElection(now: Instant): boolean {
     const last = this.#lastQuorum;

@@ -1,6 +1,6 @@
 /**
- * Lease arithmetic. A lease from a peer is the time, on this node's clock, until which that peer
- * cannot declare this node dead.
+ * Computes when leases expire. Each peer grants this node a lease: a period during which that peer
+ * cannot declare this node dead. Times are measured on this node's clock.
  */
 import {
   earliestInstant,
@@ -25,8 +25,8 @@ export interface PeerLeaseTiming {
    */
   readonly lease: Millis;
   /**
-   * The end of the lease that the previous daemon process held. It applies until the peer
-   * acknowledges a message from the current process.
+   * The end of the lease inherited from this node's previous daemon process. The inherited lease
+   * applies until the peer acknowledges a message from the current process.
    */
   readonly inheritedUntil: Instant;
   /** A time in the past, used for peers that grant no lease. */
@@ -94,8 +94,8 @@ export const peerTakeoverTimerStart = (
 ): Instant => Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
 
 /**
- * In a two-node cluster, a peer whose heartbeat declares it isolated grants this node a lease.
- * Returns the end of that lease, or null if the peer does not declare itself isolated.
+ * Returns the end of the lease that this node gets from an isolated peer in a two-node cluster.
+ * Returns null unless the peer's heartbeat has the `isolated` flag.
  */
 export function endOfLeaseFromIsolatedPeer(peer: Peer, lease: Millis): Instant | null {
   if (peer.kind !== "alive" || peer.isolatedAt === null) return null;

@@ -76,7 +76,8 @@ export class NodeLifecycle {
   ) {}
 
   /**
-   * Returns the effect that self-fences this host, if self-fencing was decided since the last call.
+   * Returns a pending request to self-fence this host, and clears it. Returns an empty list if
+   * there is none.
    */
   drain(): readonly Effect[] {
     const why = this.#panic;
@@ -107,8 +108,8 @@ export class NodeLifecycle {
   }
 
   /**
-   * Returns a predicate for the resources that the current shutdown leaves running. It matches none
-   * outside a shutdown.
+   * Returns a predicate that selects the resources that keep running after this daemon shuts down.
+   * If no shutdown is in progress, it selects no resource.
    */
   leftByShutdown(config: ClusterConfig): ResourcePredicate {
     if (!this.#leaving) return () => false;
@@ -129,7 +130,8 @@ export class NodeLifecycle {
 
   /**
    * Returns this node to the start-up phase and stops its resources. Call it when the node's
-   * information about its peers is out of date. `why` is the reason for the stops.
+   * information about its peers is out of date.
+   * @param why the reason for stopping the resources.
    */
   startOver(why: string, now: Instant): readonly Event[] {
     this.#phase = "starting";

@@ -57,14 +57,15 @@ const REVISION_CONTENT_SCHEMA = v.object({
    */
   completeFrom: WHOLE_NUMBER_SCHEMA,
   /**
-   * The hashes of recent earlier versions of cluster.toml that were never committed cluster-wide,
-   * but only reloaded from disk.
+   * The hashes of recent cluster.toml versions that were reloaded from disk without a cluster-wide
+   * commit.
    */
   reloaded: v.array(LENGTH_LIMITED_NAME_SCHEMA),
   withoutQuorum: v.boolean(),
   /**
-   * If true, the configuration change is accepted even if a health check that it changes fails its
-   * test run before the commit. `--force`, which sets `expects` to null, has the same effect.
+   * Changed health checks are tested before a configuration change is committed. If this flag is
+   * true, a failed test does not block the change. `--force` has the same effect, and is recorded
+   * as `expects: null`.
    */
   forceChecks: v.optional(v.boolean()),
   /**
@@ -77,8 +78,8 @@ export interface ConfigRevisionContent extends Infer<typeof REVISION_CONTENT_SCH
 
 /**
  * The replicated value that stores the current Paxos proposal for cluster.toml. Its logical
- * timestamp is the ballot. `entry` is null if the round proposes nothing new, and only finishes a
- * revision that was already accepted.
+ * timestamp serves as the Paxos ballot number. `entry` is the proposed revision. It is null if the
+ * round only completes a revision that was already accepted.
  */
 export const CONFIG_PAXOS_PROPOSAL_REGISTER = new ReplicatedJsonRegister(
   "proposal",
@@ -93,8 +94,8 @@ export const ACCEPTED_REVISION_REGISTER = new ReplicatedJsonRegister<EncryptedCo
   REVISION_ENTRY_SCHEMA,
 );
 /**
- * The latest committed revision, stamped with its number and id. The id breaks the tie if two
- * partitions commit the same number.
+ * The replicated value that stores the latest committed revision of cluster.toml. Revisions are
+ * ordered by number. If two partitions commit the same number, the revision id breaks the tie.
  */
 export const COMMITTED_REVISION_REGISTER = new ReplicatedJsonRegister<EncryptedConfigRevision>(
   "committed",
@@ -114,8 +115,8 @@ const INSTALL_RECORD_SCHEMA = v.object({
   id: LENGTH_LIMITED_NAME_SCHEMA,
   number: WHOLE_NUMBER_SCHEMA,
   /**
-   * The result of installing the revision on the node. "replaced" means that it succeeded, but the
-   * node has since loaded a different cluster.toml.
+   * The result of installing the configuration revision on the node. "replaced" means that the
+   * installation succeeded, but the node has since loaded a different cluster.toml.
    */
   state: v.picklist(["installed", "replaced", "failed"]),
   why: v.string(),

@@ -26,7 +26,10 @@ export const outdatedTwoNodePeerWarning = (peer: NodeName): string =>
   `alone if it boots in a network partition. Start hb on ${peer} while it can reach the cluster`;
 
 export class OutdatedTwoNodePeerTracker {
-  /** The other node if the active configuration has two votes; otherwise null. */
+  /**
+   * The name of the other node if the active configuration is a two-node cluster without a third
+   * vote. Otherwise null.
+   */
   #peer: NodeName | null;
 
   constructor(private readonly replica: ConfigTransactionReplica) {

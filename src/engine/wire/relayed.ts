@@ -1,9 +1,10 @@
 /**
- * The format of a datagram that a relay forwards between two nodes without a direct path:
+ * The format of a relayed datagram. A third node relays datagrams between two nodes that have no
+ * direct path.
  *
  *     "HB" "R" | hop count | the original datagram
  *
- * Only the original sender signs it, so a relay can drop it but cannot alter it.
+ * Only the original sender signs the datagram, so a relay can drop it but cannot alter it.
  */
 const MARK = [0x48, 0x42, 0x52] as const;
 

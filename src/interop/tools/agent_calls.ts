@@ -5,8 +5,8 @@ import { ToolExitStatus } from "./tool.ts";
 export const AGENT_CALL_QUERY_STRING = "?agent";
 
 /**
- * The control socket path to which `hb tool` reports that an agent's tool call failed, so that the
- * daemon logs it.
+ * The URL path on the control socket for reporting failed tool calls. If a resource agent's call to
+ * `hb tool` fails, the tool reports the failure here and the daemon logs it.
  */
 export const FAILED_TOOL_CALL_URL_PATH = "/tool/refused";
 

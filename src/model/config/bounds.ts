@@ -44,8 +44,8 @@ export const MAX_PERMANENT_ATTRIBUTE_BYTES = 64 * 1024;
 export const MAX_SETTINGS_BYTES = 4 * 1024 * 1024;
 
 /**
- * The maximum size of an HTTP request body: a cluster.toml of 64 KiB, and the other fields of a
- * change.
+ * The maximum size of an HTTP request body. It allows 64 KiB for a cluster.toml and 2 KiB for the
+ * request's other fields.
  */
 export const MAX_HTTP_REQUEST_BODY_BYTES = 66 * 1024;
 

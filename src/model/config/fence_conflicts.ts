@@ -30,8 +30,8 @@ export interface WrongNodeFencingRisk {
 const CONFLICTS = new WeakMap<FencingConfig, readonly WrongNodeFencingRisk[]>();
 
 /**
- * Returns the cases in which a fence device would power off the wrong node, at most one for each
- * device and target.
+ * Returns the cases in which a fence device would power off the wrong node. Each pair of device and
+ * target node is listed at most once.
  */
 export const findWrongNodeFencingRisks = (
   fencing: FencingConfig,
@@ -104,7 +104,10 @@ export function findNodeMatchingPlugName<Name extends string>(
  * `target`.
  */
 interface Outlet {
-  /** Identifies the outlet. It is the same even if two [[fence]] tables describe the device. */
+  /**
+   * Identifies the plug or management controller. Two [[fence]] tables that describe the same
+   * device produce the same ID.
+   */
   readonly id: string;
   readonly target: NodeName;
   readonly plug: string | null;
@@ -155,8 +158,8 @@ const CONTROLLERS =
 const ADDRESSES: readonly string[] = ["ip", "ipaddr", "ilo_hostname", "remote_ip"];
 
 /**
- * Matches the fence agents that ignore the plug, because they select the target by its node name or
- * switch nothing.
+ * Matches the fence agents that ignore the `plug` parameter. They either select the target by its
+ * node name or do not control power at all.
  */
 const IGNORES_PLUG = /^fence_(scsi|kdump|heuristics_ping)$/;
 

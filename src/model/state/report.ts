@@ -54,8 +54,8 @@ export const DISPATCHED_ACTION_NAME_SCHEMA = v.picklist([
 export type DispatchedActionName = Infer<typeof DISPATCHED_ACTION_NAME_SCHEMA>;
 
 /**
- * `probe` is a monitor for which "stopped" is not a failure. `announce` sends gratuitous ARP for a
- * virtual IP, and does nothing for agents other than the built-in one.
+ * The actions that a node can run on a resource. `probe` is a monitor for which "stopped" is not a
+ * failure. `announce` sends gratuitous ARP, and only the built-in virtual IP agent implements it.
  */
 const AGENT_ACTION = v.picklist(["probe", "monitor", ...DISPATCHED_ACTION_NAME_SCHEMA.options]);
 export type AgentAction = Infer<typeof AGENT_ACTION>;
@@ -119,8 +119,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   /** True while the resource is, or may be, promoted. */
   promoted: v.boolean(),
   /**
-   * The resource's live migration, or null. It is kept until the next start or stop on this node
-   * has finished.
+   * The direction and the other node of the resource's live migration, or null. The value is kept
+   * until the next start or stop on this node has finished.
    */
   migration: v.nullable(liveMigrationReportSchema(WIRE_FIELD_SCHEMAS)),
   /** The operation in progress that may change the state, or null. Monitors are excluded. */
@@ -132,7 +132,10 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   instruction: v.nullable(
     v.object({ ...dispatchedActionIdSchema(WIRE_FIELD_SCHEMAS).entries, finished: v.boolean() }),
   ),
-  /** The failures since the last cleanup or expiry. INFINITY bans the resource from this node. */
+  /**
+   * The number of failures since the last cleanup or expiry. The value INFINITY bans the resource
+   * from this node.
+   */
   failcount: WHOLE_NUMBER_SCHEMA,
   /** The failures per operation, ordered by each operation's first failure. */
   failures: v.array(OPERATION_FAILURES),
@@ -211,7 +214,10 @@ export const STOPPED_RESOURCE_REPORT: ResourceReport = {
   remark: null,
 };
 
-/** The runtime settings and peer records that a node has not saved to its disk yet. */
+/**
+ * The state that a node has not written to disk yet: changed runtime settings, and peers that are
+ * running again.
+ */
 const UNSAVED = v.object({
   /**
    * The keys of the unsaved runtime settings. Absent if the daemon has not saved any settings yet.

@@ -29,7 +29,10 @@ export function randomResources(random: Random, choices: ResourceChoices): reado
 
 const TEMPLATE = "template1";
 
-/** Generates a resource template, from which primitives may inherit everything except their id. */
+/**
+ * Generates a random CIB `<template>`. A primitive that refers to it can inherit everything except
+ * the id.
+ */
 function randomTemplate(random: Random, choices: ResourceChoices): XmlTree {
   const { attributes, children } = randomPrimitive(random, TEMPLATE, choices, false);
   return { name: "template", attributes, children };

@@ -56,8 +56,8 @@ const MAX_EVENTS_PER_INSTANT = 2000;
  */
 const STORM_RATE = 100;
 /**
- * The number of seconds over which the event rate is averaged to detect a message storm. A shorter
- * window would give false alarms: a few configuration changes on five nodes can exceed the rate
+ * The window, in seconds, over which the event rate is averaged to detect a message storm. A
+ * shorter window would give false alarms. On five nodes, a few configuration changes can exceed the
  * limit for about a second.
  */
 const STORM_WINDOW = 3;
@@ -143,7 +143,7 @@ export class SimulatedCluster {
     return this.hosts.get(name) as SimulatedHost;
   }
 
-  /** Sets the host's clock to a random value at boot, if the clock drifts. */
+  /** Gives the host's clock a random value at boot. A clock without drift is left unchanged. */
   #setClock({ clock }: SimulatedHost): void {
     if (clock.rate !== 1) clock.restart(this.#random.between(1000, 100_000), this.now);
   }
@@ -430,8 +430,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Replaces the host's cluster.toml and reloads the daemon. Starts the daemon if the previous file
-   * did not list the host.
+   * Replaces the host's cluster.toml and reloads the daemon. If the new file adds this host to the
+   * cluster, the daemon is started instead.
    */
   reload(name: NodeName, file: ClusterConfig): void {
     const isNew = !this.#isNode(name);
@@ -449,7 +449,7 @@ export class SimulatedCluster {
    */
   onHost(name: NodeName, delay: Millis, run: () => void): void {
     const host = this.hosts.get(name);
-    // The host was a cloned virtual machine that has since been removed.
+    // The host is missing if it was a virtual machine clone that has since been removed.
     if (host === undefined) return;
     const { boots } = host;
     this.at(instantAfter(this.now, delay), () => {

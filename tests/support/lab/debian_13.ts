@@ -1,6 +1,6 @@
 /**
- * A Debian 13 root file system for the booted hosts. With systemd 257, cgroup v2 and current
- * firewalld and NetworkManager, it is the closest available stand-in for RHEL 10.
+ * Builds a Debian 13 root file system for the test containers. It is the closest available
+ * substitute for RHEL 10: it has systemd 257, cgroup v2, and current firewalld and NetworkManager.
  */
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 

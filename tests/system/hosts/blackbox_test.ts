@@ -1,4 +1,4 @@
-/** One fixed seed of the black-box test; `deno task blackbox` runs others. */
+/** Runs the black-box test with one fixed random seed. `deno task blackbox` runs other seeds. */
 import { assert } from "@std/assert";
 import { FIXED_SEED } from "../blackbox/plan.ts";
 import { runSeed } from "../blackbox/run_seed.ts";

@@ -29,7 +29,8 @@ export async function runPreflightCommand(
     },
   });
   if (verdict === "passed") return null;
-  // The arguments may contain a password, and every user can read the status.
+  // Name only the program. Its arguments may contain a password, and every user can read this
+  // message in the cluster status.
   const name = `preflight ${command[0]}`;
   if (isPrivateRunDirSetupFailure(output)) {
     return { kind: "inconclusive", reason: `${name} did not run: ${detail}` };

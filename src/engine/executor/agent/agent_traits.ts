@@ -23,7 +23,7 @@ export interface AgentTraits {
   readonly secrets?: readonly string[];
   /** The service's default PID files. A resource parameter can override them. */
   readonly pidFiles?: readonly string[];
-  /** True if the start job of this systemd unit finishes only when the service is ready. */
+  /** True if systemd reports this service as started only once the service is ready. */
   readonly signalsReadiness?: boolean;
   /**
    * The reason why the agent's meta-data is unavailable. If it is set, the timeouts are only

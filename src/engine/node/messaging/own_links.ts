@@ -46,7 +46,10 @@ export class LocalLinkStateTracker {
     return before.up === up ? [] : [{ kind: "link", link, node: null, up, why }];
   }
 
-  /** Records that this node has no quorum lease, so peers may have taken over its resources. */
+  /**
+   * Records the loss of this node's lease as a network partition, because peers may have taken over
+   * its resources.
+   */
   noteLeaseLost(now: Instant): void {
     this.#cutOffAt = now;
   }

@@ -44,8 +44,8 @@ export class LeftoverResourceStopper {
     now: Instant,
   ) {
     this.#before = saved?.boot === boot ? saved.resources : {};
-    // The executor's third argument computes resource digests. A stub is enough here, because
-    // digests appear only in reports to other nodes, and none are sent.
+    // The third argument is a stub for the function that hashes resource definitions. Only reports
+    // to other nodes use those hashes, and this class sends no reports.
     this.#executor = new Executor(
       deriveResourceExecutorConfig(config, null, self),
       this.#before,
@@ -64,8 +64,8 @@ export class LeftoverResourceStopper {
     unmanaged.update(config, settings, self);
     const exempt = leaseExemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
-    // Leave a resource running only if the peers know that it keeps running here after this node's
-    // lease expires. Otherwise the peers would start a second copy. See `LeaseExemptionTracker`.
+    // Leave a resource running only if the peers know that it stays on this node even without a
+    // lease. Peers that do not know this would start a second copy. See `LeaseExemptionTracker`.
     this.#isSpared = (id) =>
       (unmanaged.onAllNodes(id) || isPublished(id)) &&
       !saved?.unacknowledged?.includes(id);

@@ -102,7 +102,10 @@ export const GLOBAL_DEFS_OMISSION_REASONS = omissionReasonsByKeyword({
     "NetworkNamespacePath= in hb.service and hb-cleanup.service",
 });
 
-/** The directives of instances and sync groups that have no key in cluster.toml. */
+/**
+ * The keepalived directives of VRRP instances and sync groups that the conversion omits, each with
+ * the reason.
+ */
 export const VRRP_INSTANCE_OMISSION_REASONS = omissionReasonsByKeyword({
   authentication: "hb signs every message; hb convert -o DIR generates the keys " +
     "file, which you copy to all nodes",

@@ -82,8 +82,8 @@ export const initialVrrpStateOf = (directives: VrrpInstance["directives"]): stri
 /**
  * Writes the node preferences of a group or resource.
  *
- * @param isWeighted true if a check has a weight. The priorities then become location scores
- * instead of a `prefer` list.
+ * @param isWeighted true if a keepalived health check has a `weight`. The VRRP priorities then
+ * become location scores instead of a `prefer` list.
  */
 export function writeNodePreferences(
   { ranks }: VrrpNodePreferences,

@@ -1,9 +1,10 @@
 /**
  * Batch editing with `pcs cluster cib FILE`, `pcs -f FILE …` and `pcs cluster cib-push FILE`.
  *
- * FILE holds a copy of cluster.toml, and the digest of the configuration that it was copied from. A
- * push succeeds only while that configuration is active, so it cannot undo a concurrent change. hb
- * reads only edited values from the XML, so a push keeps the real value of a redacted password.
+ * FILE contains CIB XML, a copy of cluster.toml and a hash of the original configuration. A push
+ * fails if the active configuration has changed since, so it cannot undo a concurrent change. A
+ * push takes only edited values from the XML. A password that is redacted there therefore keeps its
+ * real value.
  */
 import {
   type ExportedCibDigests,
@@ -68,9 +69,9 @@ export async function readPcsBatchFile(
 }
 
 /**
- * A file that was saved with `pcs cluster cib > FILE` contains no copy of cluster.toml. This
- * function adds the active one. If the file's XML was edited, it also regenerates the original XML,
- * so that the edits can be identified.
+ * Adds the active cluster.toml to a batch file that lacks it, such as one saved with `pcs cluster
+ * cib > FILE`. If the file's XML was edited, the original XML is regenerated so that the edits can
+ * be identified.
  */
 async function withActiveSource(
   { stamp, xml, source, appended }: PcsXmlBatchFile<ExportedCibDigests>,

@@ -8,7 +8,7 @@ export const EVENT_HISTORY_URL_PATH = "/control/events";
 
 export interface LocalEventHistory extends EventHistoryTail {
   readonly node: NodeName;
-  /** The directory that contains the complete history. */
+  /** The node's state directory, which contains its complete event history. */
   readonly stateDirectory: string;
   readonly peers: readonly NodeName[];
 }

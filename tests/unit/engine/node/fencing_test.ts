@@ -146,8 +146,8 @@ Deno.test("if hb fence confirm is run without quorum and that node's daemon then
   rig.crash(N1);
   rig.kill(N3);
   rig.run(3000);
-  // Without quorum no node acts on the fence confirmation. Then kill the only daemon that knows of
-  // it.
+  // n2 has no quorum, so it does not act on the fence confirmation. No other node knows of the
+  // confirmation when n2's daemon is killed.
   rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 });
   rig.kill(N2);
   rig.start(N2);

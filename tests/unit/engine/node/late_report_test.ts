@@ -1,4 +1,7 @@
-/** Tests that one lost or late report does not invalidate the known state of a healthy node. */
+/**
+ * Tests that one lost or late report from a healthy node does not make the DC discard that node's
+ * known state.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";

@@ -24,7 +24,7 @@ export class TransactionRig {
     return { ...this.rig.config, initdead: this.rig.config.initdead + version * 1000 };
   }
 
-  /** The version of each node's cluster.toml. */
+  /** The version number of each node's cluster.toml, as passed to `file()`. */
   get versions(): readonly number[] {
     const { config, names } = this.rig;
     return names.map((name) => (this.#fileOf(name).initdead - config.initdead) / 1000);

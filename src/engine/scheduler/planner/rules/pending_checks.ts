@@ -115,7 +115,8 @@ function pendingChecks(
   return config.resources.filter(({ agent }) => isCheckAgent(agent)).flatMap((check) =>
     online.flatMap((node): readonly PendingCheck[] => {
       if (Object.hasOwn(node.attributes, nodeAttributeForCheckResult(check))) return [];
-      // Do not wait for a check whose start has failed, or it could block other resources forever.
+      // If the health check resource failed to start, do not wait for its result. Waiting could
+      // block other resources forever.
       if (node.resources?.[check.id]?.lastFailure?.action === "start") return [];
       const { state, changing } = resourceStatusOn(node, check);
       if (state === "unknown" || changing) return [{ check, node: node.name }];
