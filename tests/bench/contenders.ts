@@ -29,7 +29,10 @@ export interface Contender {
   readonly setUp: (lab: DemoLab) => Promise<ContenderControls>;
 }
 
-/** @param everywhere If true, the service runs on both nodes and only the virtual IP moves. */
+/**
+ * Defines a benchmark setup of hb with the given timers. If `everywhere` is true, the service runs
+ * on both nodes and only the virtual IP moves.
+ */
 const hb = (keepalive: string, deadtime: string, everywhere: boolean): Contender => ({
   name: `hb, ${keepalive} and ${deadtime}${everywhere ? ", nginx on both" : ""}`,
   needs: null,

@@ -1,6 +1,6 @@
 /**
- * Tests of the simulator itself: datagram replay, link failures, rollbacks, cloned hosts and
- * `quorateCoreOf`.
+ * Tests the simulator itself: replayed datagrams, link failures, hosts that are rolled back or
+ * cloned, and the helper `quorateCoreOf`.
  */
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";

@@ -27,8 +27,8 @@ export function parseSettingLifetimeOption({ values }: ParsedArgs): Result<Milli
 }
 
 /**
- * Returns the part of a request that tells the daemon how long a runtime setting lasts. It is empty
- * if --for was not given, because an older daemon does not know the `lasts` field.
+ * Returns the request field `lasts`, which is the lifetime of a runtime setting. Without --for the
+ * field is omitted, because older daemons do not support it.
  */
 export const settingLifetimeRequestField = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };

@@ -349,8 +349,8 @@ const quorumCondition = ({ votes, nodes, arbiter }: ConfigSafetyProperties): str
     : `one partition has ${Math.floor(votes / 2) + 1} of ${votes} votes`;
 
 /**
- * Returns the guarantee if links work in one direction only. A node whose outgoing heartbeats are
- * lost detects this because its peers stop acknowledging them.
+ * Returns the split-brain guarantee for links that work in only one direction. A node detects that
+ * its own heartbeats are lost because its peers stop acknowledging them.
  */
 function oneWayCut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { nodes, runners, fencing, releases, twoNodes, ignoresQuorum } = grounds;
@@ -383,8 +383,8 @@ function oneWayPair(grounds: ConfigSafetyProperties): ActiveNodeBounds {
       "isolated (otherwise split brain is possible)"
     : "ARP keeps working and the node that receives no heartbeats does not boot during the " +
       "fault (otherwise split brain is possible)";
-  // The guarantee holds only while ARP works. A node that receives no ARP replies soon cannot send
-  // either, so the one-way link fault becomes a full partition.
+  // The guarantee for a one-way link fault depends on ARP. A node that receives no ARP replies soon
+  // cannot send either. The fault then becomes a full network partition.
   const arp = `ARP keeps working${detectsIsolation ? ", or the faulty node stays isolated" : ""} ` +
     "(otherwise split brain is possible)";
   const ping = `a [[ping]] node, with a deadtime of at least ${
@@ -541,8 +541,8 @@ const fencingFor = ({ fencing }: ConfigSafetyProperties): readonly string[] =>
   fencing.kind === "none" ? [fencing.remedy] : [];
 
 /**
- * Returns the fencing condition on which a failover depends, as text such as "the fence device
- * confirms the fencing". Null if the cluster has no effective fencing.
+ * Returns the text that states when fencing counts as successful, such as "the fence device
+ * confirms the fencing". Returns null if a failover does not always wait for fencing.
  */
 const confirmed = ({ fencing }: ConfigSafetyProperties): string | null =>
   fencing.kind === "none" ? null : CONFIRMED[fencing.proof];

@@ -63,9 +63,9 @@ export interface ConfigSafetyProperties {
    */
   readonly watchdogInTimeAfterKill: boolean;
   /**
-   * The upper limit for the watchdog timeout. With a shorter timeout, a hung node is reset before
-   * its peers take over. The limit is deadtime minus keepalive, because the node's last heartbeat
-   * may be one interval old when it hangs.
+   * The watchdog timeout must be shorter than this, so that a hung node is reset before its peers
+   * take over. The value is deadtime minus keepalive, because a node may have sent its last
+   * heartbeat one keepalive before it hangs.
    */
   readonly latestWatchdog: Millis;
   readonly waitForAll: boolean;

@@ -13,7 +13,10 @@ const SETTING = /(["']?)([\w-]+)\1(\s*[=:]\s*)("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"',
 const IN_ADDRESS = /(:\/\/)[^\s/@"']+@/g;
 const BEARER = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/gi;
 
-/** Matches the path and query of a URL, which for a webhook serve as the password. */
+/**
+ * Matches the path and query of a URL. They are redacted because a webhook URL contains its secret
+ * there.
+ */
 const URL_PATH = /(\bhttps?:\/\/[^\s/?"'\\]+)[/?][^\s"'\\]+/g;
 
 export function redactSecretsInFreeText(text: string, secrets: readonly string[]): string {

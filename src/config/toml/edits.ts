@@ -1,6 +1,8 @@
 /**
- * Edits of a TOML text that preserve its comments, order and spelling. Values are JavaScript
- * values, so their content never becomes TOML syntax.
+ * Edits a TOML text and preserves its comments, order and spelling. New values are passed as
+ * JavaScript values, so they cannot inject TOML syntax.
+ *
+ * A path selects the part to edit:
  *
  *     ["defaults", "stickiness"]              a key of [defaults]
  *     ["resource", "web", "params", "port"]   a key of the [[resource]] with the name web

@@ -28,8 +28,8 @@ export function tryParseToml(source: string): Attempt {
 }
 
 /**
- * Converts a parser error. The parser reports a missing value or bracket on a later line, so this
- * corrects the position.
+ * Converts the parser's error to a `TomlSyntaxError`. If a value or bracket is missing, the parser
+ * blames a later line, so this function corrects the position.
  */
 function faultOf({ lineNumber, column, message }: ParseError, source: string): TomlSyntaxError {
   const before = source.split("\n").slice(0, lineNumber - 1);

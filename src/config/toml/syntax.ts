@@ -27,8 +27,8 @@ const MAX_PROBLEMS = 20;
 const VALUES_PARSED = 400_000;
 
 /**
- * The name of a dummy TOML table. If a table is defined twice, the second header is replaced with
- * this name. The keys below that header are then ignored.
+ * The name of a dummy TOML table. If a file defines a table twice, the second definition is renamed
+ * to this name, so that its keys are ignored.
  */
 const SET_ASIDE = "set aside";
 

@@ -229,8 +229,8 @@ interface Listening {
 }
 
 /**
- * Opens a UDP socket and finds its descriptor, which Deno does not expose, by comparing the sockets
- * before and after.
+ * Opens a UDP socket and finds its file descriptor. Deno does not expose the descriptor, so this
+ * compares the process's open sockets before and after the call.
  */
 function listen(hostname: string, port: number): Result<Listening, string> {
   const before = new Set(udpDescriptors(port));
@@ -266,8 +266,8 @@ const udpDescriptors = (port: number): readonly number[] =>
   }).map(({ fd }) => fd);
 
 /**
- * Enlarges the receive buffer and raises the priority. Failures are ignored, because the link works
- * without them.
+ * Enlarges the socket's receive buffer and raises its packet priority. Errors are ignored, because
+ * the link also works without this tuning.
  */
 function tune(fd: number): void {
   const c = libc();

@@ -68,8 +68,8 @@ export class VipAddressChangeBatch {
 
   add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
     const needsProbe = vips.some(({ conflict }) => conflict === "refuse");
-    // An address without a prefix length may take the prefix length of an earlier address of the
-    // same resource. The addresses must then be added in order, so they cannot join the batch.
+    // An address without a prefix length may inherit it from an earlier address of the same
+    // resource. Such addresses must be added one after another, so they are not batched.
     const needsOrder = vips.length > 1 && vips.some(({ prefix }) => prefix === null);
     if (needsProbe || needsOrder) return;
     this.#beforeAdding = null;
@@ -79,8 +79,8 @@ export class VipAddressChangeBatch {
 
   /**
    * Queues the removal of a resource's addresses.
-   * @param isUrgent true if another node may be about to take over. Connections are then not reset
-   * and routes are not removed first.
+   * @param isUrgent true if another node may be about to take over. An urgent removal does not
+   * first reset connections or remove routes.
    */
   remove(
     resource: ResourceId,
@@ -155,9 +155,9 @@ const addable = (
     : [];
 
 /**
- * Returns the kernel's entries for the virtual IP that are safe to remove in a batch: those without
- * secondary addresses. Removing a primary address may also remove its secondary addresses, and only
- * the regular stop operation restores them.
+ * Returns the kernel's address entries for the virtual IP that a batch may safely remove. Entries
+ * with secondary addresses are excluded, because the kernel may remove those addresses too. Only
+ * the resource's regular stop operation restores them.
  */
 const removable = (
   vip: VipParams,

@@ -47,7 +47,7 @@ export type ArbiterResponse =
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
   /** The current record, returned after a read, a release or a request that had no effect. */
   | { readonly kind: "found"; readonly record: ArbiterVoteState }
-  /** The store did not respond, or its response was ambiguous. */
+  /** The arbiter (etcd) did not respond, or its response was ambiguous. */
   | { readonly kind: "failed"; readonly why: string };
 
 /**

@@ -12,8 +12,8 @@ const MINUTES_KEPT = 60;
  */
 export class RecentHeartbeatGaps {
   /**
-   * A ring buffer, indexed by the minute of the boot clock modulo 60. 0 means that nothing was
-   * recorded.
+   * The longest heartbeat gap of each minute, or 0 if none was recorded. This ring buffer is
+   * indexed by the minutes since boot, modulo 60.
    */
   readonly #worst = new Float64Array(MINUTES_KEPT);
   #latest = -Infinity;

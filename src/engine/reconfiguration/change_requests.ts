@@ -1,6 +1,6 @@
 /**
- * Starts a Paxos round for each configuration change that an administrator requests on this node,
- * and keeps the outcomes for the status.
+ * Handles the configuration changes that administrators request on this node. It starts a Paxos
+ * round for each change, and keeps the result so that the status can show it.
  */
 import {
   hashOfConfigText,

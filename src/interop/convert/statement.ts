@@ -31,7 +31,10 @@ export interface StatementConversionDiagnostic {
   readonly text: string;
 }
 
-/** Records the outcomes of all statements, so that no setting is dropped silently. */
+/**
+ * Records what `hb convert` did with each statement of its input files, so that no setting is
+ * dropped silently.
+ */
 export class StatementConversionTracker {
   readonly #fates = new Map<SourceStatement, Set<StatementConversionOutcome>>();
   readonly #remarks: StatementConversionDiagnostic[] = [];

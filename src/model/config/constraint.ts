@@ -40,8 +40,9 @@ export interface ColocationConstraint {
   /** Nodes with the same value of this attribute count as one location. The default is `#uname`. */
   readonly nodeAttribute: string;
   /**
-   * If true, the location preferences of `resource` affect the placement of `with`. If null, the
-   * `critical` meta attribute of `resource` decides.
+   * Pacemaker's `influence` option. If true, the location preferences of the dependent resource
+   * (`resource`) also affect where the primary resource (`with`) runs. If null, the dependent's
+   * `critical` meta attribute is used.
    */
   readonly influence: boolean | null;
 }

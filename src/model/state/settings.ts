@@ -50,8 +50,8 @@ export interface RuntimeSetting extends Infer<typeof SETTING> {}
 export type SettingLogicalTimestamp = RuntimeSetting["stamp"];
 
 /**
- * The settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the kinds
- * that this hb knows.
+ * The runtime settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the
+ * kinds of settings that this version of hb supports.
  */
 export const SETTINGS_SCHEMA = nameKeyedRecordSchema(SETTING);
 export type RuntimeSettingsByKey = Infer<typeof SETTINGS_SCHEMA>;
@@ -85,8 +85,8 @@ export function recordSettingsAuthor(
 }
 
 /**
- * Returns a copy of the settings in which the node `by` has set `key`, with a logical timestamp
- * above all known ones.
+ * Returns a copy of the settings with `key` set to `value` by the node `by`. The new entry gets the
+ * highest logical timestamp, so it wins a merge with the existing entries.
  */
 export function withRuntimeSetting(
   mine: RuntimeSettingsByKey,

@@ -13,7 +13,8 @@ const NOTIFIED_ACTIONS = ["start", "stop", "promote", "demote"] as const;
 
 export class NotificationChecker {
   /**
-   * The pre-notifications whose operation has not finished yet, by operation, resource and host.
+   * The operations for which an agent has received a "pre" notification, and that have not finished
+   * yet. Each entry has the form `start of db on n1`.
    */
   readonly #pre = new Set<string>();
   /** The finished operations whose post-notification is still missing. */

@@ -1,6 +1,6 @@
 /**
- * Decodes the datagrams of all nodes for tests, whatever their recipient and without replay
- * protection.
+ * Lets tests decode any datagram on the simulated network. Unlike a node, it checks neither the
+ * recipient nor whether the datagram is a replay.
  */
 import type { ClusterKeys, NodeName } from "../../../src/model/mod.ts";
 import {

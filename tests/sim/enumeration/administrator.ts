@@ -60,7 +60,7 @@ export class Administrator {
   readonly inDoubt: ConfigVariant[] = [];
   /** Called after each acknowledged change. */
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
-  /** Called after an acknowledged `hb fence confirm`. */
+  /** Called after hb has accepted `hb fence confirm` for the node. */
   onConfirmed: (node: NodeName) => void = () => {};
   /** Called after hb has acknowledged a command that forces quorum. */
   onOverridden: (proxy: NodeName) => void = () => {};

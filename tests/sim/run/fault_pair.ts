@@ -39,7 +39,10 @@ const DOWNTIME = 3;
 const MAX_ELECTIONS = 4;
 
 export interface FaultPairResult {
-  /** False if the intended DC and active node could not be set up, so that nothing was checked. */
+  /**
+   * False if the test setup failed to put the DC and the resource on the intended nodes. The run
+   * has then checked nothing.
+   */
   readonly placed: boolean;
   /** The violated guarantee, or null if all guarantees held. */
   readonly violation: string | null;

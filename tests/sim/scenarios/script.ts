@@ -331,7 +331,8 @@ class Script {
       const { id } = resource;
       const on = names.filter((name) => {
         const { running, promoted } = this.#cluster.host(name);
-        // A clone may run on several hosts, so only its promoted instances count.
+        // Find the hosts on which the resource is active, to detect a split brain. A clone may run
+        // on several hosts, so count only its promoted instances.
         return (many.has(resource) ? promoted : running).has(id);
       });
       const hosts = on.length > 1 ? on.join(" and ") : "";

@@ -20,7 +20,10 @@ keepalive = "6s"
 deadtime = "30s"
 initdead = "5m"`;
 
-/** Returns a drbd.conf whose fencing options are copied from the comment in mariadb-drbd.toml. */
+/**
+ * Builds a drbd.conf. Its fencing options come from the example in a comment of mariadb-drbd.toml,
+ * whose text is passed as `config`.
+ */
 const drbdConf = (config: string): string =>
   `global { usage-count no; }
 resource mysql {

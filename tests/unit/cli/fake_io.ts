@@ -33,7 +33,8 @@ export interface FakeIoSetup {
   /** The text of the active configuration. */
   readonly inForce?: string;
   /**
-   * The cluster state that the daemon provides for planning. If absent, the daemon provides none.
+   * The cluster state that the fake daemon returns to commands that compute a plan. If it is
+   * absent, the daemon returns no state.
    */
   readonly picture?: ClusterState;
   /** If set, the fake daemon refuses every request with this reason. */

@@ -86,7 +86,8 @@ export class VethLink {
   }
 
   /**
-   * Adds static ARP entries. Without them a one-way fault becomes two-way when an entry expires.
+   * Adds static ARP entries for the peers. A dynamic entry would expire during a one-way link
+   * fault, and traffic would then stop in both directions.
    */
   async pinNeighbors(peers: readonly VethLink[]): Promise<void> {
     const entries = peers.map(({ address }) =>

@@ -99,9 +99,9 @@ function findingsOf(
 }
 
 /**
- * Returns why the systemd unit starts at boot: ["enabled"] or ["fstab"]. Returns an empty list if
- * it does not start at boot. systemd calls a unit with only an alias "enabled", but such a unit
- * does not start at boot.
+ * Returns the reason why the systemd unit starts at boot: ["enabled"] or ["fstab"]. The list is
+ * empty if the unit does not start at boot. An "enabled" unit counts only if another unit wants or
+ * requires it, because systemd also reports a mere alias as "enabled".
  */
 function bootKinds(name: string, unit: Properties): readonly StrayResource["kind"][] {
   const dependents = [...listOf(unit, "WantedBy"), ...listOf(unit, "RequiredBy")];

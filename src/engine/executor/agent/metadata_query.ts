@@ -1,4 +1,7 @@
-/** Interprets the result of a `meta-data` query, for the daemon and for `hb check`. */
+/**
+ * Parses the result of querying a resource agent for its meta-data. The daemon and `hb check` both
+ * use this module.
+ */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AgentRef, formatMillis, type Millis } from "../../../model/mod.ts";
 import { type AgentActionMetadata, type AgentMetadata, parseAgentMetadataXml } from "./metadata.ts";

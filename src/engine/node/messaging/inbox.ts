@@ -34,8 +34,8 @@ export interface DatagramReceiveResult {
   /** The accepted message, or null if there is none. */
   readonly incoming: ReceivedDatagram | null;
   /**
-   * A message that was not accepted because it could be a replay: the sender's generation number
-   * has not been verified yet.
+   * A message that was rejected because it could be a replay. The sender's generation is not yet
+   * confirmed to be the current run of its daemon.
    */
   readonly unverified?: ReceivedDatagram;
   readonly effects: readonly Effect[];

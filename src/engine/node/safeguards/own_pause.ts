@@ -13,8 +13,8 @@ import {
 import type { NodeEngineComponents } from "../node_parts.ts";
 
 /**
- * The engine components that must forget what they know about the peers after a long pause of the
- * daemon.
+ * The engine components that keep state about the peers. They must discard that state after a long
+ * pause of the daemon.
  */
 type PeerKnowledge = Pick<
   NodeEngineComponents,

@@ -1,4 +1,7 @@
-/** Derives keepalived's states for `[[notify]]` scripts from this node's snapshot. */
+/**
+ * Computes the keepalived state (such as MASTER or BACKUP) that `[[notify]]` scripts receive. The
+ * input is this node's view of the cluster status.
+ */
 import {
   carrierLossAttributeName,
   INFINITY,

@@ -21,9 +21,9 @@ export function findConfiguredOperation(
 }
 
 /**
- * The effective on-fail policy of an operation. Invalid combinations fall back to the default: a
- * failed stop cannot be recovered by a stop, and `demote` applies only to promotes and promoted
- * monitors. Source: Pacemaker Explained, "Operation Properties".
+ * Returns the on-fail policy that applies to an operation. An invalid policy is replaced with the
+ * default. For example, `stop` is invalid for a failed stop. `demote` is valid only for a promote,
+ * or for a monitor of the promoted role. Source: Pacemaker Explained, "Operation Properties".
  */
 function onFailOf(
   working: WorkingSet,

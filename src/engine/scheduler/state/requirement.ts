@@ -15,7 +15,10 @@ export const needsUnfencing = (resource: Resource): boolean =>
 export const isFenceDevice = (resource: Resource): resource is Primitive =>
   resource.kind === "primitive" && resource.input.agent.class === "stonith";
 
-/** Whether nodes must be unfenced before use, because a device or a resource requires it. */
+/**
+ * True if a fence device or a resource requires unfencing. Nodes must then be unfenced before they
+ * are used.
+ */
 export const isUnfencingUsed = (working: WorkingSet): boolean => working.input.options.unfencing;
 
 /** Whether the node has been unfenced since it was last fenced (pcmk__node_unfenced). */

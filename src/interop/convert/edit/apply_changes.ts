@@ -131,8 +131,8 @@ function remove(file: ClusterTomlEditBuffer, id: string): void {
 }
 
 /**
- * Deletes clones first, then groups, then resources, so that no deletion implicitly removes another
- * listed object.
+ * Deletes only the listed objects, and keeps their members. The order is clones, groups, resources.
+ * Otherwise one deletion could implicitly remove another listed object.
  */
 function removeOnly(file: ClusterTomlEditBuffer, ids: readonly string[]): void {
   const depth = (id: string): number =>

@@ -1,4 +1,7 @@
-/** Converts `preempt_delay`, which belongs to an instance, to the cluster's `failback_delay`. */
+/**
+ * Converts keepalived's `preempt_delay`, which is set per VRRP instance, to hb's cluster-wide
+ * `failback_delay`.
+ */
 import type { KeepalivedDirective } from "./entry.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";

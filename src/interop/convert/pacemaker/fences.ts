@@ -128,8 +128,8 @@ function devicesIn(
     const { id = "" } = element.attributes;
     const users = usersOf(configuration, id, nodes);
     const plugs = [...plugsOf(fenceAgentOf(whole), values, nodes)].filter(([node]) =>
-      // A node never fences itself. So omit a node from the device's targets if no other node may
-      // use the device.
+      // A node never fences itself. If a node is the only one that may use the device, omit it from
+      // the device's targets.
       users === null || users.names.some((name) => name !== node)
     );
     const isOnlyItself = users !== null && plugs.length === 1 &&
@@ -145,8 +145,8 @@ function devicesIn(
 }
 
 /**
- * Reports the remaining resource settings of a fence device, such as meta attributes, most of which
- * have no effect in hb.
+ * Tells the user about the fence device's settings that were not converted, such as meta
+ * attributes. Most of them have no effect in hb.
  */
 function reportRemainingSettings(configuration: CibConversionTracker, { element }: Device): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {

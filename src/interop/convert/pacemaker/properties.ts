@@ -71,8 +71,8 @@ function keyOf(name: string): readonly [header: "[cluster]" | "[fencing]", key: 
 }
 
 /**
- * Returns the path of the cluster.toml key for a Pacemaker property. Null if the property has no
- * key that can be unset.
+ * Returns the path of the cluster.toml key that corresponds to a Pacemaker property. Returns null
+ * if the property is not in the `CARRIED` table of converted properties.
  */
 export function tomlPathOfProperty(name: string): readonly string[] | null {
   if (!Object.hasOwn(CARRIED, name)) return null;
@@ -103,8 +103,8 @@ const NEEDLESS: ReadonlySet<string> = new Set(
 );
 
 /**
- * The Pacemaker properties that cannot be configured in hb. Each maps to the value that matches
- * hb's fixed behaviour, and to the advice that is printed if the CIB has another value.
+ * The Pacemaker properties for which hb has one fixed behaviour. `value` is the property value that
+ * matches this behaviour. `text` is the advice to print if the CIB has another value.
  */
 const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> = {
   "stop-orphan-resources": [

@@ -1,7 +1,9 @@
 /**
- * Starts and stops groups as Heartbeat does with haresources: starts from left to right, stops from
- * right to left. The caller sets the groups that should run on this node, and the runner converges
- * on that state with one action per group at a time.
+ * Starts and stops groups as Heartbeat does with the lines of haresources. Members start from left
+ * to right and stop from right to left.
+ *
+ * The caller sets the groups that should run on this node. The runner then starts and stops
+ * resources to match, with one action per group at a time.
  */
 import type { Executor } from "../../../engine/executor/mod.ts";
 import {

@@ -69,7 +69,10 @@ const cluster = (
   return { ...input, constraints: { ...input.constraints, orders } };
 };
 
-/** Orders the actions for the assignment in `places`. A resource without an entry is stopped. */
+/**
+ * Plans and orders the actions that put each resource on a given node. `places` maps resource ids
+ * to node names. A resource without an entry is stopped.
+ */
 function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet {
   const working = unpackWorkingSet(input);
   unpackOrderConstraints(working);

@@ -46,7 +46,10 @@ function converted(
   return { account, toml, errors: errors.map(({ message }) => message), config };
 }
 
-/** Converts two hosts that differ in state and priority. `more` is added to both instances. */
+/**
+ * Converts the keepalived.conf files of a MASTER and a BACKUP host. In both files, `more` is added
+ * inside the `vrrp_instance` block and `outside` before it.
+ */
 function pair(more: string, outside = ""): Converted {
   const host = (state: string, priority: number) =>
     `${outside}

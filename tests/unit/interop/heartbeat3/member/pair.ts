@@ -260,8 +260,8 @@ export class HeartbeatPair {
     if (action === "stop") runs.delete(id);
     if (action === "announce") this.host(self).announcedAt = this.now;
     const isQuestion = action === "probe" || action === "monitor";
-    // A monitor of a stopped resource returns "not running". That is the OCF code 7 for a1, which
-    // uses the agent hb:vip, and the LSB code 3 for the others.
+    // A monitor of a stopped resource exits with "not running". Resource a1 (hb:vip) uses the OCF
+    // code, 7. The other resources use the LSB code, 3.
     return isQuestion && !runs.has(id) ? id === "a1" ? 7 : 3 : 0;
   }
 }
