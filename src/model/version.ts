@@ -10,7 +10,7 @@ export const PROTOCOL_LEVEL_SCHEMA = v.pipe(WHOLE_NUMBER_SCHEMA, v.minValue(1));
 export const HB_RELEASE_INFO_SCHEMA = v.object({
   /** The version as `hb version` prints it, or null if the node does not send it. */
   version: v.nullable(v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH))),
-  /** The range of protocol levels that the node can read. */
+  /** The lowest and highest versions of the wire protocol that the node can read. */
   lowest: PROTOCOL_LEVEL_SCHEMA,
   highest: PROTOCOL_LEVEL_SCHEMA,
   /**

@@ -131,8 +131,9 @@ async function hbPartition(lab: DemoLab, layout: Layout): Promise<Figures> {
 }
 
 /**
- * Returns a keepalived.conf. A VRRP advertisement holds at most 255 addresses, so all addresses but
- * the first are in `virtual_ipaddress_excluded`.
+ * Returns the text of a keepalived.conf. A VRRP advertisement can hold at most 255 addresses. The
+ * file therefore advertises only the first address, and lists the others in
+ * `virtual_ipaddress_excluded`.
  */
 const keepalivedFile = ([first, ...others]: readonly string[], priority: number): string => `
 global_defs {

@@ -56,8 +56,8 @@ export function buildResourceConfig(
 }
 
 /**
- * Returns the timeout of each action. The `monitor` timeout applies to probes and to the monitor
- * with depth 0 and no role.
+ * Returns the timeout of each action. The `monitor` entry applies to probes and to the ordinary
+ * recurring monitor, which has depth 0 and is not specific to a role.
  */
 function buildTimeouts(
   resource: ResourceMergedWithTemplate,

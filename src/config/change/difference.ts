@@ -35,8 +35,8 @@ export interface ConfigDifference {
   /** The existing resources whose agent or parameters change. */
   readonly redefined: ReadonlySet<ResourceId>;
   /**
-   * The availability and split-brain guarantees that the change weakens, at most one for each kind
-   * of fault.
+   * The guarantees that the change weakens. A guarantee states whether the cluster stays available
+   * and prevents split brain under one kind of fault. There is at most one entry per kind of fault.
    */
   readonly weaker: readonly { readonly before: Guarantee; readonly after: Guarantee }[];
 }

@@ -197,8 +197,9 @@ function checkUnitTimeouts(
 }
 
 /**
- * Returns the smallest timeout or interval that the agent's meta-data recommends in these actions,
- * or 0 if it recommends none. An agent may list an action once for each role.
+ * Returns the smallest timeout or interval (`key`) that the agent recommends in these `<action>`
+ * entries, or 0 if it recommends none. There can be several entries, because an agent may list an
+ * action once per role.
  */
 const minRecommended = (
   actions: AgentMetadataForValidation["actions"],

@@ -44,8 +44,8 @@ const MAX_KINDS = 100;
 interface Kind {
   count: number;
   /**
-   * The position of the first problem that was omitted because there were too many similar ones, or
-   * null.
+   * The position of the first problem that was omitted because there were too many similar
+   * problems. Null if none was omitted.
    */
   more: LineAndColumn | null;
 }
@@ -109,8 +109,8 @@ export class ConfigProblemList {
   }
 
   /**
-   * Returns the counter for the group of similar messages to which this message belongs. At most
-   * `MAX_KINDS` groups get their own counter. Further messages are counted only by severity.
+   * Returns the counter that this message shares with similar messages. Once `MAX_KINDS` counters
+   * exist, all new kinds of message share one counter per severity.
    */
   #kindOf(severity: ConfigProblem["severity"], message: string): Kind {
     const reason = `${severity} ${reasonOf(message)}`;

@@ -109,7 +109,10 @@ function isJournal(): boolean {
 /** A writable pipe accepts this many bytes without blocking (pipe(7)). */
 const PIPE_BUF = 4096;
 
-/** Shared by all loggers, so that lines stay in order when the log configuration changes. */
+/**
+ * The writer for standard error. All loggers share it, so that lines stay in order when the log
+ * configuration changes.
+ */
 const STANDARD_ERROR = new LineWriter({
   open: () =>
     Promise.resolve({ write: (bytes: Uint8Array) => Deno.stderr.write(bytes), close: () => {} }),
@@ -117,7 +120,8 @@ const STANDARD_ERROR = new LineWriter({
   writeNow: (bytes: Uint8Array) => {
     const pollfd = new Uint8Array(new Int32Array([2, POLLOUT]).buffer);
     for (let at = 0; at < bytes.length; at += PIPE_BUF) {
-      // A stalled reader must not prevent the exit: systemd is waiting to restart the daemon.
+      // Give up if the reader of standard error has stalled. The process must exit, because systemd
+      // is waiting to restart the daemon.
       if (libc().poll(pollfd, 1n, FINAL_FLUSH_WAIT_MS) === 0) return;
       const chunk = bytes.subarray(at, at + PIPE_BUF);
       libc().write(2, chunk as FfiByteBuffer, BigInt(chunk.length));

@@ -1,4 +1,7 @@
-/** The clone settings that the executor and the agents need. */
+/**
+ * The clone settings that are needed to run an instance's agent, including those that are passed to
+ * the agent.
+ */
 import {
   cloneInstanceNumberOf,
   type ClusterConfig,

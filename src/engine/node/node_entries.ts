@@ -1,19 +1,21 @@
 /**
- * This node's record of each peer: the peer's last generation, and its *ending* (such as a clean
- * shutdown or a fencing).
+ * This node's record of each peer: the peer's last generation, and how that generation ended. Such
+ * an *ending* is, for example, a clean shutdown or a fencing.
  *
- * A recorded ending spares an absent node from fencing, so it must outlive this daemon. Saving it
- * is not enough: the node may return and acquire resources while this daemon is down or
- * partitioned. An ending is therefore only testimony ("I have not seen the node since") until it is
- * *valid*:
+ * An absent peer with a recorded ending does not need to be fenced, so the record is saved across
+ * daemon restarts. But a saved record can be outdated: the peer may have rejoined and started
+ * resources while this daemon was down or partitioned. On its own, a record is only *testimony*
+ * that this node has not seen the peer since. It becomes *valid*, and is trusted, in either of two
+ * cases:
  *
- * 1. This node or a member has known it without a gap in its lease, or
- * 2. the nodes that testify to it could not all have missed the node's return
- *    (`wouldNoticeIfAbsentNodeReturned`).
+ * - This node or another member has had its lease without interruption since it learned of the
+ *   ending.
+ * - So many nodes have the same record that one of them would have noticed the peer's return
+ *   (`wouldNoticeIfAbsentNodeReturned`).
  *
- * Testimony that remains on a disk after the node's return would be false, so the node gets no
- * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md
- * has the argument.
+ * When a peer rejoins, the records on disk become false. The peer therefore gets no resources until
+ * enough nodes have saved the correction (`resources/rejoining.ts`). docs/internals/safety.md
+ * explains why this is safe.
  */
 import type { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import { type Membership, totalVotesOf } from "../membership/mod.ts";
@@ -370,8 +372,9 @@ export class NodeEntries {
 }
 
 /**
- * Suppose that an absent node had rejoined and run resources. Returns true if at least one of
- * `nodes` would have noticed. In that case their records of its shutdown or fencing can be trusted.
+ * Returns true if an absent node cannot have rejoined and run resources without at least one of
+ * `nodes` noticing. If so, and all of `nodes` still record that node as shut down or fenced, the
+ * record can be trusted.
  */
 export function wouldNoticeIfAbsentNodeReturned(
   nodes: readonly NodeName[],

@@ -187,7 +187,10 @@ export const RUNTIME_SETTING_KINDS = {
     FLAG,
     (text, name) => `${name} is ${text === "off" ? "unmanaged" : "managed"}`,
   ),
-  /** A restart in progress. The value is the node that the resource ran on and returns to. */
+  /**
+   * A resource restart that is in progress. The value is the node on which the resource was running
+   * and will start again.
+   */
   restart: new RuntimeSettingDefinition<[string], NodeName | Any>(
     "restart/NAME",
     TARGET_NODE,

@@ -1,5 +1,6 @@
 /**
- * The wire protocol: messages, signed datagrams, fragmentation and replay protection.
+ * The wire protocol: messages, signed datagrams, fragmentation and replay protection. The diagram
+ * shows the processing steps, with the implementing files below them.
  *
  *     out:  Message ─► short form ─► JSON at the common level ─► fragments (MTU 1280) ─► signature
  *           message  short_heartbeat addressed_message, levels   message_codec           envelope
@@ -7,13 +8,15 @@
  *     in:   datagram ─► signature ─► generation ───► replay check ─► reassembly ─► Received
  *           relayed     envelope     message_codec   replay_window   assembler     addressed_message
  *
- * A rejected datagram is counted under its `DatagramRejectionReason`. Any other message from a
- * verified generation shows that the sender is alive, even if this version cannot decode it.
+ * A level is a version of this protocol. A sender is *verified* once its current daemon has proved
+ * that its messages are not replays. Rejected datagrams are counted by `DatagramRejectionReason`.
+ * Any other message from a verified sender proves that the sender is alive, even if this version of
+ * hb cannot decode it.
  *
  * Invariants
  * - No input causes an exception.
  * - A node ignores messages that are unsigned, replayed or addressed to another generation.
- * - A message from an unverified generation grants no lease and carries no order.
+ * - A message from an unverified sender cannot grant a lease or request a resource action.
  * - A duplicate that arrives on another link only shows that the link works.
  *
  * Messages are JSON because the traffic is low and packet captures stay readable.

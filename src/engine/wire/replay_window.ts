@@ -19,7 +19,7 @@ export class ReplayWindow {
    * A bitmap of the sequence numbers in the window. A bit is set if that number has been received.
    */
   readonly #seen = new Uint32Array(ReplayWindow.SIZE / 32);
-  /** The signature prefixes of the last `MARKED` datagrams. */
+  /** The start of the signature of each recent datagram. The array has `MARKED` entries. */
   #marks: Uint32Array | null = null;
 
   /** @param floor sequence numbers up to this one are always rejected. */

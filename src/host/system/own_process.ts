@@ -2,8 +2,9 @@
 import { cString, cStringArray, lastSystemError, libc } from "./libc.ts";
 
 /**
- * Installs handlers for uncaught errors. An unhandled rejection, as when a client disconnects
- * during a response, is only logged. Any other error is a bug.
+ * Installs handlers for uncaught errors. An unhandled promise rejection is only logged, because it
+ * can be harmless, as when a client disconnects during a response. Any other uncaught error is a
+ * bug and is passed to `onBug`.
  */
 export function handleUncaughtErrors(
   log: (text: string) => void,

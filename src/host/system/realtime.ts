@@ -30,7 +30,10 @@ const MLOCK_ONFAULT = 1;
  */
 const PIECE = 1 << 20;
 
-/** Nearly exempts the daemon from the OOM killer. With -1000, the kernel could never kill it. */
+/**
+ * The daemon's oom_score_adj. It makes the OOM killer strongly prefer other processes, but still
+ * allows it to kill the daemon, which -1000 would not.
+ */
 const OOM_SCORE = -900;
 
 let isRealtime = false;
@@ -39,7 +42,8 @@ const setRealtime = (thread: number): boolean =>
   libc().sched_setscheduler(thread, SCHED_RR, cInt(PRIORITY)) === 0;
 
 /**
- * Lists this process's threads by their IDs in its own PID namespace, which /proc may not share.
+ * Returns the IDs of this process's threads, as seen in its own PID namespace. The directory names
+ * in /proc can differ from these IDs, because /proc may belong to another PID namespace.
  */
 const threadIds = (): readonly number[] =>
   Array.from(Deno.readDirSync("/proc/self/task")).flatMap(({ name }) => {
@@ -119,8 +123,8 @@ async function readRange(
 }
 
 /**
- * The shell that starts agents (`process/program.ts`). It is locked in memory, because a spawn
- * blocks the main thread until the kernel has loaded it.
+ * The shell that starts agents (`process/program.ts`). hb locks it in memory, because spawning an
+ * agent blocks the main thread until the kernel has loaded the shell.
  */
 const SHELL = "/bin/sh";
 
@@ -150,8 +154,8 @@ export interface SchedulingParams {
  */
 export function schedulingParamsForChild(): SchedulingParams | null {
   if (!isRealtime) return null;
-  // Test again whether real-time priority is permitted, because the permission can be revoked at
-  // run time and the spawn would then fail.
+  // The permission to use real-time priority can be revoked while the daemon runs, which would make
+  // the spawn fail. So test the permission again.
   return setRealtime(0) ? UNTIL_EXEC : ORDINARY;
 }
 

@@ -39,14 +39,14 @@ export class DaemonSignals {
   }
 
   /**
-   * Replaces this process by an exec, unless a shutdown was requested.
+   * Re-executes the daemon in this process (exec), unless a shutdown was requested.
    *
-   * An exec would lose a SIGTERM that was caught but not yet handled. This method therefore
-   * restores the default action of SIGTERM first, which also applies right after the exec. If a
-   * SIGTERM then terminates the process, hb-cleanup.service stops the resources.
+   * An exec would lose a SIGTERM that was caught but not yet handled. This method therefore first
+   * stops catching SIGTERM. From then until the new program installs its handler, a SIGTERM
+   * terminates the process, and hb-cleanup.service stops the resources.
    *
    * @param prepare runs immediately before the exec.
-   * @returns the reason why the process was not replaced.
+   * @returns the reason why the exec did not happen.
    */
   async reexec(prepare: () => void = () => {}): Promise<string> {
     const handler = new Uint8Array(SIZE_OF_SIGACTION);

@@ -43,8 +43,8 @@ export function heartbeatResourcePlacementsOf(
 }
 
 /**
- * hb_standby: moves resources away from this node once. Unlike `hb standby`, it does not prevent
- * their return.
+ * Imitates Heartbeat's hb_standby, which moves resources away from this node. Unlike `hb standby`,
+ * it does not prevent the resources from moving back later.
  */
 export const hbStandbyTool = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
   handOver(call, (holder, self) => holder === self, () => []);

@@ -1,4 +1,7 @@
-/** Expresses the `from` key of fence devices as the equivalent Pacemaker location constraints. */
+/**
+ * Converts a fence device's `from` key, which lists the nodes that may run the device, to the
+ * equivalent Pacemaker location constraints.
+ */
 import type { ClusterConfig } from "./cluster.ts";
 import type { LocationConstraint } from "./constraint.ts";
 import { INFINITY } from "../score.ts";

@@ -84,7 +84,7 @@ export interface CloneRow {
   /** The resource or group that is cloned. */
   readonly of: string;
   readonly promotable: boolean;
-  /** The clone is globally unique, so each instance has its own line. */
+  /** True if the clone is globally unique. The output then shows each instance on its own line. */
   readonly unique: boolean;
   readonly unmanaged: UnmanagedLabel;
   readonly disabled: boolean;
@@ -94,8 +94,8 @@ export interface CloneRow {
   readonly max: number;
   readonly instances: readonly (ResourceRow | GroupRow)[];
   /**
-   * The nodes that run no instance of the clone, grouped by reason. They are shown only if fewer
-   * than clone-max instances are running normally.
+   * The nodes that run no instance of the clone, grouped under a label such as "Stopped". They are
+   * shown only if fewer than clone-max instances are running normally.
    */
   readonly without: readonly LabelledNodeList[];
   /**

@@ -105,8 +105,9 @@ export class BanChecker {
   }
 
   /**
-   * Checks, after the cluster has recovered, that the existing bans match the replies to the
-   * commands and that every ban is enforced.
+   * Checks the bans after the cluster has recovered. A ban must exist if it was accepted, unless it
+   * was cleared or has expired. A refused ban must not exist. No resource may run on a node from
+   * which it is banned.
    */
   checkOutcome(): void {
     if (this.#commands.length === 0) return;

@@ -32,7 +32,7 @@ export class SimulatedNetwork {
   readonly #cut = new Map<string, number>();
   /** Paths that have failed permanently. */
   readonly #broken = new Set<string>();
-  /** Paths with an MTU below `MTU`. */
+  /** The reduced MTU of each path on which a fault has lowered it. */
   readonly #mtus = new Map<string, number>();
 
   constructor(private readonly random: Random, private conditions: NetworkConditions) {}

@@ -35,8 +35,8 @@ const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
 ]);
 
 /**
- * How long hb and keepalived must agree on the active host, in milliseconds. This applies to seeds
- * that have no recorded results. It covers a check interval, a takeover and a margin.
+ * For seeds without recorded results, hb and keepalived must have the same active host for this
+ * many milliseconds. The period covers one check interval, one failover and a safety margin.
  */
 const STABLE = 5000;
 const DISAGREEMENT = 25_000;
@@ -226,7 +226,10 @@ vrrp_instance VI {
 }
 `;
 
-/** Lets the preferred host join late. Returns each host's routes before and after the failback. */
+/**
+ * Starts the preferred host after the other host, which causes a failback. Returns each host's
+ * routes before and after the failback.
+ */
 async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   const { lab } = cluster;
   const client = (script: string) => runOrThrow(lab.client.enter(["sh", "-c", script]));

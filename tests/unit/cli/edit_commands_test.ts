@@ -1,4 +1,4 @@
-/** The text of cluster.toml that hb's editing commands send to the daemon. */
+/** Tests the cluster.toml text that hb's editing commands send to the daemon. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { listConfigObjects, parseConfig, readTomlValue } from "../../../src/config/mod.ts";

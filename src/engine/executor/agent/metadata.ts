@@ -18,8 +18,8 @@ export interface AgentMetadata {
   readonly parameters: readonly AgentParameter[];
   readonly actions: readonly AgentActionMetadata[];
   /**
-   * The `Type=` setting of a systemd unit. Absent for other agents. For a systemd unit, `actions`
-   * holds systemd's timeouts.
+   * If the agent is a systemd unit, this is the unit's `Type=` setting, and `actions` holds the
+   * unit's timeouts. Absent for other agents.
    */
   readonly unitType?: string;
 }
@@ -31,7 +31,10 @@ export interface AgentParameter {
   readonly type: string;
   /** Null if the parameter has no default. */
   readonly default: string | null;
-  /** No two instances may have the same value (OCF 1.0: `unique`; 1.1: `unique-group`). */
+  /**
+   * True if no two resources that use this agent may have the same value for the parameter (OCF
+   * 1.0: `unique`; 1.1: `unique-group`).
+   */
   readonly unique: boolean;
   /** `reload-agent` can apply a new value to a running resource (OCF 1.1). */
   readonly reloadable: boolean;

@@ -1,15 +1,18 @@
 /**
  * The shell scripts that start, stop and monitor a systemd unit. `$0` is the unit's full name.
  *
- * A successful systemd job does not prove the unit's state. A start job succeeds even if a
- * condition of the unit is not met. For Type=simple, it succeeds before the program is executed. A
- * stop job succeeds even if processes survive. The scripts therefore verify each job. They first
- * inspect the unit's control group, which needs no further process, and call `systemctl show` if
- * that is inconclusive.
+ * The scripts verify the result of each systemd job, because a successful job does not prove the
+ * unit's state:
+ * - A start job succeeds even if a condition of the unit is not met.
+ * - For Type=simple, a start job succeeds before the program is executed.
+ * - A stop job succeeds even if processes survive.
  *
- * The scripts wait while a unit is changing state and while systemd does not respond (systemctl
- * daemon-reexec). If the operation times out, the script's last line of output becomes the
- * failure's reason.
+ * They first inspect the unit's control group, which does not require spawning a process. If that
+ * is inconclusive, they call `systemctl show`.
+ *
+ * The scripts wait while the unit is changing state. They also wait while systemd does not respond,
+ * as during `systemctl daemon-reexec`. If the operation times out, hb shows the script's last line
+ * of output as the reason.
  */
 import type { Millis } from "../../../model/mod.ts";
 import type { ResourceAgentOperation } from "../operation.ts";
@@ -140,12 +143,12 @@ is_down() { [ "$ActiveState" = inactive ] || [ "$ActiveState" = failed ]; }
 /**
  * Shell functions that find the processes of the systemd unit.
  *
- * - `find_group` sets `group` to the unit's control group. It also searches the slices for the
- *   unit's name, because systemd may no longer report the group of a stopped unit.
+ * - `find_group` sets `group` to the unit's control group. systemd may no longer report the group
+ *   of a stopped unit. In that case the function searches the slices for the unit's name.
  * - `has_processes` sets `pids` to the processes of the group and its sub-groups.
- * - `has_survivors` keeps only the processes that must not outlive a stop. With KillMode=process or
- *   none, that is only the main process, because the others (containers, virtual machines) are
- *   meant to stay. Source: systemd.kill(5).
+ * - `has_survivors` limits `pids` to the processes that a stop should have ended. With
+ *   KillMode=process or KillMode=none, only the main process counts. The other processes, such as
+ *   containers or virtual machines, are meant to keep running. Source: systemd.kill(5).
  */
 const CONTROL_GROUP = `root=/sys/fs/cgroup
 [ -e $root/cgroup.controllers ] || root=$root/systemd
@@ -233,9 +236,10 @@ const START = `run_job || {
 `;
 
 /**
- * A shell snippet that verifies the start of a systemd unit that signals readiness. systemd has
- * already waited for that signal, so the snippet only checks that the unit has processes. It has
- * none if systemd skipped the start because of an unmet condition.
+ * A shell snippet that verifies the start of a systemd unit whose service notifies systemd when it
+ * is ready. systemd has already waited for that notification, so the snippet only checks that the
+ * unit has processes. The unit has no processes if systemd skipped the start because of an unmet
+ * condition.
  */
 const READY = `find_group && has_processes && exit 0
 `;

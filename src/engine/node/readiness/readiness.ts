@@ -40,7 +40,10 @@ interface Verification extends Pick<StandbyReadinessReport, "request" | "answere
 const EVENTS_PER_RESULT = 10;
 
 export class ResourceReadinessTracker {
-  /** This node's readiness report. Undefined until the first verification is scheduled. */
+  /**
+   * This node's report on whether it could start each resource. Undefined until the first such
+   * check is scheduled.
+   */
   #report: StandbyReadinessReport | undefined;
   #config: ClusterConfig | null = null;
   #isDue = false;
@@ -183,8 +186,9 @@ export class ResourceReadinessTracker {
   }
 
   /**
-   * Returns the resources that are fully active on this node. An unpromoted clone instance does not
-   * count. For example, a DRBD secondary runs but gives no access to its data.
+   * Returns the resources that are fully active on this node. An unpromoted instance of a
+   * promotable clone does not count, because it may not provide the service. For example, a DRBD
+   * secondary gives no access to its data.
    */
   #active(config: ClusterConfig, now: Instant): ReadonlySet<ResourceId> {
     const { resources } = this.executor.changesSince(0, now);

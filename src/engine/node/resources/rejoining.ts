@@ -9,8 +9,8 @@ import { type NodeEntriesDependencies, wouldNoticeIfAbsentNodeReturned } from ".
 
 export class RejoiningNodeTracker {
   /**
-   * The returned nodes that may run resources again, each with its generation. A node is added once
-   * enough nodes have recorded its return on disk.
+   * Maps each node that has rejoined and may run resources again to its generation. A node is added
+   * once enough of its peers have saved its return to disk.
    */
   readonly #rejoined = new Map<NodeName, number>();
   #waiting: readonly NodeName[] = [];

@@ -127,8 +127,9 @@ function changeOfRole({ role, nextRole }: Primitive): string | null {
 }
 
 /**
- * Schedules a monitor for the role `stopped` on every node except the assigned one, to check that
- * the resource does not run there (recurring_op_for_inactive).
+ * Schedules monitors that check that the resource is not running (role `stopped`). They run on
+ * every node except the node to which the resource is assigned. Source: Pacemaker's
+ * recurring_op_for_inactive.
  */
 function monitorStopped(
   working: WorkingSet,

@@ -51,9 +51,9 @@ const copies = new WeakMap<Int32Array, number>();
 const orders = new WeakMap<readonly SchedulerNode[], (readonly SchedulerNode[])[]>();
 
 /**
- * Records that the array `copy` was copied from the node scores `scores`. Pacemaker keeps node
- * scores in a GLib hash table, and each copy can change its iteration order.
- * `nodesInHashTableOrder` needs the number of copies to reproduce that order.
+ * Records that the node score array `copy` is a copy of `scores`. Pacemaker keeps node scores in a
+ * GLib hash table, and copying that table can change its iteration order. To reproduce the order,
+ * `nodesInHashTableOrder` must know how many times the scores have been copied.
  */
 export function recordScoreTableCopy(scores: Int32Array, copy: Int32Array): void {
   copies.set(copy, (copies.get(scores) ?? 0) + 1);

@@ -150,7 +150,8 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
   for (const colocation of resource.withThis) {
     const { dependent, score } = colocation;
     if (dependent === origin || score < INFINITY) continue;
-    // It is not yet known which instance of the clone the dependent will be colocated with.
+    // Skip a resource that is colocated with this clone but is not a clone itself. It is not yet
+    // known which instance that resource will run with.
     if (resource.kind === "clone" && dependent.kind !== "clone") continue;
     if (whatColocationCanStillAffect(dependent, resource, colocation, true) === "location") {
       collect(dependent, origin, found);

@@ -14,18 +14,18 @@
  *         ─► action_filter ─► overlap_move ─► stable_plan ─► cycles ─► final_check ─► actions
  *
  * 1. `input/next_input` combines the cluster state with the previous plan's targets. Then
- *    `rules/other_config` translates the reports of nodes with a different file, `rules/overlap`
+ *    `rules/other_config` adapts reports based on a different cluster.toml, `rules/overlap`
  *    hides the second copy of a resource that allows `overlap`, and `rules/retries` hides the fail
  *    counts whose back-off has ended.
  * 2. `input/scheduler_input` assembles the scheduler's input from:
  *    - `input/configured_input`: cluster.toml, with the runtime settings applied;
  *    - `input/reported_facts`: the role of each resource on each node, from the reports;
  *    - `input/added_locations`: temporary locations, such as those for moves and ping nodes;
- *    - `rules/last_resorts`: ranks for the nodes on which a check or a start has failed;
+ *    - `rules/last_resorts`: a ranking of the nodes on which a check or a start has failed;
  *    - `rules/obstacles`: starts that must wait because another node may run the resource;
  *    - `rules/fencing`: the failures that require fencing, and the starts that wait for it;
- *    - `rules/unfencing`: bans and obstacles for nodes that are not unfenced;
- *    - `rules/multiple_active`: the reports without the duplicates of a split brain.
+ *    - `rules/unfencing`: bans and delayed starts for nodes that are not unfenced;
+ *    - `rules/multiple_active`: the reports, minus resource copies caused by a split brain.
  * 3. The scheduler runs. `rules/unready_nodes` reruns it if the plan uses a node that is not ready,
  *    and `rules/corrected_input` reruns it if the plan has one of two known flaws.
  * 4. `output/read_plan` extracts the actions for the nodes. `rules/multiple_active` adds the stops

@@ -136,8 +136,9 @@ export class OperationDigestComparer {
   }
 
   /**
-   * Returns the parameters that enter the digest: the agent's own, without Pacemaker's internal
-   * ones, plus the timeout of a recurring operation.
+   * Returns the parameters from which the digest is computed. These are the agent's parameters,
+   * without those that Pacemaker sets itself. For a recurring operation, the timeout is included
+   * too.
    */
   #collect(
     { element, parents, operations, input }: CibPrimitive,

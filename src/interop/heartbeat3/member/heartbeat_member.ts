@@ -1,6 +1,6 @@
 /**
  * The state machine that the daemon runs as a member of a Heartbeat 3 cluster. It has the same
- * inputs and effects as hb's native engine, but uses none of hb's protocol or quorum logic and
+ * interface as hb's native state machine. It does not use hb's protocol or quorum logic, so it
  * gives none of hb's guarantees.
  */
 import {
@@ -85,7 +85,8 @@ export interface Heartbeat3MemberEngineOptions {
 const RETRANSMISSION_WAIT: Millis = 1000;
 
 /**
- * How long both nodes may run the same groups after a partition heals, until Heartbeat stops them.
+ * After a network partition heals, both nodes may keep running the same groups for this long before
+ * Heartbeat stops them.
  */
 const SPLIT_BRAIN_DURATION: Millis = 10_000;
 
@@ -365,8 +366,8 @@ export class Heartbeat3MemberEngine {
     this.#emit(...this.#groups.settle(now));
     if (this.#phase === "starting") this.#join(now);
     if (this.#phase !== "starting") this.#takeover.settle(now);
-    // Update the resource groups again, so that any start or stop that the takeover protocol has
-    // just requested begins immediately.
+    // The takeover protocol may just have requested that a group start or stop. Update the groups
+    // again, so that this begins immediately.
     this.#emit(...this.#groups.settle(now));
     this.#out.push(...this.#executor.drain(now));
     if (this.#nextHeartbeatAt <= now) this.#sendHeartbeat(now);

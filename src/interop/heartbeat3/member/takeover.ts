@@ -34,8 +34,8 @@ export interface GroupOwnershipProtocol {
   /** True once all groups have stopped and the shutdown was announced to the peer. */
   readonly hasLeft: boolean;
   /**
-   * The resource groups that the peer owns. In this value, "local" and "foreign" are relative to
-   * the peer, not to this node.
+   * The resource groups that the peer owns. The value is from the peer's point of view: "local"
+   * means the peer's own groups, and "foreign" means this node's groups.
    */
   readonly theirs: ResourceGroupOwnershipMask;
 }

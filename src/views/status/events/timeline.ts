@@ -55,7 +55,7 @@ export interface IncidentStep {
 
 export interface UnitDowntime {
   readonly unit: UnitName;
-  /** The node on which the unit recovered. */
+  /** The node on which the resource, group or clone recovered. */
   readonly node: NodeName;
   readonly length: Millis;
   /**

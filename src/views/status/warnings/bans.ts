@@ -42,8 +42,9 @@ export const bansByNode = (
   );
 
 /**
- * Chooses the node for a ban command that names none. It is the only node on which the resource,
- * group or clone is active. If it is active on several nodes, the only promoted node is chosen.
+ * Chooses the node for a ban command that does not specify a node. If the resource, group or clone
+ * is active on exactly one node, returns that node. If it is active on several, returns the node on
+ * which it is promoted. Fails unless this gives exactly one node.
  */
 export function chooseDefaultNodeToBan(
   unit: UnitView,

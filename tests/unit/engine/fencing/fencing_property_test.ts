@@ -1,4 +1,7 @@
-/** Property tests: fencing results are true despite random device faults and lost nodes. */
+/**
+ * Property tests for fencing. A reported fencing result must match what really happened, despite
+ * random device faults and lost nodes.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";

@@ -13,7 +13,7 @@ import { resource } from "../../engine/executor/agents.ts";
 import { localNodeView, n1, n2, peerView, statusDocumentOf } from "./documents.ts";
 
 const { snapshot } = statusDocumentOf({ nodes: [localNodeView(), peerView()] });
-/** The same cluster as its second node sees it. */
+/** The status snapshot of the same cluster, as seen from n2. */
 const second = {
   ...snapshot,
   node: n2,

@@ -23,12 +23,13 @@ import { locationConstraintForNode } from "../input/configured_input.ts";
 import { extractPlanFromActionGraph } from "../output/read_plan.ts";
 
 /**
- * Returns a scheduler input that postpones clone instances that cannot start or be promoted yet.
- * This keeps the plan from stopping or demoting other resources because of them. Returns null if
- * the plan needs no such correction.
+ * Returns a scheduler input that postpones the start or promotion of blocked clone instances.
+ * Without this, the plan would stop or demote other resources for an action that cannot run yet.
+ * Returns null if the plan needs no such correction.
  *
- * Example: a web server is ordered after a database clone. The clone should get another instance,
- * but on a node whose state is unknown. Pacemaker would restart the web server in every plan.
+ * Example: a web server is ordered after a database clone. A new database instance is due to start
+ * on a node whose state is unknown, so that start is blocked. Pacemaker would still restart the web
+ * server in every plan.
  */
 export function deferBlockedCloneInstances<Input extends SchedulerInput>(
   working: WorkingSet,
@@ -44,8 +45,8 @@ export function deferBlockedCloneInstances<Input extends SchedulerInput>(
 }
 
 /**
- * Whether the action is a start or promotion of a clone instance that the plan needs but cannot run
- * yet. The instance must already be assigned to a node.
+ * True if the action is a required start or promotion of a clone instance, but cannot run yet. Only
+ * instances that are already assigned to a node count.
  */
 const isWaiting = ({ resource, node, task, optional, runnable }: GraphAction): boolean =>
   (task === "start" || task === "promote") && !optional && !runnable && node !== null &&
@@ -64,11 +65,12 @@ const startsOf = ({ actions }: Primitive): readonly GraphAction[] =>
   actions.filter(({ task, inPlan }) => task === "start" && inPlan);
 
 /**
- * Returns a location constraint that keeps the promoted role on its current node. It is needed if
- * the plan demotes this instance in favour of one that cannot be promoted yet.
+ * Returns a location constraint that cancels a premature demotion by keeping the promoted role on
+ * its current node. A demotion is premature if the instance that should take over cannot be
+ * promoted yet.
  *
- * Returns no constraint if the demotion has already begun. The other instance then only waits for
- * it to finish.
+ * Returns no constraint if the demotion has already begun. In that case the other instance is only
+ * waiting for the demotion to finish.
  */
 function promotedRolePinOf(
   { resource, node, task, inPlan }: GraphAction,
