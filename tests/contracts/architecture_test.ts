@@ -16,8 +16,8 @@ const VAGUE = /(^|_)(utils?|helpers?|managers?|misc|common|stuff|things?)(_|\.|$
 const MAX_GOLDEN_LINES = 150;
 
 /**
- * The only import cycles that are allowed. Type imports count, because a reader has to follow them
- * too. Elsewhere, code that two files share belongs in a third file.
+ * The allowed import cycles. To break any other cycle, move the shared code to a third file.
+ * Type-only imports also count as part of a cycle, because a reader must follow them too.
  */
 const ALLOWED_CYCLES: readonly { readonly files: readonly string[]; readonly because: string }[] = [
   {
@@ -120,8 +120,8 @@ Deno.test("tests that use process-wide state run in their own process", () => {
 
 Deno.test("output to the terminal, the log and HTTP clients is written only by files that escape untrusted text", () => {
   const borders: readonly (readonly [RegExp, RegExp])[] = [
-    // The code of `hb demo` may also write to the terminal, because it only forwards output that hb
-    // has already escaped.
+    // The files of `hb demo` are allowed here because they only forward output that hb has already
+    // escaped.
     [
       /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
       /^src\/(cli\/(real_world|demo\/(demo|screen|lab\/\w+))|daemon\/log\/log|host\/system\/libc|(host|daemon)\/\w+\/[a-z_]*file[a-z_]*)\.ts$/,

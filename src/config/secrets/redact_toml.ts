@@ -19,8 +19,8 @@ import {
 export function redactToml(text: string, agents: AgentMetadataByName): string {
   const spans = tomlSpansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
-  // If any agent declares a parameter private, treat that parameter name as secret in every table.
-  // A table does not always name its agent, because a resource may inherit it from a template.
+  // If any agent declares a parameter private, treat parameters of that name as secret everywhere.
+  // A per-agent lookup would miss resources that inherit their agent from a template.
   const privateNames = secretAgentParameterNames(agents);
   const secrets = extractSecretStrings(markedValues(spans), privateNames);
   const redact = ({ path, value }: TomlSpan): string => {

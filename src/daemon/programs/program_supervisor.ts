@@ -1,4 +1,4 @@
-/** Runs exactly the [[run]] programs of the active configuration. */
+/** Starts and stops the programs that the [[run]] tables of the active configuration define. */
 import type { Millis, SupervisedProgramConfig } from "../../model/mod.ts";
 import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";

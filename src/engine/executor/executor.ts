@@ -125,8 +125,8 @@ export class Executor {
   }
 
   /**
-   * Applies a new configuration. New resources are probed, and removed ones are kept until they
-   * stop.
+   * Applies a new configuration. New resources are probed. A resource that is no longer configured
+   * is still tracked until it has stopped.
    */
   configure(rules: ResourceExecutorConfig, now: Instant): void {
     this.#rules = rules;
@@ -163,7 +163,9 @@ export class Executor {
     return this.#saved;
   }
 
-  /** Executes an action that the DC has ordered. Duplicate and outdated orders are ignored. */
+  /**
+   * Executes an action that the DC has sent. Ignores the action if it is a duplicate or outdated.
+   */
   order(
     id: ResourceId,
     action: DispatchedActionName,

@@ -150,8 +150,8 @@ export class Membership {
   }
 
   /**
-   * Checks that a message is not a replay. This is needed until the sender's generation has been
-   * verified.
+   * Checks that a message is not a replay. The check is needed after a peer's daemon has started,
+   * until that daemon has proved that its messages are new.
    */
   identify(received: ReceivedDatagram, now: Instant): PeerReplayCheckResult {
     const { message } = received;
@@ -161,9 +161,9 @@ export class Membership {
   }
 
   /**
-   * Records that two hosts send with the same node name and generation, for example after a virtual
-   * machine was cloned. This node's next heartbeat tells both hosts about the conflict. Each of
-   * them then starts a new generation.
+   * Records that two hosts use the same node name and generation, for example because a virtual
+   * machine was cloned. This node reports the conflict in its next heartbeat. Both hosts then
+   * switch to a new generation number.
    */
   noteClonedHost(name: NodeName): readonly Event[] {
     const peer = this.peer(name);
@@ -203,8 +203,8 @@ export class Membership {
         } as const,
       ]),
     ];
-    // The peer was declared dead, but its generation is unchanged, so its daemon was running all
-    // along.
+    // A peer that was declared dead has returned with the same generation, so its daemon never
+    // restarted. Record the outage as a heartbeat gap.
     if (before.kind === "silent" && before.generation === generation) {
       this.#longestGaps.noteReturn(from, before, seq, this.#config.keepalive, now);
     }

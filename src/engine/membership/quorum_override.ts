@@ -76,8 +76,8 @@ export class QuorumOverride {
     for (const node of this.nodes) {
       const peer = this.peers.get(node);
       if (peer === undefined) this.#votes.delete(node);
-      // The absent node has returned, but its own vote counts only after a heartbeat round trip.
-      // Keep voting for it for one more lease period to bridge that time.
+      // The absent node has returned, but its own vote counts only after a heartbeat round trip. To
+      // cover that gap, keep voting on its behalf for one more lease period.
       else if (peer.kind === "alive") {
         this.#votes.set(node, { proxy: this.self, until: instantAfter(peer.aliveSince, lease) });
       }
@@ -94,8 +94,8 @@ export class QuorumOverride {
   }
 
   /**
-   * Returns a `quorumOverride` event if the set of absent nodes for which this node votes has
-   * changed since the last call.
+   * Returns a `quorumOverride` event if the list of overridden nodes has changed since the last
+   * call. These are the absent nodes on whose behalf this node votes.
    */
   drain(): readonly Event[] {
     const { nodes } = this;

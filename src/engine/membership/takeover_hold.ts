@@ -26,8 +26,8 @@ import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
 
 /**
- * Tracks the heartbeats from one run of a peer's daemon, while they cannot be distinguished from
- * replays.
+ * The heartbeats received from one run of a peer's daemon. They are tracked until the peer proves
+ * that they are not replays.
  */
 interface Stream {
   readonly node: NodeName;

@@ -2,9 +2,9 @@
  * Runtime settings: standby, moves, bans, maintenance, fence requests and permanent node
  * attributes.
  *
- * Every node stores them in a last-writer-wins map (`model/state/settings.ts`), which merges in any
- * order, so they do not depend on a DC. `setting_kinds.ts` defines the keys and values. The other
- * files read and write one family of settings each.
+ * Every node stores the settings in a last-writer-wins map (`model/state/settings.ts`). Copies of
+ * the map can be merged in any order, so no DC is needed. `setting_kinds.ts` defines the keys and
+ * values. Each other file reads and writes one family of settings.
  */
 export {
   clusterPropertiesInRuntimeSettings,

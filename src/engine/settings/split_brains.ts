@@ -1,8 +1,8 @@
 /**
  * Records the split brains that no administrator has acknowledged yet.
  *
- * The records are stored as runtime settings, which every node saves and forwards, even if it runs
- * an older hb. A record therefore survives restarts and changes of the DC.
+ * The records are stored as runtime settings, so they survive restarts and a change of DC. Every
+ * node saves and forwards these settings, even a node with an older hb version.
  */
 import {
   errorIfRuntimeSettingsTooLarge,
@@ -74,7 +74,10 @@ export const recordSplitBrains: RuntimeSettingUpdater<
   return errorIfRuntimeSettingsTooLarge(written) === null ? written : settings;
 };
 
-/** Removes the record of one unit, or all records if `unit` is null. */
+/**
+ * Removes the split-brain record of the named resource, group or clone. Removes all records if
+ * `unit` is null.
+ */
 export const acknowledgeSplitBrains: RuntimeSettingUpdater<[unit: string | null]> = (
   settings,
   unit,

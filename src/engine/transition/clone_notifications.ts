@@ -1,6 +1,7 @@
 /**
- * Tracks clone notifications (`notify = true`) across plans. Each new plan contains all of them, so
- * the DC remembers which pre-notifications it has sent and which post-notifications are still due.
+ * Tracks clone notifications (`notify = true`) from one plan to the next. The scheduler does not
+ * know which notifications were already sent. The DC therefore records the pre-notifications that
+ * it has sent and the post-notifications that it must still send.
  */
 import type { NodeName, NodeReport, ResourceId } from "../../model/mod.ts";
 import {
@@ -37,9 +38,9 @@ export class CloneNotificationTracker {
   readonly #pendingPost = new Map<PlannedActionId, PendingPostNotification>();
 
   /**
-   * Adjusts the clone notifications in a plan. It removes those that were already sent, and adds
-   * the post-notifications that are now due. While a resource has a pending post-notification, its
-   * other actions are marked as waiting.
+   * Adjusts the clone notifications in a plan. Removes notifications that were already sent, and
+   * adds the post-notifications that are now due. If a resource has a pending post-notification,
+   * its other actions must wait.
    */
   prepare(
     transition: TransitionPlan,
@@ -162,8 +163,8 @@ const isPostNotification = ({ kind, meta }: PlannedAction): boolean =>
 const contentOf = ({ meta }: PlannedAction): string => JSON.stringify(meta);
 
 /**
- * Returns true if the operation's result is not known yet. This is so while the operation runs,
- * while its node is unreachable, and until a returning node has probed the resource.
+ * True if the operation's result is not known yet. The operation may still be running, or its node
+ * may be unreachable. A node that has returned must first probe the resource.
  */
 function isOpen(
   { resource, node }: PlannedAction,

@@ -15,10 +15,7 @@ export interface NvSetSelector {
   readonly sets: string;
   /** If true, a value replaces an existing value of the same name. */
   readonly overwrite?: boolean;
-  /**
-   * The id of a set of name-value pairs that is processed before all others, regardless of its
-   * score.
-   */
+  /** The id of the attribute set to process first, regardless of its score. */
   readonly first?: string;
 }
 

@@ -76,8 +76,10 @@ export function describeOrderingCycle({ plan, order }: SimulatedTransition): str
 const MAX_STEPS = 8;
 
 /**
- * Renders crm_simulate's output. `date` is a line printed before each status, and `scores` are the
- * lines of allocation scores.
+ * Renders crm_simulate's output.
+ *
+ * The optional `date` line is printed before the current status and before the resulting status.
+ * The optional `scores` lines are printed under "Allocation Scores".
  */
 export function renderSimulationLines(
   { before, plan, after }: SimulatedTransition,

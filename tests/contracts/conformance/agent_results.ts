@@ -1,4 +1,7 @@
-/** Feeds one agent result to hb's executor and planner, and to crm_simulate. Both return a plan. */
+/**
+ * Computes how hb and Pacemaker react to the same agent result, so that their plans can be
+ * compared. Uses hb's executor and planner, and Pacemaker's crm_simulate.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { resourceInstancesOf } from "../../../src/engine/executor/mod.ts";
 import {
@@ -173,8 +176,8 @@ function nodeState(node: AgentResultStep[0], test: AgentResultCase): string {
   const steps = isInjectable(test) || test.result[1] === "notify"
     ? test.history
     : [...test.history, test.result];
-  // After a failed start or stop, Pacemaker's controller sets the fail count to INFINITY.
-  // crm_simulate would only add one, so the fail count is set here.
+  // After a failed start or stop, a real Pacemaker cluster sets the fail count to INFINITY.
+  // crm_simulate only increments it, so this test sets INFINITY itself.
   const isBanned = [...test.history, test.result].some(([on, action, status]) =>
     on === node && status !== 0 && (action === "start" || action === "stop")
   );

@@ -38,8 +38,8 @@ export function randomStatus(
 }
 
 /**
- * Returns the instances of a resource. Each inner list holds the instances that run together on one
- * node.
+ * Returns one list of primitives per instance of the resource. The primitives in a list, such as
+ * the members of a group, run on the same node.
  */
 function instancesOf(
   random: Random,

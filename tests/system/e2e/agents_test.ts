@@ -104,8 +104,8 @@ interface Stage {
 }
 
 /**
- * Defines a test that begins once n1 serves the client, and asserts that two nodes never have the
- * address.
+ * Defines a test that starts once n1 serves the client. The test fails if two nodes ever have the
+ * virtual IP at the same time.
  */
 function servedByAgents(name: string, play: (stage: Stage) => Promise<void>): void {
   scenario(name, { needs: NEEDS }, async (lab) => {

@@ -19,8 +19,8 @@ import { randomBytes, SEED, seededRandom } from "../../support/seed.ts";
 
 const PORT = 694;
 /**
- * The numbers of random and of forged or replayed datagrams to send. Their sum is below the
- * threshold at which hb detects a packet flood.
+ * The test sends `GARBAGE` random datagrams and `FORGED` forged or replayed datagrams. The total
+ * stays below the threshold at which hb detects a packet flood.
  */
 const GARBAGE = 500;
 const FORGED = 400;

@@ -80,8 +80,8 @@ hostScenario(
     await n1.shell("systemctl disable --now hb && hb install --uninstall");
     assertEquals(await ports(), "8080/tcp\n\n");
 
-    // Uninstalling must also remove the firewalld service `hb`, which the previous release opened
-    // instead of the port.
+    // The previous release enabled a firewalld service named `hb` instead of opening the port.
+    // Uninstalling must remove that service too.
     await hosts.n2.shell(`set -e; firewall-cmd --reload; firewall-cmd --permanent --add-service=hb
       systemctl disable --now hb; hb install --uninstall`);
     assertNotMatch(await hosts.n2.shell("cat /etc/firewalld/zones/public.xml"), /"hb"|694/);

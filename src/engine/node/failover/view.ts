@@ -10,7 +10,9 @@ export interface UnitFailoverPrediction {
   readonly unit: UnitName;
   /** The node that is assumed to fail. */
   readonly from: NodeName;
-  /** The node that would start or promote the unit; null if there is none. */
+  /**
+   * The node that would take over by starting or promoting the resources. Null if there is none.
+   */
   readonly to: NodeName | null;
   /**
    * The predicted result of the failover:

@@ -35,7 +35,8 @@ export class StorageFencingTracker {
       unfencer.revoke(now);
     }
     // Check this node's storage access after every attempt to fence it. Even a failed or abandoned
-    // attempt, which is never confirmed, may have removed the node's SCSI reservation key.
+    // attempt may have removed the node's SCSI reservation key, and no fencing confirmation would
+    // show that.
     const ended = this.#attemptsOnSelf().filter(({ state }) => state !== "underWay");
     const attempts = new Set(ended.map(({ id }) => JSON.stringify(id)));
     if (!attempts.isSubsetOf(this.#attempts)) unfencer.check(now);

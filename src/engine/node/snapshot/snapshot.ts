@@ -243,8 +243,8 @@ export interface NodeView {
 
 export interface HbReleaseView extends HbReleaseInfo {
   /**
-   * True if this hb release shares a protocol level with the local node's, so that they can
-   * communicate.
+   * True if the two nodes can communicate, because this hb release and the local release support a
+   * common protocol version.
    */
   readonly understood: boolean;
 }
@@ -341,8 +341,8 @@ export interface UnitView extends DesiredState {
    */
   readonly blocked: string | null;
   /**
-   * The node that blocks this resource, group or clone because the state of its resources is
-   * unknown. Null if there is none.
+   * The node whose unknown resource state blocks this resource, group or clone. Null if there is
+   * none.
    */
   readonly unsureOf: NodeName | null;
   readonly resources: readonly ResourceView[];

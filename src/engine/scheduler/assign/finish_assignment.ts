@@ -11,9 +11,8 @@ import type { Score } from "../../../model/mod.ts";
 import { addNodeCapacity, consumeNodeCapacity } from "./utilization.ts";
 
 /**
- * A listener that ignores changes to an action's flags, such as `optional` and `runnable`. It is
- * used while resources are assigned to nodes, when such changes need not be propagated to other
- * actions yet.
+ * A listener that ignores changes to an action's flags, such as `optional` and `runnable`. During
+ * node assignment, these changes do not need to be propagated to other actions yet.
  */
 const untracked: ActionFlagChangeListener = () => {};
 
@@ -68,8 +67,8 @@ function stop(resource: Primitive, because: string | null): void {
 }
 
 /**
- * Changes the primitive's planned actions so that it stops. Its stop becomes required, and its
- * start and monitors become unrunnable. Monitors for the role `stopped` stay runnable.
+ * Changes the primitive's planned actions so that it stops. Marks its stop action as required, and
+ * its start and monitors as unrunnable. Monitors that check that it is stopped stay runnable.
  */
 function stopInstead({ actions }: Primitive, touch: ActionFlagChangeListener): void {
   for (const action of actions) {

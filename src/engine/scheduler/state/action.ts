@@ -1,10 +1,10 @@
 /**
- * A vertex of the action graph: an action that the cluster could run. Most stay optional and never
- * enter the plan. The actions dispatched in a running cluster are `PlannedAction`s
- * (`transition_plan.ts`). Pacemaker: pe_action_t.
+ * A vertex of the scheduler's action graph (Pacemaker: pe_action_t). It represents an action that
+ * the cluster could run. Most such actions stay optional and never enter the plan. A separate type,
+ * `PlannedAction` (`transition_plan.ts`), represents the actions that the DC sends to nodes.
  *
- * The number of actions grows with resources times nodes, so rarely used fields are allocated
- * lazily.
+ * The number of actions grows with the number of resources times the number of nodes. Rarely used
+ * fields are therefore allocated lazily.
  */
 import type { Resource } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
@@ -31,9 +31,9 @@ export class GraphAction {
    */
   added = false;
   /**
-   * True if this action stops a resource on the source node of a live migration that has already
-   * reached its target. Pacemaker calls that a dangling migration. No start needs to follow such a
-   * stop.
+   * True if this stop cleans up after a dangling migration (Pacemaker's term). The resource has
+   * already migrated to its target, but was not stopped on the source node. No start needs to
+   * follow this stop.
    */
   dangling = false;
   /**

@@ -8,7 +8,7 @@ import type { WorkingSet } from "./working_set.ts";
 import { childrenOf, type Primitive, type Resource, topLevelResourceOf } from "./resource.ts";
 
 export class OperationHistoryNameIndex {
-  /** All resource ids, and all other names under which operation histories record resources. */
+  /** Every resource id, plus every alias of a resource that appears in an operation history. */
   readonly #known = new Set<string>();
 
   constructor({ resources }: WorkingSet) {
@@ -29,8 +29,8 @@ export class OperationHistoryNameIndex {
   }
 
   /**
-   * Returns the resource's name for display. An anonymous clone instance is shown with its number,
-   * as in `rsc:0`. The number is dropped once an operation history records the name without it.
+   * Returns the resource's name for display. An anonymous clone instance is shown as `rsc` if an
+   * operation history already uses that name. Otherwise it is shown with its number, as in `rsc:0`.
    */
   shownName(resource: Primitive): string {
     const preferred = this.newName(resource);

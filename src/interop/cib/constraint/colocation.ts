@@ -82,8 +82,8 @@ function colocateSets(
 }
 
 /**
- * Colocates the members of a sequential set: each with its predecessor or, if the score is
- * negative, each with all earlier members.
+ * Creates the colocations within a sequential resource set. Normally, each pair of adjacent members
+ * gets one. If the score is negative, every pair of members gets one.
  */
 function colocateWithinSet(
   tie: ColocationSettings,

@@ -69,8 +69,8 @@ export function buildCrmMonView(
   { snapshot: whole, madeAt }: StatusDocument,
   filter: CrmMonFilter = {},
 ): CrmMonView {
-  // hb also marks units as blocked while there is no DC. Clear that flag, because in Pacemaker
-  // "blocked" implies a failure.
+  // While there is no DC, hb marks resources as blocked. Clear that flag in this case, because
+  // "blocked" implies a failure in Pacemaker.
   const snapshot = whole.coordinator !== null
     ? whole
     : { ...whole, units: whole.units.map((unit) => ({ ...unit, blocked: null })) };
@@ -130,8 +130,9 @@ const attributesOf = (node: NodeView): CrmMonNode["attributes"] =>
     : [];
 
 /**
- * Presents a fence device as a stonith resource. hb monitors a device on every node that may use
- * it, but Pacemaker on only one, so the first node whose monitor has not failed is shown.
+ * Presents a fence device as a stonith resource. Pacemaker runs such a resource on one node, but hb
+ * monitors the device on every node that may use it. The row shows the first node on which the
+ * monitor has not failed.
  */
 function deviceRow(
   { name, agent, on }: FenceDeviceView,
@@ -251,8 +252,9 @@ function selected<Unit extends CrmMonUnitRow>(unit: Unit, filter: CrmMonFilter):
 }
 
 /**
- * Returns crm_mon's "Last change" fields for the active configuration revision. They are empty in
- * Heartbeat 3 mode, which has no revisions.
+ * Returns crm_mon's "Last change" fields, which describe the last change of the active
+ * configuration. They are empty if hb runs as a Heartbeat 3 member, because that mode does not
+ * track changes.
  */
 export function crmMonLastChangeFields(
   { revisions }: ClusterStatusSnapshot,

@@ -31,8 +31,8 @@ export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly
 }
 
 /**
- * Returns the part of the status page's headline that mentions unacknowledged split brains, if
- * there are any.
+ * Returns the text about unacknowledged split brains for the status page's headline. Returns an
+ * empty list if there are none.
  */
 export function pastSplitBrainHeadlineParts(snapshot: ClusterStatusSnapshot): readonly string[] {
   if (warnOfPastSplitBrains(snapshot).length === 0) return [];

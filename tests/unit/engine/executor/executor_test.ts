@@ -1,4 +1,6 @@
-/** How the executor runs the DC's orders and the recurring monitors, and how the two interact. */
+/**
+ * Tests how the executor runs actions from the DC and recurring monitors, and how the two interact.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";

@@ -193,8 +193,8 @@ function unfencedStartViolations(action: PlannedAction, input: ScheduleInput): r
 }
 
 /**
- * Checks that fencing has a reason, that this partition may fence, and that no resource starts on
- * the target.
+ * Checks a planned fencing. The plan must have a reason to fence the node, and this partition must
+ * be allowed to fence. No resource may start on the fenced node.
  */
 function fencingViolations(
   { node: name }: PlannedFencing,
@@ -219,8 +219,8 @@ function fencingViolations(
 }
 
 /**
- * True if an earlier plan already dispatched the action. Such an action was verified as part of
- * that plan.
+ * True if the action is already running because an earlier plan started it. It was checked with
+ * that plan, so it is not checked again.
  */
 const isUnderWay = ({ resource, node, waits }: PlannedAction, { nodes }: ScheduleInput): boolean =>
   waits && nodes.some((one) => one.name === node && resourceStatusOn(one, { id: resource }).busy);
@@ -264,7 +264,10 @@ function outOfOrder(action: PlannedAction, plan: Plan, input: ScheduleInput): re
   });
 }
 
-/** Whether the resource is unmanaged. As in Pacemaker, it then satisfies any dependency. */
+/**
+ * True if the resource is unmanaged. As in Pacemaker, resources that depend on an unmanaged
+ * resource need not wait for it to start.
+ */
 const isUnmanaged = ({ id }: ResourceConfig, input: ScheduleInput): boolean =>
   metaIn(id, input).managed === false;
 
@@ -340,8 +343,8 @@ function endOf(id: ResourceId, actions: readonly PlannedAction[], input: Schedul
 }
 
 /**
- * True if the preceding member of the resource's group already runs on the action's node. In that
- * case the action does not add a new instance of the group.
+ * True if the resource is in a group whose previous member already runs on the action's node. The
+ * action then continues an existing instance of the group, and does not add one.
  */
 function isBegun({ resource, node }: PlannedAction, { units, nodes }: ScheduleInput): boolean {
   const unit = units.find((one) => one.members.some(({ id }) => id === resource));

@@ -91,8 +91,8 @@ export const resourceRetryStatusesOnNode = (
 };
 
 /**
- * True if the resource runs nowhere. For a promotable clone, true if no instance is promoted. A
- * running copy is ignored if `isUseless` returns true for it.
+ * True if the resource does not run on any node. For a promotable clone, true if no instance is
+ * promoted. The optional predicate `isUseless` selects running instances that do not count.
  */
 function isDown(
   id: ResourceId,
@@ -108,9 +108,11 @@ function isDown(
 }
 
 /**
- * Whether retrying the failed resource on `target` could pull a running, colocated resource away
- * from another node. A virtual IP normally does not count, because it is useless without its
- * service. It does count if `target` has reported that the failed resource would not start there.
+ * True if retrying the failed resource on `target` could force a colocated resource to leave the
+ * node where it runs.
+ *
+ * Moving a virtual IP is normally harmless, because it is useless without its service. A virtual IP
+ * therefore counts only if `target` has reported that it could not start the failed resource.
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
