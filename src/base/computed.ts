@@ -4,8 +4,9 @@ interface Store<Key, Value> {
 }
 
 /**
- * Returns the key's value, and first computes and stores it if it is missing. This is
- * `Map.prototype.getOrInsertComputed` (ECMAScript 2026), which the runtime in dist/hb lacks.
+ * Returns the value for the key. If the key is missing, computes and stores the value first. This
+ * replaces `Map.prototype.getOrInsertComputed` (ECMAScript 2026), which the runtime bundled in
+ * dist/hb does not have.
  */
 export function getOrInsertComputed<Key, Value>(
   map: Store<Key, Value>,

@@ -9,9 +9,9 @@ import { queryAgentMetadata } from "./agent_metadata.ts";
 import type { CliIo } from "../io.ts";
 
 /**
- * Returns the warnings about agents and their parameters that the configuration `after` has and
- * `before` lacks. It queries only this host's agents, and only for changed resources and fence
- * devices. Errors are omitted because the daemons report them.
+ * Returns the new warnings about agents and their parameters that the change from `before` to
+ * `after` causes. Queries only this host's agents, and only for changed resources and fence
+ * devices. Omits errors, because the daemons report them.
  */
 export async function agentWarningsAddedByChange(
   before: ConfigParseResult,

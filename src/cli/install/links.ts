@@ -1,6 +1,6 @@
 /**
- * Symlinks to hb in /usr/sbin. /usr/local is on neither RHEL's sudo path nor the PATH that the
- * kernel gives to DRBD's handlers.
+ * Creates symlinks to hb in /usr/sbin, because /usr/local is not always on the PATH. It is missing
+ * under sudo on RHEL, and in the handlers that DRBD starts from the kernel.
  */
 import { CHILD_PROCESS_PATH_DIRS } from "../../host/mod.ts";
 import { IMITATED_TOOL_NAMES } from "../../interop/tools/mod.ts";

@@ -1,9 +1,10 @@
 /**
  * Tracks agents that are still running after their daemon was killed.
  *
- * A start may finish after the restarted daemon has already probed the resource as stopped. So the
- * process of each state-changing operation is recorded in a file. Before its first operation on a
- * resource, a new daemon waits for the old agent to exit, or kills it after its timeout.
+ * Such an agent could finish a start after the new daemon has probed the resource and found it
+ * stopped. To prevent that, the daemon writes the PID of each state-changing operation to a file.
+ * Before its first operation on a resource, the new daemon waits for the old agent to exit. It
+ * kills the agent if the operation's timeout expires.
  */
 import { asInstant, type Instant, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";

@@ -26,8 +26,8 @@ export function parseGenerationFile(text: string): Result<number, string> {
 }
 
 /**
- * True if the generation file contains `generation`. The previous daemon writes that number to
- * reserve it for its successor; see `StateDirectoryWriter.reserveNextGeneration`.
+ * True if the previous daemon has reserved this generation number for the next daemon by writing it
+ * to the generation file. See `StateDirectoryWriter.reserveNextGeneration`.
  */
 export function isGenerationReservedOnDisk(directory: string, generation: number): boolean {
   const text = readTextSync(`${directory}/${GENERATION_FILE_NAME}`);

@@ -254,8 +254,9 @@ export class Executor {
   }
 
   /**
-   * Marks started resources as unmonitored while their monitors are paused for maintenance. Such a
-   * resource is probed once if `isInDoubt` returns true for it, because another node runs it too.
+   * Marks started resources as unmonitored while maintenance pauses their monitors. `isInDoubt`
+   * must return true if another node also reports running the resource. The resource is then probed
+   * once, to check whether it still runs here.
    */
   verifyUnmonitored(isInDoubt: (id: ResourceId) => boolean): void {
     for (const record of this.#records.values()) {
@@ -425,9 +426,9 @@ export class Executor {
     const succeeded =
       interpretAgentOutcome(done.resource.agent, done.action, outcome).verdict === "done";
     if (succeeded && this.#checks.withhold(record, done, end, now)) return;
-    // Decide whether the service may still be starting up. That is possible if a probe finds it
-    // after a daemon restart interrupted its start. It is also possible after a demotion or reload,
-    // which may restart the service.
+    // The service may still be starting up in two cases:
+    // - A probe found it running after a daemon restart interrupted its start.
+    // - It was demoted or reloaded, which may restart it.
     const mayBeStarting = done.action === "probe"
       ? record.runningAs !== null && record.startedAt === null
       : done.action === "demote" || done.action === "reload";
@@ -467,8 +468,8 @@ export class Executor {
   }
 
   /**
-   * Forgets a removed resource without stopping it, because its service now runs as the resource
-   * `successor`.
+   * Handles a renamed resource: drops the old name without stopping the service. The service now
+   * runs under the name `successor`.
    */
   #dropFormerName(record: ExecutorResourceState, successor: ResourceId): void {
     this.#cancel(record);

@@ -17,8 +17,8 @@ type Config = Pick<ClusterConfig, "keepalive" | "deadtime">;
 type Peers = ReadonlyMap<NodeName, Peer>;
 
 /**
- * The timeout for direct contact with a peer, in keepalive intervals. After this long without a
- * direct datagram, the peer counts as reachable only through other nodes.
+ * If no datagram arrives directly from a peer for this many keepalive intervals, the peer counts as
+ * reachable only through other nodes.
  */
 const DIRECT_TIMEOUT_KEEPALIVES = 2;
 /**

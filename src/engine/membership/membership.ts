@@ -121,8 +121,8 @@ export class Membership {
   }
 
   /**
-   * Records when this node's lease on the arbiter's vote ends. `until` is null if this node does
-   * not hold that vote.
+   * Records the time until which this node holds the arbiter's vote. `until` is null if this node
+   * does not hold that vote.
    */
   setArbiter(until: Instant | null): void {
     this.#majority.setArbiter(until);
@@ -262,10 +262,10 @@ export class Membership {
     }
     const echo = liveEchoFor(heartbeat, this.self);
     const dated = echo?.generation === this.generation ? echoedAt : null;
-    // A peer has declared this node dead if it has listened for a whole lease duration and still
-    // does not acknowledge this node. The lease from that peer is then void, even if it has not
-    // expired by the local clock. This happens after a virtual machine was paused together with its
-    // clock.
+    // Detect that the peer has declared this node dead: it has listened for a whole lease duration,
+    // but does not acknowledge this node. Discard the lease from that peer, even if the local clock
+    // shows that it is still valid. The local clock can be behind if this node is a virtual machine
+    // that was paused.
     const isDeclaredDead = echo === undefined && heartbeat.listening >= this.lease;
     const echoedSentAt = isDeclaredDead ? null : dated ?? updated.echoedSentAt;
     const hearsUs = dated !== null && millisBetween(dated, now) <= this.lease;
@@ -279,7 +279,7 @@ export class Membership {
     ];
   }
 
-  /** Switches to a new generation of this node. */
+  /** Sets this node's new generation number. */
   begin(generation: number): void {
     this.generation = generation;
     this.identity.begin(generation);

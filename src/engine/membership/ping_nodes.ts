@@ -99,7 +99,8 @@ export class PingNodeReachabilityTracker {
   }
 
   /**
-   * The known ping results, for this node's report. It is the same object until a result changes.
+   * The reachability of each ping node that has a result, for this node's report. Returns the same
+   * object until a result changes.
    */
   get states(): Readonly<Record<PingNodeName, boolean>> {
     return this.#known ??= Object.fromEntries(

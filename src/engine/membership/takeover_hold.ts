@@ -133,8 +133,8 @@ const needsHold = (config: ClusterConfig): boolean =>
   !(isFencingEnabled(config.fencing) && config.fencing.startup);
 
 /**
- * Whether the node that sent this heartbeat might be running resources. It cannot be if it lacks
- * quorum and needs this node to gain it.
+ * True if the sender of this heartbeat might be running resources. False if the sender has no
+ * quorum and cannot gain quorum without this node.
  */
 function mayRunResources(
   { phase, isolated, coordinator }: FullHeartbeatMessage,

@@ -18,8 +18,8 @@ import {
 
 export interface UnitSplitBrainRecord extends SplitBrainRecord {
   /**
-   * The affected unit. Null for the one record that covers all further units once `MAX_RECORDS` is
-   * reached.
+   * The affected resource, group or clone. Null in the overflow record, which covers all further
+   * split brains once `MAX_RECORDS` records exist.
    */
   readonly unit: string | null;
 }
@@ -30,13 +30,13 @@ export interface UnitSplitBrainRecord extends SplitBrainRecord {
  */
 const MAX_RECORDS = 16;
 /**
- * The maximum number of nodes listed in a split-brain record, so that it fits the length limit of a
- * setting.
+ * The maximum number of nodes in a split-brain record. The record is stored as a runtime setting,
+ * whose length is limited.
  */
 const MAX_NODES = 8;
 /**
- * The longest gap between two split-brain records that still count as one incident. Two DCs may
- * record the same incident with slightly different clocks.
+ * Two split-brain records count as one incident if they are at most this far apart. This allows for
+ * two DCs with slightly different clocks that record the same incident.
  */
 const CLOCK_TOLERANCE: Millis = 2000;
 

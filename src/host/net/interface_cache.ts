@@ -103,8 +103,8 @@ export class InterfaceCache {
   }
 
   /**
-   * Queries the kernel for one IPv6 address and updates the cache. Notifications are not enough:
-   * the kernel announces a new address with the `nodad` flag late, and only once the interface has
+   * Queries the kernel for one IPv6 address and updates the cache. This is needed for a new address
+   * with the `nodad` flag. The kernel sends its notification late, and only once the interface has
    * a carrier.
    */
   refreshIpv6(index: number, address: FfiByteBuffer): void {

@@ -56,8 +56,8 @@ export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
 export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_CONFIG_SCHEMA> {}
 
 /**
- * Returns the settings that are hashed to identify a quorum configuration. Of the node and arbiter
- * settings, only those that affect votes are included.
+ * Returns the settings whose hash identifies a quorum configuration. For nodes and the arbiter, it
+ * includes only the settings that affect votes.
  */
 export function quorumDigestInput(config: ClusterConfig): Readonly<Record<string, unknown>> {
   return {

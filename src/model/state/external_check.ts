@@ -9,8 +9,8 @@ import {
 } from "../schema.ts";
 
 /**
- * A health check of a virtual IP that failed from a standby node. It causes a warning only after
- * the active node confirms that the check passes locally.
+ * A failure of the health check that a standby node sends to a virtual IP. hb warns of it only
+ * after the active node confirms that the same check passes locally.
  */
 const EXTERNAL_FAILURE = v.object({
   resource: brandedNameSchema<ResourceId>(),

@@ -1,4 +1,7 @@
-/** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
+/**
+ * Simulates frozen services. The agent's monitor action still succeeds for such a service, but its
+ * health check fails.
+ */
 import {
   type ResourceAgentOperation,
   resourceIdWithoutInstanceNumber,

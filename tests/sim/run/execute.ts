@@ -126,9 +126,8 @@ export function executeRun(
 }
 
 /**
- * Returns the time at which the last fault is over. Most faults count with their start time. Three
- * kinds count with their end time: a snapshot rollback, a cloned host, and a node that receives no
- * heartbeats.
+ * Returns the time of the last fault. For most faults, this uses the start time. It uses the end
+ * time for a snapshot rollback, a cloned host, and a node that receives no heartbeats.
  */
 const endOf = (faults: RunSpec["faults"]): number =>
   Math.max(

@@ -47,8 +47,8 @@ scenario(
     }
     console.log(`${ledger.markers("acknowledged").length} of ${2 * PAIRS} changes acknowledged`);
 
-    // Make one node's directory read-only to force a refusal. Conflicting changes would not do,
-    // because hb retries them.
+    // Force hb to reject a change by making one node's directory read-only. A conflict between
+    // changes would not cause a rejection, because hb retries them.
     const n3 = lab.node(3);
     await n3.shell(
       `mount --bind ${n3.directory} ${n3.directory} && mount -o remount,bind,ro ${n3.directory}`,

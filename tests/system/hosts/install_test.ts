@@ -89,8 +89,8 @@ hostScenario(
 );
 
 /**
- * A script that starts and stops a second cluster, hb@two, without STATE_DIRECTORY and
- * RUNTIME_DIRECTORY, which systemd does not set before RHEL 8.7.
+ * A script that starts and stops a second cluster, hb@two. It unsets STATE_DIRECTORY and
+ * RUNTIME_DIRECTORY to imitate systemd before RHEL 8.7, which does not set them.
  */
 const SECOND_CLUSTER = `set -e
 sed -e '/^.defaults/,$d' -e 's/^name = "lab"/name = "two"\\nudpport = 695/' \\

@@ -1,4 +1,7 @@
-/** Real nginx under systemd recovers from failing checks, failing starts and wrong definitions. */
+/**
+ * Tests that hb recovers a real nginx under systemd from failed health checks, failed starts and
+ * configuration mistakes.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";

@@ -29,8 +29,8 @@ async function order(typed: string, scene: FakeIoSetup) {
 }
 
 /**
- * Returns the status of the group `web`. The target role and the managed and maintenance flags in
- * `changes` also apply to every member.
+ * Builds the status of the group `web`. If `changes` sets `targetRole`, `managed` or `maintenance`,
+ * every member gets the same value.
  */
 function web(
   places: readonly ResourceStatusOnNode[],

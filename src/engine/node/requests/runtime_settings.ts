@@ -22,7 +22,7 @@ import {
 import { OversizedValueEventLimiter } from "../messaging/limited_events.ts";
 
 /**
- * Identifies one write of a runtime setting by the setting's key and the write's logical timestamp.
+ * Identifies one change of a runtime setting. `counter` is the logical timestamp of that change.
  */
 interface SettingWrite {
   readonly key: string;
@@ -66,8 +66,8 @@ export class RuntimeSettingsReplica {
   }
 
   /**
-   * Replaces the runtime settings with `settings`, which must already be merged with the current
-   * ones. Returns an event for each change.
+   * Stores `settings` as the runtime settings, and returns an event for each change. The caller
+   * must already have merged the current settings into them.
    */
   adopt(settings: RuntimeSettingsByKey): readonly Event[] {
     const known = this.settings;
@@ -161,8 +161,9 @@ class Unmanaged {
     this.#unmanaged.has(resourceIdWithoutInstanceNumber(id));
 
   /**
-   * True if this node must neither start nor stop the resource. If only this node is in
-   * maintenance, other nodes may still take the resource over when this node dies.
+   * True if this node must neither start nor stop the resource. Unlike `onAllNodes`, this is also
+   * true if only this node is in maintenance. In that case, other nodes may still take over the
+   * resource if this node dies.
    */
   readonly here = (id: ResourceId): boolean => this.#isNodeInMaintenance || this.onAllNodes(id);
 

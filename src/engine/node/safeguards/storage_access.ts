@@ -19,7 +19,9 @@ import type {
 import type { NodeEngineComponents } from "../node_parts.ts";
 
 export class StorageFencingTracker {
-  /** The peers' finished attempts to fence this node, as last seen. */
+  /**
+   * The ids of the finished attempts to fence this node that the peers reported at the last check.
+   */
   #attempts: ReadonlySet<string> = new Set();
 
   constructor(private readonly parts: NodeEngineComponents) {}

@@ -87,8 +87,8 @@ export interface ClusterStatusSnapshot {
   /** Each node's validation result for the cluster.toml that was last distributed, or null. */
   readonly given: ConfigValidationResultsByNode | null;
   /**
-   * The state of cluster-wide changes of cluster.toml. Absent in Heartbeat 3 mode and in the status
-   * of an older hb.
+   * The progress of distributing cluster.toml changes to all nodes. Absent if hb runs as a
+   * Heartbeat 3 member, or if the status comes from an older hb version.
    */
   readonly revisions?: ConfigRolloutStatus;
   readonly nodes: readonly NodeView[];
@@ -104,8 +104,9 @@ export interface ClusterStatusSnapshot {
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly ResourceBanView[];
   /**
-   * The unmanaged resources that this node would still have to stop if it lost quorum. They may
-   * keep running only once the peers have acknowledged this. Absent if there are none.
+   * The unmanaged resources that this node cannot yet keep running without quorum. It may do so
+   * only after the peers have acknowledged that these resources stay active. Absent if there are
+   * none.
    */
   readonly unacknowledged?: readonly ResourceId[];
   /** Split brains that no administrator has acknowledged. Absent if there are none. */
@@ -115,9 +116,8 @@ export interface ClusterStatusSnapshot {
   /** Pacemaker's cluster properties, including those that agents have set. */
   readonly properties: Readonly<Record<string, string>>;
   /**
-   * Warning texts for problems that no other field of this snapshot shows, such as a failure to
-   * save the state. `views/status/warnings/warnings.ts` derives further warnings from the other
-   * fields.
+   * Warnings that cannot be derived from the other fields of this snapshot, such as a failure to
+   * save the state. `views/status/warnings/warnings.ts` derives all other warnings.
    */
   readonly warnings: readonly string[];
   /** Counters by name, e.g. `sent`, `received`, `junk.badSignature`. */
@@ -127,7 +127,10 @@ export interface ClusterStatusSnapshot {
 export interface ResourceBanView extends ResourceBan {
   /** The time until the ban expires; null if it has no time limit. */
   readonly left: Millis | null;
-  /** True if this node has stored the ban, but a quorum of reachable nodes does not have it yet. */
+  /**
+   * Present if this node has stored the ban, but has not yet replicated it to a quorum of reachable
+   * nodes.
+   */
   readonly unconfirmed?: true;
 }
 
@@ -162,7 +165,10 @@ export type NodeStatus =
 export interface NodeView {
   readonly name: NodeName;
   readonly standing: NodeStatus;
-  /** The planner's node state, which is more detailed than `standing`. */
+  /**
+   * The node's state as the planner sees it. It is more detailed than the status shown to
+   * administrators.
+   */
   readonly state: NodeState;
   /**
    * For an offline node, the evidence that its resources have stopped. Resources that may still run
@@ -223,11 +229,14 @@ export interface NodeView {
    * them. Absent if no check fails.
    */
   readonly externalChecks?: StandbyHealthCheckReport;
-  /** Resources that run, or would start, outside of hb on the node; absent if there are none. */
+  /**
+   * Resources that are active or enabled at boot on the node, outside of hb's control. Absent if
+   * there are none.
+   */
   readonly strays?: readonly StrayResource[];
   /**
-   * Whether the node could start each resource. Absent for a witness, an offline node and an older
-   * hb.
+   * The results of the node's checks of whether it could start each resource. Absent if the node is
+   * a witness, is offline or runs an older hb version.
    */
   readonly readiness?: ResourceStartReadinessStatus;
   readonly pings: Readonly<Record<PingNodeName, boolean>>;
@@ -289,7 +298,7 @@ export interface NodeAttributesView {
 
 /** The daemon's processing delay, and the limit on concurrent agents that results from it. */
 export interface LoadThrottleView {
-  /** The longest time by which the daemon's engine ran late in the last 24 to 48 hours. */
+  /** The longest scheduling delay of the daemon's timers in the last 24 to 48 hours. */
   readonly worstLateness: Millis;
   /** The limit on concurrent agents, which is reduced while the engine runs late. */
   readonly agentsAtOnce: number;

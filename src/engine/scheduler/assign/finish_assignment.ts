@@ -17,8 +17,9 @@ import { addNodeCapacity, consumeNodeCapacity } from "./utilization.ts";
 const untracked: ActionFlagChangeListener = () => {};
 
 /**
- * Assigns the primitive to `node`, on which it has `score`. The primitive is stopped instead if
- * `node` is null, or if the node is ineligible and `forced` is false.
+ * Assigns the primitive to `node`. `score` is its score on that node. Plans a stop instead if
+ * `node` is null or cannot run the primitive. If `forced` is true, the node is accepted without
+ * that check.
  */
 export function assignPrimitiveOrStop(
   a: NodeAssignmentScratchState,

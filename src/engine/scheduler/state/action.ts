@@ -143,8 +143,8 @@ export interface OutgoingEdge {
  */
 export interface IncomingEdge extends OutgoingEdge {
   /**
-   * The edge's current `ORDERING_FLAGS`: those with which it was created, minus those that turned
-   * out not to apply.
+   * The edge's current ordering flags (`ORDERING_FLAGS`). The scheduler starts with the original
+   * flags and clears any flag that does not apply.
    */
   type: number;
   /**

@@ -1,8 +1,8 @@
 /**
- * The names under which resources appear in operation histories and constraints.
+ * Maps resources to the names that operation histories and constraints use for them.
  *
- * All instances of an anonymous clone are recorded under the id of the cloned primitive. Older
- * histories add an instance number.
+ * A history records every instance of an anonymous clone under the primitive's id, such as `rsc`.
+ * Older histories add an instance number, as in `rsc:0`.
  */
 import type { WorkingSet } from "./working_set.ts";
 import { childrenOf, type Primitive, type Resource, topLevelResourceOf } from "./resource.ts";
@@ -41,7 +41,8 @@ export class OperationHistoryNameIndex {
 }
 
 /**
- * Returns the name under which operation histories record the resource, or null if that is its id.
+ * Returns the resource's name in operation histories if it differs from the resource's id.
+ * Otherwise returns null.
  */
 export function resourceAliasInOperationHistory(resource: Resource): string | null {
   if (resource.kind !== "primitive") return null;
@@ -54,9 +55,10 @@ export function resourceAliasInOperationHistory(resource: Resource): string | nu
 }
 
 /**
- * Finds the resource that a constraint refers to. The id of a cloned primitive resolves to its
- * clone, but only if some node's operation history records that id. Otherwise this returns null,
- * because Pacemaker ignores such a constraint. Source: pcmk__find_constraint_resource.
+ * Finds the resource that a constraint refers to. Source: pcmk__find_constraint_resource.
+ *
+ * A constraint may name the primitive inside a clone. If that name appears in an operation history,
+ * this returns the clone. If not, it returns null, because Pacemaker ignores such a constraint.
  */
 export function findConstraintResource(working: WorkingSet, id: string): Resource | null {
   const named = working.byId.get(id);

@@ -177,8 +177,8 @@ function duplicateStartViolations(
 }
 
 /**
- * Checks that a resource does not start until every unclean node that may run it has been fenced. A
- * resource whose `requires` is "quorum" or "nothing" need not wait.
+ * Checks that a resource starts only after the fencing of every unclean node that may still run it.
+ * Resources with `requires` set to "quorum" or "nothing" are exempt.
  */
 function unfencedStartViolations(action: PlannedAction, input: ScheduleInput): readonly string[] {
   if (!ACTIVATIONS.has(action.kind) || isUnderWay(action, input)) return [];
@@ -246,7 +246,10 @@ function outOfGroupOrder(
     : [`${action.id}: ${earlier.id} does not run there before`];
 }
 
-/** Checks that the first resource of a mandatory order is running or is started first. */
+/**
+ * Checks mandatory order constraints. The `then` resource may start only if the `first` resource is
+ * running or starts before it.
+ */
 function outOfOrder(action: PlannedAction, plan: Plan, input: ScheduleInput): readonly string[] {
   if (action.kind !== "start" || isUnderWay(action, input)) return [];
   const unit = unitOf(action.resource, input);
@@ -305,8 +308,8 @@ const instanceLimitViolations = (
   resourceInstancesOf(input.config).flatMap(([{ id }, clone]) => {
     const end = endOf(id, actions, input);
     const unit = unitOf(id, input);
-    // Skip a resource with `overlap = true`, which may run on two nodes at once. hb stops the copy
-    // on the old node only when that node accepts actions again.
+    // Skip a resource with `overlap = true`, because it may run on two nodes during a move. hb
+    // cannot stop it on the old node until that node accepts actions again.
     if (clone === null && unit !== undefined && overlaps(id, unit, input)) return [];
     const copies = clone === null || clone.unique ? 1 : clone.max;
     const promoted = clone?.promoted?.max ?? 0;
@@ -377,7 +380,10 @@ function colocationViolations(
   });
 }
 
-/** Whether the unit's first member is active on the node after the plan has run. */
+/**
+ * True if the resource, or the first member of the group, is active on the node after the plan has
+ * run.
+ */
 function isThere(
   { members }: Unit,
   node: ClusterNodeState,

@@ -43,8 +43,8 @@ export function withFailCountsHiddenForRetry(input: ScheduleInput): ScheduleInpu
 }
 
 /**
- * If `reason` is that failures ban a resource from a node, adds the time of the next start attempt
- * there, if one is planned.
+ * Adds the time of the next planned start attempt to `reason`. Applies only if `reason` is that a
+ * resource is banned from a node because it failed there.
  */
 export function reasonWithNextRetryTime(
   reason: ClusterDecisionReason,
