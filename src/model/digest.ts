@@ -16,10 +16,11 @@ export function digestListsOverlap(one: string, other: string): boolean {
 }
 
 /**
- * Returns the possible new names of the resource `id` after a rename. These are the configured
- * resources whose definition has the given digest. The result is empty if `id` is still configured.
+ * Finds the possible new names of a resource that may have been renamed. Returns the configured
+ * resources whose configuration has the same digest as that of the old resource `id`. Returns an
+ * empty list if `id` is still configured.
  *
- * @param definitions the digest of each configured resource.
+ * @param definitions maps the name of each configured resource to its digest.
  */
 export const candidateIdsOfRenamedResource = (
   id: string,

@@ -187,7 +187,8 @@ Deno.test("every export is imported by another source file or by a test", () => 
   const used = usedExports();
   const dead = sources.flatMap((file) => {
     const found = exportsOf(file).filter(({ name }) => !used.has(`${file.path} ${name}`));
-    // A type may be exported only because it appears in the signature of another export.
+    // Allow an exported type that no file imports, if its own file uses it. It may be part of the
+    // signature of another export.
     return found.filter(({ name, isType }) =>
       !isType || file.code.split(new RegExp(`\\b${name}\\b`)).length < 3
     ).map(({ name }) => `${file.path}: ${name}`);

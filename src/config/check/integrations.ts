@@ -20,8 +20,8 @@ export const checkWatchdogConfig: ConfigValidationRule = (checking) => {
 };
 
 /**
- * Rejects a duration that is not a whole number of seconds, which watchdog devices and etcd leases
- * require.
+ * Rejects a duration that is not a whole number of seconds. Watchdog devices and etcd leases
+ * support only whole seconds.
  */
 function refuseFractions(
   checking: ConfigValidationContext,
@@ -149,8 +149,8 @@ function checkName(
   if (name === undefined || ping.name === undefined) return;
   const path = ping.name === null ? ["ping", index] : ["ping", index, "name"];
   const first = lines.get(name);
-  // An unnamed [[ping]] is named after its address, and `checkAddresses` already reports duplicate
-  // addresses.
+  // Report a duplicate name only if it was set explicitly. The default name of a [[ping]] is its
+  // address, and `checkAddresses` already reports duplicate addresses.
   if (first !== undefined && ping.name !== null) {
     checking.error(
       path,

@@ -1,6 +1,7 @@
 /**
- * Locks the state directory and reads its generation file. This is a separate small module, so that
- * a restarted daemon can send its first heartbeat before it loads the rest of its code.
+ * Locks the state directory and reads the file that stores the generation number. A restarted
+ * daemon needs this before it can send its first heartbeat. The module is small and separate, so
+ * the daemon can do that before it loads the rest of its code.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";

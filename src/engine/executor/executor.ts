@@ -137,8 +137,9 @@ export class Executor {
       record.config = config;
       record.clone = clone;
       keepDefinitionOfRemovedResource(record, before);
-      // Report each running resource to the DC again. Its report has a digest of its definition,
-      // and says whether a reload can apply that definition. The new configuration may change both.
+      // Report each running resource to the DC again, because the new configuration may change its
+      // report. The report includes a digest of the resource's configuration and whether a reload
+      // can apply the change.
       if (record.runningAs !== null) this.#changes.note(record);
       if (record.config !== before && record.state === "started") scheduleMonitors(record, now);
     }
@@ -191,8 +192,9 @@ export class Executor {
   }
 
   /**
-   * Begins the next stops and demotions, when this node must stop its resources without orders from
-   * a DC. Resources for which `spared` returns true keep running.
+   * Stops this node's resources without a DC. Each call begins the stops and demotions that can run
+   * next. Resources for which `spared` returns true keep running.
+   *
    * @returns true once no resource is left to stop.
    */
   stopLocally(order: readonly LocalStopOrDemoteStep[], spared: ResourceIdPredicate): boolean {
@@ -573,8 +575,8 @@ export class Executor {
   }
 
   /**
-   * Whether every change since version `base` is to a resource whose operation has begun but not
-   * finished.
+   * True if every resource that has changed since report version `base` has an operation in
+   * progress.
    */
   hasOnlyPendingSince(base: number): boolean {
     return areAllChangedResourcesBusy(this.#changes.since(base, this.#records.values()));

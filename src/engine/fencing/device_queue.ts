@@ -30,7 +30,7 @@ export interface QueuedFenceOrder {
 
 interface Call {
   readonly operation: FenceAgentOperation;
-  /** Null if the call is a monitor of the device. */
+  /** The fencing request that this call executes. Null if the call only monitors the device. */
   readonly task: QueuedFenceOrder | null;
   readonly begunAt: Instant;
   readonly givenUpAt: Instant;
@@ -114,8 +114,9 @@ export function newFenceDeviceCall(
 
 /**
  * Updates a fence device's health from the result of a call. Any successful call marks the device
- * as working. Only a failed monitor marks it as failed, because a failed fencing may concern just
- * one target node.
+ * as working. A failed monitor marks it as failed. A failed fencing does not, because the problem
+ * may affect only one target node.
+ *
  * @returns an event if the health has changed.
  */
 export function updateFenceDeviceHealth(

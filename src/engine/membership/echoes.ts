@@ -22,8 +22,8 @@ type Peers = ReadonlyMap<NodeName, Peer>;
  */
 const DIRECT_TIMEOUT_KEEPALIVES = 2;
 /**
- * Caps the timeout for direct contact with a peer at this fraction of deadtime. After that timeout,
- * the peer counts as reachable only through other nodes.
+ * A peer counts as reachable only through other nodes if no datagram arrives directly from it
+ * within a timeout. That timeout is at most this fraction of deadtime.
  */
 const DIRECT_TIMEOUT_FRACTION = 0.5;
 

@@ -189,8 +189,8 @@ export class Membership {
     }
     if (hasPeerSentFinalHeartbeat(before, generation)) return [];
     const onLink = () => hops === 0 ? this.links.receive(from, link, now) : [];
-    // A duplicate datagram or a fragment proves that the link works, but not that the peer is still
-    // alive. The duplicate may be old, and the fragment has no timestamp.
+    // A duplicate datagram or a message fragment proves that the link works. It does not prove that
+    // the peer is still alive, because a duplicate may be old and a fragment has no timestamp.
     if (!isSign) return onLink();
     const events = [
       ...onLink(),
@@ -212,8 +212,8 @@ export class Membership {
     const base = sameGeneration
       ? before
       : newAlivePeer(before, generation, instantAfter(now, -age), now, grace);
-    // If the peer was silent for longer than the lease duration, it may have been suspended. It may
-    // then have forgotten which messages it had received.
+    // A peer that sent nothing for longer than the lease duration may have been suspended and lost
+    // its record of received messages. Treat it as if it had just come online.
     const slept = millisBetween(base.lastHeartbeatAt, now) > this.lease;
     const updated: AlivePeer = {
       ...base,
@@ -333,8 +333,8 @@ export class Membership {
   }
 
   /**
-   * Returns the timer deadline for a lease that expires at `end`, which is one millisecond later.
-   * Returns `NEVER` if `tick` has already handled that deadline.
+   * Returns the time at which `tick` must handle the expiry of a lease: one millisecond after
+   * `end`. Returns `NEVER` if `tick` has already run at or after that time.
    */
   #afterTick(end: Instant): Instant {
     return instantAfter(end, 1) > this.#tickedAt ? instantAfter(end, 1) : NEVER;
@@ -392,8 +392,8 @@ export class Membership {
   }
 
   /**
-   * Whether the lease from this peer is valid, so that the peer cannot have declared this node
-   * dead.
+   * True if the lease that this peer granted is still valid. Until it expires, the peer cannot have
+   * declared this node dead.
    */
   hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return now <= this.#majority.leaseEnd(name, this.peer(name));
@@ -413,8 +413,8 @@ export class Membership {
   }
 
   /**
-   * Overrides quorum, so that this node casts the votes of the absent `nodes`. Peers that have not
-   * been seen yet are declared dead immediately.
+   * Overrides quorum: this node now votes on behalf of the absent `nodes`. Also ends the `initdead`
+   * wait, so peers that have never sent a heartbeat are declared dead immediately.
    */
   overrideQuorum(nodes: readonly NodeName[]): void {
     this.#majority.beginOverride(nodes);
@@ -436,8 +436,8 @@ export class Membership {
   }
 
   /**
-   * Describes the votes that count for this node only because an administrator overrode quorum. The
-   * node `proxy` casts them on behalf of the absent `nodes`. Null if there are no such votes.
+   * Describes the quorum override that is in effect for this node: `proxy` is the node that votes
+   * on behalf of the absent `nodes`. Null if no such votes count.
    */
   override(now: Instant): { readonly proxy: NodeName; readonly nodes: readonly NodeName[] } | null {
     const nodes = this.#majority.proxied(this.names, now);

@@ -27,9 +27,9 @@ interface PingState {
 }
 
 /**
- * How long a lost ping node must keep replying to count as reachable again, as a fraction of its
- * timeout (`deadping`). A silence of that same length restarts the wait. This dampens a flapping
- * ping node, but tolerates a single lost reply.
+ * An unreachable ping node must reply for this fraction of its timeout (`deadping`) before it
+ * counts as reachable again. A gap of the same length between replies restarts the wait. This
+ * dampens flapping, but tolerates a single lost reply.
  */
 const RECOVERY_FRACTION = 0.5;
 

@@ -45,8 +45,8 @@ export class QuorumOverride {
   }
 
   /**
-   * Stops this node from voting for absent nodes. If another node votes for them, those votes still
-   * count until the lease from that node expires.
+   * Ends this node's quorum override, so that it no longer votes on behalf of absent nodes. Votes
+   * from another node's override still count until that node's lease expires.
    */
   end(): void {
     for (const [node, { proxy }] of this.#votes) if (proxy === this.self) this.#votes.delete(node);

@@ -42,9 +42,9 @@ interface Stream {
 }
 
 /**
- * The maximum number of peer generations whose unverified heartbeats are tracked. Beyond it, the
- * least recently active generation is dropped. Only a sender that has the cluster key can add an
- * entry.
+ * The maximum number of peer generations for which possibly replayed heartbeats are tracked. At the
+ * limit, the least recently active generation is dropped. Only a sender that has the cluster key
+ * can add an entry.
  */
 const MAX_STREAMS = 256;
 /** A healthy peer acknowledges this node's messages within this fraction of deadtime. */
@@ -67,10 +67,10 @@ export class UnverifiedPeerTakeoverDelay {
   }
 
   /**
-   * Records a heartbeat that could be a replay, because its sender is not verified yet.
+   * Records a heartbeat from a peer that has not yet proved that its messages are not replays.
    *
-   * @param isEcho true if the heartbeat acknowledges a recent message from this node. That proves
-   * that it is not a replay.
+   * @param isEcho true if the heartbeat acknowledges a recent message from this node. A replayed
+   * heartbeat could not do that.
    */
   note(
     { from: node, generation, seq, message }: ReceivedDatagram,
@@ -124,9 +124,9 @@ export class UnverifiedPeerTakeoverDelay {
 }
 
 /**
- * Whether unverified heartbeats from the peer must delay a takeover under this configuration. This
- * applies only to two-node clusters. Startup fencing makes the delay unnecessary, and `no_quorum =
- * "ignore"` accepts the risk.
+ * True if this configuration requires delaying a takeover while the peer's heartbeats could be
+ * replays. Only two-node clusters need the delay. It is skipped if startup fencing is enabled, or
+ * if `no_quorum = "ignore"` accepts the risk of split brain.
  */
 const needsHold = (config: ClusterConfig): boolean =>
   isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&

@@ -25,8 +25,9 @@ export interface UnitSplitBrainRecord extends SplitBrainRecord {
 }
 
 /**
- * The maximum number of units with a split-brain record of their own. Reports carry all runtime
- * settings, so a split brain of 1,000 resources must not add 1,000 settings.
+ * The maximum number of separate split-brain records. Each record is a runtime setting, and nodes
+ * send all runtime settings in their reports. A split brain of 1,000 resources must therefore not
+ * add 1,000 records.
  */
 const MAX_RECORDS = 16;
 /**

@@ -26,8 +26,8 @@ interface PendingPostNotification {
 interface SentPreNotification {
   readonly notice: PlannedAction;
   /**
-   * The operations that have started since this pre-notification announced them. If one of them
-   * runs again, it needs a new notification.
+   * The announced operations that have started since this pre-notification was sent. An operation
+   * that runs a second time needs a new notification.
    */
   readonly operations: PlannedAction[];
 }
@@ -55,7 +55,7 @@ export class CloneNotificationTracker {
       ).map(({ id }) => id),
     );
     // Find the resources with a pending post-notification, because their other actions must wait
-    // for it. Ignore a notification that involves a node without a current report.
+    // for it. Do not wait if the DC has no current report from one of the nodes involved.
     const owing = new Set(
       [...this.#pendingPost.values()].filter(({ notice, operations }) =>
         [notice, ...operations].every(({ node }) => reportOf(node) !== null)

@@ -24,9 +24,10 @@ export type NvSetRuleContext = Omit<RuleEvaluationContext, "now">;
 const NOTHING: NvSetRuleContext = { attributes: null };
 
 /**
- * Adds the pairs from the sets of `element` to `into`. Sets are processed by descending score, and
- * in reverse document order if their scores are equal. An existing name keeps its value unless
- * `overwrite` is set. The value `#default` removes the name.
+ * Merges the name-value pairs from the attribute sets of `element` into the map `into`. Processes
+ * the sets by descending score, and sets with equal scores in reverse document order. A name that
+ * is already in the map keeps its value, unless `spec.overwrite` is set. The value `#default`
+ * removes the name.
  */
 export function mergeNvSets(
   reading: CibReadContext,

@@ -1,7 +1,7 @@
 /**
- * The quorum configuration: the keys that determine whose votes count. Nodes with different quorum
- * configurations ignore each other's votes, so these keys change by joint consensus. All other keys
- * may differ between nodes.
+ * The quorum configuration consists of the cluster.toml keys that determine which votes count.
+ * Nodes with different quorum configurations ignore each other's votes. These keys are therefore
+ * changed by joint consensus, as in Raft. All other keys may differ between nodes.
  */
 import * as v from "valibot";
 import { MAX_EPOCH } from "./bounds.ts";
@@ -101,8 +101,8 @@ const storeOf = (arbiter: ArbiterConfig | null) =>
   arbiter === null ? null : { kind: arbiter.kind, key: arbiter.key };
 
 /**
- * Merges the links of two configurations, so that nodes stay connected while only some have
- * switched.
+ * Merges the links of two configurations. This keeps the nodes connected while some use the old
+ * configuration and others use the new one.
  */
 export function mergeLinkConfigs(
   one: readonly LinkConfig[],

@@ -27,7 +27,10 @@ import { renderTransitionSummaryLines } from "./summary.ts";
 export interface SimulatedTransition {
   /** The cluster's state before the plan runs. */
   readonly before: WorkingSet;
-  /** The working set with the scheduler's decisions. */
+  /**
+   * The scheduler's model of the cluster, including the node assignments and actions that it has
+   * decided on.
+   */
   readonly plan: WorkingSet;
   /** The plan's actions in the order of their execution. */
   readonly order: readonly GraphAction[];

@@ -3,8 +3,8 @@ import { withOldReleaseStateAndRunDirs } from "../../../src/daemon/core/legacy_i
 import { type DaemonPaths, daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { wallNow } from "../../../src/host/system/clock.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
-// The next three imports are real state files. hb wrote them at commit 0af3ec1, after the command
-// `hb standby n1`.
+// The next three imports are real state files. The hb version of commit 0af3ec1 wrote them after
+// `hb standby n1` was run.
 import config from "../../system/upgrade/state_0af3ec1/config.json.txt" with { type: "text" };
 import generation from "../../system/upgrade/state_0af3ec1/generation.txt" with { type: "text" };
 import state from "../../system/upgrade/state_0af3ec1/state.json.txt" with { type: "text" };

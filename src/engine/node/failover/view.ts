@@ -1,4 +1,6 @@
-/** Failover readiness in the status: the expected result of losing each active node. */
+/**
+ * The part of the status that predicts whether a failover would succeed if an active node failed.
+ */
 import type { NodeName, UnitName } from "../../../model/mod.ts";
 
 export interface FailoverReadinessView {
@@ -37,7 +39,9 @@ export interface FailoverBlocker {
    * The node that cannot take over the resources. Null if the problem affects the whole cluster.
    */
   readonly node: NodeName | null;
-  /** Says why the failover is prevented. It is worded as part of a message to administrators. */
+  /**
+   * The reason why the failover is not possible, as a phrase for a message to the administrator.
+   */
   readonly reason: string;
   /**
    * Tells the administrator how to make the failover possible. It is part of a message, and usually

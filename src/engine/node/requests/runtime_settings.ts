@@ -31,8 +31,8 @@ interface SettingWrite {
 
 export class RuntimeSettingsReplica {
   /**
-   * Some runtime settings, such as a cleanup, request an action that must run only once. This maps
-   * each such setting to the logical timestamp of the last request that this node has executed.
+   * Ensures that this node executes each one-time request, such as `hb cleanup`, only once. Maps
+   * the key of the request's runtime setting to the logical timestamp of the last executed request.
    */
   carriedOut: Readonly<Record<string, number>>;
   readonly unmanaged = new Unmanaged();

@@ -27,8 +27,8 @@ export class StorageFencingTracker {
   constructor(private readonly parts: NodeEngineComponents) {}
 
   /**
-   * Returns true if this node was fenced from storage in this generation, so that it must begin a
-   * new one.
+   * True if this node has been fenced from shared storage during its current generation. The node
+   * must then switch to a new generation number.
    */
   detectFencing(generation: number, now: Instant): boolean {
     const { self, safeguards: { unfencer } } = this.parts;
@@ -78,8 +78,8 @@ export class StorageFencingTracker {
 
   /**
    * True if the peer in a two-node cluster may have fenced this node and may now be using the
-   * storage. Quorum cannot show which node won the fence race, because each node has quorum on its
-   * own.
+   * storage. Having quorum does not rule that out, because in a two-node cluster each node can have
+   * quorum alone.
    */
   #mayBeSurvivor(peer: NodeName, config: ClusterConfig, now: Instant): boolean {
     const { entries, leadership, membership } = this.parts;

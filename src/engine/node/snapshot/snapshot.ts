@@ -69,8 +69,8 @@ export interface ClusterStatusSnapshot {
      */
     readonly override?: { readonly proxy: NodeName; readonly nodes: readonly NodeName[] };
     /**
-     * The time until this daemon accepts an administrator's command to override quorum. Present
-     * only shortly after the daemon has started.
+     * The remaining time before this daemon will accept `--override-quorum`. Present only shortly
+     * after the daemon has started.
      */
     readonly overrideDelay?: Millis;
   };
@@ -84,7 +84,10 @@ export interface ClusterStatusSnapshot {
    */
   readonly level: number;
   readonly config: ConfigActivationStatus;
-  /** Each node's validation result for the cluster.toml that was last distributed, or null. */
+  /**
+   * The result of each node's validation of the most recently distributed cluster.toml. Null if
+   * there are no results.
+   */
   readonly given: ConfigValidationResultsByNode | null;
   /**
    * The progress of distributing cluster.toml changes to all nodes. Absent if hb runs as a
@@ -245,7 +248,10 @@ export interface NodeView {
     readonly link: LinkName;
     readonly up: boolean;
     readonly heardAgo: Millis | null;
-    /** The longest heartbeat gap in each of the last 60 minutes, oldest first, or 0 if unknown. */
+    /**
+     * One value for each of the last 60 minutes, oldest first: the longest gap between heartbeats
+     * in that minute, or 0 if unknown.
+     */
     readonly gaps: readonly Millis[];
   }[];
 }
@@ -278,7 +284,10 @@ export interface FenceDeviceView {
   readonly agent: FenceAgentRef;
   readonly level: number;
   readonly targets: readonly NodeName[];
-  /** The targets that hb refuses to fence with the device; absent if there are none. */
+  /**
+   * The nodes that hb refuses to fence with this device, because it might fence the wrong node.
+   * Absent if there are none.
+   */
   readonly conflicts?: readonly WrongNodeFencingRisk[];
   /** The device's state on each node that may use it. */
   readonly on: readonly (Omit<FenceDeviceReport, "device"> & { readonly node: NodeName })[];
@@ -300,7 +309,10 @@ export interface NodeAttributesView {
 export interface LoadThrottleView {
   /** The longest scheduling delay of the daemon's timers in the last 24 to 48 hours. */
   readonly worstLateness: Millis;
-  /** The limit on concurrent agents, which is reduced while the engine runs late. */
+  /**
+   * The current limit on concurrent agents. hb lowers it while the host is so overloaded that the
+   * daemon's timers fire late.
+   */
   readonly agentsAtOnce: number;
 }
 
@@ -406,7 +418,7 @@ export interface ResourceStatusOnNode {
   readonly failures: readonly OperationFailCountRecord[];
   /** The status of the resource's health check. Absent unless one is active. */
   readonly check?: HealthCheckStatus;
-  /** Absent unless the resource has a failure that hb retries. */
+  /** The status of hb's automatic retry after a failure. Absent if there is no failure to retry. */
   readonly retry?: FailedResourceRetryStatus;
   /** Recent operations, oldest first. */
   readonly history: readonly FinishedOperationReport[];

@@ -19,7 +19,10 @@ export class GraphAction {
   pseudo = false;
   /** True if this recurring operation must be rescheduled because its definition has changed. */
   reschedule = false;
-  /** The action needs only some of its predecessors (require-all = false, clone-min). */
+  /**
+   * True if the action can run even if only some of the actions ordered before it can run
+   * (require-all = false, clone-min).
+   */
   requiresAny = false;
   /** A live migration may replace this stop or start. */
   migrateRunnable = false;
@@ -153,8 +156,8 @@ export interface IncomingEdge extends OutgoingEdge {
    */
   state: "none" | "inPlan" | "duplicate";
   /**
-   * The version numbers that the edge's two actions had when the edge was last evaluated. The edge
-   * is evaluated again only after one of the numbers changes.
+   * The versions of the earlier and the later action when this edge was last evaluated. The
+   * scheduler uses them to skip the edge if neither action has changed since.
    */
   seenFirst: number;
   seenThen: number;

@@ -1,16 +1,18 @@
 /**
- * The first scheduler stage builds the working set from the input.
+ * The first stage of the scheduler. It converts the input to the working set, the model of the
+ * cluster that later stages update.
  *
  *     SchedulerNodeInput      ─► SchedulerNode                 with its state and attributes
  *     SchedulerResourceInput  ─► Primitive · Group · Clone     trees, with every instance
  *     ResourceStateOnNode     ─► role, node, flags, bans       of the resource or instance that it names
  *
- * It unpacks nodes, then resources by priority, then facts in recorded order. Each fact about an
- * anonymous clone goes to the first free instance.
+ * It unpacks the nodes first, then the resources by priority. Last, it unpacks the resource states
+ * (`ResourceStateOnNode`, called facts in the code) in recorded order. Each state of an anonymous
+ * clone is assigned to the first free instance.
  *
  * Invariants
  * - The input is not modified.
- * - A resource with facts but no configuration is kept as an orphan.
+ * - A resource that has a state but no configuration is kept as an orphan.
  * - The consequences of a failure (a required stop, an unclean node) are applied here, so all later
  *   stages agree on them.
  */

@@ -136,8 +136,8 @@ const withArbitraryPingReach = (known: ClusterNodeState): fc.Arbitrary<ClusterNo
   fc.constantFrom(null, null, 0, 1, 2).map((reach) => ({ ...known, reach }));
 
 /**
- * Generates a scheduler input with a random cluster state. If `calm` is true, no node is joining or
- * unresponsive. No resource then has a pending operation, a failed stop or an unknown state.
+ * Generates a scheduler input with a random cluster state. If `calm` is true, it excludes joining
+ * and unresponsive nodes, pending operations, failed stops and unknown resource states.
  */
 export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
   fc.integer({ min: 1, max: 4 }).map(nodes).chain((names) =>

@@ -121,8 +121,8 @@ const ACTIVATIONS: ReadonlySet<PlannedAction["kind"]> = new Set([
 ]);
 
 /**
- * Checks that an action goes only to a cluster member that can run it, and that a start has quorum
- * if it needs it.
+ * Checks that the action's node is a cluster member that can run it. For a start that requires
+ * quorum, also checks that the cluster has quorum.
  */
 function misplaced(action: PlannedAction, input: ScheduleInput): readonly string[] {
   const { nodes, quorum, config } = input;
