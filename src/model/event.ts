@@ -58,8 +58,8 @@ interface Events {
    */
   sameName: { node: NodeName; generation: number };
   /**
-   * This host was restored from a memory snapshot or cloned with its memory. It begins a new
-   * generation.
+   * This host was restored or cloned from a memory snapshot. Its daemon therefore switches to a new
+   * generation number.
    */
   putBack: null;
   /**
@@ -72,13 +72,13 @@ interface Events {
    */
   isolation: { isolated: boolean };
   /**
-   * This node delays its takeover in a two-node cluster. The peer still sends heartbeats, although
-   * it receives none from this node.
+   * In a two-node cluster, this node delays its takeover because the peer is still alive. The
+   * peer's heartbeats arrive, although the peer receives none from this node.
    */
   takeoverHeld: { node: NodeName };
   /**
-   * In a two-node cluster, this node delays its takeover because a virtual IP still answers pings,
-   * although the peer sends no heartbeats. `held` is false when the delay ends.
+   * In a two-node cluster, the peer sends no heartbeats, but a virtual IP still answers pings. This
+   * node therefore delays its takeover. `held` is false when the delay ends.
    */
   addressHold: { node: NodeName; address: string; held: boolean };
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string };
@@ -130,7 +130,7 @@ interface Events {
   failures: { resource: ResourceId; count: number; threshold: number };
   renamed: { resource: ResourceId; from: ResourceId };
   failuresForgotten: { resource: ResourceId; why: FailureClearReason };
-  /** The DC has ordered an action. */
+  /** The DC has told `node` to run an action on a resource. */
   action: { node: NodeName; resource: ResourceId; action: string; because: string };
   blocked: { unit: UnitName; why: string };
   unblocked: { unit: UnitName };
@@ -183,7 +183,7 @@ interface Events {
     why: string;
     took: Millis;
   };
-  /** A device has failed its monitor, or works again. */
+  /** A fence device has failed its monitor operation, or works again. */
   fenceDevice: { device: FenceDeviceName; works: boolean; why: string };
   /**
    * This node has gained access to shared storage (`unfenced`), or has lost it
@@ -223,8 +223,8 @@ interface Events {
   /** A watchdog caused this host's last boot. */
   watchdogReset: { device: string };
   /**
-   * An administrator or agent has changed a setting. `user` is null if it is unknown or no user
-   * made the change.
+   * An administrator or agent has changed a setting. `user` is null if the user is unknown, or if
+   * no user made the change.
    */
   setting: { what: string; by: NodeName; user: string | null };
   /**

@@ -17,7 +17,9 @@ export const SBD_REPORT_SCHEMA = v.object({
    */
   disks: v.array(LENGTH_LIMITED_TEXT_SCHEMA),
   slot: LENGTH_LIMITED_TEXT_SCHEMA,
-  /** Why a poison pill would not reset the node, or null if it would. */
+  /**
+   * The reason why SBD's poison pill would fail to reset the node. Null if the reset would work.
+   */
   problem: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
 });
 export interface SbdDaemonReport extends Infer<typeof SBD_REPORT_SCHEMA> {}

@@ -43,12 +43,12 @@ export class EtcdArbiterVoteClient implements ArbiterClient {
   }
 
   /**
-   * Checks that etcd would accept the writes that acquire the vote. Returns null if etcd cannot
-   * even be read.
+   * Checks that etcd would accept the writes that acquire the arbiter's vote. Returns null if even
+   * reading from etcd fails.
    *
-   * The puts are in the branch that never runs, so they add no revision that would need compaction.
-   * etcd still commits the transaction through Raft, and checks permissions and quota for both
-   * branches.
+   * The check sends a transaction with the writes in its failure branch, which never runs. It
+   * therefore adds no etcd revision that would need compaction. etcd still commits the transaction
+   * through Raft, and checks permissions and quota for both branches.
    */
   async checkWrite(): Promise<ArbiterWriteTestResult | null> {
     let isReadable = false;

@@ -15,8 +15,8 @@ export function notifySystemd(field: Field, text = "1"): void {
 }
 
 /**
- * Feeds systemd's watchdog (WatchdogSec), if it is enabled for this process, while `isAlive`
- * returns true.
+ * Feeds systemd's watchdog (WatchdogSec) periodically, as long as `isAlive` returns true. Does
+ * nothing if that watchdog is not enabled for this process.
  */
 export function feedSystemdWatchdog(isAlive: () => boolean): void {
   const interval = watchInterval(Deno.env.get("WATCHDOG_USEC"), Deno.env.get("WATCHDOG_PID"));
@@ -26,7 +26,10 @@ export function feedSystemdWatchdog(isAlive: () => boolean): void {
   }, interval);
 }
 
-/** Returns a third of the watchdog timeout. sd_watchdog_enabled(3) recommends at most half. */
+/**
+ * Returns the interval for feeding systemd's watchdog, or null if it is not enabled for this
+ * process. The interval is a third of the timeout; sd_watchdog_enabled(3) recommends at most half.
+ */
 function watchInterval(micros: string | undefined, pid: string | undefined): Millis | null {
   const isMine = pid === undefined || Number(pid) === Deno.pid;
   return isMine && Number(micros) > 0 ? Number(micros) / 3000 : null;

@@ -55,8 +55,8 @@ export interface CoordinatorFencingInput extends Omit<FencerInput, "fencing"> {
 }
 
 /**
- * The confirmation that a node's daemon has ended. It covers the given generation and all earlier
- * ones.
+ * A confirmation that a node's daemon no longer runs. It applies to the given generation of the
+ * daemon and to all earlier generations.
  */
 export interface ConfirmedEndedGeneration {
   readonly node: NodeName;
@@ -203,8 +203,8 @@ export class CoordinatorFencing {
 }
 
 /**
- * Removes the fence requests that are already complete. An earlier DC may have executed a request
- * without being able to remove it from the runtime settings.
+ * Removes completed fence requests from the runtime settings. They can remain there if an earlier
+ * DC fenced the node but could not remove the request.
  */
 function withoutCompletedRequests(
   settings: RuntimeSettingsByKey,

@@ -52,8 +52,8 @@ export type Effect =
   /** Self-fences this host immediately, as configured by `panic` in [fencing]. */
   | { readonly kind: "panic"; readonly why: string }
   /**
-   * Passes an event history message from a peer to the daemon. The message either requests this
-   * node's logged events or answers such a request. The engine itself does not read it.
+   * Hands a peer's message about event history to the daemon. The message is either a request for
+   * this node's events, or a response with the peer's events. The engine does not interpret it.
    */
   | {
     readonly kind: "transferReceived";

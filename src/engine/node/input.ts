@@ -81,8 +81,8 @@ export type EngineInput =
    */
   | { readonly kind: "hostScanned"; readonly findings: readonly StrayResource[] }
   /**
-   * Asks the engine to check whether this host could start its resources. The engine begins such
-   * checks only after it has received this input once.
+   * Asks the engine to check whether this host could start its resources. The engine runs no such
+   * check until this input first arrives.
    */
   | { readonly kind: "readinessDue" }
   | { readonly kind: "readinessVerified"; readonly findings: readonly ResourceReadinessProblem[] }
@@ -151,7 +151,10 @@ export type AdminOrAgentRequest =
     readonly node: NodeName;
     readonly name: string;
     readonly value: string | null;
-    /** "reboot" is transient and lasts while the node is up. "forever" is permanent. */
+    /**
+     * The kind of attribute. A "reboot" attribute lasts only while the node is up, and a "forever"
+     * attribute is permanent. A "utilization" attribute describes the node's capacity.
+     */
     readonly scope: "reboot" | "forever" | "utilization";
     /**
      * The dampening delay of a transient attribute, like `attrd_updater --delay`. If absent, the
@@ -170,8 +173,8 @@ export type AdminOrAgentRequest =
   /** Changes nothing, and succeeds if a quorum is reachable. */
   | { readonly kind: "checkQuorum" }
   /**
-   * Changes nothing, and waits until the nodes have verified again that they could start the
-   * resources.
+   * Has the nodes check again that they could start the resources, and waits for the results. It
+   * changes nothing.
    */
   | { readonly kind: "verifyReadiness" }
   /** Fences a node, whatever its state. */

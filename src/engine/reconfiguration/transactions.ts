@@ -65,7 +65,7 @@ export interface NodeHealthCheckTestResults extends ProposedHealthChecksReport {
 
 export interface ConfigRolloutStatus {
   readonly loaded: ConfigRevision;
-  /** The last committed revision that each node has tried to install. */
+  /** The result of each node's latest attempt to install a committed revision of cluster.toml. */
   readonly installs:
     readonly (Omit<ConfigInstallResultRecord, "id"> & { readonly node: NodeName })[];
   /**
@@ -88,8 +88,8 @@ export interface ConfigRolloutStatus {
    */
   readonly uncommitted?: string;
   /**
-   * The node that was offline while a two-node cluster gained a third vote. It may still believe
-   * that there are only two votes, and so claim quorum on its own.
+   * The node that was offline while a two-node cluster gained a third vote. That node may still
+   * count only two votes, and may therefore claim quorum on its own.
    */
   readonly twoNodePeer?: NodeName;
 }
@@ -183,8 +183,8 @@ export class ConfigTransactions {
   }
 
   /**
-   * Whether a change to cluster.toml is still being committed, or is still being installed on this
-   * node or the peer. Their configurations are expected to differ during that time.
+   * True while a change to cluster.toml is being committed, or is being installed on this node or
+   * on `peer`. The two nodes' configurations may differ during that time.
    */
   isInstalling(peer: NodeName): boolean {
     const { settings, parts: { self } } = this.#replica;

@@ -74,7 +74,7 @@ const RELEASE_IN = v.object({
 
 const utf8 = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
 
-/** Encodes a message. `level` must be a protocol level that all recipients can read. */
+/** Encodes a message in the protocol version `level`, which all recipients must support. */
 export function encodeMessage(
   { to, at, message }: AddressedMessage<WireMessage>,
   level: number,

@@ -37,8 +37,8 @@ export const EVENT_CHUNK_SCHEMA = v.object({
   id: WHOLE_NUMBER_SCHEMA,
   offset: wholeNumberSchemaUpTo(MAX_EVENT_TRANSFER),
   /**
-   * One piece of the event history, whose lines are deflated and then encoded in base64. An empty
-   * piece marks the end.
+   * One chunk of the event history, which is compressed with deflate and then encoded in base64. An
+   * empty chunk marks the end.
    */
   data: v.pipe(v.string(), v.maxLength(EVENT_CHUNK_LENGTH)),
   /** True if the sender has older events that this transfer omits. */

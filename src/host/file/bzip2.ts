@@ -27,7 +27,7 @@ export function unpackBzip2(
     );
   }
   try {
-    // Untouched pages of this buffer use no memory.
+    // Allocating the maximum size is cheap, because pages that are never written use no memory.
     const unpacked = new Uint8Array(maxBytes);
     const length = new Uint32Array([maxBytes]);
     const status = library.symbols.BZ2_bzBuffToBuffDecompress(

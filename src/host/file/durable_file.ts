@@ -77,8 +77,8 @@ export async function writeFilesAtomically(
       const isThere = replace && await Deno.lstat(path).then(() => true, () => false);
       if (isThere) await Deno.rename(path, old);
       undo.push(() => isThere ? Deno.rename(old, path) : Promise.resolve());
-      // Use a hard link instead of a rename, because a link fails if the file exists instead of
-      // replacing it.
+      // Use a hard link, which fails if the file already exists. A rename would silently replace
+      // the file.
       await Deno.link(fresh, path);
       undo.push(() => Deno.remove(path));
     }

@@ -7,7 +7,7 @@ export interface ShellScriptResult {
   readonly stderr: string;
 }
 
-/** Standard input: a text, or the running executable. */
+/** A script's standard input: either a text, or the contents of the running hb executable. */
 export type ShellScriptStdin = string | { readonly executable: true };
 
 export interface RootShell {
@@ -169,7 +169,8 @@ async function execute(
   const child = spawn(argv, "piped");
   const [{ code, stdout, stderr }] = await Promise.all([
     child.output(),
-    // If the program stops reading, its exit status explains more than the broken pipe.
+    // Ignore a broken pipe. If the program stops reading its input, its exit status explains the
+    // failure better.
     ReadableStream.from(chunks).pipeTo(child.stdin).catch(() => {}),
   ]);
   const decoder = new TextDecoder("utf-8", { ignoreBOM: true });

@@ -22,7 +22,7 @@ export const splitKeysFileIntoLines = (text: string): readonly string[] =>
 export const splitKeyLineIntoFields = (line: string): readonly string[] =>
   line.replace(/#.*/, "").trim().split(/\s+/).filter((word) => word !== "");
 
-/** Decodes a secret. @param digits an even number of hexadecimal digits. */
+/** Decodes a key's secret from a string with an even number of hexadecimal digits. */
 export const decodeHexSecret = (digits: string): Uint8Array =>
   Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 

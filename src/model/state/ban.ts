@@ -18,8 +18,8 @@ export const BAN_SCOPE_SCHEMA = v.object({
    */
   legacyRole: v.optional(v.boolean()),
   /**
-   * True if a node has announced that it will remove the ban. Until it does, the ban stays in
-   * effect.
+   * True if a node has announced that it will remove the ban. The ban stays in effect until it is
+   * removed.
    */
   lifting: v.optional(v.boolean()),
 });
@@ -30,8 +30,8 @@ export const RESOURCE_BAN_SCHEMA = v.object({
   /** The name of the banned resource, group or clone. */
   resource: v.string(),
   /**
-   * Present only if the banned clone was renamed after the ban was created. It holds the original
-   * ban ID and resource name, under which the ban is stored in the runtime settings.
+   * The ban's original ID and resource name, under which the runtime settings store it. Present
+   * only if the banned clone was renamed after the ban was created.
    */
   storedAs: v.optional(v.object({ id: v.string(), resource: v.string() })),
   ...BAN_SCOPE_SCHEMA.entries,
@@ -63,7 +63,9 @@ export const haveSameBanScope = (one: BanScope | null, other: BanScope | null): 
   one?.except === other?.except && one?.promoted === other?.promoted &&
   new Set(one?.nodes).symmetricDifference(new Set(other?.nodes)).size === 0;
 
-/** The bans that keep a unit, or one of its members, off a node. */
+/**
+ * Returns the bans that keep a resource, group or clone off a node, including bans on its members.
+ */
 export const bansOfUnitOnNode = (
   bans: readonly ResourceBan[],
   { name, members }: Unit,
@@ -82,8 +84,8 @@ export const describeBan = (resource: string, { nodes, except, promoted }: BanSc
   `${except ? "all nodes except " : ""}${nodes.join(", ")}`;
 
 /**
- * Returns an error message if any node is known to run an hb version without support for bans, or
- * null. Such a node would ignore the bans if it became the DC.
+ * Returns an error message if a node is known to run an hb version that does not support bans. Such
+ * a node would ignore the bans if it became the DC. Returns null if there is no such node.
  */
 export function explainWhyBansAreUnsupported(
   nodes: Parameters<typeof nodesLackingFeature<NodeName>>[1],

@@ -9,8 +9,9 @@ import { generateMixtureToml } from "./mixture.ts";
 import { clusterTable, type GeneratedClusterShape, LINK_TOML } from "./shape.ts";
 
 /**
- * The simulator workloads that choose each fault during the run. `groups` has only groups of plain
- * resources. `mixture` adds clones, constraints, attributes and options.
+ * The kinds of simulation run that choose their faults as they go, instead of in advance. "groups"
+ * configures only groups of plain resources. "mixture" adds clones, constraints, attributes and
+ * options.
  */
 export type UnscheduledLoad = "groups" | "mixture";
 export type SimulatorLoad = UnscheduledLoad | ScheduledLoad;

@@ -123,7 +123,8 @@ const PATTERNS: readonly Pattern[] = [
     const one = random.pick(names);
     return others(one, names).flatMap((two) => [{ from: one, to: two }, { from: two, to: one }]);
   },
-  // Random one-way paths fail, or random links fail in both directions.
+  // Links between random pairs of nodes fail: in one direction here, and in both directions in the
+  // next function.
   (random, names) => {
     const likely = random.pick([0.15, 0.3, 0.5]);
     return names.flatMap((from) =>

@@ -1,7 +1,7 @@
 /**
- * Runs config/mariadb-drbd.toml with DRBD's own agent. A container has no DRBD, so fakes replace
- * `drbdadm` and `drbdsetup`. They keep DRBD's guarantees: both hosts have the written data, and a
- * second primary is refused. The disk is a directory, and the lab's web server replaces MariaDB.
+ * Tests config/mariadb-drbd.toml with DRBD's own resource agent. Containers have no DRBD, so
+ * `drbdadm` and `drbdsetup` are fakes. As with real DRBD, both hosts see the written data, and a
+ * second primary is refused. A directory replaces the disk, and a test web server replaces MariaDB.
  */
 import { assertEquals } from "@std/assert";
 import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";

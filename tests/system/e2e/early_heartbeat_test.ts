@@ -1,6 +1,6 @@
 /**
- * Tests the early heartbeat: a daemon that restarts after being killed sends one heartbeat before
- * it reads its files. It must then continue with the generation number of that heartbeat.
+ * Tests the early heartbeat, which a killed daemon sends on restart, before it reads its files. The
+ * daemon's later messages must have the same generation number as that heartbeat.
  *
  * In these tests, a UDP listener replaces n3's daemon and captures n1's messages.
  */

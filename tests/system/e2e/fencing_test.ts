@@ -1,10 +1,13 @@
 /**
- * Tests two nodes with a fence device that really kills all processes of a node and cuts its links.
- * The kernels show which node has the address: never both, and never the survivor before its peer
- * is off.
+ * Tests fencing in a two-node cluster. The test's fence device kills all processes of a node and
+ * disconnects its links.
  *
- * With deadtime 1 s, a node is fenced within deadtime plus slack, and the service returns within
- * another slack. While the device does not respond, the takeover must wait indefinitely.
+ * The tests read each node's addresses from the kernel. The two nodes must never have the virtual
+ * IP at the same time. The survivor must not have it before its peer is off.
+ *
+ * A failed node must be fenced within `deadtime` (1 s) plus `TIMING_SLACK`. The service must return
+ * within a further `TIMING_SLACK`. While the device does not respond, the takeover must wait
+ * indefinitely.
  */
 import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
 import {

@@ -14,8 +14,9 @@ const KILL = "systemctl kill --kill-who=main --signal=KILL hb";
 /** This deadtime is long enough for the daemon to restart without a failover. */
 const CLUSTER = { deadtime: "3s" };
 /**
- * Milliseconds within which nginx must stop. It is longer than the systemd unit's stop timeouts,
- * but shorter than the daemon's 30 s restart back-off after crashes.
+ * The time limit for nginx to stop, in milliseconds. It is longer than the systemd unit's stop
+ * timeouts. It is shorter than the 30 s that the daemon waits before it restarts after repeated
+ * crashes.
  */
 const NGINX_STOP_LIMIT = 15_000;
 
@@ -38,7 +39,7 @@ hostScenario(
     await restartsAfter(hosts, `rm ${HB} && cp /root/hb ${HB} && systemctl reload hb`);
     assertEquals((await n1.status())?.rejected, []);
 
-    // Opening a FIFO for writing blocks, like a write to a stalled disk.
+    // Simulate a stalled disk by making the log file a FIFO. Opening it for writing then blocks.
     await n1.shell(`mkfifo /root/log && printf '[log]\\nfile = "/root/log"\\n' >>${FILE}`);
     await n1.shell(`systemctl reload hb && mv /root/hb ${HB}`);
     await assertReloadFails(n1, "New executable not loaded");
@@ -87,8 +88,8 @@ hostScenario(
       await active.shell(command);
       await standby.sees(GROUP_NAME, standby.name, EVENTUAL_TIMEOUT_MS);
       assert(!(await active.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`), fault);
-      // Wait for nginx separately, because it can take longer than deadtime to stop if removing the
-      // virtual IP has interrupted a request.
+      // Wait separately for nginx to stop. If removing the virtual IP has interrupted a request,
+      // stopping can take longer than `deadtime`.
       await until(
         `nginx has stopped after ${fault}`,
         NGINX_STOP_LIMIT,

@@ -1,4 +1,4 @@
-/** postgresql.toml with streaming replication on three nodes. */
+/** Tests the example configuration postgresql.toml, with streaming replication on three nodes. */
 import { assert } from "@std/assert";
 import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
 import { PG_HBA_CLIENT_LINE, PostgresqlClient } from "./lab/postgresql_client.ts";

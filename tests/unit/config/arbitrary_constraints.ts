@@ -35,9 +35,10 @@ const action = ({ promotable }: ConstraintSubject): fc.Arbitrary<OrderConstraint
     : fc.constantFrom("start", "stop");
 
 /**
- * Generates valid location, colocation and order constraints for the given units.
- * @param optIn true for `symmetric_cluster = false`. Each unit then gets a location constraint that
- * allows it on the first node.
+ * Generates valid location, colocation and order constraints for the given resources, groups and
+ * clones.
+ * @param optIn true if the cluster has `symmetric_cluster = false`. Each of `subjects` then gets a
+ * location constraint that allows it on the first node.
  */
 export function arbitraryConstraints(
   subjects: readonly ConstraintSubject[],

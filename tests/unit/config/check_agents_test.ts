@@ -1,4 +1,4 @@
-/** Checks of a configuration against the agents' meta-data. */
+/** Tests the validation of a configuration against the resource agents' meta-data. */
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { assertEquals } from "@std/assert";
 import postgresqlExample from "../../../config/postgresql.toml" with { type: "text" };

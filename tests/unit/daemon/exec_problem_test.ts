@@ -1,6 +1,6 @@
 /**
- * Tests agents that cannot be executed and a systemd that does not respond. Neither reveals the
- * state of the service.
+ * Tests two failures: an agent that cannot be executed, and a systemd that does not respond. In
+ * both cases the state of the service remains unknown.
  */
 import { assertEquals } from "@std/assert";
 import {

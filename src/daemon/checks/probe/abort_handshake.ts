@@ -9,7 +9,7 @@ import { listSocketsOfThisProcess, readSocketOption } from "../../../host/net/so
 const SO_PEERNAME = 28;
 const SHUT_RDWR = 2;
 
-/** Shuts down the socket, which it identifies by its two ports. */
+/** Finds the connection's socket by its local and remote ports, and shuts it down. */
 export function abortTlsHandshake({ localAddr, remoteAddr }: Deno.Conn<Deno.NetAddr>): void {
   const [socket, another] = listSocketsOfThisProcess().filter(({ fd, address }) =>
     portOf(new DataView(address.buffer)) === localAddr.port &&

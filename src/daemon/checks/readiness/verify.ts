@@ -45,8 +45,9 @@ const BLOCKED: StandbyReadinessProblem = {
 const tests = new SingleFlight<StandbyReadinessProblem | null>();
 
 /**
- * Verifies each resource's agent, DRBD handlers and preflight command, one at a time. Resources
- * with the same agent or command share its result.
+ * Checks each resource's agent, DRBD handlers and `preflight` command (a configured test of whether
+ * it could start). The checks run one at a time. An agent or command that several resources use is
+ * checked only once.
  */
 export async function verifyAgentsAndRunPreflights(
   resources: readonly ResourceConfig[],

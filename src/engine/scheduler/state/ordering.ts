@@ -39,14 +39,13 @@ export const ORDERING_FLAGS = {
    */
   needsFirst: 1 << 6,
   /**
-   * Pacemaker's `pe_order_implies_first_migratable`: links the actions of a live migration. The
-   * earlier action is unrunnable if the later one is.
+   * Pacemaker's `pe_order_implies_first_migratable`: if the later action is unrunnable, so is the
+   * earlier one. It is used between the actions of a live migration.
    */
   migration: 1 << 7,
   /**
-   * Pacemaker's `pe_order_pseudo_left`: the earlier action replaces the later one, which remains
-   * only as a pseudo action. If the earlier action is unrunnable, the later one stays a real
-   * action.
+   * Pacemaker's `pe_order_pseudo_left`: if the earlier action is runnable, it replaces the later
+   * action, which becomes a pseudo action. Otherwise the later action stays a real action.
    */
   insteadOfThen: 1 << 8,
   /**
@@ -72,8 +71,8 @@ export const ORDERING_FLAGS = {
    */
   showsThen: 1 << 13,
   /**
-   * Pacemaker's `pe_order_asymmetrical`: there is no reverse ordering for stops. The later action
-   * does not run if the earlier one is unrunnable.
+   * Pacemaker's `pe_order_asymmetrical`: the later action does not run if the earlier one is
+   * unrunnable. No reverse ordering is added for the resources' stops.
    */
   oneWay: 1 << 14,
   /**

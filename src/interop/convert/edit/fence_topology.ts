@@ -51,8 +51,9 @@ export function addFencingLevel(file: ClusterTomlEditBuffer, element: XmlElement
     const before = topologyOf(file, node);
     for (const [other, devices] of before) {
       const moved = devices.filter((id) => ids.includes(id));
-      // Refuse to move only some devices of a fencing level. With redundant power supplies, the
-      // remaining devices would report success while one supply is still on.
+      // Refuse to move only some of a level's devices to another level. The devices may control
+      // redundant power supplies. The incomplete level would then report success while one supply
+      // is still on.
       if (moved.length > 0 && moved.length < devices.length) {
         throw new CibChangeError(
           `${moved[0]} is already part of level ${other} of ${node} (${devices.join(",")}); hb ` +

@@ -1,6 +1,6 @@
 /**
- * Converts authkeys to comments in the new keys file. Secrets never appear in remarks or messages.
- * Sources: authkeys(5) and the behaviour of Heartbeat 3.0.6.
+ * Converts Heartbeat's authkeys file to comments in hb's keys file. The converter's warnings and
+ * messages never contain a secret. Sources: authkeys(5) and the behaviour of Heartbeat 3.0.6.
  */
 import { formatClusterKeyLine, parseKeysFile } from "../../../config/mod.ts";
 import type { SourceStatement } from "../statement.ts";

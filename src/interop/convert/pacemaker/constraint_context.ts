@@ -1,6 +1,6 @@
 /**
- * Helpers shared by the converters of all constraints: resolving resources and sets, and creating
- * the table.
+ * Helpers for converting any kind of CIB constraint. They look up its resources and resource sets,
+ * and create its table in cluster.toml.
  */
 import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
@@ -61,8 +61,8 @@ export const isSettingOmissionReason = (
 ): found is SettingOmissionReason => "fate" in found;
 
 /**
- * Resolves the resource sets of a constraint. Returns null if it has none, or a reason if a member
- * cannot be resolved.
+ * Looks up the members of a constraint's resource sets. Returns null if the constraint has no sets.
+ * If the lookup of a member fails, returns the reason.
  */
 export function resolveResourceSets(
   context: ConstraintConversionContext,

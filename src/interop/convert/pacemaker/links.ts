@@ -13,8 +13,8 @@ const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]"
 
 /**
  * Writes the [[link]] tables for the rings in corosync.conf.
- * @param named the statement in the input that defines a node. If the input describes no network,
- * the warning cites this statement.
+ * @param named a node definition in the input. If the input describes no network, the warning about
+ * that points to this definition.
  */
 export function convertCorosyncLinks(
   task: ConfigConversionContext,

@@ -115,8 +115,8 @@ function rowsAnywhere(
 const hasUsableReport = (node: NodeView): boolean => isNodeUp(node) || node.because === "left";
 
 /**
- * For a resource that no node reports as active, describes why it may still run. Null if it is
- * stopped.
+ * Explains why a resource may be running although no node reports it as active. Returns null if the
+ * resource is known to be stopped.
  */
 export function explainUnknownResourceState(
   { on }: ResourceView,
@@ -138,8 +138,10 @@ export function explainUnknownResourceState(
 }
 
 /**
- * True if the status need not wait for this node to report the resource's state. Either the node
- * has reported it, or the node is not up, or its cluster.toml differs and may lack the resource.
+ * True if no report on the resource is outstanding from this node. That is the case if:
+ * - the node has reported the resource's state;
+ * - the node is not up; or
+ * - the node has a different cluster.toml, which may lack the resource.
  */
 const hasReported = (node: NodeView, on: readonly ResourceStatusOnNode[]): boolean =>
   !isNodeUp(node) || node.sameConfig === false ||

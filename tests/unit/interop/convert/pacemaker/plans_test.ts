@@ -1,6 +1,7 @@
 /**
- * Tests that a converted configuration gives the same plans as its CIB. The CIBs in `cibs/` come
- * from Pacemaker's regression suite, each with its crmsh 4.4.1 output.
+ * Tests that a CIB and the cluster.toml converted from it give the same plans. The CIBs in `cibs/`
+ * come from Pacemaker's regression suite. Each is accompanied by the output of crmsh 4.4.1 for that
+ * CIB.
  */
 import { assert, assertEquals } from "@std/assert";
 import { convertConfigFiles } from "../../../../../src/interop/convert/mod.ts";
