@@ -38,8 +38,9 @@ export const cloneInstanceNumberOf = (id: string): string | undefined =>
   INSTANCE_SUFFIX.exec(id)?.[1];
 
 /**
- * Returns the name of the transient attribute that is set to "out" while this virtual IP's
- * interface can reach no client, as after a lost carrier.
+ * Returns the name of the transient node attribute that marks a virtual IP's interface as
+ * disconnected. Its value is "out" while the interface cannot reach any client, for example after
+ * it loses its carrier.
  */
 export const carrierLossAttributeName = (address: ResourceId): string => `cable-${address}`;
 
@@ -80,7 +81,10 @@ export const vipConnectivityAttributeUpdates = (
   { name: carrierLossAttributeName(address), value: connectivity === "none" ? "out" : null },
 ];
 
-/** The message text for each kind of connectivity loss. It follows "the network interface …". */
+/**
+ * The text for each kind of connectivity loss. Each text completes a message that begins with "the
+ * network interface …".
+ */
 export const VIP_CONNECTIVITY_LOSS_TEXTS = {
   subnet: "has lost its default route",
   none: "has no carrier or has lost the host's address",

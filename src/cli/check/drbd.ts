@@ -1,4 +1,7 @@
-/** Warns if DRBD cannot report an outdated replica to hb, which could then promote that replica. */
+/**
+ * Warns if DRBD is not set up to tell hb that a replica is outdated. hb could then promote that
+ * replica and lose data.
+ */
 import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import {
   type DrbdOptions,

@@ -75,8 +75,8 @@ const indent = (text: string): string =>
   text.split("\n").map((line) => `     ${line}`.trimEnd()).join("\n");
 
 /**
- * Renders `n1 ████████····████ n2`: the first and last responding node, and a dot for each interval
- * without a response.
+ * Renders a timeline such as `n1 ████████····████ n2`. A block is an interval with a response, and
+ * a dot is an interval without one. The labels are the first and the last node that responded.
  */
 function strip(answers: readonly HttpPollSample[], to: number): string {
   const from = to - MARK * MARKS;

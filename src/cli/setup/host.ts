@@ -73,8 +73,8 @@ export interface SystemdUnitState {
   /** True if the systemd unit is running, starting or stopping. */
   readonly isActive: boolean;
   /**
-   * True if the systemd unit is enabled, or is generated from an init script, which may have
-   * runlevel links.
+   * True if the systemd unit may start at boot. This covers an enabled unit. It also covers a unit
+   * generated from an init script, because runlevel links may start that script.
    */
   readonly isEnabled: boolean;
 }

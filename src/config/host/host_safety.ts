@@ -21,7 +21,7 @@ import {
 } from "./path_trust.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-/** The information about the local host that the checks of file permissions need. */
+/** Gives access to the local host's file ownership and permissions, so that hb can check them. */
 export interface HostFilePermissionLookup extends HostFileLookup {
   /**
    * Returns the owner and permissions of each component of a path, from the root directory to the

@@ -20,8 +20,8 @@ export function formatTomlFile(tables: TomlTable): string {
 }
 
 /**
- * Serializes a value on one line. It wraps the value in a nested array, which @std/toml always
- * writes inline.
+ * Serializes a TOML value on one line. To force that, it puts the value in a nested array, which
+ * @std/toml always writes inline, and then strips the array's brackets.
  */
 export const formatTomlValue = (value: TomlValue): string =>
   spaced(stringify({ "": [[value]] }).trim().slice('"" = [['.length, -"]]".length));

@@ -31,7 +31,10 @@ import { readTextSync } from "../../host/file/text_file.ts";
  * its startup. It includes the generation, the open links and the lock on the state directory.
  */
 export interface DaemonStateAfterEarlyHeartbeat {
-  /** This daemon's generation, which is already reserved on disk. */
+  /**
+   * This daemon's generation number. It is already reserved in the state directory, so no later
+   * daemon reuses it.
+   */
   readonly generation: number;
   /** When the daemon sent its first heartbeat, which has the sequence number 1. */
   readonly at: Instant;
@@ -56,7 +59,7 @@ export function sendEarlyHeartbeat(
   links.configure(hint.links, hint.self);
   const at = bootNow();
   const { cluster, self, generation } = hint;
-  // The peers' versions are unknown, so the heartbeat uses the lowest protocol level.
+  // Use the oldest supported protocol version, because the peers' hb versions are not known yet.
   const release = { version: hint.version, ...PROTOCOL_LEVELS, highest: PROTOCOL_LEVELS.lowest };
   const codec = new MessageCodec(
     cluster,

@@ -99,8 +99,8 @@ function write(fd: number, bytes: FfiByteBuffer): SystemError | null {
 }
 
 /**
- * Reads nowayout from sysfs, because no ioctl reports it. `/dev/watchdog` is an alias of the first
- * device.
+ * Reads the watchdog's `nowayout` flag, which means that it cannot be stopped. No ioctl reports the
+ * flag, so it is read from sysfs. There, `/dev/watchdog` has the name `watchdog0`.
  */
 function readNowayout(path: string): boolean {
   const name = path.replace(/^.*\//, "").replace(/^watchdog$/, "watchdog0");

@@ -53,14 +53,17 @@ interface Known {
   readonly refresh: GratuitousArpRepeatSettings;
   readonly address: VipOnInterface;
   readonly mac: string;
-  /** True if the interface was up and had a carrier. */
+  /** True if the virtual IP's interface was up and had a carrier when this entry was recorded. */
   readonly isConnected: boolean;
 }
 
 export class GratuitousArpSender {
   /** The timer of each address's next announcement, keyed by interface and address. */
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
-  /** The addresses on this host, each with the MAC that was last announced. */
+  /**
+   * The virtual IPs that are active on this host. Each entry includes the MAC address that hb last
+   * announced for it.
+   */
   readonly #held = new Map<string, Known>();
   /**
    * For each virtual IP with an address conflict, the MAC of the other host that replies for it.
@@ -186,8 +189,8 @@ export class GratuitousArpSender {
       this.#refresh(address, refresh);
       if (refresh.isAllowed() && address.advertise() === "nothing") this.#cancelTimer(address);
     });
-    // The timer must not keep the process alive, because CLI commands also start addresses to test
-    // them.
+    // Do not let the timer keep the process alive. CLI commands also start virtual IPs to test
+    // them, and those commands must be able to exit.
     Deno.unrefTimer(timer);
   }
 

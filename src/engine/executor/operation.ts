@@ -30,7 +30,8 @@ export interface ResourceAgentOperation {
   /** The resource's old definition, with which it is still running. Set only for a reload. */
   readonly before?: ResourceConfig;
   /**
-   * The parameters that the agent declares private. Other secrets are recognized by their names.
+   * The names of the parameters that the agent's meta-data marks as private. hb treats them as
+   * secrets, in addition to parameters whose names suggest a secret.
    */
   readonly secrets?: readonly string[];
   /** The service's candidate PID files, the most likely first. */

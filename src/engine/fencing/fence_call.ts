@@ -17,8 +17,9 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The DC waits this many fence device timeouts for the result of a call. One timeout is not enough,
- * because the call may be queued behind another one on the executing node.
+ * How long the DC waits for the result of a fence device call, as a multiple of the device's
+ * timeout. It is more than 1 because the node that makes the call may have to finish another call
+ * first.
  */
 const CALLS_BEFORE_ANSWER = 2;
 /**

@@ -1,4 +1,7 @@
-/** Constructs and connects the components of a node. `Node` passes each input to them in turn. */
+/**
+ * Creates the components of a node's cluster logic, and connects them to each other. The `Node`
+ * class then passes each input to these components in turn.
+ */
 import { deriveResourceExecutorConfig, Executor } from "../executor/mod.ts";
 import { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";

@@ -299,7 +299,10 @@ export class ConfigActivationStateMachine {
     }];
   }
 
-  /** Handles the result of the disk write that a `config` effect requested. */
+  /**
+   * Handles the result of saving the configuration state to disk. The node enters joint consensus
+   * only after that state is saved.
+   */
   noteSaved(
     { serial, problem }: ReconfigurationEngineInput & { kind: "configKept" },
     now: Instant,
@@ -442,8 +445,9 @@ export class ConfigActivationStateMachine {
   }
 
   /**
-   * Resumes a configuration change that a reload had replaced, because the other nodes have already
-   * agreed on it. The current cluster.toml is queued, and applied afterwards.
+   * Returns to the configuration that was pending before the latest reload, because the other nodes
+   * have already agreed to activate it. The configuration from that reload is queued, and is
+   * applied afterwards.
    */
   #returnToFormer(): void {
     if (this.#former === null) return;

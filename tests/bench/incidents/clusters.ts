@@ -26,7 +26,8 @@ const hb = (executable: string): ClusterManager => ({
   needs: [],
   checksHttp: true,
   setUp: async (hosts) => {
-    // Booted hosts lack the SysV links, without which Debian's `systemctl disable nginx` fails.
+    // Create nginx's SysV runlevel links, which the test hosts lack. Debian's `systemctl disable
+    // nginx` fails without them.
     await Promise.all(
       hosts.map((host) => host.shell("update-rc.d -f nginx remove; update-rc.d nginx defaults")),
     );

@@ -234,11 +234,12 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
 
 /**
  * Adapts a generated configuration so that hb's plan can be compared with Pacemaker's:
- * - Removes the settings that keep resources stopped. Most generated configurations have some.
- * - Removes the causes of placement ties that Pacemaker breaks differently.
- * - Turns off `interleave` for a clone with a negative colocation. Unlike Pacemaker, hb
- *   deliberately keeps such a clone away from every instance of the other clone (see
- *   `ensureConvergence`).
+ * - Removes the settings that keep resources stopped, which most generated configurations have.
+ * - Removes the settings with which hb and Pacemaker choose differently between equally scored
+ *   nodes.
+ * - Turns off `interleave` for a clone that has a negative colocation with another clone. With
+ *   `interleave`, hb deliberately differs from Pacemaker: it keeps the clone away from every
+ *   instance of the other clone (see `ensureConvergence`).
  */
 export function withRunnableResources(config: ClusterConfig): ClusterConfig {
   const active = (
@@ -253,8 +254,8 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
     // Reset all cluster options except `symmetric`, in particular the placement strategy. With such
     // a strategy, Pacemaker may break ties by node id, and hb has no node ids.
     options: { ...PACEMAKER_DEFAULT_CLUSTER_OPTIONS, symmetric: config.options.symmetric },
-    // Sort the nodes by name, because Pacemaker breaks ties in that order. The exported CIB
-    // mentions this difference.
+    // Sort the nodes by name, so that hb and Pacemaker break placement ties the same way. Pacemaker
+    // uses the order of the names, and hb uses the order in the configuration.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
     // Leave out the fence devices. Pacemaker counts them as resources when it breaks placement
     // ties.

@@ -1,4 +1,7 @@
-/** Whether the version of crm_simulate that hb is compared with is installed. */
+/**
+ * True if crm_simulate from Pacemaker 2.1.5 is installed. The conformance tests compare hb with
+ * that version.
+ */
 export const HAS_CRM_SIMULATE: boolean = await new Deno.Command("crm_simulate", {
   args: ["--version"],
 }).output()

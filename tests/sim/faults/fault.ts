@@ -176,8 +176,8 @@ export type Fault =
   }
   | { readonly kind: "disk"; readonly node: NodeName; readonly for: Millis }
   /**
-   * The host's cluster.toml is replaced with an entry of `RunSpec.files`. The daemon reloads it, or
-   * starts if the node is new.
+   * The host gets a new cluster.toml, and `file` is its index in `RunSpec.files`. The daemon
+   * reloads it. On a new node, the daemon starts instead.
    */
   | { readonly kind: "reload"; readonly node: NodeName; readonly file: number }
   /**

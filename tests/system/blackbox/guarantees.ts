@@ -36,8 +36,8 @@ function exclusionOf({ nodes, fencing }: ClusterShape, round: NemesisRound): Mut
 }
 
 /**
- * True if these faults may cause a split brain in a two-node cluster, according to the README. That
- * is the case if the nodes have no working link, or if they start without contact.
+ * True if the README allows a split brain in a two-node cluster under these faults. It does so if
+ * the nodes have no working link, or if a node starts while it cannot reach its peer.
  */
 function pairCannotDecide(round: NemesisRound): boolean {
   const faults = round.filter(isFault);
@@ -58,8 +58,9 @@ function pairCannotDecide(round: NemesisRound): boolean {
 function isAvailable({ nodes }: ClusterShape, round: NemesisRound): boolean {
   const faults = round.filter(isFault);
   if (round.some(suspends) || targetsOf(faults) > 1) return false;
-  // In a two-node cluster a partition affects both nodes, so a further fault may hit the only node
-  // that still runs the service.
+  // Availability is not guaranteed if a two-node cluster has a partition and another fault. The
+  // partition affects both nodes, so the other fault may hit the only node that still runs the
+  // service.
   return nodes > 2 || faults.length === 1 || !faults.some(isPartition);
 }
 

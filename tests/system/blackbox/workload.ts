@@ -42,8 +42,9 @@ ExecStop=/bin/sleep 0.3
 `;
 
 /**
- * Returns the fencing tables of cluster.toml. Self-fencing (`panic`) is set to reboot only the test
- * host. The default would reset the kernel that all test hosts share.
+ * Returns the fencing tables of cluster.toml. They set `panic`, the command with which a node
+ * fences itself, to reboot only that test host. The default would reset the kernel that all test
+ * hosts share.
  */
 const fencingTables = (command: string): string =>
   `[fencing]

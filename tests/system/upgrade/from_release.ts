@@ -297,8 +297,8 @@ fromRelease(
     for (const executable of [NEW, OLD]) {
       await admin.replace(executable, n2);
       await assertKept();
-      // Run the commands on both nodes, which now run different hb versions. This tests that each
-      // version accepts the other's acknowledgement of a change.
+      // Run commands that change runtime settings on n1 and n2, which now run different hb
+      // versions. Each version must understand the other's acknowledgement of such a change.
       for (const host of [n1, n2]) {
         await host.shell(`hb clear ${GROUP_NAME} && hb ban ${GROUP_NAME} n2`);
         await host.shell("hb maintenance off && hb maintenance on");

@@ -1,6 +1,6 @@
 /**
- * Before a new or changed health check is committed, it runs once (a trial) on the nodes that run
- * the resource.
+ * Tests that hb tries a new or changed health check before it commits the configuration. The check
+ * runs on the nodes that run the resource.
  */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";

@@ -45,7 +45,7 @@ Deno.test("pcs cluster stop refuses to stop nodes if quorum would be lost, or if
   assertEquals(stopped, []);
   assertMatch(await pcs(rig, "cluster stop n2 n3 --force", hosts), /^\[0\]/);
   assertEquals(stopped.splice(0), ["n2", "n3"]);
-  // An unreachable node fails the command, but the other nodes stop.
+  // n1 is unreachable, so the command fails. It still stops the other nodes.
   assertMatch(await pcs(rig, "cluster stop --all", hosts), /^\[1\].*n1: no route/s);
   assertEquals(stopped, ["n2", "n3"]);
 });

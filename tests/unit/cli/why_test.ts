@@ -8,7 +8,7 @@ import { fakeIo } from "./fake_io.ts";
 
 const FILE = "/var/lib/hb/history.jsonl";
 const STATE = ["--state", "/var/lib/hb"];
-/** The wall-clock time of `fakeIo`, in milliseconds. */
+/** The current wall-clock time that `fakeIo` reports, in milliseconds since 1970. */
 const NOW = 1_600_000_000_000;
 const MINUTE = 60_000;
 

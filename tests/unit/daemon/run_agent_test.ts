@@ -158,8 +158,8 @@ testInOwnProcess(
       const [, cwd, oom, blocked, ignored, ids] = said.slice(said.indexOf("0022"));
       assertEquals([cwd, Number(oom) >= 0], ["/", true]);
       assertMatch(blocked!, /\t0{16}$/);
-      // Signals 32 and 33 are reserved by the C library (signal(7)), and Deno may leave them
-      // ignored.
+      // Assert that no signal is ignored, except possibly 32 and 33. The C library reserves those
+      // two (signal(7)), and Deno may leave them ignored.
       const mask = BigInt(`0x${ignored!.split("\t")[1]}`);
       assertEquals(mask & ~0x180000000n, 0n);
       const [session, pid] = ids!.trim().split(/\s+/);

@@ -1,9 +1,9 @@
 /**
- * Reads the validity period of the certificates that HTTPS checks receive.
+ * Reads the validity period of the server certificates that HTTPS health checks use.
  *
- * Deno 2.4.2 verifies a peer's certificate but does not expose it, and Deno 2.9.6 does so only in
- * node:tls. `openssl s_client` therefore fetches it on a second connection. That happens in the
- * background, so it can neither delay nor fail a check.
+ * Deno 2.4.2 verifies a server's certificate but gives no access to it. Deno 2.9.6 gives access
+ * only through node:tls. So hb fetches the certificate with `openssl s_client` on a second
+ * connection. The fetch runs in the background and cannot delay or fail a health check.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {

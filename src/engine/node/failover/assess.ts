@@ -1,14 +1,14 @@
 /**
- * Failover readiness: could the cluster fail over now?
+ * Predicts whether the cluster could fail over now.
  *
- * A list of conditions (online, not banned, below the migration threshold, ...) would repeat the
- * scheduler and miss its constraints, promotion scores and quorum policy. So the planner answers.
- * For each active node:
+ * The prediction runs the real planner. A separate checklist (online, not banned, below the
+ * migration threshold) would miss constraints, promotion scores and the quorum policy. For each
+ * active node:
  *
- * 1. Plan the loss of that node. Each resource that is started or promoted now must have the same
- *    role afterwards, on any node.
- * 2. If a resource is missing, plan the same loss in a cluster without faults. A resource that is
- *    missing there too is pinned by the configuration, which deserves no warning.
+ * 1. Compute the plan for the loss of that node. Each resource that is started or promoted now must
+ *    have the same role afterwards, on any node.
+ * 2. If a resource does not, repeat the computation for a cluster with no other faults. If it
+ *    cannot fail over there either, the configuration ties it to that node, and hb does not warn.
  */
 import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
@@ -185,8 +185,9 @@ class Loss {
   }
 
   /**
-   * Returns the reasons why each resource, group or clone in `stranded` cannot fail over. One that
-   * is blocked only by constraints gets the reasons of a colocated entry of `stranded`.
+   * Returns the reasons why each resource, group or clone in `stranded` cannot fail over. An entry
+   * may be blocked only by constraints. If it is colocated with another entry that has its own
+   * obstacles, it gets that entry's reasons.
    */
   explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverBlocker[]> {
     const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));

@@ -302,8 +302,8 @@ function incompatibleReleaseView(
 }
 
 /**
- * Returns the status fields for a node's configured votes, and for the watchdog, ping and health
- * check results in its report.
+ * Returns part of a node's status: its configured votes, and the data that it has reported. That
+ * data includes its watchdog, ping and health check results.
  */
 function reportedFields(name: NodeName, sources: ClusterSnapshotSources) {
   const { self, config, safeguards, reports } = sources;

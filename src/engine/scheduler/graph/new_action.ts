@@ -12,9 +12,9 @@ interface ActionSpec extends GraphActionKeyFields {
 }
 
 /**
- * Finds or creates a resource action. If `spec.optional` is false, the action becomes required, and
- * a later call does not make it optional again. The exception is an unmanaged resource, whose
- * non-recurring actions on a node are always optional.
+ * Finds or creates an action of a resource. Once any call passes `spec.optional: false`, the action
+ * stays required. For an unmanaged resource, however, a non-recurring action on a node is always
+ * optional.
  */
 export function findOrCreateResourceAction(working: WorkingSet, spec: ActionSpec): GraphAction {
   const { resource, optional } = spec;

@@ -50,7 +50,10 @@ interface ResourceBase {
   notify: boolean;
   /** The resource is in maintenance mode: it gets no actions, and its monitors are cancelled. */
   maintenance: boolean;
-  /** The resource has not been assigned yet. Pacemaker: pe_rsc_provisional. */
+  /**
+   * True until the scheduler has decided on which node, if any, the resource runs. Pacemaker:
+   * pe_rsc_provisional.
+   */
   unassigned: boolean;
   /**
    * True while the resource is being assigned to a node. This stops the recursion on a colocation
@@ -95,8 +98,8 @@ interface ResourceBase {
   readonly actions: GraphAction[];
   readonly tickets: TicketDependency[];
   /**
-   * Cache for `resourceDiscoveryOf`. Null if probes are unrestricted, and undefined until first
-   * used.
+   * The cached result of `resourceDiscoveryOf`: the nodes on which the resource may be probed. Null
+   * means all nodes, and undefined means that it has not been computed yet.
    */
   discovery: ResourceProbePolicy | null | undefined;
   /**
@@ -113,7 +116,8 @@ export interface ResourceScoresByNode {
    */
   readonly scores: Int32Array;
   /**
-   * For a clone, the number of instances assigned to each node. Null if they are not being counted.
+   * For a clone, the number of its instances that are assigned to each node. Null if the scheduler
+   * is not counting instances for this resource.
    */
   counts: Int32Array | null;
 }
@@ -122,10 +126,10 @@ export interface ResourceScoresByNode {
 export interface NodeScoreComponent {
   readonly node: string;
   /**
-   * The origin of the score. Absent for origins other than these:
-   * - `move`: an administrator's request to move the resource;
-   * - `stay`: hb keeps the resource on its current node;
-   * - `group`: another member of the resource's group.
+   * The cause of the score, if it is one of these three:
+   * - `move`: an administrator requested a move of the resource.
+   * - `stay`: hb keeps the resource on its current node.
+   * - `group`: the score comes from another member of the resource's group.
    */
   readonly kind?: "move" | "stay" | "group";
   readonly name: string;

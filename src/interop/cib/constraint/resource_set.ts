@@ -28,9 +28,9 @@ export interface ParsedResourceSet extends ConstraintResourceSet {
 type Members = readonly (string | null)[];
 
 /**
- * Returns the resource sets of a constraint, or null if a set's `id-ref` cannot be resolved. If any
- * member id is unknown, no template or tag in the constraint is expanded. Pacemaker behaves the
- * same way.
+ * Returns the resource sets of a constraint, or null if a set's `id-ref` cannot be resolved.
+ * Resource templates and CIB tags are expanded to their resources. As in Pacemaker, that expansion
+ * is skipped for the whole constraint if any member id is unknown.
  */
 export function readResourceSets(
   reading: CibReadContext,

@@ -13,8 +13,8 @@ import { type ConvertedTomlTableBuilder, prefixLengthOfNetmask } from "../draft.
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 
 /**
- * Formats a primitive's `class`, `provider` and `type` as an agent name. Null if the name is
- * invalid or denotes a built-in agent.
+ * Converts a primitive's `class`, `provider` and `type` to an hb agent name. Returns null if the
+ * name is invalid, or if it names one of hb's built-in agents.
  */
 export function formatCibAgent({ attributes }: XmlElement): string | null {
   const { class: standard = "", provider = "", type = "" } = attributes;

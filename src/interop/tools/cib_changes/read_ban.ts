@@ -50,8 +50,10 @@ function selectionOf(location: XmlElement): Selection | null {
 }
 
 /**
- * Reads the nodes that a location rule selects. Accepts only `#uname ne A and #uname ne B`, or
- * `#uname eq A or #uname eq B`.
+ * Returns the nodes that a location rule selects, or null if the rule has an unsupported form. Two
+ * forms are supported, each with one or more nodes:
+ * - `#uname eq A or #uname eq B` selects the named nodes.
+ * - `#uname ne A and #uname ne B` selects all other nodes.
  */
 function readRule(rule: XmlElement): Selection | null {
   const { name, attributes: { "boolean-op": operator = "and" }, children } = rule;

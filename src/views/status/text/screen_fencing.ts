@@ -1,6 +1,6 @@
 /**
- * The fencing sections: devices, pending actions and history. As in crm_mon, pending and failed
- * attempts are always shown, and the others only with `-m`.
+ * Renders the fencing sections of the status: devices, pending actions and history. As in crm_mon,
+ * pending and failed fencing attempts are always shown. Everything else is shown only with `-m`.
  */
 import type { Colourizer } from "../../../base/mod.ts";
 import type { FenceAgentRef, FenceAttempt, NodeName, PendingFencing } from "../../../model/mod.ts";

@@ -1,6 +1,7 @@
 /**
- * Tests that an administrator's move reaches the same node whether hb replans during and after each
- * step or executes each plan completely.
+ * Tests that a move requested by an administrator ends on the same node regardless of when hb
+ * computes a new plan. One run replans during and after each action. The other executes each plan
+ * to its end.
  */
 import "../../../support/pure.ts";
 import fc from "fast-check";

@@ -1,6 +1,6 @@
 /**
- * Fencing in a running cluster: which failures require it, which starts wait for it, and which
- * nodes a finished plan fences.
+ * The planner's rules for fencing. They decide which failures require fencing, which resource
+ * starts must wait for it, and which nodes a plan fences.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
@@ -103,7 +103,10 @@ export const effectiveNoQuorumPolicy = ({ config, hadQuorum }: ScheduleInput) =>
     ? "stop"
     : config.noQuorum;
 
-/** Returns the reason why a resource is blocked if it may be running on an unclean node. */
+/**
+ * Builds the explanation for a resource that is blocked because it may still be running on this
+ * unclean node.
+ */
 export const uncleanNodeBlockReason = (
   { name, unclean, fenceProblem }: ClusterNodeState,
   because: ClusterDecisionReason | null = unclean,

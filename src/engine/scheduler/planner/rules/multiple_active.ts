@@ -78,8 +78,9 @@ export const resourceReportMarkedStopped = (report: ResourceReport): ResourceRep
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
 /**
- * Whether this node runs a surplus copy of the unit after a split brain, which hb must stop. Always
- * false if `multiple_active` is configured, because the scheduler then applies that policy instead.
+ * True if `node` must stop its copy of the resource or group, because the DC chose another node to
+ * keep it after a split brain. Always false if `multiple_active` is configured, because the
+ * scheduler then applies that policy.
  */
 function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput): boolean {
   const keeper = input.kept[unit.name];
@@ -89,8 +90,8 @@ function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput)
 }
 
 /**
- * Whether hb may stop the unit on the node: the unit is managed, and neither the node nor the
- * cluster is in maintenance mode.
+ * True if hb may stop the resource, group or clone on the node. All its resources must be managed,
+ * and neither the node nor the cluster may be in maintenance mode.
  */
 export function isUnitManagedOnNode(
   unit: Unit,

@@ -98,8 +98,8 @@ Deno.test("in a Heartbeat 3 cluster, no sequence of messages from the peer crash
           pair.run(pause);
         }
         const { member, ended } = pair.host(N1);
-        // After a reload that disables Heartbeat 3 mode, the daemon may have exited to restart with
-        // hb's native protocol.
+        // The daemon may have exited only in order to restart (`again`). It does so if a reload
+        // switches from Heartbeat 3 mode to hb's native protocol.
         if (ended.length > 0) return assertEquals(ended, ["again"]);
         assert(member !== null && member.deadline() > pair.now);
         assert(member.deadline() <= pair.now + 200);
