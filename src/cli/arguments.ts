@@ -49,8 +49,8 @@ export function parseArguments(
   const lists = new Map<string, readonly string[]>();
   for (const { name, value: placeholder, many } of valued) {
     const given = parsed[name] as readonly string[];
-    // An empty string means that the option's value is missing. An empty value that the user typed
-    // looks different, because hb prefixes it with `LITERAL` before parsing.
+    // The parser returns an empty string if an option's value is missing. An empty value that the
+    // user typed is not an empty string here, because hb added a prefix to it before parsing.
     if (given.some((value) => value === "" || isOption(unmark(value)))) {
       return refuse(`--${name} needs a value: --${name} ${placeholder}`);
     }

@@ -175,8 +175,8 @@ function crash(grounds: ConfigSafetyProperties): ActiveNodeBounds {
 }
 
 /**
- * Returns the split-brain guarantee for a node that hangs. If only the daemon has stalled, the
- * node's resources keep running.
+ * Returns the split-brain guarantee for a node that hangs. A hang is dangerous because it may
+ * affect only the daemon, while the node's resources keep running.
  */
 function hang(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { watchdogInTime, latestWatchdog, fencing } = grounds;
@@ -306,7 +306,10 @@ function singleRunner(grounds: ConfigSafetyProperties): ActiveNodeBounds {
     : exactlyOne(because, null);
 }
 
-/** The guarantee for a partition with fencing: the side that fences the other first survives. */
+/**
+ * Returns the split-brain guarantee for a network partition in a cluster with fencing. The
+ * partition that fences the other one first survives.
+ */
 function fenceRace(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   if (grounds.halvable) return noMajority(grounds);
   if (!grounds.twoNodes && !grounds.ignoresQuorum) {
@@ -368,8 +371,9 @@ function oneWayCut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
 }
 
 /**
- * Returns the guarantee for one-way links in a two-node cluster. A node that receives no heartbeats
- * needs ping nodes to distinguish this fault from a crash of its peer.
+ * Returns the split-brain guarantee for a two-node cluster whose links work in only one direction.
+ * Without ping nodes, the node that receives no heartbeats cannot distinguish this fault from a
+ * crash of its peer.
  */
 function oneWayPair(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { detectsIsolation, waitForAll } = grounds;

@@ -27,8 +27,8 @@ export interface ConfigSafetyProperties {
    */
   readonly needsArbiter: boolean;
   /**
-   * True for two nodes with one vote each, of which the survivor keeps quorum (corosync's
-   * two_node).
+   * True if the cluster has two nodes with one vote each, and one node keeps quorum when the other
+   * fails. This is Corosync's `two_node` mode.
    */
   readonly twoNodes: boolean;
   /**
@@ -78,9 +78,9 @@ export interface ConfigSafetyProperties {
 }
 
 /**
- * Says whether fencing protects every failover. With the kind `covers`, a lost node's resources
- * start elsewhere only after its fencing is confirmed. With the kind `none`, they may start without
- * that confirmation.
+ * Describes whether every failover waits for fencing.
+ * - `covers`: a lost node's resources start elsewhere only after its fencing is confirmed.
+ * - `none`: they may start without that confirmation.
  */
 export type FencingEffectiveness =
   | {
@@ -93,8 +93,8 @@ export type FencingEffectiveness =
   | { readonly kind: "none"; readonly why: string; readonly remedy: string };
 
 /**
- * The method that confirms that a node has been fenced. The cluster's guarantees depend on the
- * least reliable method that any node uses.
+ * The ways in which hb can confirm that a node has been fenced. If the nodes use different methods,
+ * the cluster's guarantees assume the least reliable one.
  */
 export type FenceConfirmationMethod = "device" | "operator" | "sbd" | "watchdog";
 
@@ -192,8 +192,8 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
 }
 
 /**
- * Returns true if a node that is cut off from all others loses quorum. It then either stops all its
- * resources or stops feeding its watchdog.
+ * Returns true if an isolated node loses quorum and must then give up its resources. It does so by
+ * stopping them, or by letting its watchdog expire.
  */
 const losesQuorumIfIsolated = (config: ClusterConfig): boolean =>
   !isTwoNodeCluster(config) && mustStopWithoutQuorum(config);

@@ -137,8 +137,8 @@ export const unsetTomlValue = (wanted: TomlPath): Edit =>
     );
     const last = outermost.at(-1);
     if (missing.length > 0 || last === undefined) return ok(document.text);
-    // Remove definitions from last to first, so that a table's sub-tables never attach to the
-    // preceding table.
+    // Remove the last definition first. If a table's header were removed before its sub-tables,
+    // they would become part of the preceding table.
     const text = removeTomlDefinition(document.text, last);
     return outermost.length > 1 ? unsetTomlValue(path)(text) : ok(text);
   });

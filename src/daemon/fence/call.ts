@@ -91,8 +91,8 @@ export function extractFenceFailureReason(output: string): string {
 }
 
 /**
- * Matches output lines that do not explain a failure: the usage hints of fencing.py, and a prefix
- * from ha_log.sh with no message after it.
+ * Matches the lines of a fence agent's output that do not explain a failure. These are usage hints
+ * (from fencing.py), and log prefixes with no message (from ha_log.sh).
  */
 const UNINFORMATIVE_LINE = /^Please use '-h' for usage$|^Parse error: Ignoring|:$/;
 

@@ -157,8 +157,9 @@ export class LinkSocket {
 }
 
 /**
- * Builds a BPF program that accepts only these senders. It compares only the last 32 bits of an
- * IPv6 address, which is enough against a flood; the filter does not authenticate.
+ * Builds a BPF socket filter that accepts packets only from these addresses. It compares only the
+ * last 32 bits of an IPv6 address. That is enough, because the filter limits floods and is not
+ * meant for authentication.
  */
 function sentBy(senders: readonly string[]): readonly BpfInstruction[] {
   const [SOURCE, SOURCE_IPV6] = [12, 8 + 12];

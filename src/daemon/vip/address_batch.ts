@@ -137,7 +137,10 @@ export class VipAddressChangeBatch {
     }
   }
 
-  /** Returns the cached interfaces. A failed read is not cached. */
+  /**
+   * Returns the host's network interfaces, from the cache if possible. A failed read is retried on
+   * the next call.
+   */
   #readBeforeAdding(): Result<NetworkInterfaces, SystemError> {
     if (!this.#beforeAdding?.ok) this.#beforeAdding = readNetworkInterfaces();
     return this.#beforeAdding;

@@ -11,11 +11,14 @@ export type ArbiterVoteState =
   & DiscriminatedUnionOnKind<{
     /** The last owner has released the vote. */
     free: null;
-    /** Node `by` has the vote. `lease` is the ID of its lease in the store. */
+    /**
+     * The node `by` has the arbiter's vote. `lease` is the ID of the etcd lease under which it has
+     * the vote.
+     */
     held: { by: string; lease: string };
     /**
-     * No node has the vote, because its etcd lease expired or its record was deleted. `last`
-     * describes the previous owner, and is null if there never was one.
+     * No node has the arbiter's vote, because the vote's record in etcd expired or was deleted.
+     * `last` describes the previous owner of the vote, or is null if there was none.
      */
     none: { last: { readonly by: string; readonly ttl: Millis } | null };
   }>;
@@ -25,12 +28,11 @@ export type ArbiterRequest =
   & DiscriminatedUnionOnKind<{
     look: null;
     /**
-     * Acquires the arbiter's vote.
+     * Acquires the arbiter's vote, which is a record in etcd.
      * - `by`: the node that gets the vote.
-     * - `keep`: the time after which the store's lease expires, unless it is renewed.
-     * - `ttl`: how long other nodes must wait after that lease has expired.
-     * - `after`: the expected revision of the vote's record. With any other revision, nothing
-     *   changes.
+     * - `keep`: the lifetime of the record's etcd lease, unless the node renews it.
+     * - `ttl`: how long other nodes must wait to acquire the vote after the etcd lease expires.
+     * - `after`: the revision that the record must have. Otherwise the request has no effect.
      */
     acquire: { by: NodeName; keep: Millis; ttl: Millis; after: string };
     /** Renews the lease, then checks that the vote's record still has this lease and revision. */
@@ -45,14 +47,17 @@ export type ArbiterResponse =
    * request was sent.
    */
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
-  /** The current record, returned after a read, a release or a request that had no effect. */
+  /**
+   * The current state of the arbiter's vote. This is the response to a read, to a release, and to
+   * any request that had no effect.
+   */
   | { readonly kind: "found"; readonly record: ArbiterVoteState }
   /** The arbiter (etcd) did not respond, or its response was ambiguous. */
   | { readonly kind: "failed"; readonly why: string };
 
 /**
- * The daemon's client for a consensus store. Responses are linearizable, and the promise never
- * rejects.
+ * The daemon's client for the arbiter (etcd). Responses are linearizable. `ask` reports a failure
+ * in its response, and never rejects.
  */
 export interface ArbiterClient {
   ask(request: ArbiterRequest): Promise<ArbiterResponse>;

@@ -39,9 +39,9 @@ interface Duplicates {
 export class SplitBrainRecorder {
   readonly #open = new Map<UnitName, { nodes: readonly NodeName[]; began: Instant }>();
   /**
-   * The number of promoted instances that each clone may have. If the configuration lowers this
-   * limit, the old limit is kept until the extra instances are demoted. They would otherwise be
-   * recorded as a split brain.
+   * For each clone, the maximum number of promoted instances. After a configuration change lowers
+   * this limit, the old value applies until the extra instances are demoted. This keeps them from
+   * being recorded as a split brain.
    */
   readonly #promotedMax = new Map<UnitName, number>();
 

@@ -1,6 +1,6 @@
 /**
- * Tracks the actions that the DC has dispatched to nodes during its epoch. A dispatched action is
- * called an order. It is tracked until its node has reported the result.
+ * Tracks each action that the DC has sent to a node, until that node reports the result. The code
+ * calls such an action an "order". Only the actions of the DC's current epoch are tracked.
  */
 import {
   compareEpochs,
@@ -89,8 +89,8 @@ export class InFlightActions {
       if (entry.node !== node) continue;
       const seen = resources[entry.order.resource]?.instruction ?? null;
       if (seen === null) {
-        // If the resource was removed from the configuration, the node stops reporting it once it
-        // has stopped. No report will then show the action's result, so end the action here.
+        // A node omits a deleted resource from its report once that resource has stopped. The
+        // action's result would then never arrive, so stop tracking the action here.
         const isGone = resources[entry.order.resource] === undefined;
         const isStop = entry.order.action === "stop";
         if (isStop ? isGone || entry.acknowledged : isGone && entry.acknowledged) this.#end(key);

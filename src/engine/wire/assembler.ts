@@ -59,8 +59,8 @@ export class FragmentAssembler {
   }
 
   /**
-   * Returns the sequence numbers of the lost fragments of the latest incomplete message, so that
-   * they can be requested again. Returns an empty list if no message is incomplete. Returns null if
+   * Returns the sequence numbers of the fragments to request again. Only the latest incomplete
+   * message is considered. The list is empty if there is nothing to request. The result is null if
    * the missing fragments may still be in transit.
    * @param highest the highest sequence number received.
    */
@@ -78,7 +78,10 @@ export class FragmentAssembler {
     return lost.length === 0 ? null : lost;
   }
 
-  /** The missing sequence numbers of the message that begins at `from`. */
+  /**
+   * Returns the sequence numbers of a message's missing fragments. `from` is the sequence number of
+   * the message's first fragment.
+   */
   missing(from: number): readonly number[] {
     const begun = [...this.#pending.values()].find((pending) => pending.from === from);
     return begun === undefined ? [from] : missingOf(begun, begun.parts);

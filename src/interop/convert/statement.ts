@@ -41,7 +41,10 @@ export class StatementConversionTracker {
   readonly #changes = new Map<SourceStatement, readonly string[]>();
   readonly #files = new Set<string>();
 
-  /** Registers statements. Every parser must call this for all statements that it reads. */
+  /**
+   * Registers the statements of an input file. Each parser must register every statement that it
+   * reads, so that unconverted statements can be found.
+   */
   enter(...statements: readonly SourceStatement[]): void {
     for (const statement of statements) {
       this.#fates.set(statement, new Set());

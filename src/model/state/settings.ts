@@ -30,14 +30,16 @@ export const buildRuntimeSettingSchema = (
     value: v.nullable(text),
     stamp: v.object({
       /**
-       * The setting's version, from a hybrid logical clock. It is higher than every counter that
-       * the writing node had seen. It is also no lower than that node's wall-clock time in seconds.
+       * The setting's version, from a hybrid logical clock. A node that writes a setting uses the
+       * highest version that it knows plus one. If its wall-clock time in seconds is higher, it
+       * uses that time instead.
        */
       counter,
       by: castSchemaType<NodeName>(name),
     }),
     /**
-     * The user who ran the command that wrote the setting. Absent if unknown, or if no user did.
+     * The user whose command wrote the setting. Absent if the user is unknown, or if hb wrote the
+     * setting itself.
      */
     user: v.optional(name),
   });
@@ -109,8 +111,8 @@ export function errorIfRuntimeSettingsTooLarge(settings: RuntimeSettingsByKey): 
 }
 
 /**
- * Filters saved settings to those that are valid on the wire and fit the size limit, preferring the
- * latest.
+ * Removes the saved runtime settings that peers would reject as invalid. If the rest exceed the
+ * size limit, the oldest are removed too.
  */
 export function dropInvalidOrExcessSettings(saved: RuntimeSettingsByKey): RuntimeSettingsByKey {
   const entries = Object.entries(saved).filter(isValidOnWire);

@@ -35,8 +35,8 @@ export class NotificationChecker {
       return;
     }
     if (!NOTIFIED_ACTIONS.some((one) => one === action)) return;
-    // An operation that the node started itself, without an order from the DC, has no
-    // notifications.
+    // Only operations that the DC dispatched have notifications. An operation that the node began
+    // on its own has no `notify_` meta attributes.
     const ordered = Object.keys(meta).some((each) => each.startsWith("notify_"));
     if (outcome === null) {
       if (ordered && action !== "start" && !this.#pre.has(key(action))) {
@@ -56,8 +56,9 @@ export class NotificationChecker {
   }
 
   /**
-   * Lists the operations that finished after `since` and still lack a post-notification. It skips
-   * the members of a partly started group, because those get no notifications.
+   * Lists the operations that finished after `since` and have had no "post" notification yet. The
+   * members of a partly started group get no notifications, so they are skipped (`isWhole` returns
+   * false).
    */
   missing(since: Instant, isWhole: (id: ResourceId, name: NodeName) => boolean): readonly string[] {
     return [...this.#awaitingPost].filter(([, { name, id, at }]) => at > since && isWhole(id, name))

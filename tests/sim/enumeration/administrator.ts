@@ -72,8 +72,8 @@ export class Administrator {
   }
 
   /**
-   * The node on which the administrator runs commands: the last connected one, because it is seldom
-   * the DC.
+   * The node on which the administrator runs commands. The last connected node is chosen, because
+   * it is seldom the DC. Witnesses are avoided.
    */
   get node(): NodeName {
     const { connected, runners } = this.site;
@@ -94,7 +94,8 @@ export class Administrator {
   }
 
   /**
-   * Runs a command on node `at`. Returns true if it succeeded without a warning about a full disk.
+   * Runs a command on the node `at`. Returns true if it succeeded. A command that returns a warning
+   * while a node's disk is full counts as failed, because the change may not be saved.
    */
   submit(request: AdminOrAgentRequest, at: NodeName = this.node): boolean {
     const { site, site: { cluster } } = this;

@@ -20,8 +20,8 @@ const members = (rig: Rig): readonly NodeName[] =>
   engineOf(rig, n1).snapshot(rig.now).nodes.map(({ name }) => name);
 
 /**
- * Runs a command on n1 and matches its output against `pattern`. `host` scripts the replies of the
- * SSH destination; without it, SSH fails.
+ * Runs an hb command on n1, and asserts that its output matches `pattern`. If the command uses SSH,
+ * `host` provides the remote host's replies. Without `host`, the SSH connection fails.
  */
 async function expect(rig: Rig, line: string, pattern: RegExp, host?: ShellReplies): Promise<void> {
   const output = await hb(rig, n1, line, {

@@ -77,8 +77,9 @@ function unsafeHeartbeatGap(
 ): Millis | null {
   const { names, lease, isAlone } = membership;
   const gap = millisBetween(lastKeepaliveAt, now);
-  // If all peers are off, only a peer that boots can take over. A booting peer waits for initdead
-  // instead of deadtime, so this node can safely be silent for longer.
+  // If all peers are off, a peer must boot before it can take over. It then waits for `initdead`
+  // (the startup timeout) instead of `deadtime`. A longer gap between this node's heartbeats is
+  // therefore safe.
   const limit = isAlone ? config.initdead * LEASE_FRACTION : lease;
   return names.length > 0 && gap > limit ? gap : null;
 }

@@ -44,10 +44,10 @@ export function assignGroupMembersToNodes(
 }
 
 /**
- * Transfers a group's colocations to its members:
- * - If the group is placed relative to another resource, the colocation goes to the first member.
- *   The other members follow that one.
- * - If another resource is placed relative to the group, it goes to the last member.
+ * Copies a group's colocations to its members:
+ * - If the group depends on another resource, the first member gets the colocation. The other
+ *   members follow the first.
+ * - If another resource depends on the group, the last member gets the colocation.
  */
 function moveColocationsToMembers(group: Group): void {
   const [first, ...others] = group.children;

@@ -58,8 +58,8 @@ function scoresOf(
     );
     if (!isMeant) continue;
     const score = ruleScore(working, where.score, node);
-    // As in Pacemaker, an `or` rule adds the node's initial score to the rule's score. An offline
-    // node therefore stays at -INFINITY.
+    // Pacemaker has a quirk: the score of an `or` rule includes the score that the node has without
+    // constraints. An offline node therefore gets -INFINITY from such a rule.
     const own = where.rule.kind === "any" ? nodeScoreWithoutConstraints(node) : 0;
     scores.set(node.index, addScores(own, score));
   }
@@ -127,8 +127,9 @@ export function applyLocationScores(working: WorkingSet): void {
 }
 
 /**
- * Adds a location constraint's scores to a resource and its children. If `scored` is false, a score
- * of 0 is used instead. This applies to a group's later members, which follow its first member.
+ * Adds a location constraint's scores to a resource and its children. If `scored` is false, every
+ * score counts as 0. It is false for the members of a colocated group after the first, because the
+ * first member chooses the node.
  */
 function applyLocation(
   working: WorkingSet,

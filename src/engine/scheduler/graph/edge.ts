@@ -34,8 +34,8 @@ export function addOrderingEdgeBetweenActions(
 }
 
 /**
- * Returns the combined `ORDERING_FLAGS` of all edges from `first` to `then`. It uses the flags that
- * each edge had when it was created.
+ * Returns the bitwise OR of the `ORDERING_FLAGS` of all edges from `first` to `then`. Changes to an
+ * edge's flags after its creation are ignored.
  */
 function kindsBetween(first: GraphAction, then: GraphAction): number {
   if (first.after.length <= MAX_UNINDEXED_EDGES) return kindsAmong(first.after, then);

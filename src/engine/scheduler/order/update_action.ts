@@ -41,8 +41,8 @@ export function updateActionForOrderings(s: ActionFlagPropagator, then: GraphAct
     const seenThen = s.stateOf(then);
     if (edge.seenFirst === seenFirst && edge.seenThen === seenThen && !counts) continue;
     const now = updateOne(s, edge, then);
-    // Record the versions that both actions had before the update. If the update changed either
-    // action, its version now differs, so the edge is evaluated again.
+    // Remember each action's change counter from before the update. If the update changed an
+    // action, its counter no longer matches, so this edge will be evaluated again.
     edge.seenFirst = seenFirst;
     edge.seenThen = seenThen;
     changed = (changed & ~ORDERING_SIDE_CHANGED_BITS.first) | now;

@@ -95,8 +95,8 @@ class SourceReader implements PreprocessedKeepalivedConf {
     }
     const column = joined.search(/\S|$/) + shift + 1;
     const columnOf = () => column;
-    // The expansion of a `$NAME` may itself start with an `@host` condition or define another
-    // `$NAME`.
+    // In keepalived.conf, a `$NAME` may expand to an `@host` condition or to another `$NAME`
+    // definition. Preprocess such lines again.
     for (const each of filled.split("\n")) {
       if (/^\s*[@$]/.test(each) && depth < MAX_DEPTH) this.read(each, line, depth + 1);
       else this.#add({ line, text: each, columnOf });

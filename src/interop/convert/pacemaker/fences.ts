@@ -179,9 +179,9 @@ function parentIdsOf(
 }
 
 /**
- * Returns the names of the fence agent parameters that select one fixed plug (the outlet or virtual
- * machine to switch). cluster-glue plugins have none, because their `port` is an ordinary
- * parameter.
+ * Returns the names of the agent's parameters that select the outlet or virtual machine to switch
+ * off. The list is empty for a cluster-glue plugin, because its `port` parameter does not select a
+ * target.
  */
 export const fencePlugParamNames = (agent: string): readonly string[] =>
   agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
@@ -343,7 +343,10 @@ function restrictToTargets(value: TomlValue | null, targets: readonly string[]):
   return its.length === 0 ? null : Object.fromEntries(its);
 }
 
-/** Returns the fence device parameters that become the `nodes` key of [[fence]]. */
+/**
+ * Returns the names of the fence device parameters that specify which nodes it fences. They are
+ * converted to the `nodes` key of [[fence]].
+ */
 const targetParams = (
   agent: string,
 ): readonly string[] => [...fencePlugParamNames(agent), "pcmk_host_list", "pcmk_host_map"];
@@ -369,8 +372,8 @@ function writeNodes(
 }
 
 /**
- * Returns the nodes that may use the fence device according to its location constraints. Returns
- * null if the constraints ban no node or every node.
+ * Returns the nodes that the location constraints allow to run the fence device. Returns null if
+ * the constraints allow all nodes, or none.
  */
 function usersOf(
   configuration: CibConversionTracker,

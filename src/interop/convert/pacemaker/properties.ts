@@ -80,7 +80,10 @@ export function tomlPathOfProperty(name: string): readonly string[] | null {
   return [header.slice(1, -1), ...key.split(".")];
 }
 
-/** The properties that a cluster.toml sets, by their names in Pacemaker 2. */
+/**
+ * Returns the Pacemaker cluster properties that correspond to the keys in a cluster.toml. The
+ * property names are those of Pacemaker 2.
+ */
 export const pacemakerPropertiesInToml = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.keys(CARRIED).flatMap((name) => {
@@ -144,8 +147,8 @@ const WATCHDOG_PROPERTIES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Converts the cluster properties. Returns the watchdog properties, which are converted with the
- * fence devices.
+ * Converts Pacemaker's cluster properties, except those for watchdog fencing. It returns the
+ * watchdog properties, so that the caller can convert them with the fence devices.
  */
 export function convertClusterProperties(
   configuration: CibConversionTracker,

@@ -157,9 +157,9 @@ function downtimeOf(
   );
   if (!hasStarted) return null;
   const { length, after, began } = outage;
-  // The measured downtime may be inexact. After a node was declared dead, it is an upper bound,
-  // because that node may have kept serving. After a resource failure, it is a lower bound, because
-  // the failure began before hb detected it.
+  // The measured downtime may be inexact. If a node was declared dead, the real downtime may be
+  // shorter, because that node may have kept serving. If a resource failed, the real downtime is
+  // longer, because the failure began before hb detected it.
   const bound = began.kind === "peerDead"
     ? "up to "
     : began.kind === "operation" && !began.good

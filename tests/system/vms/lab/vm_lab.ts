@@ -1,7 +1,8 @@
 /**
- * Guests with their own kernels, on two switches in a private network namespace. The namespace is
- * their gateway, 192.168.1.254, and runs the clients. Each guest has a watchdog, an empty private
- * disk (/dev/vdb) and an empty shared disk (/dev/vdc).
+ * A test lab of virtual machines (guests), connected to two switches in a private network
+ * namespace. The test clients run in that namespace, which is also the guests' gateway
+ * (192.168.1.254). Each guest has a watchdog, an empty private disk (/dev/vdb) and an empty shared
+ * disk (/dev/vdc).
  */
 import {
   type LabCommandResult,

@@ -22,9 +22,9 @@ const IDLE = cluster("n1:", "n2:");
 const MOVING = cluster("n1 standby: vip nginx", "n2:");
 
 /**
- * Runs the planner's final safety check on `actions`, and returns the ids of the actions that it
- * keeps. It asserts that the check finds the plan unsafe, and that `planViolations` reports one
- * violation.
+ * Passes an unsafe list of actions through the planner's final safety check. Returns the ids of the
+ * actions that remain. Asserts that the check blocks the plan as unsafe, and that exactly one
+ * violation is reported.
  */
 function remaining(actions: readonly PlannedAction[], input: ScheduleInput): readonly string[] {
   const plan = { actions, fences: [], blocked: [], placements: [] };

@@ -65,7 +65,7 @@ function probesByDependent(input: ScheduleInput): ReadonlyMap<string, readonly P
   return found;
 }
 
-/** The unfinished probes that may find the unit running. */
+/** Returns the unfinished probes that may find this resource, group or clone running. */
 function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Probe[] {
   return members.flatMap(({ id }) => {
     const isFound = input.nodes.map((node) => resourceStatusOn(node, { id }))
