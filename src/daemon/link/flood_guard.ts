@@ -1,7 +1,7 @@
 /**
  * Detects a flood of datagrams from outside the cluster, and tracks the addresses of the peers.
  *
- * A process can read tens of thousands of datagrams per second, but a network can deliver a hundred
+ * A process can read about ten thousand datagrams per second, but a network can deliver a hundred
  * times as many. The kernel drops the excess at random, including heartbeats, so a live peer would
  * be declared dead. During a flood, a socket filter therefore accepts only the configured peers and
  * hosts that have sent a valid datagram before.
