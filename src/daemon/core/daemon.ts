@@ -535,8 +535,8 @@ export class Daemon {
     this.#links.close();
     this.#lease.close();
     this.#services.close(code !== 1);
-    // Wait for the notify scripts only after the line above has disarmed the watchdog, if that is
-    // safe. Otherwise a slow script could let the watchdog reset the host.
+    // Wait for the notify scripts only after closing the services, which normally disarms the
+    // watchdog. Otherwise a slow script could let the watchdog reset the host.
     await this.#notifier.close();
     this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);
