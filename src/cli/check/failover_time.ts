@@ -85,8 +85,8 @@ const WIDTH = 28;
 function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[] {
   const { arbiter, deadtime, keepalive } = config;
   const fence = isFencingEnabled(config.fencing) ? [fenceStep(config, measured.fence)] : [];
-  // Another node can get the arbiter's vote after at most 1.5 times the arbiter's TTL. etcd expires
-  // the dead node's etcd lease after half a TTL. The other node then waits one more TTL.
+  // Another node gets the arbiter's vote within 1.5 times the arbiter's `ttl`. First, etcd expires
+  // the dead node's etcd lease after half of `ttl`. The other node then waits for a full `ttl`.
   const vote = arbiter === null ? 0 : arbiter.ttl * 1.5;
   return [
     {
@@ -154,7 +154,10 @@ interface Measured {
   /** The time from declaring the node dead to dispatching the first action. */
   readonly decision: Millis | null;
   readonly fence: Millis | null;
-  /** The duration of the last successful operation, keyed by action and resource. */
+  /**
+   * The duration of the most recent successful run of each operation. The key is the action
+   * followed by the resource ID.
+   */
   readonly starts: ReadonlyMap<`${string} ${ResourceId}`, Millis>;
 }
 

@@ -85,8 +85,8 @@ function pruneSources(
 }
 
 /**
- * Returns one cycle among the edges that `pruneAcyclic` has left. Each of those edges has a
- * successor, so any walk ends in a cycle.
+ * Returns one cycle of the graph. `steps` must be the result of `pruneAcyclic`. Every edge then has
+ * a successor, so following the edges always leads to a cycle.
  */
 function findLoop(steps: readonly OrderEdge[]): readonly OrderEdge[] {
   const next = new Map<string, OrderEdge>();

@@ -1,4 +1,7 @@
-/** Sends SIGCONT to a service. After SIGSTOP it would ignore its stop command until a timeout. */
+/**
+ * Resumes a suspended service with SIGCONT. A service that has received SIGSTOP would otherwise
+ * ignore its stop command until the command times out.
+ */
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import { fullSystemdUnitName, isInProcessAgent } from "../../model/mod.ts";
 import { PROCESS_TREE_ID_VARIABLE } from "../../host/process/kill.ts";

@@ -9,7 +9,7 @@
  * before it handles queued inputs or sends anything. If the pause fell between a step and its
  * effects, the engine is woken, and only the effects that are still valid are executed.
  *
- * A late wake includes the datagrams that are queued in the kernel. So the engine sees its peers'
+ * If the timer is late, the engine gets the datagrams queued in the kernel. So it sees its peers'
  * heartbeats before it evaluates their timeouts and its own lease.
  */
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
@@ -87,8 +87,8 @@ export interface EngineEffectHandlers {
   /** Saves the state. Resolves to null once it is on disk, or to the error. */
   persist(state: SavedState): Promise<string | null>;
   /**
-   * The saved state records which offline nodes are safely down and need no fencing. Returns true
-   * if the next daemon process would trust those records.
+   * Returns true if the next daemon process would trust this node's saved list of offline nodes
+   * that need no fencing.
    */
   keepsEntries(): boolean;
   /**
@@ -226,9 +226,9 @@ export class Driver {
   }
 
   /**
-   * Asks the engine whether this node may restore or announce the resource's virtual IPs. If the
-   * engine's timer is overdue, the engine runs first, so that its answer reflects the queued
-   * heartbeats.
+   * Returns true if this node may restore the resource's virtual IPs or send gratuitous ARP for
+   * them. If the engine's timer is overdue, the engine first processes the queued heartbeats, so
+   * that the answer is current.
    */
   mayClaimAddress(id: ResourceId): boolean {
     if (this.#isTurning || this.#isOver) return false;
@@ -406,8 +406,8 @@ export class Driver {
   }
 
   /**
-   * Returns true if this process was paused after the engine last ran. The engine must then run
-   * again before any more of its effects are executed.
+   * Returns true if this process has been paused since the engine last ran. The engine's remaining
+   * I/O requests may then be outdated, so the engine must run again before they are executed.
    */
   #isStale(): boolean {
     const now = this.handlers.now();

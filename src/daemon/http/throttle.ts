@@ -6,8 +6,8 @@ export class BlockingRateLimiter {
   readonly #apart: Millis;
   readonly #burst: Millis;
   /**
-   * The time slot that was given to the most recent call. Consecutive slots are at least 1 /
-   * `perSecond` seconds apart.
+   * The time slot of the most recent call. A call waits until its slot. Slots are spaced evenly to
+   * enforce the rate limit.
    */
   #next: Instant | null = null;
 

@@ -83,12 +83,13 @@ export class Leadership {
    */
   absences: UnreachableNodeEvidenceTracker;
   /**
-   * The unreachable nodes whose changes the DC is sure to know. A node is added once its lease has
-   * expired and the DC has then received current reports from a quorum. Those reports contain every
-   * change that was acknowledged while the node was a member.
+   * The unreachable nodes for which the DC has received every acknowledged change to the replicated
+   * state. A node is added after two steps: its lease expires, and then a quorum of nodes has
+   * current reports at the DC. Together, those reports contain every change that was acknowledged
+   * while the node was a member.
    */
   #readSince: ReadonlySet<NodeName> = new Set();
-  /** This node cannot install the latest configuration revision. */
+  /** True if this node cannot install the latest revision of cluster.toml. */
   lacksRevision = false;
   readonly missing: OverduePeerReportDetector;
 
@@ -309,9 +310,9 @@ export class Leadership {
     const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||
       (this.coordinating.hasQuorum && this.membership.hasQuorumLease(now));
-    // Track the lease expiry of unreachable nodes, except while the DC lacks the votes and keeps
-    // quorum only through its own lease. In that state, it must not conclude that they have stopped
-    // their resources.
+    // Track when the leases of unreachable nodes expire. There is one exception: a DC that has lost
+    // its majority keeps quorum until its own lease expires. During that time, it must not assume
+    // that unreachable nodes have stopped their resources.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
     this.#noteQuorumRead(following, now);
@@ -320,9 +321,10 @@ export class Leadership {
   }
 
   /**
-   * Updates the set of unreachable nodes whose changes the DC is sure to know. A node qualifies
-   * once the DC has current reports from a quorum after the node's lease has expired. Each report
-   * includes the sender's replicated state, so together they contain every acknowledged change.
+   * Records the unreachable nodes for which the DC has received every acknowledged change to the
+   * replicated state. The node's lease must expire first. The DC then needs current reports from a
+   * quorum. Each report includes its sender's replicated state, so together they contain every
+   * acknowledged change.
    */
   #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
     const { membership, reports } = this;
@@ -393,8 +395,8 @@ export class Leadership {
   }
 
   /**
-   * Forgets which unreachable nodes are known to have lost their leases. Call it when the quorum
-   * configuration changes, because that knowledge was based on the old vote counts.
+   * Clears the record of which unreachable nodes have lost their leases. Call it when the quorum
+   * configuration changes, because the record was based on the old vote counts.
    */
   resetAbsences(): void {
     this.absences.clear();

@@ -55,8 +55,8 @@ export function peerLeaseEnd(
 }
 
 /**
- * In a two-node cluster, whether the peer may be running and about to take over, because it does
- * not receive this node's heartbeats.
+ * Returns true if the peer in a two-node cluster may be about to take over. This risk exists if the
+ * peer may be running but does not receive this node's heartbeats.
  */
 export function peerMayTakeOver(
   peer: Peer,
@@ -66,16 +66,17 @@ export function peerMayTakeOver(
   if (peer.kind === "unseen") return !isPeerOffline(peer) && now > inheritedUntil;
   if (peer.kind !== "alive") return false;
   const echoedSentAt = peerTakeoverTimerStart(peer);
-  // A silent peer may simply be off, so silence does not indicate a takeover. The danger is a peer
-  // that keeps sending but acknowledges nothing new. It is running, but does not receive this
-  // node's heartbeats.
+  // A peer that sends no heartbeats may be powered off, so that alone does not indicate a takeover.
+  // The danger is a peer that still sends heartbeats but acknowledges no new message. Such a peer
+  // is running and cannot receive from this node.
   const isOneWay = millisBetween(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
   return isOneWay && millisBetween(echoedSentAt, now) > lease;
 }
 
 /**
- * The fraction of a lease after which a link counts as one-way. The peer must have kept sending for
- * that long without acknowledging any new message of this node.
+ * The threshold for detecting a one-way link, as a fraction of the lease duration. A link is
+ * one-way if the peer sends heartbeats for this long without acknowledging any new message from
+ * this node.
  */
 const ONE_WAY_FRACTION = 2 / 3;
 
@@ -109,7 +110,8 @@ export interface VotesWithExpiryTime {
 }
 
 /**
- * The time until which the grants add up to more than half of `total` votes. Null if they never do.
+ * Returns the time until which the unexpired votes in `grants` are more than half of `total`.
+ * Returns null if all of them together are not a majority.
  */
 export function majorityLeaseEndOf(
   grants: readonly VotesWithExpiryTime[],

@@ -42,9 +42,9 @@ interface LocalStopState {
   /** Selects the resources that keep running while this node stops all others. */
   readonly keeps: ResourcePredicate;
   /**
-   * Selects the resources that may keep running as long as this node has its lease. Until the lease
-   * is lost, the stops of the other resources have no deadline. Absent if the node already had no
-   * lease when the stops began.
+   * Selects the resources that may keep running while this node has its lease. All other resources
+   * are stopped, but with no deadline as long as the lease lasts. Absent if the node had no lease
+   * when it began to stop resources.
    */
   readonly keepsWithLease?: () => ResourcePredicate;
 }
@@ -59,8 +59,8 @@ export class NodeLifecycle {
     | null = null;
   #leaving = false;
   /**
-   * When this node began to wait for its peers during a shutdown, or null if it is not waiting. The
-   * peers must acknowledge which resources the node leaves running.
+   * During a shutdown, this node waits for its peers to acknowledge which resources it leaves
+   * running. This is the time at which that wait began, or null if the node is not waiting.
    */
   #awaitsPeersSince: Instant | null = null;
   #hadLease = false;
@@ -143,8 +143,8 @@ export class NodeLifecycle {
   }
 
   /**
-   * Stops the resources that still run from before this node was fenced, so that unfencing does not
-   * give them access to the storage again.
+   * Stops the resources that have kept running since before this node was fenced. Unfencing would
+   * otherwise give them access to the storage again.
    */
   stopBeforeUnfencing(now: Instant): readonly Event[] {
     const isReady = this.#localStop === null && !this.executor.isProbing;
@@ -204,8 +204,8 @@ export class NodeLifecycle {
     now: Instant,
   ): readonly Event[] {
     if (this.#localStop !== null || this.mayRun(config, now)) return [];
-    // A daemon that has just started and is still probing has no lease yet. Give it half a
-    // heartbeat interval to obtain one before stopping resources.
+    // A daemon that has just started and is still probing resources has had no time to obtain a
+    // lease. Wait for half a heartbeat interval before stopping the resources.
     if (this.executor.isProbing && this.membership.listening(now) < config.keepalive / 2) return [];
     const keeps = config.noQuorum === "demote"
       ? this.#keptWhenDemoting(units)

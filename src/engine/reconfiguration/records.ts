@@ -130,7 +130,10 @@ const LOADED_RECORD_SCHEMA = v.object({
    * it can differ from `revision.digest`, which may still use the old key.
    */
   digest: LENGTH_LIMITED_NAME_SCHEMA,
-  /** True if the revision is uncommitted and the node may propose it. */
+  /**
+   * True if the loaded revision of cluster.toml is not committed yet, and the node may propose it
+   * to the cluster.
+   */
   mayPropose: v.boolean(),
 });
 export interface LoadedConfigRevisionRecord extends Infer<typeof LOADED_RECORD_SCHEMA> {}
@@ -148,8 +151,8 @@ function perNode<Value>(
 }
 
 /**
- * The replicated values that hold each node's vote, installation result and loaded revision. Each
- * node writes only its own.
+ * Three replicated values per node: its Paxos vote, the result of installing a cluster.toml
+ * revision, and the revision that it has loaded. A node writes only its own values.
  */
 export const paxosVoteRegisterOf = perNode<ConfigChangePaxosVote>("vote", VOTE_SCHEMA);
 export const configInstallResultRegisterOf = perNode<ConfigInstallResultRecord>(

@@ -37,8 +37,8 @@ export class OutdatedTwoNodePeerTracker {
   }
 
   /**
-   * The peer that was offline when the cluster gained a third vote and may still use the two-node
-   * configuration, or null.
+   * The peer that may still use the old two-node configuration, or null. Such a peer was offline
+   * when a third vote was added to the cluster.
    */
   get outdated(): NodeName | null {
     const { settings, parts: { self, change: { active: { config, order } } } } = this.replica;

@@ -50,7 +50,10 @@ export const setPendingMove: RuntimeSettingUpdater<[unit: UnitName, to: NodeName
 export const clearPendingMove: RuntimeSettingUpdater<[unit: UnitName]> = (settings, unit, ...now) =>
   RUNTIME_SETTING_KINDS.move.write(settings, [unit], null, ...now);
 
-/** Requests a cleanup. Null stands for all resources or all nodes. */
+/**
+ * Records a request to clear fail counts. If `resources` is null, it applies to all resources. If
+ * `node` is null, it applies to all nodes.
+ */
 export const setPendingCleanup: RuntimeSettingUpdater<
   [resources: readonly ResourceId[] | null, node: NodeName | null]
 > = (settings, resources, node, ...now) =>

@@ -19,8 +19,8 @@ export interface WrongNodeFencingRisk {
   readonly device: FenceDeviceName;
   readonly target: NodeName;
   /**
-   * The plug that refers to the wrong node. Null if the device is a management controller (BMC),
-   * which has no plugs.
+   * The plug (power outlet) that would switch off the wrong node. Null if the fence device is a
+   * management controller (BMC), which has no plugs.
    */
   readonly plug: string | null;
   /** A node that may be powered off instead of `target`. */

@@ -64,7 +64,7 @@ export const OPERATION_PROMOTION_ROLE_SCHEMA = v.picklist(["promoted", "unpromot
 /** The role that an operation applies to, or null if it does not depend on the role. */
 export type OperationPromotionRole = Infer<typeof OPERATION_PROMOTION_ROLE_SCHEMA> | null;
 
-/** The schema of one finished operation in the history that administrators read. */
+/** The schema of one finished operation in a resource's operation history. */
 export const operationHistoryEntrySchema = (
   { sentence, number, duration, addedLater }: WireOrSavedFieldSchemas,
 ) =>
@@ -87,8 +87,9 @@ export const operationHistoryEntrySchema = (
      */
     notExecuted: v.optional(v.boolean()),
     /**
-     * The health check's interval, present only if this entry records a failed health check. Such a
-     * failure counts as a monitor failure, so the entry's `interval` is that of the monitor.
+     * The interval of the health check. Present only if this entry records a failed health check.
+     * hb records that as a failed monitor, so the `interval` field holds the monitor's interval
+     * instead.
      */
     checkInterval: v.optional(duration),
   });
@@ -166,8 +167,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    */
   retry: v.optional(FAILED_RESOURCE_RETRY_STATUS_SCHEMA),
   /**
-   * Present if hb's view of the resource may be outdated, because an administrator may have started
-   * or stopped it by hand. The value is explained in `engine/node/resources/manual_control.ts`.
+   * Present if an administrator may have started or stopped the resource manually, so that the
+   * reported state may be outdated. `engine/node/resources/manual_control.ts` explains the value.
    */
   manualControl: v.optional(LENGTH_LIMITED_NAME_SCHEMA),
 });

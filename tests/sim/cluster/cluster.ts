@@ -86,8 +86,8 @@ export class SimulatedCluster {
   readonly #agents = new SimulatedAgents(this);
   readonly #queue = new EventQueue();
   /**
-   * The end of the current window for detecting message storms, and the event count at the window's
-   * start.
+   * The current time window for detecting message storms. `until` is the end of the window, and
+   * `events` is the total event count at its start.
    */
   #window = { until: asInstant(0), events: 0 };
   readonly #random: Random;
@@ -249,8 +249,9 @@ export class SimulatedCluster {
   }
 
   /**
-   * Freezes a host. The clock of a paused virtual machine stops, and that of a suspended host keeps
-   * running.
+   * Freezes a host.
+   * @param clock "stands" stops the host's clock, as in a paused virtual machine. "goes on" keeps
+   * it running, as in a suspended host.
    */
   freeze(name: NodeName, clock: "stands" | "goes on"): void {
     const host = this.host(name);

@@ -1,6 +1,6 @@
 /**
- * Enumerates every pair of a permanent network fault and one further event, for each cluster type
- * in the guarantee table of docs/operate/split-brain.md.
+ * Generates test cases that combine a permanent network fault with one later event. It covers every
+ * combination for each cluster type in the guarantee table of docs/operate/split-brain.md.
  */
 import type { ClusterConfig, NodeName } from "../../../src/model/mod.ts";
 import { parseConfigLines } from "./config.ts";
@@ -72,8 +72,8 @@ const ARBITER = [
   '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]\nttl = "2s"\ntimeout = "400ms"',
 ];
 /**
- * The watchdog's timeout is in whole seconds, so the cluster with a watchdog needs a longer
- * deadtime.
+ * The watchdog's timeout must be a whole number of seconds. 1 s is too long for the usual test
+ * deadtime, so a cluster with a watchdog doubles its deadtime.
  */
 const WATCHDOG = ['[watchdog]\ntimeout = "1s"'];
 

@@ -44,7 +44,8 @@ const FAULTS = {
 export type FaultName = keyof typeof FAULTS;
 
 /**
- * The faults that cannot cause a split brain even without fencing, as long as a majority exists.
+ * The faults that a cluster without fencing survives with no split brain, provided that a majority
+ * of its nodes remains.
  */
 export const FAULTS_SAFE_WITHOUT_FENCING: readonly FaultName[] = [
   "crash",

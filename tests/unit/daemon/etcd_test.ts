@@ -206,7 +206,8 @@ etcdTest(
       );
       const others = [0, 1, 2].filter((index) => index !== leader);
       await Promise.all(others.map((index) => etcd.pause(index)));
-      // The partitioned member remains leader for one election timeout, which is one second.
+      // The other etcd members are paused. The remaining member still considers itself the leader
+      // for one election timeout (1 s).
       for (let nth = 0; nth < 5; nth++) {
         const answer = await cutOff.ask({ id: 3, kind: "renew", lease, revision });
         assertMatch(failureReason(answer), /no response within/);

@@ -49,9 +49,9 @@ export async function runPreflightCommand(
 }
 
 /**
- * Returns the last three lines of output, because configuration tests print the cause before a
- * final summary. Timestamps and PIDs of nginx and HAProxy are removed, so that an unchanged failure
- * does not cause a new report.
+ * Returns the last three lines of output, because configuration tests print the cause just before a
+ * final summary. It removes the timestamps and PIDs that nginx and HAProxy print. Otherwise the
+ * same failure would look new each time and trigger another report.
  */
 const summarize = (output: string): string =>
   output.split("\n")

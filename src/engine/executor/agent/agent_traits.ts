@@ -64,8 +64,8 @@ export function actionTimeoutOf(
 }
 
 /**
- * The timeout of an agent whose meta-data is unknown. It is long, because a stop that is killed too
- * early gets a healthy node fenced.
+ * The action timeout for an agent whose meta-data is unknown. It is long because a stop that times
+ * out counts as failed, which would get a healthy node fenced.
  */
 export const AGENT_TIMEOUT_WITHOUT_METADATA: Millis = 300_000;
 

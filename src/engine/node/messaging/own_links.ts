@@ -54,7 +54,10 @@ export class LocalLinkStateTracker {
     this.#cutOffAt = now;
   }
 
-  /** The time since this node was last partitioned: 0 if it is now, or null if it never was. */
+  /**
+   * The time since this node last had all links down or had no lease. It is 0 while that condition
+   * lasts, and null if it has never occurred.
+   */
   cutOffFor(now: Instant): Millis | null {
     this.#noteCutOff(now);
     return this.#cutOffAt === null ? null : Math.floor(millisBetween(this.#cutOffAt, now));

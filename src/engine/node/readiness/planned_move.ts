@@ -1,4 +1,6 @@
-/** Refuses a command that would move a running resource to a node that is not ready for it. */
+/**
+ * Refuses a command that would move a running resource to a node that may be unable to start it.
+ */
 import type { ClusterState, NodeName, UnitName } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {

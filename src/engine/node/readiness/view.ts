@@ -28,8 +28,8 @@ export interface ResourceStartReadinessStatus {
   readonly failed: readonly ResourceNotVerifiedStartable[];
   readonly inconclusive: readonly ResourceNotVerifiedStartable[];
   /**
-   * The resources, groups and clones that must not run on this node because they are disabled or
-   * banned. Their readiness problems are not listed.
+   * The resources, groups and clones that are disabled, or banned from this node. The status does
+   * not list the problems that would prevent them from starting here.
    */
   readonly excluded: readonly UnitName[];
 }

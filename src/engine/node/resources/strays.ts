@@ -18,9 +18,8 @@ import {
 import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
 
 /**
- * The maximum number of services and addresses that a node reports as outside hb's control. The
- * list is limited because every report repeats it. Omitted entries appear once the listed ones are
- * fixed.
+ * The maximum number of strays that a node lists in its report. The limit keeps reports small.
+ * Further strays are listed once the first ones are fixed.
  */
 const MAX_REPORTED = 16;
 

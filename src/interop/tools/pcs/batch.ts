@@ -197,7 +197,7 @@ export async function runPcsCibPush(
         : refuse(outdated(original ?? file)),
   });
   if (status !== ToolExitStatus.ok) return status;
-  // Update the file's record of which configuration it is based on, so that it can be pushed again.
+  // Record the pushed configuration as the file's new base, so that the file can be pushed again.
   // Many pcs tutorials edit and push the same file repeatedly.
   const problem = await requirePcsToolDependencies(call).writeFile(
     file,

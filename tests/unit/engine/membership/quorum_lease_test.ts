@@ -35,8 +35,8 @@ const dropHeartbeatsTo =
   };
 
 /**
- * The time from a one-way link failure until the lease expires. The last heartbeat that the peers
- * received was sent one keepalive before the failure.
+ * The time from a one-way link failure until the lease expires. The lease counts from the last
+ * delivered heartbeat, which was sent one `keepalive` interval before the failure.
  */
 const ONE_WAY_EXPIRY = LEASE + 1 - KEEPALIVE;
 /**

@@ -44,10 +44,12 @@ function coordinatorComesBack(silence: number): readonly string[] {
 }
 
 /**
- * Plays this scenario on three nodes, and returns any split brains:
+ * Runs this scenario on three nodes (the active node, the DC and a third node), and returns any
+ * split brains:
  * - The third node, and later the DC, stop receiving the active node's heartbeats.
- * - After `silence` ms, the third node receives them again.
- * - At that moment the DC stops hearing the third node, so it keeps that node's outdated report.
+ * - After another `silence` ms, the third node receives them again.
+ * - At that moment the DC stops receiving messages from the third node, so it keeps that node's
+ *   outdated report.
  */
 function memberRegainsActiveNode(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });

@@ -1,4 +1,4 @@
-/** Placement while `ocf:hb:check` has no result yet. */
+/** Tests resource placement while a health check resource (`ocf:hb:check`) has no result yet. */
 import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { asNodeName, asResourceId, STOPPED_RESOURCE_REPORT } from "../../../../src/model/mod.ts";

@@ -63,8 +63,8 @@ export function actionsAwaitingHealthChecks(
     const used = pending.filter((one) => usesCheck(unit, one));
     const targets = new Set(actions.filter(isActivation).map(({ node }) => node));
     const isSingle = unit.clone === null;
-    // If the plan does not start the resource anywhere, assume that it may start on any node. The
-    // start is missing from the plan while the chosen node is still probing the resource.
+    // If the plan does not start the resource anywhere, treat every node as a possible destination.
+    // A plan omits the start while the destination node is still probing the resource.
     const mayBeTarget = (node: NodeName): boolean => targets.size === 0 || targets.has(node);
     return actions.flatMap((action): readonly Wait[] => {
       const awaited = used.find(({ node }) =>
@@ -86,8 +86,8 @@ export function actionsAwaitingHealthChecks(
 }
 
 /**
- * Returns a copy of the scheduler input in which every health check without a result has passed. hb
- * uses it to predict later plans. Returns null if all checks already have a result.
+ * Returns a copy of the scheduler input that treats every pending health check as passed. hb uses
+ * the copy to predict later plans. Returns null if no health check is pending.
  */
 export function assumePendingHealthChecksPass(
   plan: readonly PlannedAction[],
