@@ -32,8 +32,8 @@ import { readTextSync } from "../../host/file/text_file.ts";
  */
 export interface DaemonStateAfterEarlyHeartbeat {
   /**
-   * This daemon's generation number. It is already reserved in the state directory, so no later
-   * daemon reuses it.
+   * This daemon's generation number. The previous daemon has already reserved it in the generation
+   * file on disk.
    */
   readonly generation: number;
   /** When the daemon sent its first heartbeat, which has the sequence number 1. */
