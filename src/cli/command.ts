@@ -42,8 +42,8 @@ export interface Command {
   readonly examples: readonly [Example, ...Example[]];
   readonly options: readonly CommandOption[];
   /**
-   * If set, the arguments after the first operand are passed on unparsed, as `hb tool` needs for
-   * the commands that it emulates.
+   * If set, hb does not parse the arguments after the first operand. `hb tool` uses this to pass
+   * them unchanged to an emulated command.
    */
   readonly verbatim?: true;
   /**
@@ -51,8 +51,8 @@ export interface Command {
    */
   readonly takesScores?: true;
   /**
-   * Runs the command. Returns the exit status, which is an `ExitCode` except for `hb status
-   * --nagios`.
+   * Runs the command and returns its exit status. That is an `ExitCode`, except that `hb status
+   * --nagios` uses the exit codes of Nagios plugins.
    */
   readonly run: (
     given: ParsedArgs,

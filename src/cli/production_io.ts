@@ -79,8 +79,8 @@ export const productionCliIo: UnescapedCliIo = {
   createDraft: createEditableTempFile,
   openRootShell,
   getText: (url) => fetchUrlAsText(url, 5000),
-  // Time out after 500 ms, before TCP retransmits a lost SYN at 1 s. A lost SYN then counts as a
-  // failed connection attempt.
+  // The 500 ms timeout expires before TCP retransmits a lost SYN, which happens after 1 s. A lost
+  // SYN therefore counts as a failed connection attempt.
   answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
   confirm: (question) => process.stdin.isTTY ? globalThis.confirm(question) : null,
   onInterrupt: (act) => {

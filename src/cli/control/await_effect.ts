@@ -53,7 +53,8 @@ const FAST_PATH: Millis = 250;
 /** The progress of a request, as derived from the cluster status. */
 export type ControlRequestProgress =
   /**
-   * Success. The output is `text`, then the elapsed time ("after 0.4 s"), then the notes in `more`.
+   * The request succeeded. The command prints `text`, the elapsed time ("after 0.4 s"), and any
+   * further notes from `more`.
    */
   | { readonly kind: "done"; readonly text: string; readonly more?: readonly string[] }
   /** The request is still in progress. `what` describes what it is waiting for. */
@@ -87,8 +88,8 @@ export function progressIfResourceStateUnknown(
 }
 
 /**
- * A command's result if the local status already gives the answer, such as "web already runs on
- * n1". The command then has nothing to wait for.
+ * The result of a command that has nothing to wait for, because the current status already answers
+ * it. An example is "web already runs on n1".
  */
 interface Conclusion
   extends
@@ -144,8 +145,8 @@ export interface ControlRequestToAwait {
    */
   readonly isLocal?: boolean;
   /**
-   * The resources, groups or clones that the request acts on. The command uses them to fail early.
-   * It stops waiting if the request has not taken effect and no more actions are planned for them.
+   * The resources, groups or clones that the request acts on. If no more actions are planned for
+   * them and the request has had no effect, the command fails without waiting for its timeout.
    */
   readonly affects?: readonly string[];
   /**

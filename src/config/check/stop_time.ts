@@ -4,8 +4,8 @@ import { splitSpaceSeparatedParam } from "../schema/vip_params.ts";
 import type { ConfigValidationContext } from "./checking.ts";
 
 /**
- * The deadtime needed for each virtual IP. Removing a virtual IP takes about 0.5 ms on a busy host,
- * and all removals must finish in a quarter of deadtime.
+ * The minimum deadtime per virtual IP. A node that loses quorum must remove all its virtual IPs
+ * within a quarter of deadtime. Each removal takes about 0.5 ms on a busy host.
  */
 const DEADTIME_PER_ADDRESS: Millis = 3;
 

@@ -154,8 +154,9 @@ export function translatePacemakerValue(value: string, words: readonly string[])
 }
 
 /**
- * Returns the hint `; in hb this is …` for a Heartbeat, Pacemaker or keepalived key, or for an hb
- * key in the wrong table. Null for any other key.
+ * Returns a suffix for an "unknown key" error that names the right key or table: `; in hb this is
+ * …`. It recognizes keys of Heartbeat, Pacemaker and keepalived, and hb keys in the wrong table.
+ * Returns null for other keys.
  */
 export function equivalentConfigKeyHint(word: string): string | null {
   const here = equivalentOf(word);

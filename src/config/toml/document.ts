@@ -17,8 +17,8 @@ export interface TomlValueDefinition {
   readonly path: TomlPath;
   readonly node: AST.TOMLTable | AST.TOMLKeyValue | AST.TOMLContentNode;
   /**
-   * The length of the path of the enclosing section, inline table or array. That path is a prefix
-   * of `path`.
+   * The number of leading segments of `path` that belong to the enclosing section, inline table or
+   * array.
    */
   readonly depth: number;
 }

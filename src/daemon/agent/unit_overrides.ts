@@ -1,12 +1,15 @@
 /**
- * Marks the systemd units that hb manages with drop-ins in /run, as Pacemaker does. At host
- * shutdown such a unit stops after hb, which first moves its resources away. systemd never restarts
- * the unit. The drop-in also removes the start limit, which would block hb's recovery; hb's fail
- * counts limit restarts instead.
+ * Writes a drop-in file under /run for each systemd unit that hb manages, as Pacemaker does. The
+ * drop-in has three effects:
  *
- * The unit is ordered against a dedicated target (see `config/hb.service`), not against hb.service.
- * Otherwise systemd would not restart a killed daemon until the unit's pending start or stop had
- * finished.
+ * - At host shutdown, systemd stops hb before the unit, so hb can first move its resources away.
+ * - systemd never restarts the unit.
+ * - systemd's start limit is removed, because it would block hb's recovery. hb's fail counts limit
+ *   restarts instead.
+ *
+ * The shutdown order refers to a dedicated target, not to hb.service (see `config/hb.service`).
+ * With a direct reference, systemd would not restart a killed hb daemon until the unit had finished
+ * starting or stopping.
  */
 import { fullSystemdUnitName, type ResourceConfig } from "../../model/mod.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
@@ -26,8 +29,8 @@ export class SystemdDropInWriter {
   constructor(private readonly logError: (problem: string) => void) {}
 
   /**
-   * Writes drop-ins for the units of these resources, and removes those of units that are no longer
-   * configured.
+   * Writes a drop-in file for each systemd resource. Removes the drop-ins of systemd units that are
+   * no longer configured.
    */
   async configure(resources: readonly ResourceConfig[]): Promise<void> {
     // The directory exists only if the host runs systemd (sd_booted(3)).

@@ -129,7 +129,10 @@ async function clusterFilesOf(
 const errorsOf = (problems: readonly ConfigProblem[]): readonly string[] =>
   problems.filter(({ severity }) => severity === "error").map(formatConfigProblem);
 
-/** Returns null if this host could reload the text as its cluster.toml, else the problem. */
+/**
+ * Checks whether this host would accept `text` as its cluster.toml in a reload. Returns the errors,
+ * or null if there are none.
+ */
 export async function validateConfigTextForReload(
   text: string,
   { config: path, node }: DaemonOptions,

@@ -52,9 +52,9 @@ export class DaemonBackgroundServices {
   readonly #addresses: VipInterfaceMonitor;
 
   /**
-   * @param turn passes an input to the engine.
-   * @param post passes an input to the engine too. It is for inputs that may arrive in a burst, one
-   * for each resource.
+   * @param turn passes one input to the engine.
+   * @param post passes an input of a kind that may arrive in bursts, with one input for each
+   * resource.
    * @param log writes a message to the log.
    * @param runtime a directory whose content survives a daemon restart, but not a reboot.
    */
@@ -190,8 +190,8 @@ export class DaemonBackgroundServices {
   }
 
   /**
-   * The slow part of the shutdown: waits until the arbiter's vote is released and the supervised
-   * programs have exited.
+   * Performs the slow part of the daemon's shutdown. It releases the arbiter's vote, and waits for
+   * the programs from `[[run]]` tables to exit.
    */
   async leave(): Promise<void> {
     this.readiness.close();

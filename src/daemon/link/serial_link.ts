@@ -46,8 +46,8 @@ export class SerialLink implements LinkTransport {
   #why: string | null = null;
   #keepalive: Uint8Array | null = null;
   /**
-   * The abbreviated heartbeat that is waiting to be sent. It refers to a full heartbeat, so that
-   * one must be sent first.
+   * The abbreviated heartbeat that is waiting to be sent. It refers to the latest full heartbeat,
+   * so the full heartbeat must be sent first.
    */
   #beat: Uint8Array | null = null;
   readonly #short: Uint8Array[] = [];
@@ -159,9 +159,9 @@ export class SerialLink implements LinkTransport {
   }
 
   /**
-   * Returns the received datagrams that are still queued in the kernel. After a stall, this node
-   * must read them before it sends its next heartbeat. Otherwise that heartbeat would not
-   * acknowledge them, and the peer would consider the link one-way.
+   * Reads the received datagrams that are still queued in the kernel. After a stall, the daemon
+   * must do this before it sends a heartbeat, so that the heartbeat acknowledges them. Without that
+   * acknowledgement, the peer would conclude that the link works in only one direction.
    */
   waiting(): readonly Uint8Array[] {
     return this.#line === null ? [] : this.#datagramsIn(this.#line.queued());

@@ -4,8 +4,8 @@ import type { EventHistoryTail } from "../../views/status/mod.ts";
 const NEWLINE = 0x0a;
 
 /**
- * Returns the complete lines within the last `bytes` of the history, which spans the file and its
- * rotated `.old` copy.
+ * Returns the last lines of the event history, up to `bytes` in total. It reads the current file
+ * and, if necessary, the rotated `.old` file. A partial first line is dropped.
  */
 export async function readEventHistoryTail(path: string, bytes: number): Promise<EventHistoryTail> {
   let lines: readonly string[] = [];

@@ -32,8 +32,8 @@ export function isAcknowledgementQuorum(
 ): boolean {
   if (membership.shareOf(nodes) > 1 / 2) return true;
   const connected = [self, ...leadership.members, ...leadership.mutualPeers().map(nameOf)];
-  // Only the DC knows directly whether this partition holds the arbiter's vote. Any other node
-  // assumes that the vote is held if the DC reports quorum.
+  // Only the DC knows whether this partition has the arbiter's vote. The other nodes assume that it
+  // does if the DC reports quorum.
   const hasArbiter = membership.hasArbiter(now) ||
     (leadership.coordinating === null && leadership.quorum.held && membership.hasQuorumLease(now));
   return connected.every((node) => nodes.includes(node)) &&

@@ -21,8 +21,7 @@ export class DampenedPingCounts {
   readonly #reported = new Map<NodeName, Pings>();
   #settled: ReadonlyMap<NodeName, number | null> = new Map();
   /**
-   * The time at which the latest counts of reachable ping nodes take effect. `NEVER` if they
-   * already have.
+   * The time at which the newly reported ping results take effect. `NEVER` if no change is pending.
    */
   #settlesAt: Instant = NEVER;
 
@@ -64,8 +63,8 @@ export class DampenedPingCounts {
   }
 
   /**
-   * The number of reachable ping nodes. Null until every ping node has replied or timed out after
-   * deadping.
+   * Counts the ping targets that are reachable. Returns null if any target has neither replied nor
+   * timed out yet (`deadping`).
    */
   #count(pings: Pings): number | null {
     const known = this.config.pings.map(({ name }) => pings[name]);

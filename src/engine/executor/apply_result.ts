@@ -166,8 +166,8 @@ function missingResultReason(
 }
 
 /**
- * Handles a probe or monitor that could not determine the resource's state. The resource keeps
- * running, and the problem is logged only the first time.
+ * Handles a probe or monitor that could not determine the resource's state. The resource is not
+ * marked as failed. The problem is logged only the first time.
  */
 function applyMissingResult(
   record: ExecutorResourceState,
@@ -291,8 +291,8 @@ function applyProbe(
   { meaning, entry, ended }: Result,
 ): readonly Event[] {
   const { now } = ended;
-  // A promoted instance still counts as promoted after a failed probe, because the failure does not
-  // prove a demotion.
+  // If the probe fails, a promoted instance stays recorded as promoted. The failure does not prove
+  // that the instance was demoted.
   const staysPromoted = record.promoted && meaning.verdict === "failed";
   record.promoted = (meaning.promoted || staysPromoted) && isPromotable(record);
   switch (meaning.verdict) {

@@ -168,8 +168,8 @@ export class Unfencer {
   }
 
   /**
-   * Requests a new `status` check of this node's storage access. The result of a call that is
-   * already running is ignored.
+   * Requests a new check of this node's storage access with the fence agent's `status` action. If
+   * an agent call is already in progress, its result will be ignored.
    */
   check(now: Instant): void {
     for (const one of this.#all.filter(({ access }) => access !== "missing")) {
@@ -258,8 +258,8 @@ export class Unfencer {
   }
 
   /**
-   * Removes the saved fence device hashes for which `keeps` returns false. The array stays the same
-   * object if nothing is removed, because replacing it causes a disk write.
+   * Filters the saved list of fence devices that have unfenced this node. If nothing is removed,
+   * the array is not replaced, because a new array would trigger a disk write.
    */
   #keepSaved(keeps: (digest: string) => boolean): void {
     if (!this.saved.every(keeps)) this.saved = this.saved.filter(keeps);

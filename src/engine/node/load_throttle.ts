@@ -21,9 +21,9 @@ import type { LoadThrottleView } from "./snapshot/snapshot.ts";
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime" | "options">;
 
 /**
- * Thresholds for how late the engine may wake up, as fractions of `keepalive`. Beyond
- * `WARN_FRACTION`, a warning is logged. Beyond `THROTTLE_FRACTION`, the limit on concurrent agents
- * is halved.
+ * Thresholds for the delay of the engine's timers, as fractions of `keepalive`. A delay above the
+ * first threshold logs a warning. A delay above the second halves the number of agents that may run
+ * concurrently.
  */
 const WARN_FRACTION = 0.5;
 const THROTTLE_FRACTION = 0.25;

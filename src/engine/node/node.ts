@@ -1,4 +1,7 @@
-/** The state machine of one cluster node. `step` takes every input and returns every effect. */
+/**
+ * The state machine of one cluster node. All inputs, such as messages and timers, arrive through
+ * `step`. It returns the effects for the caller to execute, such as messages to send.
+ */
 import { deriveResourceExecutorConfig } from "../executor/mod.ts";
 import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
@@ -64,7 +67,8 @@ export class Node {
   readonly #fastPath: IdleNodeStepFastPath;
   readonly #storage: StorageFencingTracker;
   /**
-   * When `step` should next be called. A later call reveals that the process was delayed or paused.
+   * The time by which the next call of `step` is due. If the call comes later, the process was
+   * delayed or paused.
    */
   #expected: Instant;
   #now: Instant = NEVER;
@@ -432,8 +436,8 @@ export class Node {
   }
 
   /**
-   * Runs every phase of the node's update, in dependency order. A second run at the same instant
-   * changes nothing.
+   * Updates all components of the node, each after those that it depends on. Calling it again with
+   * the same time changes nothing.
    */
   #settle(now: Instant): void {
     this.#updateConfiguration(now);
@@ -501,8 +505,8 @@ export class Node {
   }
 
   /**
-   * Handles storage fencing of this node. It runs before `#updateRole`, because a node that was
-   * fenced must not remain DC.
+   * Checks whether a peer has fenced this node from shared storage, and reacts if so. It runs
+   * before the DC election (`#updateRole`), because a fenced node must not remain DC.
    */
   #checkStorageAccess(now: Instant): void {
     const { leadership, lifecycle, safeguards } = this.#parts;
@@ -570,8 +574,8 @@ export class Node {
   }
 
   /**
-   * Starts due probes and monitors, then plans if this node is DC. The probes come first, so that
-   * the plan accounts for them.
+   * Starts the probes and monitors that are due. If this node is the DC, it then computes a plan,
+   * which takes those probes into account.
    */
   #runResources(now: Instant): void {
     const { executor, lifecycle: { phase }, throttle, safeguards } = this.#parts;
@@ -584,8 +588,9 @@ export class Node {
   }
 
   /**
-   * The fast path of an idle node. Returns false if something has changed and a full step is
-   * needed.
+   * Handles a step cheaply while the node is idle: it only starts due monitors and repeats the last
+   * heartbeat. Returns false if something has changed, in which case the caller must update all
+   * components.
    */
   #idleStep(now: Instant): boolean {
     const { executor, outbox, safeguards } = this.#parts;

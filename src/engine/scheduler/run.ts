@@ -25,8 +25,8 @@ import {
 } from "./order/mod.ts";
 
 /**
- * Returns the working set, whose `inPlan` actions form the plan. With `explain`, it also records
- * the components of each score.
+ * Runs the scheduler and returns its final state. The plan consists of the actions that have
+ * `inPlan` set. If `explain` is true, the result also records how each score was computed.
  */
 export function runScheduler(input: SchedulerInput, explain = false): WorkingSet {
   return runGeneratorToCompletion(runSchedulerInStages(input, explain));
@@ -73,8 +73,8 @@ export function runGeneratorToCompletion<Result>(stages: Generator<void, Result>
 }
 
 /**
- * Marks each start or promotion that is listed in `input.obstacles` as unrunnable. The ordering
- * stage later blocks the actions that depend on them.
+ * Marks the starts and promotions that the scheduler's input forbids (`input.obstacles`) as
+ * unrunnable. The ordering stage later blocks the actions that depend on them.
  */
 function applyObstacles({ input, byId }: WorkingSet): void {
   const held = Map.groupBy(input.obstacles ?? [], ({ task, resource }) => `${task} ${resource}`);

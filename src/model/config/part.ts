@@ -52,8 +52,8 @@ export function resourceHierarchyByName(
 }
 
 /**
- * Returns the effective meta attributes of a resource, group or clone, including inherited ones and
- * runtime overrides.
+ * Returns the effective meta attributes of a resource, group or clone. They include inherited
+ * values and the effects of runtime settings, such as `hb stop`.
  */
 export function effectiveMetaAttributes(
   part: ResourceHierarchyEntry,

@@ -1,6 +1,6 @@
 /**
- * The saved record of one peer: its last generation and how that ended. See
- * docs/internals/safety.md, "Node entries".
+ * The saved record of one peer: the generation of its last known daemon, and whether that daemon
+ * shut down or was fenced. See docs/internals/safety.md, "Node entries".
  */
 import * as v from "valibot";
 import { GENERATION_SCHEMA, type Infer } from "../schema.ts";
@@ -21,7 +21,8 @@ export const PEER_GENERATION_RECORD_SCHEMA = v.object({
   /** The node's last known generation, or 0 if none is known. */
   generation: GENERATION_SCHEMA,
   /**
-   * How that generation ended, such as by shutdown or fencing. Absent if it may still be running.
+   * How the node's last known daemon ended, such as by shutdown or fencing. Absent if that daemon
+   * may still be running.
    */
   ending: v.optional(GENERATION_END_REASON_SCHEMA),
 });

@@ -21,8 +21,8 @@ const CONVERGENCE_LIMIT = 40;
 const CONVERGENCE_LIMIT_WITH_FENCING = 150;
 
 /**
- * Installs a cluster.toml on every node that it lists. A daemon that runs with another cluster's
- * configuration is killed, so that it restarts with this one.
+ * Installs a cluster.toml on every node that the file lists. If a daemon is running with a
+ * different cluster name, it is killed, so that it restarts with this file.
  */
 function installOnAllNodes(cluster: SimulatedCluster, file: ClusterConfig): void {
   for (const name of cluster.names.filter((each) => hasNode(file, each))) {

@@ -1,4 +1,7 @@
-/** One generation of the hb daemon on a simulated host, and the function that starts it. */
+/**
+ * Defines and starts a simulated hb daemon. Each restart on a simulated host creates a new
+ * instance.
+ */
 import type { ResourceAgentOperation } from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import {
@@ -24,7 +27,7 @@ export interface SimulatedDaemon {
   /** The agent operations that the daemon has started, by operation id. */
   readonly agents: Map<number, ResourceAgentOperation>;
   /**
-   * The configuration that the daemon currently uses for its links and for its connection to the
+   * The configuration that the simulated daemon uses to communicate with its peers and with the
    * arbiter.
    */
   working: ClusterConfig;

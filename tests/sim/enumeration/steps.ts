@@ -119,8 +119,8 @@ function settingSteps(site: SimulatedSite, admin: Administrator): readonly Seque
     ...runners.flatMap((node) => [
       ...toggle(maintenanceOf(node), active.includes(node)),
       ...toggle({ kind: "standby", node }, active.includes(node)),
-      // Also allow banning an absent node. A database's replication handler does this when its peer
-      // is down.
+      // The ban may target the active node or an absent node. In practice, a database's replication
+      // handler bans its peer while that peer is down.
       ...toggle({ kind: "ban", node }, active.includes(node) || absent.includes(node)),
     ]),
   ];

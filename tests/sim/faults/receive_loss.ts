@@ -1,6 +1,6 @@
 /**
- * Generates runs for the workload `deaf`: one node of a two-node cluster receives no heartbeats,
- * while hosts reboot and daemons restart.
+ * Generates simulations in which one node of a two-node cluster receives no heartbeats, while hosts
+ * reboot and daemons restart. The simulator calls this workload `deaf`.
  */
 import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
@@ -87,8 +87,9 @@ export function expectPeerToServe(
     cluster.at(instantAfter(cluster.now, after), () => {
       if (isWrong()) throw new Violation(`${peer} ${what} while ${fault.node} is isolated`);
     });
-  // The peer may stop resources if it never learns that the other node is isolated. That can happen
-  // if the isolated node's daemon ends before the lease expires.
+  // Require the healthy node to keep its resources only if the isolated daemon survives until the
+  // lease expires. If that daemon ends earlier, the healthy node may never learn of the isolation,
+  // and may stop resources.
   const deaf = cluster.daemons.get(fault.node);
   let hasReported = false;
   cluster.at(instantAfter(cluster.now, DEADTIME * LEASE_FRACTION), () => {

@@ -133,8 +133,8 @@ class Rollout {
       if (random.chance(0.3)) scheduled.push(...this.#roll(nth - 1, at + pace / 2, pace));
       const read = Math.max(at, ...scheduled.map((each) => each.at));
       for (let count = random.pick([1, 1, 2, 3]); count > 0; count -= 1) {
-        // Inject half of the faults at the riskiest time. All nodes have then read the new
-        // cluster.toml, but some have not yet entered joint consensus (as in Raft).
+        // Inject half of the faults just after the last node has read the new cluster.toml. This is
+        // the riskiest time, because some nodes have not yet entered joint consensus (as in Raft).
         const when = random.chance(0.5)
           ? read + 300 * random.next()
           : at + (pace + DEADTIME) * (1.2 * random.next() - 0.2);
@@ -147,8 +147,9 @@ class Rollout {
   }
 
   /**
-   * Returns the actions that distribute version `nth` of cluster.toml. A host that this version
-   * removes does not get the file; hb is only stopped there.
+   * Returns the administrator's actions that distribute version `nth` of cluster.toml. If that
+   * version removes a node, the administrator stops hb on that node and does not copy the file to
+   * it.
    */
   #roll(nth: number, at: number, pace: number): readonly ScheduledFault[] {
     const { random, files } = this;

@@ -56,8 +56,8 @@ export class ChangeLedger {
   }
 
   /**
-   * Returns an error message if the configuration `text` lacks an acknowledged change or contains a
-   * refused one, and otherwise null.
+   * Checks that the cluster.toml in `text` contains every change that hb acknowledged, and no
+   * change that hb refused. Returns an error message, or null if the check passes.
    */
   mismatch(where: string, text: string): string | null {
     const present = markersIn(text);

@@ -1,9 +1,9 @@
 /**
- * A watchdog can replace fencing: it resets an active node whose daemon hangs before another node
- * takes over, which prevents a split brain.
+ * Tests that a watchdog can replace fencing. If the active node's daemon hangs, the watchdog must
+ * reset that node before another node takes over. This prevents a split brain.
  *
- * With deadtime 4 s and a watchdog timeout of 1 s, the reset must occur within the timeout plus
- * slack, and the service must return within deadtime plus slack.
+ * The deadtime is 4 s and the watchdog timeout is 1 s. The reset must occur within the watchdog
+ * timeout, and the service must return within deadtime. Both limits have a small tolerance.
  */
 import { assert, assertEquals } from "@std/assert";
 import {

@@ -42,9 +42,9 @@ import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
  */
 export interface SavedLeaseExemption {
   /**
-   * The resources that this node had asked to run without a lease, but that its peers had not yet
-   * acknowledged. Null if there is no saved state, or if it comes from an older hb without this
-   * feature.
+   * The resources that this node had asked to keep running without a lease, and for which the
+   * peers' acknowledgement was still missing. Null if there is no saved state, or if an older hb
+   * version saved it without this field.
    */
   readonly unacknowledged: readonly ResourceId[] | null;
   readonly shutDownCleanly: boolean;

@@ -1,6 +1,7 @@
 /**
- * Applies a colocation after its primary has been assigned. This changes the dependent's node
- * scores or its promotion score. Source: Pacemaker's method `apply_coloc_score`.
+ * Applies colocation constraints. A colocation places a dependent resource relative to a primary
+ * resource. Once the primary has a node, this module adjusts the dependent's node scores or
+ * promotion score. Source: Pacemaker's method `apply_coloc_score`.
  */
 import {
   copyNodeScores,
@@ -142,8 +143,8 @@ function applyToScores(
 }
 
 /**
- * Adjusts the dependent resource's promotion score for a colocation. While the scheduler chooses
- * roles, it keeps the promotion score in the resource's `priority` field.
+ * Applies a colocation to the promotion score of the dependent resource. During role selection, the
+ * scheduler stores that score in the resource's `priority` field.
  */
 function applyToPriority(
   a: NodeAssignmentScratchState,

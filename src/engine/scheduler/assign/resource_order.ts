@@ -1,6 +1,6 @@
 /**
- * The order in which resources are assigned if a placement strategy uses utilization
- * (pcmk__sort_resources).
+ * Determines the order in which resources are assigned to nodes. It is used if the placement
+ * strategy considers utilization. Source: Pacemaker's pcmk__sort_resources.
  */
 import {
   currentNodeOf,

@@ -8,9 +8,9 @@ import { clearActionFlag, findLatestResourceAction, forEachInReverse } from "../
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
- * Propagates an unrunnable start or promote along mandatory colocations. The resources that must
- * run with the action's resource become unrunnable too. Nothing happens if another instance of that
- * resource can still be started or promoted.
+ * If a start or promotion is unrunnable, blocks the resources that have a mandatory colocation with
+ * the action's resource. Does nothing if another instance of that resource can still be started or
+ * promoted.
  */
 export function blockColocationDependents(s: ActionFlagPropagator, action: GraphAction): void {
   const { resource, task, runnable } = action;

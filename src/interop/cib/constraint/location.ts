@@ -190,8 +190,9 @@ function scoreOf(
 }
 
 /**
- * Parses the role to which a location constraint is limited. Null means all roles. `Unpromoted` is
- * treated as all roles, because every instance runs unpromoted before it is promoted.
+ * Parses the role to which a location constraint is limited. Returns null if the constraint applies
+ * to all roles. That includes `Unpromoted`, because every instance must run unpromoted before it
+ * can be promoted.
  */
 function roleOf(text: string | undefined, startedIsAll = true): ResourceRole | null | "wrong" {
   if (text === undefined) return null;

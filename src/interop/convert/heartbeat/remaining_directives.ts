@@ -1,4 +1,7 @@
-/** Converts `respawn`, and explains each directive that has no key in cluster.toml. */
+/**
+ * Converts the `respawn` directive of Heartbeat's ha.cf. For each directive without an equivalent
+ * in cluster.toml, explains why it is omitted.
+ */
 import { type ConvertedConfigBuilder, toValidConfigObjectName } from "../draft.ts";
 import { omissionReasonsByKeyword } from "../reason.ts";
 import type { HaCfDirective, HaCfDirectiveLookup } from "./ha_cf.ts";
