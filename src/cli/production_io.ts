@@ -117,9 +117,9 @@ function whyNotWritten(error: unknown): string {
 }
 
 /**
- * Writes a line and exits if that fails, so that `hb keygen > FILE` reports a full disk.
- * console.log is unsuitable because it ignores a closed pipe, and `hb status --watch | head` would
- * never end.
+ * Writes a line to standard output, and exits if the write fails. This lets `hb keygen > FILE`
+ * report a full disk. With console.log, which ignores a closed pipe, `hb status --watch | head`
+ * would never end.
  */
 function print(text: string): void {
   const bytes = new TextEncoder().encode(`${text}\n`);

@@ -47,8 +47,8 @@ async function play(hb: HbExecutableArgv, { setUp }: Contender): Promise<MoveAnd
 }
 
 /**
- * Waits until the client has been served without interruption for `QUIET`, and returns the serving
- * node's name.
+ * Waits until the HTTP client has had responses for `QUIET` milliseconds without an interruption.
+ * Returns the name of the node that responded last.
  */
 export const awaitServingNode = (probe: LabHttpPoller): Promise<string> =>
   until("one node serves", TIMEOUT, () => {

@@ -66,8 +66,8 @@ function readKeyValues(
 }
 
 /**
- * Returns an edit of cluster.toml that runs `edit` and then applies each `--set KEY=VALUE` to the
- * table with this kind and name.
+ * Extends an edit of cluster.toml with the command's `--set KEY=VALUE` options. Each option sets a
+ * key in the table that `kind` and `name` identify.
  */
 export function appendEditsFromSetFlags(
   edit: ConfigTextTransform,

@@ -45,8 +45,8 @@ export const AWAIT_REQUEST_CLI_OPTIONS: readonly CommandOption[] = [
 const POLL: Millis = 50;
 
 /**
- * How long a command waits before it starts to check whether the cluster has run out of actions.
- * That check needs the scheduler's code. Most commands finish sooner, and so never have to load it.
+ * The delay before a waiting command first checks whether the DC has any actions left to run. That
+ * check must load the scheduler's code. The delay lets most commands finish without loading it.
  */
 const FAST_PATH: Millis = 250;
 
@@ -155,8 +155,8 @@ export interface ControlRequestToAwait {
    */
   readonly needsChecks?: boolean;
   /**
-   * True if the DC discards the request when it cannot be carried out, as happens with a move. By
-   * default, such a request stays in effect.
+   * True if the DC discards this request when it cannot carry it out. A move is such a request.
+   * Other requests stay in effect even if they cannot be carried out yet.
    */
   readonly isOneShot?: boolean;
   /**

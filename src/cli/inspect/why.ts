@@ -64,8 +64,9 @@ export const whyCommand: Command = {
 };
 
 /**
- * Returns a notice if this node has had no quorum since its daemon started, or null. The event
- * history shows no failure in that case, although the resources are down.
+ * Returns a notice if this node has never had quorum since its daemon started, and otherwise null.
+ * The notice is needed because the resources are then down although the event history shows no
+ * failure.
  */
 function startWithoutQuorum({ self, events: all }: ClusterEventTimeline): string | null {
   const events = all.filter(({ node }) => (node ?? self) === self);

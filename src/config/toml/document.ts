@@ -1,4 +1,4 @@
-/** A TOML text as plain values, together with the syntax nodes that define each value. */
+/** Parses a TOML document into plain values, and keeps the syntax node that defines each value. */
 import type { AST } from "toml-eslint-parser";
 import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import { scanTomlOutline } from "./outline.ts";
@@ -131,7 +131,10 @@ export function resolveTomlPath(root: TomlTable, wanted: TomlPath): TomlPathReso
   return { path, value, missing: wanted.slice(path.length) };
 }
 
-/** The definitions of the value at a resolved path and of everything inside it. */
+/**
+ * Returns the syntax definitions of the value at `path` and of all values nested in it. Array
+ * elements in `path` must be given by index, not by name.
+ */
 export const tomlDefinitionsUnderPath = (
   document: TomlDocument,
   path: TomlPath,

@@ -80,7 +80,10 @@ export class SystemdDropInWriter {
 
 const pathOf = (unit: string): string => `${UNITS}/${unit}.d/${NAME}`;
 
-/** Returns the text of a unit's drop-in. Source: lib/services/systemd.c of Pacemaker 2.1. */
+/**
+ * Returns the text of hb's drop-in file for a systemd unit. Source: lib/services/systemd.c of
+ * Pacemaker 2.1.
+ */
 const textFor = (unit: string): string =>
   `# Written by hb, which starts, stops and watches this unit.
 [Unit]

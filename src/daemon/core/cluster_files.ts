@@ -30,7 +30,10 @@ export interface LoadedConfigAndKeys {
   readonly self: NodeName;
   /** Non-fatal problems, one per line, in the style of compiler diagnostics. */
   readonly warnings: readonly string[];
-  /** The metadata of both files from before they were read, for detecting later changes. */
+  /**
+   * The file metadata of cluster.toml and the keys file, taken before they were read. It is used to
+   * detect later changes to these files.
+   */
   readonly marks: ConfigAndKeysFileFingerprints;
   /** True if cluster.toml is unusable, and `text` is the saved configuration instead. */
   readonly isFallback: boolean;

@@ -91,9 +91,9 @@ export async function checkResourcesSurviveReexec(
 }
 
 /**
- * Waits for writes in progress. The kernel completes neither an exec nor an exit while a thread is
- * blocked on a disk, and the node would send no heartbeats meanwhile.
- * @returns null, or the reason why this process must keep running.
+ * Waits for pending disk writes before the daemon restarts. A thread that is blocked on a disk
+ * would delay the exec or exit, and the node would send no heartbeats during that delay.
+ * @returns null if the writes have finished, or else the reason why the daemon must not restart.
  */
 export async function awaitPendingDiskWrites(
   writes: readonly Promise<void>[],

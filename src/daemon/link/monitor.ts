@@ -62,9 +62,8 @@ export class NetworkInterfaceChangeWatcher {
   }
 
   /**
-   * Queues a call of the `changed` callback. The call runs after any pending batch of virtual IP
-   * changes. The kernel notifications that such a batch causes therefore do not interrupt the
-   * batch.
+   * Queues a call of the `changed` callback behind any pending batch of virtual IP changes. Such a
+   * batch triggers kernel notifications itself, and handling them immediately would interrupt it.
    */
   readonly #schedule = (): void => {
     this.#pending ??= setTimeout(

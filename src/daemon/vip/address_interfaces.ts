@@ -38,8 +38,9 @@ export interface VipNetworkInterfaceListener {
 }
 
 /**
- * How much longer the active node waits than the standby nodes before it reports lost connectivity.
- * If a network switch fails for all nodes, this delay prevents a useless move.
+ * The extra delay before the node that runs a virtual IP reports lost connectivity. If a network
+ * switch fails, the other nodes report their loss first, so the DC does not move the virtual IP in
+ * vain.
  */
 const ACTIVE_NODE_DELAY: Millis = 1000;
 
@@ -129,13 +130,15 @@ export class VipInterfaceMonitor {
   }
 
   /**
-   * True if this node must wait for `deadtime` before it reports that a virtual IP has lost
-   * connectivity. It must if all its cluster links have lost their carrier too, for two reasons:
-   * - An earlier report would reach no peer.
-   * - If this node is the DC, it would stop the resource to move it to an unreachable node.
+   * Whether this node must wait for `deadtime` before it reports that a virtual IP has lost
+   * connectivity. It must wait if all its heartbeat links have lost their carrier too, for two
+   * reasons:
+   * - An earlier report would not reach any peer.
+   * - If this node is the DC, it would stop the resource in order to move it to an unreachable
+   *   node.
    *
-   * The node does not wait if a location rule reads the carrier state, because that rule may
-   * require the stop.
+   * The node does not wait if a location rule depends on the carrier state, because that rule may
+   * require the resource to stop.
    */
   #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
     const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);
@@ -193,8 +196,8 @@ class Debounced<Value> {
   constructor(private readonly report: (value: Value) => void, public reported: Value | null) {}
 
   /**
-   * Sets the value. It is reported once it has been unchanged for `delay`. Repeating the call with
-   * the same value can shorten the wait, but never extends it.
+   * Sets the value. The listener is called once the value has been unchanged for `delay`. Another
+   * call with the same value can shorten the wait, but cannot extend it.
    */
   update(value: Value, delay: Millis): void {
     if (value === this.seen && delay >= this.#delay) return;

@@ -82,8 +82,8 @@ function electIgnoringVotes(view: DcElectionInput): DcElectionDecision {
   ).sort((one, other) => compareEpochs(other.epoch, one.epoch));
   const [best] = claims;
   if (best !== undefined && compareEpochs(best.epoch, accepted) > (leading ? 0 : -1)) {
-    // If the current DC lacks quorum and this node holds the arbiter's vote, this node takes over
-    // as DC. The arbiter's vote counts towards quorum only while the DC holds it.
+    // Take over from a DC without quorum if this node has the arbiter's vote. That vote counts
+    // towards quorum only if its owner is the DC.
     if (view.phase === "ready" && view.hasVote && view.able && !best.hasQuorum) return claim(view);
     if (shouldReplace(best.name, view)) return claim(view);
     return { kind: "follow", node: best.name, epoch: best.epoch };
@@ -127,8 +127,8 @@ function shouldReplace(dc: NodeName, view: DcElectionInput): boolean {
   const { self, phase, able, hasAllReports, lacksRevision, peers } = view;
   const heartbeat = peers.find(({ name }) => name === dc)?.keepalive;
   const { missingReports = [], leads, lent } = heartbeat ?? {};
-  // A DC that has the arbiter's vote is not replaced merely because its configuration is outdated.
-  // With that vote, it would immediately become DC again.
+  // An outdated configuration is no reason to replace a DC that has the arbiter's vote. That vote
+  // would make it win the next election immediately.
   const cannotPlan = missingReports.length > 0 || (heartbeat?.lacksRevision && lent === null);
   return cannotPlan === true && phase === "ready" && able && hasAllReports && !lacksRevision &&
     [...missingReports, ...leads?.members ?? []].every((node) =>
@@ -164,7 +164,7 @@ function electWithoutClaims(view: DcElectionInput): DcElectionDecision {
     : { kind: "apart", because: { kind: "awaitsClaim", node: first } };
 }
 
-/** The peers that follow a third node as DC. */
+/** Returns the peers whose DC is neither this node nor the peer itself. */
 const followersOfOthers = ({ self, peers }: DcElectionInput) =>
   peers.flatMap(({ name: follower, keepalive: { coordinator, epoch } }) =>
     coordinator === null || coordinator === self || coordinator === follower

@@ -45,7 +45,7 @@ export class DampenedPingCounts {
     this.#reported.delete(node);
   }
 
-  /** Applies the latest counts of reachable ping nodes once none has changed for deadtime. */
+  /** Applies the latest ping results if no node's results have changed for `deadtime`. */
   tick(now: Instant): void {
     if (now < this.#settlesAt) return;
     this.#settlesAt = NEVER;

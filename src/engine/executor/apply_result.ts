@@ -47,8 +47,8 @@ import { didOutputEndWaitingForSystemd } from "./agent/systemd_scripts.ts";
 export interface OperationResultConsequences {
   readonly events: readonly Event[];
   /**
-   * Whether the resource's report to the DC has changed. False for a monitor that repeats its
-   * previous result.
+   * True if the result changes the resource state that this node reports to the DC. A monitor that
+   * repeats its previous result normally changes nothing.
    */
   readonly changesReport: boolean;
 }
@@ -147,9 +147,12 @@ export function applyOperationResult(
 }
 
 /**
- * Returns the reason why a probe or monitor could not determine the resource's state, or null if it
- * could. An agent that cannot be executed does not make a running resource fail. For a resource
- * that was never started on this node, however, a missing agent means "not installed".
+ * Returns the reason why a probe or monitor could not determine the resource's state. Returns null
+ * if the result is usable.
+ *
+ * If the agent cannot be executed, the state is unknown, and a running resource does not fail. The
+ * exception is a probe of a resource that hb has not started on this node: a missing agent then
+ * means "not installed".
  */
 function missingResultReason(
   { startedAt }: ExecutorResourceState,
@@ -189,9 +192,8 @@ function applyMissingResult(
 }
 
 /**
- * Turns a monitor failure into a hard failure if a systemd service crashed right after its start.
- * The crash then has the same effect as a failed start. This applies only with
- * start-failure-is-fatal.
+ * Treats a systemd service that crashes right after its start like a failed start: the monitor's
+ * failure becomes a hard failure. This applies only if the option start-failure-is-fatal is set.
  */
 function checkCrash(
   record: ExecutorResourceState,
@@ -223,9 +225,9 @@ const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
 };
 
 /**
- * Whether the resource has failed repeatedly and has again exited soon after its start. Any kind of
- * exit counts, even SIGKILL or a clean exit. The code adds 1 because the fail count does not
- * include the current failure yet.
+ * Whether the resource is in a crash loop: it has failed repeatedly, and has again exited soon
+ * after its start. Any exit counts, including SIGKILL and a clean exit. The stored fail count does
+ * not include the current failure yet, so 1 is added.
  */
 const isCrashLoop = (record: ExecutorResourceState, now: Instant): boolean =>
   record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&

@@ -14,17 +14,19 @@ export interface RequestedResourceAction {
   /** Additional `CRM_meta` variables for the agent. */
   readonly meta: Readonly<Record<string, string>>;
   /**
-   * True if the action is part of this node stopping its resources without orders from a DC.
+   * True if this node started the action itself, because it is stopping its resources without a DC.
    * Another node may then take over before the action has finished.
    */
   readonly isLocal?: true;
 }
 
 /**
- * Whether the running operation is cancelled in favour of the requested one. A stop cancels every
- * operation except another stop or a demotion. A promotion, notification or migration waits for a
- * monitor, as in Pacemaker, because some agents make repairs in their monitor, and an interrupted
- * repair is worse than none.
+ * Whether a newly requested action cancels the operation that is running.
+ *
+ * A stop cancels every operation except another stop or a demotion.
+ *
+ * A promotion, notification or migration waits for a running monitor to finish, as in Pacemaker.
+ * Some agents make repairs during a monitor, and an interrupted repair is worse than no repair.
  */
 export function shouldCancelRunningAction(
   running: AgentAction,

@@ -100,8 +100,8 @@ export class Node {
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
-      // While the node stops all its resources by itself (the phase "releasing"), the executor only
-      // waits for agents to exit. It needs no timer then.
+      // No agent timer is needed in the phase "releasing". In that phase the node stops all its
+      // resources without a DC, and only waits for agents to exit.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
       // The DC may compute a plan in several stages. This timer runs the next stage as soon as the
       // node has finished its other pending work.
@@ -116,7 +116,8 @@ export class Node {
   }
 
   /**
-   * Processes one input and returns the effects, which the driver must execute in order.
+   * Processes one input, such as a message or a timer. Returns the effects, which the caller must
+   * execute in order.
    *
    * @param now must never decrease.
    */
@@ -384,9 +385,9 @@ export class Node {
     leadership.highest = Math.max(leadership.highest, highest);
     const isMissed = reports.current(from, generation, report) === null;
     const likeness = change.compareWith(keepalive);
-    // A different configuration on the peer is expected while a configuration change is being
-    // installed. Do not log it in that case, or while the peer's latest report, which would show
-    // such a change, is missing.
+    // Do not log a configuration mismatch while a configuration change is being installed, because
+    // it is expected then. The peer's report shows whether that is the case, so do not log while
+    // the report is missing either.
     const isExpected = likeness === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
     if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));
@@ -493,8 +494,8 @@ export class Node {
   }
 
   /**
-   * Applies commands and runtime settings. It runs before `#updateRole`, because maintenance mode
-   * decides which resources survive a loss of quorum.
+   * Applies commands and runtime settings. Maintenance mode determines which resources keep running
+   * without quorum, so this runs before `#updateRole` reacts to a loss of quorum.
    */
   #applySettings(now: Instant): void {
     const { self, executor, settingExpiry, manualControl, runtimeSettings } = this.#parts;
@@ -545,8 +546,8 @@ export class Node {
   }
 
   /**
-   * Updates the records of which peers have shut down or were fenced. It runs after `#updateRole`,
-   * because only the reports of current members count.
+   * Updates the records of which peers have shut down or were fenced. It uses only the reports of
+   * current cluster members, so it runs after `#updateRole` has determined them.
    */
   #updateEntries(now: Instant): void {
     const { entries, persistence, rejoining } = this.#parts;
@@ -560,8 +561,9 @@ export class Node {
   }
 
   /**
-   * Updates the watchdog, the arbiter and fencing. They depend on the DC election, so this runs
-   * after `#updateRole`. Planning needs the fencing confirmations, so this runs before it.
+   * Updates the watchdog, the arbiter and fencing. This runs after `#updateRole`, because it needs
+   * the result of the DC election. It runs before planning, because the planner needs to know which
+   * nodes were fenced.
    */
   #updateSafeguards(now: Instant): void {
     const { executor, lifecycle, safeguards } = this.#parts;

@@ -135,8 +135,8 @@ function disconnected(cause: string, format: Format, call: ImitatedToolInvocatio
 }
 
 /**
- * `crm_mon -s`, a Nagios plugin: prints one line and exits with 0, 1 or 2. Pacemaker 2.1.5 reports
- * the same results, but prints another line first and exits with 0 after a warning.
+ * Implements `crm_mon -s`, a Nagios plugin that prints one line and exits with 0, 1 or 2. Pacemaker
+ * 2.1.5 differs in two ways: it prints an extra line first, and it exits with 0 after a warning.
  */
 async function simple(call: ImitatedToolInvocation): Promise<number> {
   const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);

@@ -34,8 +34,8 @@ export interface SimulatedDaemon {
   /** The deadline for which the engine's next timer event (`wake`) is queued. */
   wakeAt: Instant;
   /**
-   * Every input that the daemon has received, kept to simulate a rollback of its virtual machine.
-   * Null if inputs are not recorded.
+   * All inputs that the daemon has received. They are replayed to simulate a virtual machine that
+   * is restored from a snapshot. Null if inputs are not recorded.
    */
   readonly recordedInputs: RecordedInput[] | null;
   /**

@@ -16,8 +16,8 @@ export class SharedDisk {
       this.keys.add(target);
       return { kind: "done" };
     }
-    // If the target's key is already gone, fence_scsi reports "Already OFF", even to a caller that
-    // is fenced itself.
+    // If the target's reservation key is already removed, fence_scsi succeeds with "Already OFF".
+    // It does so even if the calling node has itself been fenced.
     if (!this.keys.has(target)) return { kind: "done" };
     if (!this.keys.has(caller)) return { kind: "failed", why: "reservation conflict" };
     this.keys.delete(target);

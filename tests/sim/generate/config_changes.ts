@@ -92,9 +92,9 @@ function drawFiles(
 }
 
 /**
- * Returns true if a cluster can change directly from the configuration `file` to the configuration
- * `last`. The cluster name must stay "sim". The nodes that remain must hold a majority of the old
- * votes.
+ * Whether a cluster can change from the configuration `file` to the configuration `last` in one
+ * step. The cluster name must stay "sim", and the nodes that are in both must have a majority of
+ * the old votes.
  */
 function isStepFrom(file: ClusterConfig, last: ClusterConfig): boolean {
   const votes = file.nodes.filter(({ name }) => hasNode(last, name))

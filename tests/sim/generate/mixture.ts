@@ -26,8 +26,8 @@ const KINDS: readonly Kind[] = [
 ];
 
 /**
- * Options for generating a random cluster.toml. With the default options, known seeds of the
- * simulator workload `mixture` keep generating the same files.
+ * Options for generating a random cluster.toml. The defaults ensure that existing seeds of the
+ * simulator's `mixture` workload still generate the same files.
  */
 export interface MixtureOptions {
   readonly policies: readonly string[];

@@ -9,8 +9,8 @@ import type { LabCommandResult } from "../../../src/cli/demo/lab/mod.ts";
 /**
  * The result of a configuration change.
  * - unknown: the command was interrupted or timed out, so the change may or may not take effect.
- * - superseded: a forcibly installed cluster.toml replaced the change, or the nodes' configurations
- *   diverged and the version without the change won.
+ * - superseded: another cluster.toml without this change replaced it. That file was either
+ *   installed by force, or was chosen after the nodes' configurations had diverged.
  */
 export type ChangeResult = "acknowledged" | "refused" | "unknown" | "superseded";
 

@@ -103,9 +103,9 @@ export class StateFileWatcher implements Disposable {
   }
 
   /**
-   * Reads the watched files on all nodes and records changes. The files are read one by one, and a
-   * resource can move in between. So all files are read a second time, and the sample is retaken if
-   * any differs.
+   * Reads the watched files on all nodes and records any changes. A resource may move while the
+   * files are being read one by one. To detect that, they are read twice, and the whole sample is
+   * repeated if the results differ.
    */
   #takeSample(): void {
     const marks = this.#nodes.flatMap((node) =>

@@ -101,8 +101,8 @@ export class LabHttpPoller {
   }
 
   /**
-   * Returns the longest gap between responses that ended after `since` or is still open. Stalls of
-   * the client itself are subtracted.
+   * Returns the longest gap between two responses since the time `since`, including the current gap
+   * after the last response. Time in which the client itself was stalled does not count.
    */
   longestGap(since: number): number {
     const now = labNow();

@@ -133,10 +133,10 @@ export function explainWhyNodeIsNotChosen(
 }
 
 /**
- * Explains why a unit could not fail over. This general message is used if no individual node has a
- * reason that explains it.
+ * Explains why a resource, group or clone could not fail over. This general message is used if
+ * there is no reason specific to one node.
  *
- * @param blocked the planner's reason for not placing the unit, if it has one.
+ * @param blocked the planner's reason for not placing the resource, if there is one.
  */
 export function explainImpossibleFailover(
   lost: NodeName,

@@ -87,9 +87,9 @@ export class LeaseExemptionTracker {
   update(config: ClusterConfig, hasLease: boolean): void {
     const { executor, runtimeSettings: { unmanaged } } = this;
     if (this.#previous !== null) this.#restore(this.#previous);
-    // A resource that is allowed to run without a lease keeps that permission until this node has a
-    // lease again. Revoking it earlier would stop a resource that no other node can take over. The
-    // permission also lasts until the probes at the end of maintenance have finished.
+    // Do not withdraw a resource's permission to run without a lease while this node has no lease.
+    // The resource would stop, and no other node could take it over. Also keep the permission while
+    // resources are probed at the end of maintenance mode.
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
     const running = resourcesToLeaveRunning(config, executor, unmanaged.onAllNodes);
@@ -174,9 +174,9 @@ export class LeaseExemptionTracker {
     const peers = membership.names.filter((peer) =>
       leaseExemptionChangeToken(reports.savedSettingsOf(peer), self) === this.#revision
     );
-    // Exception for a two-node cluster: if the peer is off, this node does not wait for its
-    // acknowledgement before running resources without a lease. The command that enables
-    // maintenance mode warns about this.
+    // In a two-node cluster whose peer is off, resources may run without a lease even though the
+    // peer has acknowledged nothing. The command that enables maintenance mode warns about this
+    // exception.
     const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
     return intersectsEveryQuorum([self, ...peers], membership, config) || isLast ||

@@ -48,8 +48,8 @@ export function applyColocationScores(
 }
 
 /**
- * Applies a colocation whose dependent is a group. If the group's members are colocated, only the
- * first member's scores change, because the other members follow it.
+ * Applies a colocation that places a group relative to another resource. If the group's members
+ * must run together, only the first member's scores change, because the other members follow it.
  */
 function applyToGroup(
   a: NodeAssignmentScratchState,

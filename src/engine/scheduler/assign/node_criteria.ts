@@ -1,4 +1,7 @@
-/** The node scores of each resource that do not depend on other resources (apply_node_criteria). */
+/**
+ * Computes the part of each resource's node scores that does not depend on other resources, such as
+ * location constraints and stickiness. Source: Pacemaker's apply_node_criteria.
+ */
 import {
   addNodeScore,
   childrenOf,
@@ -31,7 +34,10 @@ export function unpackPlacementConstraints(working: WorkingSet): void {
   colocateGroupMembers(working);
 }
 
-/** Applies locations, stickiness, failures, shutdown locks, and resource-discovery. */
+/**
+ * Adjusts each resource's node scores for everything except colocations: shutdown locks, location
+ * constraints, stickiness, fail counts and `resource-discovery`.
+ */
 export function applyNonColocationNodeScores(working: WorkingSet): void {
   applyShutdownLocks(working);
   applyLocationScores(working);
@@ -47,8 +53,8 @@ export function applyNonColocationNodeScores(working: WorkingSet): void {
 }
 
 /**
- * Adds the stickiness to the resource's score on its current node, if it is managed and active on
- * exactly one allowed node.
+ * Adds a resource's stickiness to its score on its current node. This applies only if the resource
+ * is managed, runs on exactly one node, and is allowed there.
  */
 function applyStickiness(resource: Primitive): void {
   const { managed, stickiness, runningOn, allowed } = resource;
@@ -86,7 +92,10 @@ function banAfterFailures(working: WorkingSet): void {
 const willClearFailcount = ({ actions }: Primitive, node: SchedulerNode): boolean =>
   actions.some((action) => action.task === "clear_failcount" && action.node === node);
 
-/** With resource-discovery = exclusive, bans all nodes that no exclusive constraint names. */
+/**
+ * Implements `resource-discovery=exclusive`: bans the resource from every node that no location
+ * constraint with that option names.
+ */
 function banUndiscovered(working: WorkingSet, resource: Resource): void {
   for (const child of childrenOf(resource)) banUndiscovered(working, child);
   const modes = resourceDiscoveryOf(resource)?.modes;

@@ -18,8 +18,9 @@ import { addScores } from "../../../model/mod.ts";
 import { nodeHealthColorScoresFor, parseScoreText } from "../score_text.ts";
 
 /**
- * Adds the agents' promotion scores to each instance's node scores, and raises each instance's
- * priority to its highest promotion score (pcmk__add_promotion_scores).
+ * Adds the promotion scores that agents have set to each clone instance's node scores. Also raises
+ * each instance's priority to its highest promotion score. Source: Pacemaker's
+ * pcmk__add_promotion_scores.
  */
 export function addPromotionScores(a: NodeAssignmentScratchState, clone: Clone): void {
   if (a.scored.has(clone)) return;

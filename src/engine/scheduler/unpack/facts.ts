@@ -117,8 +117,8 @@ function strictest(
 }
 
 /**
- * Creates an orphan for a resource that has a history but is no longer configured
- * (process_orphan_resource).
+ * Adds an orphaned resource: a resource that has an operation history but is no longer configured.
+ * Source: Pacemaker's process_orphan_resource.
  */
 function addOrphan(
   working: WorkingSet,

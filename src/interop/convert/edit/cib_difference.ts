@@ -1,8 +1,9 @@
 /**
- * Computes the list of `CibChange`s that turns one `<configuration>` element into another.
+ * Compares two CIB `<configuration>` elements, and returns their differences as a list of
+ * `CibChange`s.
  *
- * Only values that differ become changes. An exported CIB also contains defaults, runtime settings
- * and redacted secrets, and these must not reach cluster.toml.
+ * Unchanged values must not be copied to cluster.toml, because an exported CIB also contains
+ * defaults, runtime settings and redacted secrets.
  */
 import {
   childElementsNamed,
@@ -194,7 +195,10 @@ function operationChanges(
   ];
 }
 
-/** Merges the pairs of several sets. As in Pacemaker, the first value of a name applies. */
+/**
+ * Merges the name-value pairs of several CIB attribute sets. If a name occurs more than once, its
+ * first value applies, as in Pacemaker.
+ */
 function pairsIn(sets: readonly XmlElement[]): ReadonlyMap<string, string> {
   const conditional = sets.find((set) =>
     "id-ref" in set.attributes || "score" in set.attributes ||

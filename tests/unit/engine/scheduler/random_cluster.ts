@@ -14,7 +14,8 @@ import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts"
 const STARTED: ResourceReport = { ...STOPPED, state: "started", definition: "new" };
 
 /**
- * Returns null if the generated configuration is rejected, because a resource could run on no node.
+ * Generates a random planner input from the seed. Returns null if hb rejects the generated
+ * configuration, which happens if a resource has no node to run on.
  */
 export function randomCluster(seed: number): ScheduleInput | null {
   const random = new Random(seed);
