@@ -28,8 +28,8 @@ export async function checkSystemdUnitsEnabledAtBoot(
         false;
   };
   const found = await findActiveOrEnabledUnitsLazily(config.resources, runTool);
-  // Ignore a failed query, because systemd does not run during an image build. The daemon logs such
-  // failures.
+  // Ignore a failed systemd query, because systemd is not running while an OS image is built. The
+  // daemon runs the same query later and logs any failure.
   if (!found.ok) return [];
   return found.value.filter(startsAtBoot)
     .filter(({ resource }) => watched.has(resource) && isManaged(resource))

@@ -57,8 +57,8 @@ function judgeCleanup(
 type Place = ReturnType<typeof allReportedResources>[number];
 
 /**
- * Returns the matching failures on reachable nodes. Other nodes cannot clear their failures until
- * they rejoin.
+ * Returns the failed resources that match `resource` and `node`. Unreachable nodes are skipped,
+ * because they cannot clear their failures until they rejoin.
  */
 function failuresOf(
   resource: string | null,

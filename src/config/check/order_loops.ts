@@ -112,8 +112,8 @@ export interface OrderEdge {
   readonly from: string;
   readonly to: string;
   /**
-   * The text for error messages, such as `db before web`. It is empty for an edge that messages
-   * omit, such as from a group to its member.
+   * The description of this edge in error messages, such as `db before web`. An empty label hides
+   * the edge from messages, for example an edge from a group to its member.
    */
   readonly label: string;
   readonly path: TomlPath | null;

@@ -202,7 +202,10 @@ function inLastItems(root: TomlTableTree, names: readonly string[]): TomlPath {
  */
 const MAX_LOOKBACK_LINES = 2000;
 
-/** Returns the line of a `[`, `{` or `"""` that was still unterminated at the error, or null. */
+/**
+ * Returns the line number of a `[`, `{` or `"""` that was not closed before the syntax error.
+ * Returns null if there is none.
+ */
 function openedBefore(fault: TomlSyntaxError, lines: readonly string[]): number | null {
   for (let line = fault.line - 1; line >= Math.max(1, fault.line - MAX_LOOKBACK_LINES); line--) {
     const text = (lines[line - 1] ?? "").trim();

@@ -92,8 +92,8 @@ export interface EngineEffectHandlers {
    */
   keepsEntries(): boolean;
   /**
-   * Applies and saves the active configuration. Resolves to null once it is on disk, or to the
-   * error.
+   * Applies the active configuration and saves it to disk. Resolves to null on success, or to an
+   * error message.
    */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
   file(task: ConfigFileStageOrInstallTask): Promise<ConfigFileTaskResult>;
@@ -117,9 +117,8 @@ export interface EngineEffectHandlers {
 const MAX_TIMER: Millis = 1000;
 
 /**
- * How late the engine's timer may fire before it counts as delayed. After a longer delay, the
- * engine reads the queued datagrams before it checks for timeouts. A timer is normally late by a
- * few milliseconds.
+ * If the engine's timer fires later than its deadline by more than this, the engine reads the
+ * queued datagrams before it checks for timeouts. A delay of a few milliseconds is normal.
  */
 const MAX_TIMER_DELAY: Millis = 10;
 

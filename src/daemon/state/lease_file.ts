@@ -21,7 +21,7 @@ export class LeaseFile {
     this.#path = `${directory}/lease`;
   }
 
-  /** Returns null if no daemon has left a lease during this boot. */
+  /** Reads the saved lease. Returns null if no daemon has saved one since the host booted. */
   read(): InheritedLease | null {
     const text = readTextSync(this.#path);
     const [line = ""] = text.ok ? text.value.split("\n") : [];

@@ -1,8 +1,10 @@
 /**
  * Tracks which DC this node follows and whether its partition has quorum. On the DC, it also owns
- * the `Coordinator` of the current epoch.
+ * the `Coordinator` object, which does the DC's work for one epoch.
  *
- * Invariants: a DC follows itself, in an epoch of its current generation. Epochs only increase.
+ * Invariants:
+ * - A DC regards itself as the DC, in an epoch that its current daemon process began.
+ * - Epochs only increase.
  */
 import {
   hasQuorum,
@@ -337,9 +339,9 @@ export class Leadership {
   }
 
   /**
-   * Whether the DC's state is up to date with respect to an unreachable node. The node's lease must
-   * have expired. After that, the DC must have received every change that was acknowledged to the
-   * node. Meaningful only on the DC.
+   * Returns true if the DC knows every change that the cluster acknowledged to this unreachable
+   * node. This becomes true only after the node's lease has expired. The result is meaningful only
+   * on the DC.
    */
   hasRecordOf(name: NodeName): boolean {
     return this.#readSince.has(name);
@@ -370,8 +372,8 @@ export class Leadership {
   }
 
   /**
-   * The nodes that an administrator has confirmed as off. A confirmation expires when the daemon
-   * that accepted the command exits.
+   * The nodes that an administrator has declared powered off with `hb fence confirm`. A
+   * confirmation expires when the daemon that accepted the command exits.
    */
   confirmedOff(settings: RuntimeSettingsByKey): readonly NodeName[] {
     return fenceConfirmationsIn(settings, (asker) => this.isGenerationAlive(asker)).map((
@@ -387,8 +389,8 @@ export class Leadership {
   }
 
   /**
-   * Whether a node's lease expired so long ago that the node must have stopped its resources.
-   * Meaningful only on the DC.
+   * Returns true if enough time has passed since the node's lease expired that its resources must
+   * have stopped. The result is meaningful only on the DC.
    */
   isAbsent(name: NodeName): boolean {
     return this.absences.isLeaseExpired(name);

@@ -20,8 +20,8 @@ export const SHARED_ARBITER_LEASE_FRACTION = 0.88;
 
 export interface PeerLeaseTiming {
   /**
-   * The duration of a lease. When a peer acknowledges a message, the lease runs from the time at
-   * which this node sent that message.
+   * The duration of a lease. Each acknowledgement from a peer renews the lease, counted from the
+   * time at which this node sent the acknowledged message.
    */
   readonly lease: Millis;
   /**
@@ -29,7 +29,7 @@ export interface PeerLeaseTiming {
    * applies until the peer acknowledges a message from the current process.
    */
   readonly inheritedUntil: Instant;
-  /** A time in the past, used for peers that grant no lease. */
+  /** The lease expiry time to use for a peer that grants no lease. It lies in the past. */
   readonly none: Instant;
 }
 
@@ -81,14 +81,14 @@ export function peerMayTakeOver(
 const ONE_WAY_FRACTION = 2 / 3;
 
 /**
- * Returns the earliest time from which the peer in a two-node cluster counts `deadtime` before it
- * may take over. It is the latest of these times:
- * - when this node sent the last message that the peer acknowledged;
- * - when the peer last declared itself isolated in a heartbeat;
- * - the start of the grace period in which the peer cannot take over (`graceSince`).
+ * In a two-node cluster, the peer waits for `deadtime` before it takes over. Returns the earliest
+ * time at which that wait can have begun. This is the latest of:
+ * - the time at which this node sent the last message that the peer acknowledged;
+ * - the time of the peer's last heartbeat with the `isolated` flag;
+ * - `graceSince`, the start of a grace period in which the peer cannot take over.
  *
- * The grace period restarts after a gap in the peer's heartbeats. The heartbeats after the gap may
- * be old ones that were delayed in transit.
+ * A gap in the peer's heartbeats restarts the grace period, because the heartbeats after the gap
+ * may be old ones that were delayed in transit.
  */
 export const peerTakeoverTimerStart = (
   { echoedSentAt, graceSince, isolatedAt }: AlivePeer,

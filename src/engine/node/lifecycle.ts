@@ -183,8 +183,9 @@ export class NodeLifecycle {
   }
 
   /**
-   * Probes the resources when this node loses its lease. The other nodes will assume that nothing
-   * runs here, so a manually started resource must be found and stopped.
+   * Probes the resources when this node loses its lease. The other nodes will assume that no
+   * resource runs here. The probes find manually started resources, so that this node can stop them
+   * too.
    */
   #probeIfLeaseEnded(config: ClusterConfig, now: Instant): void {
     const hasLease = this.hasLeaseOrNeedsNone(config, now);
@@ -238,8 +239,8 @@ export class NodeLifecycle {
   }
 
   /**
-   * Returns the active resources that `keeps` does not select, except those whose stop has already
-   * failed.
+   * Returns the active resources that this node must stop. It omits resources that `keeps` selects
+   * and resources whose stop has already failed.
    */
   #resourcesToStop(keeps: ResourcePredicate = this.exemption.covers): readonly ResourceId[] {
     const stuck = this.executor.stuck();
@@ -290,12 +291,14 @@ export class NodeLifecycle {
   }
 
   /**
-   * True if start-up is complete, which is the case if any of these holds:
-   * - A DC is connected.
-   * - Every peer is connected or off.
-   * - initdead has passed, and every peer is alive or off.
+   * Returns true if this node's start-up is complete. One of these conditions must hold:
+   * - This node exchanges heartbeats with a DC in both directions.
+   * - Every peer either exchanges heartbeats with this node in both directions, or is known to be
+   *   off.
+   * - The start-up timeout `initdead` has passed, and every peer either sends heartbeats or is
+   *   known to be off.
    *
-   * With `wait_for_all`, all nodes must first have been online together.
+   * With `wait_for_all`, all nodes must also have been online at the same time.
    */
   #isStartupComplete(now: Instant): boolean {
     const { membership } = this;

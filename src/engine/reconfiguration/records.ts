@@ -106,7 +106,10 @@ const VOTE_SCHEMA = v.object({
   ballot: LENGTH_LIMITED_NAME_SCHEMA,
   state: v.picklist(["prepared", "accepted", "rejected"]),
   why: v.string(),
-  /** The results of the node's trial runs of changed health checks. Absent if it ran none. */
+  /**
+   * The results of the node's test runs of the health checks that the proposed configuration
+   * changes. Absent if it ran none.
+   */
   trials: v.optional(PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA),
 });
 export interface ConfigChangePaxosVote extends Infer<typeof VOTE_SCHEMA> {}

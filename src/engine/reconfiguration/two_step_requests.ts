@@ -26,7 +26,7 @@ export interface ConfigValidationResultsByNode {
   readonly verdicts: readonly {
     readonly node: NodeName;
     readonly word: "can" | "cannot" | "has";
-    /** The reason why the node could not validate the file. Empty unless its result is "cannot". */
+    /** The reason why the node could not validate the file. Empty unless the validation failed. */
     readonly why: string;
   }[];
 }

@@ -11,11 +11,13 @@ import { bootNow } from "./clock.ts";
 /**
  * The work queue's priorities, highest first.
  *
- * - `remove` and `add` change virtual IPs in batches, ahead of their stop and start operations.
+ * - `remove` and `add` change virtual IPs in batches. They run before the stop and start operations
+ *   of those resources.
  * - `stop` is high because a node that has lost quorum must stop its resources by a deadline.
  * - `review` reads the network interfaces after a change.
- * - `result` is low so that the engine receives many results in one step. Results cannot starve,
- *   because a resource has no further operation until the engine has its result.
+ * - `result` delivers operation results to the engine. It is low so that results accumulate into
+ *   batches. Results cannot starve, because each resource's next operation waits for its previous
+ *   result.
  */
 const PRIORITIES = [
   "remove",
@@ -37,16 +39,16 @@ const SLICE: Millis = 10;
 const PAUSE: Millis = 1;
 
 /**
- * The time after which a call of the `beforeSlice` hook counts as stalled. The process may have
- * been paused after the hook ran the engine, so the hook is called again.
+ * If a call of the `beforeSlice` hook takes longer than this, the hook is called again. The process
+ * may have been paused during the call, after the hook had already run the engine.
  */
 const STALLED: Millis = 100;
 
 export class WorkQueue {
   /**
    * A hook that runs before each 10 ms time slice of work. The daemon uses it to run the engine if
-   * the engine's timer is overdue. After a process stall, the engine can thus cancel queued
-   * resource starts in time.
+   * the engine's timer is overdue. After the process has stalled, this lets the engine cancel
+   * queued resource starts before they run.
    */
   beforeSlice: () => void = () => {};
   readonly #tasks = new Map(PRIORITIES.map((priority) => [priority, new Set<() => void>()]));

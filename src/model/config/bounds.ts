@@ -1,6 +1,6 @@
 /**
- * Size limits of a cluster and its values. Larger input is rejected on entry, so that a node's
- * messages always fit into their datagrams.
+ * Size limits for a cluster's configuration and state. hb rejects larger input when it is
+ * submitted, so that messages between nodes always fit into their datagrams.
  */
 
 /** The maximum number of nodes in a cluster. */
@@ -64,11 +64,12 @@ export const MAX_SAVED_EPOCH = 2 ** 40;
 export const MAX_EPOCH = 2 ** 48;
 
 /**
- * The upper limits of a logical timestamp, such as that of a runtime setting. The first applies to
- * saved values, and the second to values in messages.
+ * The upper limits of a logical timestamp, which orders the writes to a replicated value such as a
+ * runtime setting. The first limit applies to timestamps on disk, and the second to those in
+ * messages.
  *
- * A new timestamp is normally the time in seconds since 1970, but always exceeds the highest known
- * timestamp. 2^40 seconds are 34,000 years.
+ * A new timestamp is normally the time in seconds since 1970, but it always exceeds the highest
+ * known timestamp. 2^40 seconds are about 34,000 years.
  */
 export const MAX_SAVED_LOGICAL_TIMESTAMP = 2 ** 40;
 export const MAX_LOGICAL_TIMESTAMP = 2 ** 48;

@@ -147,10 +147,12 @@ function outletsOf(
 }
 
 /**
- * Matches the fence agents for management controllers, which switch the host at their address and
- * ignore the plug. Source: the programs of fence-agents 4.12 and cluster-glue 1.0.12. Agent
- * meta-data cannot identify them, because fence_powerman and fence_vmware describe their plug in
- * the same words but do use it.
+ * Matches the fence agents for management controllers (BMCs). These agents ignore the `plug`
+ * parameter and power off the controller's own host. Source: the programs of fence-agents 4.12 and
+ * cluster-glue 1.0.12.
+ *
+ * The list cannot be derived from agent meta-data. fence_powerman and fence_vmware document `plug`
+ * in the same words as these agents, but they do use it.
  */
 const CONTROLLERS =
   /^(fence_(alom|amt|drac|idrac|ilo\d?(_ssh|_mp)?|imm|ipmilan(plus)?|redfish|rs[ab])|external\/(drac5|hetzner|ibmrsa|ipmi|riloe))$/;

@@ -255,8 +255,8 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   delays: v.optional(nameKeyedRecordSchema(WHOLE_NUMBER_SCHEMA)),
   /**
-   * For each peer, the last of its attribute updates that this node has applied. This serves as the
-   * acknowledgement. An update is identified by the peer's generation and a serial number.
+   * Acknowledges the attribute updates that peers have sent to this node. For each peer, it names
+   * the last update that this node has applied, by the peer's generation and a serial number.
    */
   written: nameKeyedRecordSchema(
     v.object({ generation: GENERATION_SCHEMA, serial: WHOLE_NUMBER_SCHEMA }),

@@ -1,4 +1,7 @@
-/** The faults of the incident benchmark. docs/reference/benchmarks.md describes them. */
+/**
+ * Defines the faults that the incident benchmark injects. docs/reference/benchmarks.md describes
+ * them.
+ */
 import { sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";

@@ -51,8 +51,8 @@ export { CURRENT_RELEASE } from "./versions.ts";
 /** More events than this at a single instant indicate a livelock in the engine. */
 const MAX_EVENTS_PER_INSTANT = 2000;
 /**
- * The number of events per second that counts as a message storm, for each node pair or resource in
- * the cluster. It is ten times the normal rate.
+ * The simulator's event rate limit, in events per second for each node pair and each resource. A
+ * higher rate counts as a message storm. The limit is ten times the normal rate.
  */
 const STORM_RATE = 100;
 /**
@@ -327,8 +327,8 @@ export class SimulatedCluster {
         return;
       }
       const now = host.clock.at(this.now);
-      // If the host's clock was paused since the timer was set, the deadline has not been reached
-      // yet, so set the timer again. Ignore a difference below 0.001 ms, which is a rounding error.
+      // The timer fires too early if the host's clock was paused in the meantime. In that case, set
+      // it again. A difference below 0.001 ms is only a rounding error.
       if (deadline - now > 0.001) return this.#queueWake(name, daemon, deadline);
       daemon.wakeAt = asInstant(-1);
       this.#step(name, daemon, { kind: "wake" }, Math.max(now, deadline) as Instant);

@@ -44,8 +44,8 @@ export const PAIR_EVENTS = [
 export type PairEvent = typeof PAIR_EVENTS[number];
 
 /**
- * When the second event occurs, in deadtimes after the network fault: either just as the fault is
- * detected, or after the cluster has settled.
+ * The delays between the network fault and the second event, as multiples of `deadtime`. 0.9 is
+ * just as the fault is detected, and 6 is after the cluster has converged.
  */
 export const EVENT_DELAYS = [0.9, 6] as const;
 

@@ -46,8 +46,8 @@ export class ConfigChanges {
   }
 
   /**
-   * Describes how the hosts' files diverge. Null if all hosts have the same file, with every
-   * acknowledged change and no refused change.
+   * Checks that all hosts have the same cluster.toml, and that it contains every accepted change
+   * and no refused change. Returns a description of the problem, or null.
    */
   async divergence(): Promise<string | null> {
     await this.finished();

@@ -108,7 +108,8 @@ export async function injectRandomFaults(
       await FAULTS[name].strike(node);
       const wait = random.between(50, 4000);
       repairs.push(sleepMillis(wait).then(() => FAULTS[name].repair(node)).catch(() => {}));
-      // Some faults follow immediately, and others hit a cluster that has converged.
+      // Pause either briefly, so that faults overlap, or long enough for the cluster to converge
+      // before the next fault.
       await sleepMillis(random.chance(0.5) ? random.between(0, 1500) : random.between(2000, 7000));
     }
     await Promise.all(repairs);

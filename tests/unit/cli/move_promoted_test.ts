@@ -1,4 +1,4 @@
-/** `hb move` of a promotable clone without a target node. */
+/** Tests `hb move` on a promotable clone when no destination node is given. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
 import { Rig } from "../engine/node/rig.ts";

@@ -23,7 +23,10 @@ const acquire = (by = n1, after = "0"): ArbiterRequest => ({
   after,
 });
 
-/** Runs `act` with a new etcd cluster and a store that is connected to it, then shuts both down. */
+/**
+ * Starts an etcd cluster and a client that is connected to it, runs `act`, and then shuts both
+ * down.
+ */
 async function withStore(
   act: (store: EtcdArbiterVoteClient, etcd: EtcdMembers) => Promise<void>,
   { count = 1, config = {} }: { count?: number; config?: Partial<ArbiterConfig> } = {},

@@ -33,8 +33,8 @@ export const needsStandbyReadinessRecheck = (request: AdminOrAgentRequest): bool
   (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
 
 /**
- * Checks whether a command would move a running resource to a node that is not ready for it.
- * Returns the reason for refusing the command, or null. It compares the plans with and without the
+ * Returns an error message if a command would move a running resource to a node that is known to be
+ * unable to start it. Otherwise returns null. The function compares the plans with and without the
  * command, so it also detects moves of colocated resources.
  */
 export function reasonToRefuseMoveToUnreadyNode(

@@ -1,6 +1,6 @@
 /**
- * A resource whose readiness verification on a node failed or was inconclusive, as shown in the
- * status.
+ * Each node checks in advance whether it could start each resource. This file builds the status
+ * section that lists the failed and inconclusive checks.
  */
 import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
 import {

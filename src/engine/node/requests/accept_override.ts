@@ -29,9 +29,9 @@ export function grantQuorumByOperatorOverride(
 }
 
 /**
- * Returns why one of `nodes` may still be running, or null if there is no such sign. Any heartbeat
- * is a sign, even one that could be a replay. A running node that receives nothing cannot prove
- * that its heartbeats are new.
+ * Returns evidence that one of `nodes` may still be running, or null if there is none. Even a
+ * heartbeat that could be a replay counts as evidence. A node proves its heartbeats fresh by
+ * acknowledging recent messages, which it cannot do if it receives none.
  */
 function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): string | null {
   const { self, membership, safeguards } = parts;

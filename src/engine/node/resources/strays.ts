@@ -65,16 +65,16 @@ export class StrayResourceTracker {
   }
 
   /**
-   * Logs changes in the strays that a peer reports. Every node logs every peer's strays, because an
-   * administrator reads the active node's log first.
+   * Logs changes in a peer's list of strays. Every node logs the strays of all peers, because an
+   * administrator usually reads only the active node's log at first.
    */
   notePeer(report: NodeReport | null): readonly Event[] {
     return report === null ? [] : this.#update(report.node, report.strays ?? []);
   }
 
   /**
-   * Filters the services and addresses found on this host down to the strays. Two resources may
-   * share a systemd service. That service is no stray if either resource runs on this node.
+   * Returns the strays among the services and addresses found on this host. If two resources share
+   * a systemd service, hb may run it for either of them without it counting as a stray.
    */
   #unexplained(findings: readonly StrayResource[]): readonly StrayResource[] {
     if (findings.length === 0) return findings;

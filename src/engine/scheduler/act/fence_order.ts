@@ -109,8 +109,8 @@ function implyDemotes(primitive: Primitive, fencing: GraphAction, node: Schedule
 }
 
 /**
- * Returns the primitive's actions for a task on a node. As a side effect, a matching action that
- * has no node yet is bound to `node`.
+ * Returns the primitive's actions of type `task`, such as "stop", on `node`. As a side effect, such
+ * actions that have no node yet are assigned to `node`.
  */
 const actionsOn = (primitive: Primitive, task: string, node: SchedulerNode): GraphAction[] =>
   resourceActionsForTask(primitive, task).filter((action) => (action.node ??= node) === node);

@@ -16,9 +16,9 @@ import { readResourceStatesFromHistory } from "./facts.ts";
 import type { ClusterFactsForOperationReplay } from "./state.ts";
 
 /**
- * The parts of a CIB that are needed to interpret its operation histories. The node states come
- * only from the `node_state` elements. Interpreting a failed operation may later mark a node as
- * unclean.
+ * The parts of a CIB that are needed to interpret its operation histories. The node states here
+ * reflect only the `node_state` elements. They do not yet show nodes that are unclean because of a
+ * failed operation.
  */
 export interface CibOperationHistoryInput extends ClusterFactsForOperationReplay {
   readonly states: readonly XmlElement[];
@@ -105,6 +105,7 @@ function entryOf(
 const SIMULATED = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
 /**
- * The timestamp of simulated entries, in seconds since 1970. It is later than any recorded time.
+ * The timestamp of simulated operation history entries, in seconds since 1970. It is later than
+ * that of any real entry.
  */
 const LATER = 0x7fff_ffff;

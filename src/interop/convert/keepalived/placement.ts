@@ -184,9 +184,9 @@ function writeOrder(
 }
 
 /**
- * Sets the preferred node when the peer's keepalived.conf is missing, based on `state MASTER` or
- * `state BACKUP`. With `nopreempt`, both hosts are BACKUP, so the preferred node cannot be
- * determined.
+ * Derives the preferred node from `state MASTER` or `state BACKUP`. This is the fallback if the
+ * peer's keepalived.conf is missing. With `nopreempt`, both hosts are BACKUP, so the preferred node
+ * cannot be determined.
  */
 function writeByState(
   ranks: readonly Rank[],

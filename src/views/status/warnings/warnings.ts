@@ -1,7 +1,7 @@
 /**
- * Returns all warnings for the status, the most severe first. They are derived from the snapshot's
- * fields, so a view cannot look healthy while a field shows a problem. The cluster engine supplies
- * ready-made warnings (`ClusterStatusSnapshot.warnings`) only for conditions that no field shows.
+ * Computes all warnings of the cluster status, the most severe first. Warnings are derived from the
+ * fields of the status snapshot, so a view cannot look healthy while a field shows a problem.
+ * Conditions that have no field arrive as finished warnings in `ClusterStatusSnapshot.warnings`.
  */
 import type { NodeName } from "../../../model/mod.ts";
 import type {
@@ -153,7 +153,7 @@ function missedVote({ arbiter }: ClusterStatusSnapshot): string {
 
 /**
  * Returns the warning that this node is waiting for its peers after startup. The warning is
- * critical if wait_for_all is waiting for an absent node, because no resource starts until an
+ * critical if `wait_for_all` is set and a node is missing. No resource then starts until an
  * administrator acts.
  */
 function warnOfWait(snapshot: ClusterStatusSnapshot): StatusWarning {
@@ -321,8 +321,9 @@ function warnOfNode(
 }
 
 /**
- * Warns of links that are down, this node's own interfaces first. A link to a peer is reported only
- * if both the peer and the local interface are up.
+ * Warns of links that are down. This node's own interfaces are listed first. A failed link to a
+ * peer is omitted if the peer or the local interface is down, because that already explains the
+ * failure.
  */
 function warnOfLinks(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const own = snapshot.links.filter(({ up }) => !up);

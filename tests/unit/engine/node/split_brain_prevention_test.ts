@@ -105,10 +105,11 @@ Deno.test("links that flap in one direction never cause a split brain", () => {
 });
 
 /**
- * Plays this scenario on three nodes, and returns any split brains:
+ * Runs this scenario on three nodes, and returns any split brains:
  * - n1, the active node, shuts down.
- * - While n3 is partitioned, n1 starts again and gets the service back.
- * - The daemon of n2 restarts, forgets that n1 has returned, and forms a majority with n3.
+ * - While n3 is in a network partition, n1 starts again and takes the resources back.
+ * - n2's daemon restarts, and loses its in-memory record of n1's return. It then forms a majority
+ *   with n3.
  */
 function returnDuringPartition(outage: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });

@@ -17,8 +17,8 @@ export class TransactionRig {
   }
 
   /**
-   * Returns a numbered version of the configuration. Versions differ in `initdead`, which is part
-   * of the quorum configuration.
+   * Returns version number `version` of the test configuration. Versions differ only in the
+   * start-up timeout `initdead`, which is one of the quorum settings.
    */
   file(version: number): ClusterConfig {
     return { ...this.rig.config, initdead: this.rig.config.initdead + version * 1000 };

@@ -1,6 +1,6 @@
 /**
- * Tests two resources that compete for a node's capacity. If the DC computes a new plan halfway
- * through the first one, the same resource must get the capacity.
+ * Tests two resources that compete for a node's capacity. If the DC replans while a plan is only
+ * partly executed, both plans must give the capacity to the same resource.
  */
 import { assertEquals } from "@std/assert";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
