@@ -22,7 +22,10 @@ const SIZES: readonly (readonly [number, number, readonly string[]])[] = [
   [32, 10_000, ["", "", ""]],
 ];
 const STATES: readonly BigClusterState[] = ["cold", "started", "failed"];
-/** With fewer resources than this, every planning stage is too short to matter. */
+/**
+ * The minimum number of resources for timing individual planning stages. With fewer resources,
+ * every stage is too short to matter.
+ */
 const LARGE = 1000;
 /**
  * `hb simulate` is not timed with more resources than this, because the CIB is too large to process

@@ -100,8 +100,8 @@ interface Conclusion
 }
 
 /**
- * Asks the local daemon to confirm that a quorum of nodes responds. The check is skipped for an
- * older daemon and in Heartbeat 3 mode, which do not support it.
+ * Asks the local daemon to confirm that a quorum of nodes responds. The check is skipped if the
+ * daemon does not support it, because it is an older version or runs in a Heartbeat 3 cluster.
  */
 export async function askDaemonToConfirmQuorum(
   { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
@@ -174,11 +174,11 @@ export const buildResourceControlRequest = (name: string, verb: string) => ({
 });
 
 /**
- * Builds the `run` function of a CLI command that first fetches the cluster status and derives its
- * request from it. `requestOf` returns one of:
+ * Builds the `run` function of a CLI command whose request depends on the cluster status. That
+ * function fetches the status and passes it to `requestOf`, which returns one of:
  * - a request to send and wait for;
  * - a result to print (`Conclusion`), if there is nothing to wait for;
- * - an exit status, if it has already printed its own message.
+ * - an exit status, if `requestOf` has already printed a message.
  */
 export const commandRunnerFetchingStatusFirst = (
   requestOf: (
@@ -317,9 +317,8 @@ function explainIdle(
 }
 
 /**
- * Returns the request's progress according to the status. If this node has no quorum, its status
- * cannot show whether a cluster-wide request succeeded. Such a request then counts as still
- * waiting.
+ * Derives the request's progress from the cluster status. Without quorum, this node's status cannot
+ * show whether a cluster-wide request succeeded, so the result is then "waiting".
  */
 function progressOf(
   { judge, isLocal }: ControlRequestToAwait,

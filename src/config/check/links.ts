@@ -173,8 +173,8 @@ function checkSocket(
   const port = link.port === null ? checking.draft.cluster?.udpport : link.port;
   if (port === undefined) return;
   const path = ["link", index];
-  // Check the link's default interface first (the empty node name stands for it), and then each
-  // node's interface.
+  // Check the link's default interface, and then each node's own interface. In the loop, an empty
+  // node name selects the default interface.
   const nodes = nodeNames(checking);
   const fallback = link.interface ?? getOwnProperty(link.interfaces ?? {}, nodes[0] ?? "");
   for (const node of ["", ...nodes]) {

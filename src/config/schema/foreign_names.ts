@@ -4,9 +4,9 @@ import { getOwnProperty } from "../../base/mod.ts";
 const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
 
 /**
- * The cluster.toml equivalent of a Heartbeat, Pacemaker or keepalived key. A tuple holds hb's key
- * and, if only one table has that key, the table. A string is a description that completes the hint
- * "in hb this is …".
+ * The cluster.toml equivalent of a Heartbeat, Pacemaker or keepalived key. It has one of two forms:
+ * - A tuple with hb's key. It also names the table if the key exists in only one table.
+ * - A description that completes the hint "in hb this is …".
  */
 type Equivalent = string | readonly [key: string, table?: string];
 

@@ -63,9 +63,11 @@ export async function readConfigAndKeys(
 }
 
 /**
- * Reads cluster.toml and the keys file when the daemon starts. If resources may still be running,
- * the daemon must not fail to start. It then falls back to the saved configuration if cluster.toml
- * is invalid, or has a change that a running cluster cannot apply.
+ * Reads cluster.toml and the keys file when the daemon starts.
+ *
+ * If resources may still be running, the daemon must start in order to manage them. In that case it
+ * falls back to the last accepted configuration if cluster.toml is unusable. The file is unusable
+ * if it is invalid, or has a change that a running cluster cannot apply.
  */
 export async function readConfigAndKeysAtStartup(
   options: DaemonOptions,
@@ -90,8 +92,8 @@ export async function readConfigAndKeysAtStartup(
 }
 
 /**
- * Parses `text` as cluster.toml, checks it against this host and reads the keys file. `mark`
- * identifies the file from which `text` was read.
+ * Parses `text` as cluster.toml, checks it against this host and reads the keys file.
+ * @param mark the metadata of the file that `text` came from, for detecting later changes.
  */
 async function clusterFilesOf(
   text: string,

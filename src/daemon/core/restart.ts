@@ -1,11 +1,12 @@
 /**
- * Decides whether the daemon can restart without stopping its resources. In such a restart it exits
- * as if it had been killed, and the new daemon is back before the peers declare the node dead.
+ * Decides whether the daemon can restart without stopping its resources. The old daemon then exits
+ * without any cleanup of resources, as if it had been killed. The new daemon must be running before
+ * the peers declare the node dead. There are two kinds of restart:
  *
- * - `systemctl reload hb` after an update: this process executes the new binary.
- * - `systemctl restart hb`: systemd ends this process and starts another, which takes longer. It
- *   sends SIGTERM for both a stop and a restart, so hb reads systemd's job list to distinguish
- *   them.
+ * - With `systemctl reload hb` after an update, this process executes the new binary.
+ * - With `systemctl restart hb`, systemd ends this process and starts a new one, which takes
+ *   longer. systemd sends SIGTERM for both a stop and a restart, so hb reads systemd's job list to
+ *   distinguish them.
  */
 import { reasonToRefuseLiveConfigChange } from "../../config/mod.ts";
 import {
@@ -29,8 +30,9 @@ import { absolutePath, type DaemonOptions } from "./paths.ts";
 const MIN_FOR_RESTART: Millis = 2000;
 
 /**
- * The minimum deadtime for restarting the daemon with a watchdog. A shorter one implies a watchdog
- * timeout of 1 s, which could expire during the restart.
+ * The minimum deadtime for restarting the daemon without stopping resources if a watchdog is
+ * configured. With a shorter deadtime, the watchdog timeout is only 1 s and could expire during the
+ * restart.
  */
 const MIN_WITH_WATCHDOG: Millis = 3000;
 
@@ -48,8 +50,8 @@ const INITIAL_PROGRAM_MARK = JSON.stringify(fileFingerprintOf(PROGRAM));
 const ANSWER_WITHIN: Millis = 5000;
 
 /**
- * The timeout of `hb check`, which queries the agents. Together with the wait for writes, it fits
- * into systemd's 60 s for a reload.
+ * The timeout for running `hb check`, which can be slow because it queries the agents. This timeout
+ * plus the wait for disk writes must stay below systemd's reload timeout of 60 s.
  */
 const CHECK_WITHIN: Millis = 40_000;
 /**
@@ -60,9 +62,9 @@ const CHECK_OUTPUT_BYTES = 16_384;
 const WRITES_WITHIN: Millis = 5000;
 
 /**
- * Checks whether resources can keep running while systemd restarts this daemon. Returns null if
- * systemd is not restarting it. In the result, `why` is the reason why they cannot keep running, or
- * null if they can.
+ * Checks whether resources can keep running while systemd restarts this daemon.
+ * @returns null if systemd is not restarting the daemon, `{ why: null }` if resources can keep
+ * running, or else the reason in `why`.
  */
 export async function checkResourcesSurviveDaemonRestart(
   options: DaemonOptions,
@@ -136,7 +138,8 @@ async function whyNotResumed(
     return `deadtime is shorter than ${formatMillis(minDeadtime)}`;
   }
   const installed = await readConfigAndKeys(options.config, options.node, "start");
-  // A change that a running cluster cannot apply takes effect only after a clean shutdown.
+  // If cluster.toml has a change that a running cluster cannot apply, resources must be stopped.
+  // Such a change takes effect only after a clean shutdown.
   const conflict = installed.ok
     ? reasonToRefuseLiveConfigChange(config, installed.value.config)
     : null;

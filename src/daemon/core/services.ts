@@ -152,9 +152,9 @@ export class DaemonBackgroundServices {
   }
 
   /**
-   * Applies a new configuration to all services except the arbiter client. The arbiter client is
-   * configured separately. During a configuration change, it must work for both the old and the new
-   * configuration.
+   * Applies a new configuration to all services except the arbiter client. That client is
+   * configured separately, because during a configuration change it must serve both the old and the
+   * new configuration.
    */
   configure(config: ClusterConfig): void {
     this.config = config;

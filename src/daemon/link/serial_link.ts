@@ -32,9 +32,9 @@ const MAX_WAIT = { short: 300, reports: 1000 } as const;
 const RETRY_MS = 2000;
 
 /**
- * The transmission time of one report fragment, in milliseconds. Reports are split so that a
- * heartbeat never waits longer than this for the line. To limit the framing overhead, a fragment
- * has at least `MIN_PIECE` bytes.
+ * The time that it takes to send one fragment of a report, in milliseconds. Reports are split into
+ * fragments so that they delay a heartbeat by no more than this. A fragment has a minimum size
+ * (`MIN_PIECE` bytes), which limits the framing overhead.
  */
 const PIECE_MS = 30;
 const MIN_PIECE = 48;

@@ -4,7 +4,7 @@ import { formatLocalTime, type NodeName, type WallTime } from "../../model/mod.t
 
 export type LogLevel = "debug" | "info" | "warning" | "error";
 
-/** Severities as syslog numbers them. Source: RFC 5424, 6.2.1. */
+/** The syslog severity number of each log level. Source: RFC 5424, 6.2.1. */
 export const SYSLOG_SEVERITIES: Readonly<Record<LogLevel, number>> = {
   error: 3,
   warning: 4,

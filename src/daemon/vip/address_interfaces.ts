@@ -93,8 +93,8 @@ export class VipInterfaceMonitor {
       });
       const isOn = placed.length === vips.length;
       const watched = this.#watched.get(id) ?? this.#watch(id, isOn);
-      // If an interface comes back up, report it only after `deadtime`, because it may be flapping.
-      // If it is up for the first time, report it at once.
+      // Report a re-enabled interface only after `deadtime`, because it may be flapping. Report it
+      // immediately if it is up for the first time.
       watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
       watched.wasEverOn ||= isOn;
       this.#updateConnectivity(id, watched, isOn ? placed : [], config);

@@ -26,9 +26,9 @@ export interface DcElectionInput {
   readonly able: boolean;
   /** The nodes in the order of the configuration. */
   readonly order: readonly NodeName[];
-  /** This node has the arbiter's vote, and would lack a majority without it. */
+  /** True if this node has the arbiter's vote and needs that vote for a majority. */
   readonly hasVote: boolean;
-  /** This node has the latest report of each of `peers`. */
+  /** True if this node has the latest report from every connected peer. */
   readonly hasAllReports: boolean;
   /**
    * True if this node has failed to install the latest cluster.toml, or has been waiting `deadtime`
@@ -96,9 +96,9 @@ function electIgnoringVotes(view: DcElectionInput): DcElectionDecision {
     const { follower, coordinator } = followerOfUnreachableDc;
     return { kind: "apart", because: { kind: "stranger", follower, coordinator } };
   }
-  // Wait if a peer already follows a newer DC. That DC's own heartbeat has not arrived here yet,
-  // perhaps because another node must relay it. If this node tried to become DC now, the nodes
-  // might keep outbidding each other's epochs forever.
+  // Wait if a peer already follows a DC with a newer epoch. That DC's heartbeat may still be on its
+  // way, for example through a relaying node. If this node started an election now, the nodes might
+  // keep replacing each other with ever higher epochs.
   const followerOfLaterClaim = followers.find(({ coordinator, epoch }) =>
     epoch?.node === coordinator && compareEpochs(epoch, accepted) > 0
   );
@@ -116,12 +116,11 @@ function electIgnoringVotes(view: DcElectionInput): DcElectionDecision {
 }
 
 /**
- * Returns true if this node should replace a DC that cannot compute plans. To compute them, a node
- * needs every node's report and the latest configuration revision. This node takes over only if it
- * has both.
+ * Whether this node should replace a DC that cannot compute plans. Planning needs the latest
+ * cluster.toml and a report from every node. This node takes over only if it has both.
  *
- * Such a DC does not resign on its own. It could be elected again, and the other nodes may be
- * unable to plan too.
+ * A DC that cannot plan does not resign, for two reasons: it might just be elected again, and the
+ * other nodes may be unable to plan too.
  */
 function shouldReplace(dc: NodeName, view: DcElectionInput): boolean {
   const { self, phase, able, hasAllReports, lacksRevision, peers } = view;

@@ -1,9 +1,9 @@
 /**
- * Counts the ping nodes that each node reaches, with dampening.
+ * Counts how many ping targets each node can reach, and delays changes to these counts (dampening).
  *
- * Nodes detect a dead ping node at slightly different times, so their counts differ briefly. New
- * counts therefore apply only after none has changed for deadtime. Until then the previous counts
- * stay in effect, and no resource moves.
+ * Nodes detect a dead ping target at slightly different times, so their counts differ briefly. That
+ * must not move resources. New counts therefore take effect only after all counts have been stable
+ * for `deadtime`.
  */
 import {
   type ClusterConfig,

@@ -71,8 +71,8 @@ export class Unfencer {
   #hasLostAccess = false;
 
   /**
-   * @param saved identifies the fence devices that have given this node storage access since it
-   * booted. Each entry is a hash of a device's definition.
+   * @param saved the fence devices that have unfenced this node since it booted. Each device is
+   * identified by a hash of its configuration.
    */
   constructor(
     private readonly self: NodeName,
@@ -101,8 +101,8 @@ export class Unfencer {
   }
 
   /**
-   * True if a fence device has found or left this node without access to shared storage. The node
-   * must then stop its resources and unfence itself.
+   * True if this node lacks access to shared storage on any unfencing device. The node must then
+   * stop its resources and unfence itself.
    */
   get isMissing(): boolean {
     return this.#all.some(({ access }) => access === "missing");
@@ -181,9 +181,9 @@ export class Unfencer {
   }
 
   /**
-   * Starts the fence agent calls that are due, to obtain or check this node's storage access. If
-   * `obstacle` is not null, unfencing is forbidden, and the result of a running `on` call will be
-   * ignored.
+   * Starts the fence agent calls that are due, to obtain or check this node's storage access.
+   * @param obstacle the reason why the node must not unfence itself now, or null. If it is set, the
+   * result of an unfencing call in progress will be ignored.
    */
   advance(obstacle: ReasonNotToUnfence | null, now: Instant): void {
     this.#obstacle = obstacle;

@@ -65,9 +65,11 @@ export class LoadThrottle {
   }
 
   /**
-   * Returns how many agents may run at once. The base limit is `node_action_limit`, or two per
-   * processor as in Pacemaker. It is reduced while the engine's timers fire late. There is no limit
-   * while the node stops all its resources by itself, for example after a loss of quorum.
+   * Returns how many agents may run concurrently.
+   *
+   * The normal limit is `node_action_limit`, or by default two per processor, as in Pacemaker. The
+   * limit is reduced while the host is so busy that timers fire late. There is no limit while the
+   * node stops all its resources without a DC, for example after losing quorum.
    */
   agentsAtOnce(phase: SenderLifecyclePhase, { deadtime, options }: Config, now: Instant): number {
     if (phase === "releasing") return Infinity;

@@ -460,9 +460,9 @@ export class Node {
   }
 
   /**
-   * Advances a pending configuration change. This is the first phase of a node update, because all
-   * other phases read the configuration. It first processes the arbiter's timeouts, because a
-   * change must know whether the arbiter's vote is still valid.
+   * Advances a pending configuration change. This runs first in each update, because all other
+   * components read the configuration. The arbiter's timeouts are processed just before, because
+   * the change must not count an expired arbiter vote.
    */
   #updateConfiguration(now: Instant): void {
     const { change, safeguards, transactions } = this.#parts;
@@ -481,8 +481,8 @@ export class Node {
     const { entries, leadership, membership, runtimeSettings } = this.#parts;
     membership.expectNoHeartbeats([...this.#activeConfig.added, ...entries.endedAs("added")]);
     for (const event of this.#coordination.forgetPeers(membership.tick(now))) {
-      // If a clean shutdown of the peer is on record, log that it left instead of that it died.
-      // This node may simply have missed the peer's final heartbeat.
+      // If the peer is known to have shut down cleanly, log it as "left" and not as "dead". This
+      // node may simply have missed the peer's final heartbeat.
       const hasLeft = event.kind === "peerDead" &&
         entries.endingOf(event.node, this.#activeConfig.config, now) === "left";
       this.#emit(hasLeft ? { kind: "peerLeft", node: event.node } : event);
@@ -514,16 +514,16 @@ export class Node {
     if (this.#storage.detectFencing(this.#generation, now)) {
       this.#emit(...leadership.stepDown(now));
       this.#beginGeneration(this.#generation, now);
-      // Forget which peers were recorded as shut down or fenced. One of them may be running again,
-      // and may be the node that fenced this one.
+      // This node has been fenced, so its records of stopped and fenced peers may be outdated.
+      // Discard them: such a peer may be running again, and may have done the fencing.
       this.#parts.entries.discardEndings();
     }
     if (safeguards.unfencer.isMissing) this.#emit(...lifecycle.stopBeforeUnfencing(now));
   }
 
   /**
-   * Updates the node's phase, then runs the DC election. The phase comes first, because a node that
-   * is stopping all its resources must not be DC.
+   * Updates the node's lifecycle phase, such as starting or ready, and then runs the DC election.
+   * The order matters, because a node that has begun to stop all its resources must not be DC.
    */
   #updateRole(now: Instant): void {
     const { leadership, lifecycle, links, membership } = this.#parts;

@@ -92,8 +92,8 @@ export const crmMonTool = defineOptionParsingTool(
     }
     const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
     if (!document.ok) return disconnected(document.problem, format, call);
-    // Escape control characters in the status data first, because `tabulate` prints tabs unchanged
-    // and only crm_mon's column separators may remain tabs.
+    // Escape control characters in the status data before formatting it. `tabulate` prints tabs
+    // unchanged, so a tab in the data would look like one of crm_mon's column separators.
     const data = format === "text" ? escapeUnprintableInData(document.value) : document.value;
     call.tabulate(show(data, format, options, sections.value, call));
     return ToolExitStatus.ok;

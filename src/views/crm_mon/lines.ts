@@ -196,8 +196,8 @@ export function summarizeCloneInstances(clone: CloneRow): readonly (Instance | L
 }
 
 /**
- * Whether a clone instance needs no line of its own: all its resources are active on one node,
- * managed and without a failure.
+ * Whether a clone instance can be summarized in a list of nodes, instead of getting its own line.
+ * All its resources must be active on the same node, managed, and not failed.
  */
 function isPlain(instance: Instance): boolean {
   const resources = resourceRowsIn(instance);
@@ -205,6 +205,7 @@ function isPlain(instance: Instance): boolean {
     row.active && !row.failed && !row.orphaned && !row.unclean && row.unmanaged === null;
   return instance.unmanaged === null && resources.every(isHealthy) &&
     new Set(resources.flatMap(({ nodes }) => nodes)).size === 1 &&
-    // Pacemaker considers pending operations only for ungrouped instances.
+    // As in Pacemaker, a pending operation gives an instance its own line, unless the instance is a
+    // group.
     (instance.kind === "group" || instance.pending === null);
 }

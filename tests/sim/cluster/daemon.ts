@@ -31,7 +31,7 @@ export interface SimulatedDaemon {
    * arbiter.
    */
   working: ClusterConfig;
-  /** The deadline for which the engine's next timer event (`wake`) is queued. */
+  /** The time for which the engine's next timer event is scheduled in the simulator. */
   wakeAt: Instant;
   /**
    * All inputs that the daemon has received. They are replayed to simulate a virtual machine that

@@ -18,7 +18,10 @@ import { Violation } from "../checks/violation.ts";
 
 const DEADTIME = 1000;
 const EPISODE = 25 * DEADTIME;
-/** The duration of a long fault: enough for a reboot, initdead and a takeover. */
+/**
+ * The duration of a long fault. It covers a reboot, the startup wait for peers (`initdead`) and a
+ * takeover.
+ */
 const LONG_FAULT = 15 * DEADTIME;
 const NAMES = [asNodeName("n1"), asNodeName("n2")] as const;
 
@@ -74,7 +77,10 @@ function drawEpisode(random: Random, hasPing: boolean, at: number): readonly Sch
   return [deaf, { at: at + random.between(0, DEADTIME * 4), fault }];
 }
 
-/** Checks that the peer of an isolated node stops nothing, and runs all resources in the end. */
+/**
+ * Checks the healthy node while the other node receives no heartbeats. The healthy node must not
+ * stop any resource, and must eventually run all resources.
+ */
 export function expectPeerToServe(
   cluster: SimulatedCluster,
   fault: Fault & { kind: "deaf" },

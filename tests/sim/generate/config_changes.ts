@@ -59,8 +59,8 @@ export function generateConfigChangeRun(seed: number): RunSpec {
     config: { ...base, deadtime: longest("deadtime"), initdead: longest("initdead") },
     files,
     networkConditions: { loss: isTight ? 0 : loss, doubling: 0.02, slowest: random.pick([1, 25]) },
-    // Keep stops fast. Three consecutive stops must fit into a quarter of the shortest deadtime.
-    // This must hold even if a busy host makes each stop four times slower.
+    // Keep simulated stops short, because three consecutive stops must fit into a quarter of the
+    // shortest deadtime. They must fit even if a busy host makes each stop four times slower.
     agentProfile: { slowestStart: 50, slowestStop: shortest / 100, startFails: 0 },
     hardware: {
       rates: {},

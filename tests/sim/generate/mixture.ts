@@ -171,8 +171,8 @@ function resourceTable(
     `stickiness = ${random.pick([0, 1, 100, 2000])}`,
     ...lone ? drawMeta(random) : [],
     ...lone && random.chance(0.5) ? ["allow_migrate = true"] : [],
-    // Groups get no utilization, because a group that fits only partly on a node makes its
-    // instances swap nodes forever, in Pacemaker too.
+    // Set no utilization on group members. If a cloned group fits only partly on a node, its
+    // instances swap nodes forever. Pacemaker has the same problem.
     ...scarce && members.length === 1 ? [`utilization = { cpu = ${random.between(0, 2)} }`] : [],
     ...kind === "promotable" ? ['monitor = "off"'] : [],
     ...kind === "promotable" ? [...monitor("promoted", 2), ...monitor("unpromoted", 3)] : [],

@@ -10,8 +10,8 @@ import {
 import type { ClusterConfig, Millis } from "../../../src/model/mod.ts";
 
 /**
- * Returns the maximum duration of one simulated stop. The result is at most `usual`. It is reduced
- * so that the longest chain of ordered stops fits into a fifth of deadtime.
+ * Returns the maximum duration of one simulated resource stop. It is `usual`, or less if necessary:
+ * the longest sequence of dependent stops must finish within a fifth of deadtime.
  */
 export function slowestStopFor(config: ClusterConfig, usual: Millis): Millis {
   const promotable = resourceInstancesOf(config).flatMap(([{ id }, clone]) =>

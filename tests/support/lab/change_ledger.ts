@@ -1,7 +1,7 @@
 /**
- * Records the reported result of each configuration change that a test makes, and checks the nodes'
- * configurations against those results. Each change adds a uniquely named node attribute (its
- * marker), so a later change cannot hide the loss of an earlier one.
+ * Records whether hb accepted each configuration change that a test makes, and checks the nodes'
+ * configurations against that record. Each change adds a node attribute with a unique name, called
+ * its marker. A later change therefore cannot hide the loss of an earlier one.
  */
 import type { LabClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
 import type { LabCommandResult } from "../../../src/cli/demo/lab/mod.ts";

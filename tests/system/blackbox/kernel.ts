@@ -23,7 +23,10 @@ const RUNS: Readonly<Record<WorkloadResource, (init: string) => boolean>> = {
 const isDatabase = (process: string): boolean =>
   Deno.readLinkSync(`${process}/exe`).endsWith(`/${PROCESS_NAME}`);
 
-/** /proc returns ENOENT, ESRCH, EACCES or EINVAL for a process that exits during the read. */
+/**
+ * Runs a check that reads /proc, and returns false if the process exits during the read. /proc then
+ * fails with ENOENT, ESRCH, EACCES or EINVAL.
+ */
 function unlessExited(read: () => boolean): boolean {
   try {
     return read();

@@ -1,7 +1,9 @@
 /**
- * Tests an agent that cannot be executed on one of two hosts, which leaves the service's state
- * there unknown. The service starts on the host with the working agent, keeps running if it already
- * ran, and no node is fenced.
+ * Tests an agent that cannot be executed on one of two hosts, so that the service's state on that
+ * host is unknown. The tests expect that:
+ * - a stopped service starts on the host with the working agent;
+ * - a running service keeps running;
+ * - no node is fenced.
  *
  * Monitors run every 500 ms, so each node checks several times within a few seconds.
  */

@@ -251,7 +251,8 @@ scenario(
   "after a failed live migration, the resource runs on exactly one node",
   WANTED,
   async (lab) => {
-    // On n2, the agent reports a failure although the resource runs there.
+    // `fail_start_on` makes the agent report a failed migration to n2, although the resource does
+    // start there.
     await lab.configure(
       fileOf(lab, dummy("vm", "allow_migrate = true", `, fail_start_on = "n2"`)),
     );

@@ -9,7 +9,10 @@ import { cString } from "../../../src/host/system/libc.ts";
 
 const DEVICE = "watchdog";
 
-/** An event of the fake device, which prints one per line. */
+/**
+ * An event of the fake watchdog device. The device's server process prints each event on its own
+ * line.
+ */
 export type SoftdogEvent =
   | "serving"
   | "open"

@@ -1,4 +1,4 @@
-/** Tests how runtime overrides combine with the configured meta attributes. */
+/** Tests how runtime settings, such as `hb stop`, override the configured meta attributes. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {

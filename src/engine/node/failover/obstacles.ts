@@ -77,9 +77,9 @@ function remedyFor(objection: ClusterDecisionReason): string | null {
 }
 
 /**
- * Returns a known problem that would make the unit fail on this node, such as a failed health
- * check. Returns null if there is none. The planner still uses a node with such a problem as a last
- * resort.
+ * Returns a known problem that would make a resource, group or clone fail on this node, such as a
+ * failed health check. Returns null if there is none. The planner may still choose such a node as a
+ * last resort.
  */
 export function explainWhyUnitWouldFailOnNode(
   unit: Unit,

@@ -93,8 +93,8 @@ export class LeaseExemptionTracker {
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
     const running = resourcesToLeaveRunning(config, executor, unmanaged.onAllNodes);
-    // Even a stopped unmanaged resource may run without a lease, because an administrator may start
-    // it manually.
+    // Include unmanaged resources even if they are stopped. An administrator may start such a
+    // resource manually, and it must then be allowed to run without a lease.
     const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...running, ...retained];
     this.#publish([...new Set(ids)], unmanaged.isClusterInMaintenance);
     this.#countAcknowledgements(config);

@@ -31,8 +31,9 @@ import { findCompatibleCloneInstance } from "./compatible_instance.ts";
 import { assignPrimitiveOrStop } from "./finish_assignment.ts";
 
 /**
- * Applies a colocation to the scores of `dependent`. `dependent` and `primary` may be group members
- * or clone instances of the resources that the constraint names.
+ * Applies a colocation that places `dependent` relative to `primary`, by changing the dependent's
+ * scores. Either resource may be a member or instance of the group or clone that the constraint
+ * names.
  */
 export function applyColocationScores(
   a: NodeAssignmentScratchState,
@@ -130,8 +131,8 @@ function applyToScores(
     if (place === null) {
       scores[node.index] = addScores(-score, old);
     } else if (haveSameAttributeValue(a, nodeAttribute, place, node)) {
-      // This node matches the primary resource's node. An optional colocation adds its score here.
-      // A mandatory colocation leaves this score unchanged and bans the other nodes.
+      // This node satisfies the colocation. Add the score if the colocation is optional. A
+      // mandatory colocation instead bans all other nodes, in the next branch.
       if (score < INFINITY) scores[node.index] = addScores(score, old);
     } else if (score >= INFINITY) {
       scores[node.index] = addScores(-score, old);

@@ -11,7 +11,10 @@ import type {
 } from "../state/mod.ts";
 import { ACTION_FLAG_BITS, actionFlagsAsBitmask, effectiveActionFlags } from "../graph/mod.ts";
 
-/** Bit flags for which of an ordering's two actions changed. */
+/**
+ * Bit flags that show which action of an ordering has changed: the earlier action (`first`) or the
+ * later action (`then`).
+ */
 export const ORDERING_SIDE_CHANGED_BITS = { nothing: 0, first: 1, then: 2 } as const;
 
 /**
@@ -30,9 +33,9 @@ interface CachedFlags {
 }
 
 /**
- * Propagates the flags `optional` and `runnable` through the action graph. It counts the flag
- * changes of each action, so that an ordering is evaluated again only if one of its two actions has
- * changed.
+ * Propagates the flags `optional` and `runnable` through the action graph. To save work, it
+ * evaluates an ordering again only if one of the ordering's two actions has changed. It detects
+ * this by counting each action's flag changes.
  */
 export class ActionFlagPropagator {
   /** A logical clock: the total number of flag changes. */

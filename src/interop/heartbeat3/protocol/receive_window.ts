@@ -13,8 +13,8 @@ const FIRST_REQUEST: Millis = 100;
 const NEXT_REQUEST: Millis = 250;
 
 /**
- * If the sequence number jumps by more than this, the missing messages are not requested and
- * tracking restarts at the new number (Heartbeat: FLOWCONTROL_LIMIT).
+ * The largest gap in sequence numbers for which retransmission is requested. After a larger gap,
+ * the missing messages are skipped. Source: Heartbeat's FLOWCONTROL_LIMIT.
  */
 const MAX_MISSING = 250;
 

@@ -45,8 +45,8 @@ export interface HeartbeatDatagramReceiveResult {
   /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
   /**
-   * The reason for rejecting the datagram, under which it is also counted. Null if it was not
-   * rejected.
+   * The reason why the datagram was rejected, or null if it was not. Rejected datagrams are counted
+   * by this reason.
    */
   readonly junk: DatagramRejectReason | "unknownNode" | "replay" | null;
 }
