@@ -30,11 +30,11 @@ export const stripControlCodes = (line: string): string =>
   // deno-lint-ignore no-control-regex -- ECMA-48's commands begin with it
   line.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "").replace(UNPRINTABLE, " ").replace(/ +/g, " ").trim();
 
-/** Applies `printable` to each line. */
+/** Escapes the unprintable characters in each line. */
 export const escapeUnprintableLines = (lines: TextLines): readonly string[] =>
   (typeof lines === "string" ? [lines] : lines).map(escapeUnprintable);
 
-/** Applies `printable` to every string in the data, including property names. */
+/** Escapes the unprintable characters in every string of the data, including property names. */
 export function escapeUnprintableInData<Data>(data: Data): Data {
   return escapeDeep(data) as Data;
 }

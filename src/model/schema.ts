@@ -1,6 +1,6 @@
 /**
- * Building blocks for schemas. Every value that hb sends or saves has one schema, which validates
- * it on input and from which its type is inferred (`Infer`).
+ * Building blocks for Valibot schemas. Every value that hb sends or saves has one schema. The
+ * schema validates the value when hb reads it, and also defines its TypeScript type (`Infer`).
  */
 import * as v from "valibot";
 import {
@@ -49,8 +49,9 @@ export const WALL_CLOCK_TIMESTAMP_SCHEMA = v.pipe(
 );
 
 /**
- * A record keyed by name. Valibot's `record` silently drops the key `prototype`. This one keeps
- * every name that cluster.toml allows, and rejects the names that JavaScript objects inherit.
+ * The schema of an object whose keys are names. It rejects keys that all JavaScript objects
+ * inherit, such as `constructor`. It replaces Valibot's `record`, which silently drops the key
+ * `prototype` although cluster.toml allows that name.
  */
 export const nameKeyedRecordSchema = <Value, Name extends string = string>(
   value: v.GenericSchema<unknown, Value>,

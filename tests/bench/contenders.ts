@@ -1,7 +1,7 @@
 /**
- * Sets up hb and the other cluster managers on the same two nodes, with the same service and
- * virtual IP. The timers are the shortest that each manager's manual or users consider safe. A
- * contender's name lists its settings.
+ * Sets up the cluster managers that the benchmark compares, called contenders. All use the same two
+ * nodes, service and virtual IP. Each uses the shortest timers that its manual or its users
+ * consider safe. A contender's name includes these settings.
  */
 import { type DemoLab, labClusterToml, type LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";

@@ -18,8 +18,8 @@ import {
 import { describeStopDeadlineCondition } from "./slow_stops.ts";
 
 /**
- * Descriptions of the node and network faults, in display order. A node that "resumes" does so
- * after a pause longer than deadtime.
+ * Descriptions of the node and network faults, in display order. In the `hang` and `vmPause`
+ * faults, the node is paused for longer than deadtime.
  */
 export const FAILURE_SCENARIO_DESCRIPTIONS = {
   crash: "a node crashes",
@@ -538,8 +538,8 @@ const both = (one: string | null, other: string | null): string | null =>
   [one, other].filter((clause) => clause !== null).join(", and ") || null;
 
 /**
- * Returns the configuration change that would give the cluster effective fencing, or an empty list
- * if it already has it.
+ * Returns advice on how to configure fencing so that every failover waits for it. The list is empty
+ * if that is already the case.
  */
 const fencingFor = ({ fencing }: ConfigSafetyProperties): readonly string[] =>
   fencing.kind === "none" ? [fencing.remedy] : [];

@@ -22,8 +22,8 @@ export interface ConfigSafetyProperties {
   readonly votes: number;
   readonly arbiter: boolean;
   /**
-   * True if there is a node after whose loss the remaining nodes need the arbiter's vote for
-   * quorum.
+   * True if the failure of a single node can leave the other nodes dependent on the arbiter's vote
+   * for quorum.
    */
   readonly needsArbiter: boolean;
   /**
@@ -50,8 +50,8 @@ export interface ConfigSafetyProperties {
    */
   readonly indispensable: { readonly node: NodeName; readonly left: number } | null;
   /**
-   * True if the nodes can split into two partitions so that neither can run resources, because it
-   * lacks quorum or contains only witnesses.
+   * True if a network partition can leave both sides unable to run resources. A side cannot run
+   * resources if it lacks quorum or contains only witnesses.
    */
   readonly halvable: boolean;
   readonly fencing: FencingEffectiveness;
@@ -220,8 +220,8 @@ function startedUnfenced(config: ClusterConfig): string | null {
 }
 
 /**
- * Returns the method that confirms fencing on each of the node's fencing levels. All devices on a
- * level must succeed. A level is therefore as reliable as its most reliable device.
+ * Returns how fencing is confirmed at each of the node's fencing levels. A level succeeds only if
+ * all its devices succeed, so one reliable device is enough to make the level reliable.
  */
 function proofsOf(
   node: NodeName,

@@ -107,8 +107,8 @@ const updateTable = (path: TomlPath, old: TomlTable, table: TomlTable): Edit =>
   ]);
 
 /**
- * Updates an array in place, so that the remaining items keep their comments. An old and a new
- * table are matched if they have the same name, or both have none.
+ * Updates an array in place, so that the remaining items keep their comments. A new table updates
+ * an old table that has the same `name` key. Two tables without a name also match.
  */
 function updateArray(path: TomlPath, old: readonly TomlValue[], items: readonly TomlValue[]): Edit {
   const edits: Edit[] = [];

@@ -48,9 +48,9 @@ export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
   readonly #leftovers: OrphanedAgentProcessTracker;
   /**
-   * For each resource, the markers of processes that timed-out agents left behind. A marker is the
-   * value of an environment variable that those processes inherited. hb does not kill them yet,
-   * because one of them may be the service.
+   * The processes that timed-out agents left behind, by resource. hb does not kill them until the
+   * resource stops, because one of them may be the service. Each string is the value of an
+   * environment variable that identifies the processes of one agent call.
    */
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
@@ -60,8 +60,9 @@ export class AgentRunner {
   readonly #lastOperations = new Map<ResourceId, ResourceAgentOperation>();
 
   /**
-   * @param finished called once for each operation, but never within `run`.
-   * @param died called when a process that a resource needs has ended.
+   * Creates a runner that reports through these callbacks.
+   * @param finished called once when an operation ends, but never synchronously from `run`.
+   * @param died called when a process of a running resource has exited.
    * @param log receives the agent's output, before `finished` is called.
    */
   constructor(
@@ -178,9 +179,8 @@ export class AgentRunner {
   }
 
   /**
-   * Kills the processes that timed-out agents of this resource left behind. hb had let them run,
-   * because one of them might have been the service. Now that the resource has stopped, they can be
-   * killed.
+   * Kills the processes that timed-out agents of this resource left behind. It is called only after
+   * the resource has stopped, because until then one of them may be the service.
    */
   async #endSpared(id: ResourceId): Promise<void> {
     const marks = this.#spared.get(id) ?? [];
@@ -195,8 +195,8 @@ export class AgentRunner {
 }
 
 /**
- * The agent actions that may start a service process that keeps running outside the agent's process
- * group.
+ * The agent actions that may launch the service. The service's process can outlive the agent,
+ * outside of the agent's process group.
  */
 const LEAVES_SERVICE: ReadonlySet<AgentAction> = new Set([
   "start",

@@ -11,8 +11,8 @@ export interface FenceAgentPathsAndNames {
   /** The directories in which agents and commands are searched, in this order. */
   readonly path: readonly string[];
   /**
-   * The directories of cluster-glue's `external/` plugins. `pluginScripts` holds the scripts that
-   * they call.
+   * `plugins` lists the directories of cluster-glue's `external/` fence plugins. `pluginScripts` is
+   * the directory of the helper scripts that these plugins call.
    */
   readonly plugins: readonly string[];
   readonly pluginScripts: string;
@@ -54,9 +54,12 @@ export function fenceProgramPaths(
 }
 
 /**
- * Interprets a fence agent's exit status. 0 means success, or "power is on" for the `status`
- * action. 2 for `status` means "power is off". Anything else is a failure. Source: FenceAgentAPI.md
- * of fence-agents, "Agent return codes".
+ * Interprets a fence agent's exit status:
+ * - 0 means success. For the `status` action, it means that the power is on.
+ * - 2 from the `status` action means that the power is off.
+ * - Any other result is a failure.
+ *
+ * Source: FenceAgentAPI.md of fence-agents, "Agent return codes".
  */
 export function interpretFenceAgentOutcome(
   { action }: FenceAgentOperation,

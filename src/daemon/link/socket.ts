@@ -1,11 +1,13 @@
 /**
- * A UDP socket on one interface.
+ * A UDP socket on one network interface.
  *
- * Deno opens and reads the socket, because it can wait without a thread. libc binds it to the
- * interface and sends. So several links can share a port, each receives only from its own network,
- * and a failed send returns its error synchronously.
+ * Deno opens and reads the socket, because Deno can wait for data without a thread. Two things go
+ * through libc:
+ * - Binding the socket to the interface. Several links can then share a port, and each receives
+ *   only from its own network.
+ * - Sending. A failed send then returns its error synchronously.
  *
- * The socket of a routed link is bound to an address instead, so the routing table selects the
+ * The socket of a routed link is bound to an address instead, so that the routing table selects the
  * interface.
  */
 import { ok, parseIpv4, parseIpv6, refuse, type Result } from "../../base/mod.ts";

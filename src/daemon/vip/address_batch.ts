@@ -55,9 +55,9 @@ export class VipAddressChangeBatch {
     remove: () => this.#send("remove"),
   };
   /**
-   * The interfaces as they were before the pending additions, cached because rereading them after
-   * each netlink call would double the time. Removals do not use the cache, because removing one
-   * address can affect others.
+   * A cached list of the network interfaces, read before the pending addresses are added. Rereading
+   * it after each netlink call would double the time that a batch takes. Removals do not use the
+   * cache, because removing one address can affect others.
    */
   #beforeAdding: Result<NetworkInterfaces, SystemError> | null = null;
 

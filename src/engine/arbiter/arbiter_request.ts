@@ -3,8 +3,8 @@ import type { DiscriminatedUnionOnKind } from "../../base/mod.ts";
 import type { Millis, NodeName } from "../../model/mod.ts";
 
 /**
- * The state of the vote in the store. Each acquire and release is a compare-and-swap on `revision`,
- * so a delayed request has no effect.
+ * The state of the arbiter's vote, as recorded in etcd. Acquiring or releasing the vote is a
+ * compare-and-swap on `revision`, so an outdated request has no effect.
  */
 export type ArbiterVoteState =
   & { readonly revision: string }
@@ -35,7 +35,10 @@ export type ArbiterRequest =
      * - `after`: the revision that the record must have. Otherwise the request has no effect.
      */
     acquire: { by: NodeName; keep: Millis; ttl: Millis; after: string };
-    /** Renews the lease, then checks that the vote's record still has this lease and revision. */
+    /**
+     * Renews the etcd lease that keeps the arbiter's vote for this node. Then checks that the
+     * vote's record in etcd still has this lease and revision.
+     */
     renew: { lease: string; revision: string };
     /** Releases the vote, so that another node need not wait for it to expire. */
     release: { lease: string; revision: string };

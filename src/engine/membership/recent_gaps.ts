@@ -6,9 +6,9 @@ const MINUTE: Millis = 60_000;
 const MINUTES_KEPT = 60;
 
 /**
- * Records the longest gap between heartbeats for each of the last 60 minutes. A gap that spans
- * several minutes is recorded in each, with its length up to the end of that minute. Recording runs
- * on every heartbeat, so it allocates no memory.
+ * Records the longest gap between heartbeats in each of the last 60 minutes. A gap that spans
+ * several minutes counts in each of them, with the length that it had reached by then. This code
+ * runs for every heartbeat, so it avoids allocating memory.
  */
 export class RecentHeartbeatGaps {
   /**

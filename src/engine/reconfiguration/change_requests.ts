@@ -43,8 +43,8 @@ export interface ConfigChangeRequest {
   readonly force: boolean;
   readonly withoutQuorum: boolean;
   /**
-   * If true, the change is accepted even if the health checks of the new configuration fail when
-   * the nodes test them beforehand. `force` implies this option.
+   * Before a change is accepted, the nodes run the new configuration's health checks. If this is
+   * true, the change is accepted even if they fail. `force` implies this option.
    */
   readonly forceChecks?: boolean;
   /** If true, the nodes only validate the new cluster.toml and run its health checks once. */
@@ -54,8 +54,8 @@ export interface ConfigChangeRequest {
 export interface ConfigChangeOutcome extends Omit<PaxosRoundResult, "state"> {
   readonly state: PaxosRoundResult["state"] | "pending";
   /**
-   * The proposed revision of cluster.toml, without its encrypted text. Null if the request ended
-   * before a revision was proposed.
+   * The metadata of the proposed revision of cluster.toml. The file's encrypted text (`sealed`) is
+   * omitted. Null if the request ended before a revision was proposed.
    */
   readonly entry: Omit<EncryptedConfigRevision, "sealed"> | null;
 }
@@ -74,8 +74,8 @@ export class ConfigChangeRequestHandler {
   ) {}
 
   /**
-   * Submits a configuration change. Returns the reason for an immediate refusal, or null if the
-   * request's outcome will appear in `outcomes`.
+   * Submits a configuration change. If it is refused immediately, returns the reason. Otherwise
+   * returns null, and the result is stored in `outcomes` under the request's id.
    */
   submit(
     request: ConfigChangeRequest,

@@ -1,7 +1,7 @@
 /**
- * Time limits for the runtime settings standby, maintenance and ban. Each limit is stored under a
- * separate key, so that older hb versions can still read the setting itself. They pass the limit on
- * to their peers, but do not enforce it.
+ * Time limits for the runtime settings standby, maintenance and ban. A limit is stored separately
+ * from its setting, so that older hb versions can still read the setting. Those versions replicate
+ * the limit, but do not enforce it.
  */
 import {
   type Millis,

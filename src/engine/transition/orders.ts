@@ -46,9 +46,9 @@ export class InFlightActions {
   }
 
   /**
-   * Dispatches the plan's actions that have no pending prerequisites, and returns them. `limits`
-   * may allow only some of them to run. To avoid starvation, the resource whose last action was
-   * dispatched longest ago then goes first.
+   * Dispatches the plan's actions whose prerequisites are complete, and returns them. If `limits`
+   * restricts the number of concurrent actions, the resources take turns so that none starves. The
+   * resource that has gone longest without an action goes first.
    */
   dispatch(
     transition: TransitionPlan,

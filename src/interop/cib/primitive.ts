@@ -76,8 +76,8 @@ export const readAgentClassProviderType = ({ attributes }: XmlElement): AgentCla
 });
 
 /**
- * Returns the effective parameters of a resource. Its own override its parents', which override
- * `rsc_defaults`.
+ * Returns the effective parameters of a resource. The resource's own values have the highest
+ * priority, then those of its group and clone, then `rsc_defaults`.
  */
 export function effectiveResourceParams(
   reading: CibReadContext,

@@ -219,9 +219,9 @@ export class CoverageObserver {
   }
 
   /**
-   * Updates the coverage counts when a daemon starts. Two situations are counted:
-   * - The daemon starts during joint consensus.
-   * - The quorum settings in its cluster.toml differ from those that it saved earlier.
+   * Counts two rare situations when a daemon starts:
+   * - A change of the quorum configuration is in progress (Raft's joint consensus).
+   * - The quorum configuration in cluster.toml differs from the one in the daemon's saved state.
    */
   #onStart(name: NodeName): void {
     const { disk: { config: kept }, file } = this.cluster.host(name);

@@ -54,11 +54,14 @@ interface Entry {
 export class Administrator {
   /** The runtime settings that a command has changed, or may have changed, by name. */
   readonly entries = new Map<string, Entry>();
-  /** The last acknowledged configuration. */
+  /** The last configuration that hb confirmed to the administrator as applied. */
   contents: ConfigVariant;
-  /** Configurations that hb did not acknowledge, but that may still become active. */
+  /**
+   * Submitted configurations whose outcome is unknown. hb did not confirm them, but they may still
+   * become active.
+   */
   readonly inDoubt: ConfigVariant[] = [];
-  /** Called after each acknowledged change. */
+  /** Called each time that hb confirms a change of a runtime setting or of the configuration. */
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
   /** Called after hb has accepted `hb fence confirm` for the node. */
   onConfirmed: (node: NodeName) => void = () => {};
@@ -167,7 +170,8 @@ export class Administrator {
 
   /**
    * Simulates an administrator who copies cluster.toml to the connected nodes and reloads it there.
-   * The change counts as accepted by hb if all those nodes load the file and have quorum.
+   * The test treats the change as accepted if the cluster has quorum and every connected node got
+   * the file.
    */
   copy(contents: ConfigVariant): void {
     const { site } = this;

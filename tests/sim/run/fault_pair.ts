@@ -23,8 +23,9 @@ const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
 const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
 /**
- * `SETTLE_TIME` is how long the simulation runs after the injected event. The resource must then
- * start within `BOUND`, and keep running for `STEADY`. All three are multiples of deadtime.
+ * Three durations, in multiples of deadtime. The simulation runs for `SETTLE_TIME` after the test's
+ * event, such as a daemon restart. The resource must then start within `BOUND`, and keep running
+ * for `STEADY`.
  */
 const SETTLE_TIME = 5;
 const BOUND = 40;
@@ -201,14 +202,14 @@ class FaultPairRun {
   }
 
   /**
-   * Returns true if the resource must run without interruption in this test case. That is so if
-   * neither the injected fault nor the event after it justifies a stop.
+   * Returns true if the resource must run without interruption, because neither the test's network
+   * fault nor the following event justifies a stop.
    */
   #mustKeepRunning(): boolean {
     const { fault: { ways }, event, holder } = this.one;
     const core = quorateCoreOf(this.#config, { ways, dead: [], withoutArbiter: [] });
-    // If a two-node cluster is partitioned, a restarted daemon cannot get a lease from its peer. It
-    // may therefore stop the resource.
+    // In a partitioned two-node cluster, a restarted daemon cannot get a lease from its peer. The
+    // daemon is therefore allowed to stop the resource.
     const isAlone = isTwoNodeCluster(this.#config) && core?.length === 1;
     if (isAlone && event === "holder's hb killed") return false;
     return HARMLESS_EVENTS.includes(event) && this.#guarantees.atLeastOne &&

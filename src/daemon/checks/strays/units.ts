@@ -31,10 +31,10 @@ export class ActiveOrEnabledSystemdUnitFinder {
   constructor(private readonly runTool: RunTool) {}
 
   /**
-   * Returns the active or enabled systemd units that belong to resources. This includes the socket,
-   * timer and path units that can start them.
-   * @param resources all resources of the cluster. All are needed, because a socket or timer unit
-   * may itself be a resource.
+   * Returns the resources' systemd units that are active or enabled. This includes the socket,
+   * timer and path units that can start those units.
+   * @param resources all resources of the cluster. The full list is needed to recognize a socket or
+   * timer unit that is itself a resource.
    */
   async scan(
     resources: readonly ResourceConfig[],

@@ -114,8 +114,8 @@ export class DatagramInbox {
   }
 
   /**
-   * The release of a node that sent an incompatible message within `maxAge`, or null if it sent
-   * none.
+   * Returns the hb release of a peer whose messages are incompatible with this node. Returns null
+   * if the peer sent no such message within `maxAge`.
    */
   incompatibleRelease(node: NodeName, maxAge: Millis, now: Instant): HbReleaseInfo | null {
     return this.#incompatible.releaseOf(node, maxAge, now);
@@ -133,8 +133,8 @@ export class DatagramInbox {
 
   #count(rejection: DatagramRejectionReason, link: LinkName, now: Instant): readonly Effect[] {
     const events = this.#rejected.count(rejection, link, now);
-    // The first datagrams of every restarted peer are rejected as possible replays. That is normal,
-    // so they are counted but not logged.
+    // After a peer restarts, its first datagrams are rejected because they could be replays
+    // ("unproven"). That is normal, so count these rejections but do not log them.
     return rejection === "unproven" ? [] : events.map(reported);
   }
 

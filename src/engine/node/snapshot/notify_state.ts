@@ -60,8 +60,8 @@ export function createVrrpStateObserver(
       .flatMap(({ where }) => {
         if (where.kind !== "rule" || !evaluateRule(where.rule, { now, attributes })) return [];
         const { rule, score } = where;
-        // A rule that gives every node the same score is not part of this node's VRRP priority, so
-        // ignore it. Keep it only if it is a ban.
+        // The scores stand for this node's VRRP priority. Ignore a rule that matches every node,
+        // because it does not favour any node. The exception is a ban (-INFINITY).
         if (matchesAllNodes(rule) && score !== -INFINITY) return [];
         const value = typeof score === "number" ? score : Number(attributes.get(score.attribute));
         return [{ rule, score: value || 0 }];

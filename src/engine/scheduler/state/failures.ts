@@ -54,7 +54,9 @@ const promotedMonitor = (input: SchedulerPrimitiveInput): OperationOptions | und
     one.onFail !== "demote"
   );
 
-/** Caches the failures of each working set by node and resource. */
+/**
+ * A cache for each scheduler run (`WorkingSet`). It groups the fail counts by node and resource.
+ */
 const indexes = new WeakMap<WorkingSet, ReadonlyMap<string, readonly SchedulerFailCount[]>>();
 const NONE: readonly SchedulerFailCount[] = [];
 

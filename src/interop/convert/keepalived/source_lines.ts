@@ -42,8 +42,8 @@ export function preprocessKeepalivedConf(
   for (let at = 0; at < physical.length; at += 1) {
     const first = at;
     let whole = withoutComment(physical[at] ?? "");
-    // Join continued lines. keepalived supports continuation only in definitions, and misreads it
-    // elsewhere.
+    // Join lines that end with a backslash. keepalived itself supports this only in `$NAME=`
+    // definitions, and misreads it elsewhere.
     while (/\\\s*$/.test(whole) && at + 1 < physical.length) {
       at += 1;
       whole = `${whole.replace(/\\\s*$/, "")}\n${withoutComment(physical[at] ?? "")}`;
@@ -132,6 +132,7 @@ function withoutComment(line: string): string {
     else if (character === '"' || character === "'") quote = character;
     else if (character === "#" || character === "!") return line.slice(0, at);
   }
-  // An unmatched quote, such as an apostrophe, does not hide a comment.
+  // If a quote is never closed (an apostrophe, for example), ignore the quoting and strip from the
+  // first `#` or `!`.
   return quote === "" ? line : line.replace(/[#!].*$/, "");
 }

@@ -43,8 +43,8 @@ interface Users {
 }
 
 /**
- * Writes the [[fence]] tables. Returns the ids of the fence devices and of the groups and clones
- * that contain them, so that constraints on those ids can be skipped: fence devices are not
+ * Writes the [[fence]] tables. Returns the ids of the fence devices, and of the groups and clones
+ * that contain them. The caller skips constraints on these ids, because fence devices are not
  * resources in hb.
  *
  * @param action the cluster's fencing action.
@@ -77,8 +77,8 @@ export function convertFenceDevices(
   for (
     const element of childElementsNamed(configuration.section("fencing-topology"), "fencing-level")
   ) {
-    // Mark every `fencing-level` element as converted. Level 1 is hb's default, so its elements
-    // write no key and would otherwise remain unmarked.
+    // Mark every `fencing-level` element as converted. An element of level 1 needs this explicit
+    // mark: that level is hb's default, so no key is written for it.
     configuration.carried(element);
   }
   const sbd = devices.filter(({ element }) => isSbdAgent(fenceAgentOf(element)));
@@ -214,8 +214,9 @@ export const fixedPlugOfFenceDevice = (
     .find((value) => value.toLowerCase() !== "dynamic");
 
 /**
- * Maps each node that the device can fence to its plug (its outlet or virtual machine). If the
- * device lists no hosts and its plug parameter is named after a node, it fences only that node.
+ * Maps each node that the device can fence to its plug (its outlet or virtual machine). A device
+ * without a host list can fence all nodes. The exception is a device whose fixed plug is named
+ * after a node: it fences only that node.
  */
 function plugsOf(
   agent: string,
@@ -276,8 +277,8 @@ function actionOf(value: string): string | null {
 }
 
 /**
- * Matches the fence device parameters that need no conversion, because hb chooses their values or
- * passes them to the agent itself.
+ * Matches the fence device parameters that are not copied to cluster.toml. hb either chooses their
+ * values itself or supplies them when it calls the agent.
  */
 const NEEDLESS =
   /^(action|pcmk_host_(check|argument)|pcmk_(monitor|list|status|on)_.*|priority|pcmk_action_limit|stonith-timeout)$/;

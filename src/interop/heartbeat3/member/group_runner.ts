@@ -29,8 +29,8 @@ import type { HaresourcesLine } from "./haresources_lines.ts";
 const STOP_RETRY_INTERVAL: Millis = 5000;
 
 /**
- * The interval between gratuitous ARP announcements after a network partition heals. They are
- * repeated because both nodes may still have the virtual IPs.
+ * The interval between gratuitous ARP packets after a network partition heals. The packets are
+ * repeated, because for a while both nodes may still have the virtual IPs.
  */
 const GRATUITOUS_ARP_INTERVAL: Millis = 1000;
 

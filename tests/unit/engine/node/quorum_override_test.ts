@@ -1,4 +1,7 @@
-/** The quorum override: a minority runs the resources after an administrator's confirmation. */
+/**
+ * Tests the quorum override, with which an administrator allows a minority of the nodes to run the
+ * resources.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { asNodeName, type NodeName } from "../../../../src/model/mod.ts";

@@ -1,4 +1,4 @@
-/** A resource that is renamed, with the same agent and parameters. */
+/** Tests the renaming of a resource whose agent and parameters stay the same. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { asResourceId } from "../../../../src/model/mod.ts";

@@ -25,7 +25,10 @@ interface Probe {
   readonly affectsAllNodes: boolean;
 }
 
-/** Returns a function that names the probe for which an action must wait, or null. */
+/**
+ * Returns a function that checks whether an action must wait for an unfinished probe. That function
+ * returns the reason for the wait, or null if the action may run.
+ */
 export function createBlockingProbeLookup(
   input: ScheduleInput,
 ): (action: PlannedAction) => BlockedActionReason | null {

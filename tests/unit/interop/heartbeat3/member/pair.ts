@@ -94,8 +94,8 @@ export class HeartbeatPair {
   /** The operations that fail, as node, action and resource: `n1 stop a2`. */
   readonly failing = new Set<string>();
   /**
-   * One entry for each time that both hosts ran the same resource, although the network had been
-   * healthy for twice the deadtime.
+   * The detected split brains. One is recorded if both hosts run the same resource after the
+   * network has been healthy for twice the deadtime.
    */
   readonly splitBrains: string[] = [];
   #connectedSince = asInstant(0);
