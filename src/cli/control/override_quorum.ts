@@ -1,4 +1,6 @@
-/** `hb fence confirm --override-quorum`: runs the resources in a partition without a majority. */
+/**
+ * `hb fence confirm --override-quorum`: lets a partition that has no majority run the resources.
+ */
 import type { TextLines } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import {
@@ -75,8 +77,11 @@ const risks = (proxy: NodeName): TextLines => [
 ];
 
 /**
- * Derives the progress of a quorum override from the status. The override is done once the
- * partition has quorum, the nodes are confirmed off, and the resources have started.
+ * Returns the progress of a quorum override, based on the cluster status. The override is complete
+ * when:
+ * - the partition has quorum;
+ * - `nodes` are confirmed as powered off;
+ * - the resources have started.
  */
 function judgeOverride(
   nodes: readonly NodeName[],

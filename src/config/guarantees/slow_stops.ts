@@ -1,9 +1,9 @@
 /**
- * Finds storage and databases that may still be stopping when another node takes over without
- * fencing.
+ * Finds the storage and database resources that risk a split brain by stopping slowly. Without
+ * fencing, another node may start such a resource while it is still stopping.
  *
- * Agents do not declare whether they hold data, so this is a heuristic based on names and
- * promotability.
+ * Agents do not declare whether they store data. hb therefore guesses from the resource and agent
+ * names, and from whether a clone is promotable.
  */
 import {
   type ClusterConfig,
@@ -51,8 +51,8 @@ export function resourcesAtRiskFromSlowStop(
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
   if (config.heartbeat !== null) return [];
   const units = unitsOf(config);
-  // With order constraints, resources may have to stop one after another. In that case, assume that
-  // any of them can take the sum of all stop timeouts.
+  // Order constraints can force resources to stop one after another. If there are any such
+  // constraints, use the sum of all stop timeouts as the worst case for every resource.
   const ofAll = config.orders.length + config.orderSets.length > 0 ? longestStop(units) : null;
   return units.filter((unit) => (ofAll ?? longestStop([unit])) > timeToStopAfterQuorumLoss(config))
     .flatMap((unit) => unit.members.filter((member) => isExclusiveData(member, unit)))
@@ -82,7 +82,10 @@ function isExclusiveData({ id, agent, overlap }: ResourceConfig, { clone }: Unit
   return STATEFUL.test(agent.type) || STATEFUL.test(id);
 }
 
-/** Returns the sum of the units' stop and demote timeouts, or Infinity if one is not configured. */
+/**
+ * Returns the sum of the stop and demote timeouts of the given resources, groups and clones.
+ * Returns Infinity if any of those timeouts is not configured.
+ */
 function longestStop(units: readonly Unit[]): Millis {
   return units.flatMap(({ clone, members }) =>
     members.filter(({ agent }) => !isInProcessAgent(agent)).flatMap(({ timeouts }) =>

@@ -44,7 +44,9 @@ import type { OperatorRequestReply } from "../../views/status/mod.ts";
 import type { EventHistoryMessage } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
-/** The kind of message in a datagram, if the engine specifies it. */
+/**
+ * The type of the optional `messageKind` field, with which the engine labels an outgoing datagram.
+ */
 type MessageKind = (Effect & { kind: "send" })["messageKind"];
 
 /** The state machine that the loop drives: `Node`, or a member of a Heartbeat 3 cluster. */
@@ -357,10 +359,12 @@ export class Driver {
   }
 
   /**
-   * Runs the engine after this process was paused, and decides which pending effects to keep.
-   * Pending messages, watchdog feeds and fencing actions are outdated, and are dropped. Agent
-   * operations that the engine now cancels are dropped too. Returns the remaining effects, followed
-   * by the engine's new ones.
+   * Runs the engine again after this process was paused, and filters the effects (I/O requests)
+   * from before the pause. It drops:
+   * - messages, watchdog feeds and fencing actions, which are outdated;
+   * - agent operations that the engine now cancels.
+   *
+   * Returns the remaining effects, followed by the engine's new effects.
    */
   #reconsider(effects: readonly Effect[]): Effect[] {
     if (effects.some(({ kind }) => kind === "exit")) {

@@ -2,7 +2,8 @@
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /**
- * Returns a warning if the host has swap and uses the memory controller of cgroup v1, or else null.
+ * Returns a warning if the daemon's memory can be swapped out, or null. That is the case if the
+ * host has swap and uses cgroup v1 for memory control.
  */
 export function missingSwapProtectionWarning(
   cgroups: string = contentOf("/proc/self/cgroup"),

@@ -1,12 +1,14 @@
 /**
- * The lease file lets a daemon that restarts during the same boot inherit its predecessor's lease:
- * how long the node may run resources without new heartbeats, and which peers granted that. It
- * changes with every heartbeat, so it is in /run and is overwritten in place.
+ * The lease file lets a restarted daemon inherit the previous daemon's lease, unless the host has
+ * rebooted. It records how long the node may run resources without new heartbeats, and which peers
+ * granted that time. The file changes with every heartbeat, so it is in /run and is overwritten in
+ * place.
  *
  *     BOOT {"generation":7,"peers":{"n2":1234.5},"arbiter":null,"lent":null,"heard":{"n2":{"generation":5,"seq":9}}}
  *
- * The only line holds the kernel's boot ID, then either `none` or JSON with times on the boot clock
- * (`"never"` means no expiry). A file that this version cannot parse is ignored.
+ * The file has one line: the kernel's boot ID, followed by either `none` or JSON. Times are
+ * measured since boot, and `"never"` means no expiry. A file that this version cannot parse is
+ * ignored.
  */
 import * as v from "valibot";
 import { INHERITED_LEASE_SCHEMA, type InheritedLease, neverReplacer } from "../../model/mod.ts";

@@ -128,8 +128,8 @@ export class Leadership {
   }
 
   /**
-   * The reason why this node has no DC. Null if it has a DC, and also if it is the candidate for DC
-   * but lacks the votes.
+   * The reason why this node has no DC. It is null in two cases: the node has a DC, or the node
+   * would be the DC itself but lacks the votes.
    */
   get noCoordinatorReason(): ClusterDecisionReason | null {
     return this.#electionResult.kind === "apart" ? this.#electionResult.because : null;
@@ -306,8 +306,8 @@ export class Leadership {
       this.membership.isMutual(name) && this.membership.hasLeaseFrom(name, now)
     );
     this.#members = [this.self, ...following];
-    // Even if the DC lacks the votes, it keeps quorum until its own lease expires. That is safe,
-    // because no other node can take over earlier. It keeps resources running while a restarted
+    // A DC that loses its majority keeps quorum until its own lease expires. That is safe, because
+    // no other node can take over earlier. The delay keeps resources running while a restarted
     // member rejoins.
     const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||

@@ -35,8 +35,8 @@ import type { RuntimeSettingsReplica } from "./requests/runtime_settings.ts";
 interface LocalStopState {
   readonly since: Instant;
   /**
-   * If true, the node sends and receives no messages until its resources have stopped, because its
-   * peers may have taken them over long ago.
+   * If true, the node neither sends nor processes messages until its resources have stopped. This
+   * is used if its peers may have taken over the resources long ago.
    */
   readonly mute: boolean;
   /** Selects the resources that keep running while this node stops all others. */
@@ -217,16 +217,16 @@ export class NodeLifecycle {
       : isTwoNodeCluster(config)
       ? "the peer is not receiving this node's heartbeats and is about to take over"
       : "too few nodes acknowledge this node's heartbeats to keep quorum";
-    // Self-fence, like Pacemaker's no-quorum-policy=suicide. The resources are stopped too, in case
-    // the panic command leaves the host up.
+    // Self-fence, like Pacemaker's no-quorum-policy=suicide. Stop the resources too, in case the
+    // self-fencing command leaves the host running.
     if (config.noQuorum === "fence") this.#panic = why;
     return this.#beginLocalStop(why, false, keeps, now);
   }
 
   /**
-   * Selects the resources that keep running without quorum under `no_quorum = "demote"`. These are
-   * the healthy unpromoted instances of promotable clones. Resources that may always run without a
-   * lease, such as unmanaged ones, are included.
+   * Selects the resources that keep running after a loss of quorum with `no_quorum = "demote"`:
+   * - healthy unpromoted instances of promotable clones;
+   * - resources that never need a lease, such as unmanaged ones.
    */
   #keptWhenDemoting(units: readonly Unit[]): ResourcePredicate {
     const promotable = new Set(

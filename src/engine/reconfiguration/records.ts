@@ -38,9 +38,9 @@ export const ANCESTOR_CONFIG_REVISION_SCHEMA = v.object({
 });
 
 /**
- * The encrypted part of a cluster.toml revision that is replicated between nodes. It includes the
- * hashes of earlier files, because an unencrypted hash would let an attacker test guesses of the
- * passwords in them.
+ * The encrypted part of a replicated cluster.toml revision. The hashes of earlier files are
+ * encrypted along with the text. With a plain hash, an attacker could test guesses for the
+ * passwords in a file.
  */
 const REVISION_CONTENT_SCHEMA = v.object({
   text: v.string(),
@@ -129,8 +129,8 @@ export interface ConfigInstallResultRecord extends Infer<typeof INSTALL_RECORD_S
 const LOADED_RECORD_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
   /**
-   * The hash of the loaded cluster.toml, keyed with the current cluster key. After a key rotation
-   * it can differ from `revision.digest`, which may still use the old key.
+   * A keyed hash of the loaded cluster.toml, computed with the current cluster key. After a key
+   * rotation it can differ from `revision.digest`, which may have been computed with the old key.
    */
   digest: LENGTH_LIMITED_NAME_SCHEMA,
   /**

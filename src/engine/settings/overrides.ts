@@ -111,8 +111,8 @@ export type RuntimeOverride =
 
 /**
  * Writes a runtime setting that overrides cluster.toml, such as a target role. The setting gets a
- * new timestamp even if its value is unchanged. It thereby wins over any earlier command that has
- * not been replicated to this node yet.
+ * new timestamp even if its value is unchanged. This ensures that it supersedes an earlier command
+ * that has not been replicated to this node yet.
  */
 export const setRuntimeOverride: RuntimeSettingUpdater<[wish: RuntimeOverride]> = (
   settings,

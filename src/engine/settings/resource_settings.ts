@@ -1,6 +1,6 @@
 /**
- * Clears the permanent runtime settings of a resource, group or clone: those that do not end by
- * themselves.
+ * Clears those runtime settings of a resource, group or clone that hb does not remove
+ * automatically.
  */
 import { hasDefaultBanId, withRuntimeSetting } from "../../model/mod.ts";
 import type { RuntimeSettingUpdater } from "./setting_kind.ts";

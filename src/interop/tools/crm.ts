@@ -128,8 +128,8 @@ const configuring = (
   );
 
 /**
- * Returns `["--force"]` if the user passed crm's -F or --force option. The operand `force` of a
- * move or ban has the same effect. Otherwise returns an empty list.
+ * Returns `["--force"]` if the user passed -F or --force to crm, or added the word `force` to a
+ * move or ban. Otherwise returns an empty list.
  */
 const forceOption = (
   { args }: ImitatedToolInvocation,

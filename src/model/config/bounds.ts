@@ -57,8 +57,8 @@ export const MAX_SENT_EXPLANATION_LENGTH = 1000;
 
 /**
  * The upper limits of the epoch counter. A state file with a value above `MAX_SAVED_EPOCH` is
- * corrupt. A message with a value above `MAX_EPOCH` is rejected. The gap is so wide that a thousand
- * increments per second would need millennia to cross it.
+ * corrupt. A message with a value above `MAX_EPOCH` is rejected. A counter that starts from a valid
+ * saved value never reaches `MAX_EPOCH`: at 1,000 increments per second, that would take millennia.
  */
 export const MAX_SAVED_EPOCH = 2 ** 40;
 export const MAX_EPOCH = 2 ** 48;
@@ -76,8 +76,8 @@ export const MAX_LOGICAL_TIMESTAMP = 2 ** 48;
 
 /**
  * The upper limit of a generation number. Generations are milliseconds since 1970, so the limit
- * corresponds to the year 10889. A saved generation must be below the limit, because a restart has
- * to increase it.
+ * corresponds to the year 10889. A generation on disk must be strictly below the limit, because the
+ * next daemon needs a higher number.
  */
 export const MAX_GENERATION = 2 ** 48;
 

@@ -90,7 +90,8 @@ export function findNodeMatchingPlugName<Name extends string>(
   label: string,
   nodes: readonly Name[],
 ): Name | null {
-  // A label that starts with a digit is an outlet number, even if nodes have numbers as names.
+  // A plug name that starts with a digit is an outlet number. It never refers to a node, even if
+  // the nodes have numeric names.
   if (!/^[a-z]/i.test(label)) return null;
   const isPrefix = (short: string, long: string): boolean =>
     `${long}.`.toLowerCase().startsWith(`${short}.`.toLowerCase());

@@ -5,7 +5,7 @@ export const VRRP_NOTIFY_STATES = ["MASTER", "BACKUP", "FAULT", "STOP"] as const
 export type VrrpNotifyState = typeof VRRP_NOTIFY_STATES[number];
 
 export interface NotifyScript {
-  /** The resource or group whose state changes run the script. It must not be cloned. */
+  /** The resource or group that the script watches for state changes. Clones are not supported. */
   readonly resource: string;
   readonly on: readonly VrrpNotifyState[];
   readonly command: readonly string[];

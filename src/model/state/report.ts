@@ -25,8 +25,9 @@ import { STRAY_RESOURCE_SCHEMA } from "./stray.ts";
 import { WATCHDOG_DEVICE_STATUS_SCHEMA } from "../config/watchdog.ts";
 
 /**
- * - unknown: not probed yet.
- * - failed: unhealthy, and may still be running.
+ * The state of a resource on one node. Three values need explanation:
+ * - unknown: the resource has not been probed yet.
+ * - failed: the resource is unhealthy, and may still be running.
  * - stopFailed: the stop failed, and hb leaves the resource to an administrator.
  */
 const RESOURCE_STATE = v.picklist(["unknown", "stopped", "started", "failed", "stopFailed"]);
@@ -46,7 +47,10 @@ export const ACTIONS_WITH_CONFIGURABLE_TIMEOUT = [
 ] as const;
 export type ActionWithConfigurableTimeout = typeof ACTIONS_WITH_CONFIGURABLE_TIMEOUT[number];
 
-/** The actions that the DC can order. They are Pacemaker's, except for `announce`. */
+/**
+ * The actions that the DC can send to a node for execution. All exist in Pacemaker, except
+ * `announce`, which sends gratuitous ARP.
+ */
 export const DISPATCHED_ACTION_NAME_SCHEMA = v.picklist([
   ...ACTIONS_WITH_CONFIGURABLE_TIMEOUT.filter((action) => action !== "monitor"),
   "announce",
@@ -71,7 +75,7 @@ export const operationHistoryEntrySchema = (
   v.object({
     action: AGENT_ACTION,
     interval: duration,
-    /** For a monitor, the role that it expected. */
+    /** The role (promoted or unpromoted) that a monitor operation expected the resource to have. */
     role: addedLater(OPERATION_PROMOTION_ROLE_SCHEMA),
     /** The agent's exit status. Null if it timed out or the host could not run it. */
     status: v.nullable(number),
@@ -151,8 +155,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    */
   definition: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
   /**
-   * If the resource's configuration has changed and a reload can apply the change without a
-   * restart, the hash of the new configuration. Otherwise null.
+   * The hash of the resource's changed configuration, if a reload can apply the change without a
+   * restart. Otherwise null.
    */
   reloadsTo: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
   /** How long the resource had been running on this node when the report was written. */
@@ -297,8 +301,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   /** One entry for each SBD device that can fence the node. */
   sbd: v.optional(v.array(SBD_REPORT_SCHEMA)),
   /**
-   * Whether the node could start each resource. Absent if that is unchanged, or if the node runs an
-   * older hb.
+   * The results of the node's advance checks of whether it could start each resource. Absent if the
+   * results are unchanged, or if the node runs an older hb.
    */
   readiness: v.optional(STANDBY_READINESS_REPORT_SCHEMA),
   /** The results of the node's external health checks. Absent if none fails. */

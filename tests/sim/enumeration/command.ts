@@ -1,5 +1,5 @@
 /**
- * The command that tests sequences of steps, each a fault or an administrator's command, on small
+ * Tests sequences of faults and administrator commands (both called steps) on small simulated
  * clusters.
  *
  *     deno task sim enumerate [--shape NAME] [--length N] [--shard I/N]   all of up to N steps

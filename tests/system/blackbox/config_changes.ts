@@ -115,8 +115,8 @@ export class ConfigChanges {
     await this.#awaitMembership(host);
     if (!stale) return await this.#setUntilAccepted(host);
     if (await this.#set(host)) return;
-    // hb may take the restored, outdated cluster.toml for a manual edit. Resolve that as an
-    // administrator would: copy a peer's file and reload.
+    // hb may mistake the outdated cluster.toml for a manual edit. Fix that as an administrator
+    // would: copy a peer's file and reload.
     const peer = this.hosts.find((other) => other !== host) as BootedHost;
     await host.write(CONFIG_PATH, await fileOf(peer), 0o640);
     await this.#shell(host, "systemctl reload hb");

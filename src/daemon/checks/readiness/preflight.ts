@@ -61,8 +61,8 @@ const summarize = (output: string): string =>
     .filter((line) => line !== "").slice(-3).join("; ");
 
 /**
- * Returns the addresses in a "Cannot assign requested address" error. `nginx -t` fails that way
- * because it binds its listen addresses.
+ * Extracts the IP addresses from a "Cannot assign requested address" error. `nginx -t` binds its
+ * listen addresses, so it fails with this error if one of them is not on this host.
  */
 const unassignedAddresses = (detail: string): readonly string[] =>
   /Cannot assign requested address/i.test(detail)

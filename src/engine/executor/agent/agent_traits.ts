@@ -118,8 +118,8 @@ const traitsOfOcfAgent = (metadata: AgentMetadata): AgentTraits => ({
 });
 
 /**
- * Returns the traits of an init script or a Heartbeat script. These have no meta-data, so the
- * script's text is searched for PID files.
+ * Returns the `AgentTraits` of an init script or a Heartbeat script. Such scripts have no
+ * meta-data, so the only available information is the PID file paths in their text.
  */
 export const agentTraitsFromInitScript = (script: string): AgentTraits => ({
   timeouts: {},
@@ -139,9 +139,9 @@ const PID_FILE_PATTERNS = [
 ];
 
 /**
- * Returns the possible PID files of a service, the most likely first. The list begins with the
- * files that the resource's parameters name or, if there are none, the agent's defaults. It ends
- * with the conventional paths in /run (Filesystem Hierarchy Standard 3.0, 3.15).
+ * Returns the possible PID files of a service, the most likely first:
+ * - the files that the resource's parameters name, or the agent's defaults if they name none;
+ * - the conventional paths in /run (Filesystem Hierarchy Standard 3.0, section 3.15).
  */
 export function pidFilesOf(
   { agent, params }: Pick<ResourceConfig, "agent" | "params">,
@@ -170,8 +170,8 @@ function pidFileFromParameter(name: string, value: string): readonly string[] {
 }
 
 /**
- * Returns the recommended timeout of each action. If there are several monitors, the one with the
- * lowest depth is used.
+ * Returns the timeout that the agent's meta-data recommends for each action. If it lists several
+ * monitor actions, the one with the lowest OCF `depth` is used.
  */
 function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
   const timeouts: Partial<Record<ActionWithConfigurableTimeout, Millis>> = {};

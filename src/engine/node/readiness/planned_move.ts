@@ -12,19 +12,19 @@ import type { AdminOrAgentRequest } from "../input.ts";
 import { buildStartReadinessStatus } from "./view.ts";
 
 /**
- * True for a move, standby or ban request that hb may refuse if the destination node is not ready.
- * Forced requests are excluded. So are bans with an explicit ID, because those come from programs
- * such as DRBD's fence handler.
+ * True for a move, standby or ban request that hb refuses if the destination node could not start
+ * the resource. Forced requests are exempt. Bans with an explicit ID are also exempt, because they
+ * come from programs such as DRBD's fence handler.
  */
 export const requiresReadyDestinationNode = (request: AdminOrAgentRequest): boolean =>
   (request.kind === "move" || (request.kind === "standby" && request.on) ||
     (request.kind === "ban" && request.id === null && !request.validateOnly)) && !request.force;
 
 /**
- * True if the nodes must check again that they could start the resources before this request is
- * executed. That applies to:
+ * True if each node must recheck which resources it could start before hb executes this request.
+ * That applies to:
  * - an explicit request for this check;
- * - a move, standby or ban that hb may refuse;
+ * - a move, standby or ban that hb may refuse because of the result;
  * - a command that can cause a failback.
  */
 export const needsStandbyReadinessRecheck = (request: AdminOrAgentRequest): boolean =>

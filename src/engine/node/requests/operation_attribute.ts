@@ -4,8 +4,8 @@ import type { NodeName } from "../../../model/mod.ts";
 import type { TransientAttributes } from "./attributes.ts";
 
 /**
- * Stores the node attribute that an operation's result carries, if any. Returns the result, changed
- * to a failure if the attribute cannot be stored.
+ * If an agent's result includes a node attribute, stores that attribute. Returns the result
+ * unchanged, or as a failure if the attribute cannot be stored.
  */
 export function storeNodeAttributeFromAgentResult(
   end: FinishedOperation,

@@ -5,8 +5,9 @@ import { wasPausedPastTakeoverLimit } from "./own_pause.ts";
 
 /**
  * Returns true if this node may restore the virtual IP or send gratuitous ARP for it. The function
- * changes no state, so it may be called outside `Node.step`. `expected` is the time at which the
- * engine was due to run next; it is used to detect a pause.
+ * changes no state, so it is safe to call between engine steps.
+ * @param expected the time at which the engine was due to run next. It is used to detect that the
+ * process was paused.
  */
 export function mayClaimAddress(
   parts: NodeEngineComponents,

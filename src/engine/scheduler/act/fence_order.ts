@@ -1,6 +1,6 @@
 /**
- * Orders resource actions relative to fencing. Fencing a node implies the stops on that node, and
- * starts wait for it. Source: pcmk__order_vs_fence.
+ * Orders resource actions relative to fencing. Once a node is fenced, the stop actions on it count
+ * as done. Start actions wait for the fencing. Source: Pacemaker's pcmk__order_vs_fence.
  */
 import {
   childrenOf,

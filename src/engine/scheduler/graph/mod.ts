@@ -5,7 +5,7 @@
  *     fenceAction · markUncleanAndScheduleFencing  schedule fencing
  *     triggerUnfencing                             schedule unfencing
  *     addActionOrdering · addOrderingBetweenTasks  order actions that may not exist yet
- *     addOrderingEdgeBetweenActions                                 add an edge between two actions
+ *     addOrderingEdgeBetweenActions                add an edge between two actions
  *     findLatestResourceAction                     find a resource's action by task
  *     clearActionFlag · effectiveActionFlags       clear or read "optional" and "runnable"
  *

@@ -134,7 +134,8 @@ const canBeUnique = (child: SchedulerPrimitiveInput | SchedulerGroupInput): bool
     : supportsUniqueClones(child.agent.class);
 
 /**
- * Whether the enclosing clone is configured as globally unique, but its agents do not support that.
+ * Returns true if the enclosing clone is configured as `globally-unique` but is treated as
+ * anonymous, because its agents do not support unique instances.
  */
 function isForcedAnonymous(parent: Parent): boolean {
   const clone = parent?.kind === "group" ? parent.parent : parent;

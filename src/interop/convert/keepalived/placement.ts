@@ -94,7 +94,8 @@ export function writeNodePreferences(
 ): void {
   const absent = hosts.filter((host) => host.entries === null);
   if (!isWeighted && absent.length > 0) return writeByState(ranks, unit, absent, reporter);
-  // Use scores if only some hosts have equal priorities, which a `prefer` list cannot express.
+  // A `prefer` list cannot express a tie between some of the hosts, so use location scores in that
+  // case.
   const distinct = new Set(ranks.map(({ priority }) => priority)).size;
   if (isWeighted || (distinct > 1 && distinct < ranks.length)) {
     writeScores(ranks, unit, absent, reporter);
@@ -106,8 +107,10 @@ export function writeNodePreferences(
 }
 
 /**
- * Adds invalid `state` values to the conversion report. In a sync group, only the first instance's
- * `state` and `priority` are converted, so those of the other instances are reported as unused.
+ * Adds two kinds of entries to the conversion report:
+ * - invalid `state` values;
+ * - unused `state` and `priority` lines. In a sync group, only those of the first VRRP instance are
+ *   converted.
  */
 function reportUnusedPriorities(
   { routers }: VrrpInstanceOrSyncGroup,

@@ -158,8 +158,8 @@ export function runPcsClusterCib(
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
     );
-    // cluster.toml can be embedded in standard output only if it has no control characters, such as
-    // tabs. Printing would escape them and so alter the text.
+    // Embed cluster.toml in standard output only if it has no control characters, such as tabs.
+    // Printing escapes those characters, which would corrupt the embedded copy.
     const isPrintable = text.split("\n").every((line) => escapeUnprintable(line) === line);
     const batch = file !== undefined || (hasSecrets && isPrintable)
       ? { base: pcsBatchTextDigest(text), text }

@@ -21,7 +21,10 @@ const epoch = (counter: number, node = N2, generation = 1): Epoch => ({
   generation,
 });
 
-/** The view of n1 in a three-node cluster: ready, without peers, and before any epoch. */
+/**
+ * The election input of n1 in a three-node cluster. n1 has finished starting, has no reachable
+ * peers, and has never followed a DC.
+ */
 const ALONE: DcElectionInput = {
   self: N1,
   generation: 5,

@@ -40,8 +40,8 @@ const dropHeartbeatsTo =
  */
 const ONE_WAY_EXPIRY = LEASE + 1 - KEEPALIVE;
 /**
- * After a two-way link failure the lease expires one keepalive sooner, because the last delivered
- * heartbeat is never acknowledged.
+ * The time from a two-way link failure until the lease expires. It is one `keepalive` interval
+ * shorter than for a one-way failure, because the last delivered heartbeat is never acknowledged.
  */
 const TWO_WAY_EXPIRY = ONE_WAY_EXPIRY - KEEPALIVE;
 

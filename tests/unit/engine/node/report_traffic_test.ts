@@ -27,8 +27,8 @@ const setAttribute = (rig: Rig, value: number) =>
   });
 
 /**
- * Returns a cluster in which n2 has missed one incremental report from n1, and n1's later messages
- * arrive `delay` ms late.
+ * Returns a cluster in which n2 has missed one incremental report from n1. Such a report contains
+ * only changes. All later messages from n1 arrive `delay` ms late.
  */
 function missOneReport(delay: number, isAnswerLost = false): LossyRig {
   const rig = LossyRig.started(config(2), 3000);

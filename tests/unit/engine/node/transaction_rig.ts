@@ -96,9 +96,8 @@ export class TransactionRig {
   }
 
   /**
-   * Cuts the node `isolated` off from the network in the middle of a configuration change. The cut
-   * happens when another node has accepted and saved the change, but before the change is
-   * committed.
+   * Disconnects the node `isolated` from the network during a configuration change. This happens as
+   * soon as another node has accepted and saved the change, before the commit.
    */
   isolateOnAccept(isolated: NodeName): void {
     this.rig.afterStep = () => {

@@ -11,8 +11,8 @@ import {
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 /**
- * The state of the health check resource on a node; "0" and "1" are its results. With "booting",
- * neither the check nor the virtual IP has been probed.
+ * The state of the health check resource on a node. "0" and "1" are the results of a running check.
+ * "booting" means that neither the check nor the virtual IP has been probed.
  */
 type Check = "booting" | "unprobed" | "stopped" | "starting" | "0" | "1";
 

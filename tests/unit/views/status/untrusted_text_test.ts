@@ -111,7 +111,8 @@ Deno.test("untrusted text adds no control codes or lines to the text status", ()
         coloured.replaceAll(/\x1b\[(0|1|2|31|32|33)m/g, ""),
         statusTextOf(documentWithText("x"), flags),
       );
-      // An injected colour would increase the number of escape sequences.
+      // A colour code in the untrusted text must not reach the output, so the number of escape
+      // sequences must stay the same.
       const codes = (screen: string) => screen.split("\x1b").length;
       assertEquals(
         codes(coloured),
