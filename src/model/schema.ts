@@ -69,9 +69,9 @@ export const nameKeyedRecordSchema = <Value, Name extends string = string>(
   );
 
 /**
- * The schemas of the fields that are validated differently in network messages and in the saved
- * state. For messages they are strict, so that an invalid message is rejected. For the saved state
- * they are lenient, so that as much as possible is recovered.
+ * The schemas of field types that have two variants. The variant for network messages is strict, so
+ * that an invalid message is rejected. The variant for the saved state is lenient, so that as much
+ * data as possible is recovered.
  */
 export interface WireOrSavedFieldSchemas {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;

@@ -1,6 +1,7 @@
 /**
- * Derives the guarantee that a configuration gives for each kind of fault, the reason for it, and
- * the changes that would strengthen it.
+ * Determines, for each kind of fault, whether a configuration prevents split brain and outages.
+ * Each such guarantee comes with its reason, and with the configuration changes that would
+ * strengthen it.
  */
 import {
   type ClusterConfig,
@@ -39,8 +40,8 @@ export const FAILURE_SCENARIO_KINDS = Object.keys(
 ) as readonly FailureScenarioKind[];
 
 /**
- * Bounds on the number of nodes that run an uncloned resource at the same time, during and after a
- * fault.
+ * A guarantee of how many nodes run a resource at the same time, during and after a fault. It
+ * applies to resources that are not clones.
  */
 interface ActiveNodeBounds {
   readonly atMostOne: boolean;
@@ -80,9 +81,9 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
 }
 
 /**
- * Derives the guarantee for one kind of fault. A cluster with storage fencing may get the same
- * guarantee as one without fencing, because storage fencing only revokes disk access and leaves the
- * node running.
+ * Derives the guarantee for one kind of fault. Storage fencing only revokes a node's disk access
+ * and leaves the node running. For some faults, it therefore gives no better guarantee than no
+ * fencing.
  */
 function judge(
   fault: FailureScenarioKind,
@@ -404,8 +405,8 @@ const pingCondition = ({ detectsIsolation }: ConfigSafetyProperties): string | n
   detectsIsolation ? "a node reaches a ping node" : null;
 
 /**
- * Returns the guarantee for a slow stop: a node has lost quorum, and is still stopping its
- * resources when its peers take over.
+ * Returns the split-brain guarantee for resources that stop slowly. In this fault, a node has lost
+ * quorum and is still stopping its resources when its peers take over.
  */
 function slowStop(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const apart = cut(grounds);
@@ -512,7 +513,8 @@ function heartbeat3Guarantees(
 }
 
 /**
- * The advice for getting stronger guarantees in Heartbeat 3 compatibility mode: leave that mode.
+ * The advice that is shown for a weak guarantee in Heartbeat 3 compatibility mode. It recommends
+ * leaving that mode.
  */
 const HB = "hb on both nodes, without heartbeat3 in [compat]";
 

@@ -32,8 +32,8 @@ export interface ConfigSafetyProperties {
    */
   readonly twoNodes: boolean;
   /**
-   * True if, in a two-node cluster, a node that reaches neither its peer nor a ping node gives up
-   * quorum.
+   * True if a two-node cluster uses ping nodes to detect isolation. A node that reaches neither its
+   * peer nor a ping node then gives up quorum.
    */
   readonly detectsIsolation: boolean;
   /** True if a node that loses quorum stops its resources before its peers may take over. */
@@ -45,8 +45,8 @@ export interface ConfigSafetyProperties {
   /** True if a node that loses quorum resets itself immediately, without waiting for its stops. */
   readonly panics: boolean;
   /**
-   * The first node without which the others have no quorum, and the number of votes that the others
-   * have. Null if quorum survives the loss of any one node.
+   * The first node whose failure would make the cluster lose quorum. `left` is the number of votes
+   * that would remain. Null if the cluster keeps quorum after any single node fails.
    */
   readonly indispensable: { readonly node: NodeName; readonly left: number } | null;
   /**
@@ -138,9 +138,9 @@ function indispensableOf(
 }
 
 /**
- * Returns true if the cluster can split into two partitions of which neither can run resources.
- * That happens if neither has quorum, or if the one with quorum contains only witnesses. The
- * arbiter's vote may go to either partition.
+ * Returns true if a network partition can leave both sides unable to run resources. This happens if
+ * neither side has quorum, or if the side with quorum contains only witnesses. The check assumes
+ * that either side may get the arbiter's vote.
  */
 function isHalvable({ nodes, arbiter }: ClusterConfig, votes: number): boolean {
   if (nodes.length < 2) return false;

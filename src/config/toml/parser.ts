@@ -50,8 +50,8 @@ export const isDuplicateKeyError = (fault: TomlSyntaxError): boolean =>
   fault.reason.startsWith("Defining a key multiple times");
 
 /**
- * Returns true if the line causes the same error when parsed alone, so that parsing can continue
- * without it.
+ * Returns true if parsing this line alone gives the same error. The error then involves no other
+ * line, so the parser can skip this line and continue.
  */
 export function isErrorConfinedToLine(fault: TomlSyntaxError, line: string): boolean {
   const alone = tryParseToml(line);

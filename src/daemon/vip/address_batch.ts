@@ -108,9 +108,9 @@ export class VipAddressChangeBatch {
       sendNetlinkChangesWithoutAck(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
     } else {
       const planned = next.filter(({ signal, isUrgent }) => !signal.aborted && !isUrgent);
-      // Reset the connections first, because sending the resets may need the virtual IP's routes.
-      // Then remove the routes before the addresses, so that no route is left behind if the daemon
-      // dies in between.
+      // The order matters. Reset the TCP connections first, because the reset packets may need the
+      // virtual IP's routes. Remove the routes next and the addresses last, so that a daemon crash
+      // cannot leave routes without their address.
       this.#resetConnections(planned, interfaces.value);
       for (const { vip } of planned) {
         if (vip.routes.length > 0) {

@@ -46,8 +46,8 @@ export type ArbiterRequest =
 
 export type ArbiterResponse =
   /**
-   * The node has acquired or renewed the arbiter's vote. This happened at an unknown time after the
-   * request was sent.
+   * The node has acquired or renewed the arbiter's vote. The exact time is unknown; it is only
+   * certain to be after the request was sent.
    */
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
   /**

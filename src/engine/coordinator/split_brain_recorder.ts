@@ -1,9 +1,9 @@
 /**
- * Records each split brain in the runtime settings, where it stays until it is acknowledged.
+ * Records each split brain in the runtime settings. The record stays until an administrator
+ * acknowledges it.
  *
  * The DC writes the record as soon as it detects the split brain, because the DC itself may fail
- * before the split brain ends. It updates the duration once only the allowed number of instances is
- * left.
+ * before the split brain ends. When the split brain ends, the DC updates the recorded duration.
  */
 import {
   type ClusterNodeState,

@@ -114,8 +114,8 @@ export class ConfigChangeRequestHandler {
   }
 
   /**
-   * Marks a configuration change whose outcome was "unknown" as "committed", if a later Paxos round
-   * has committed it.
+   * Rechecks the configuration changes whose outcome is "unknown". If a later Paxos round has
+   * committed such a change, its outcome becomes "committed".
    */
   settle(): void {
     for (const [id, outcome] of this.outcomes) {

@@ -30,8 +30,8 @@ export class FragmentAssembler {
   #buffered = 0;
 
   /**
-   * @param maxParts the limit on buffered fragments, which equals the number of fragments in the
-   * longest allowed message.
+   * @param maxParts the maximum number of fragments to buffer. It is just enough for the longest
+   * allowed message.
    */
   constructor(private readonly maxParts: number) {}
 

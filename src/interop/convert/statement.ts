@@ -21,7 +21,10 @@ export type StatementConversionOutcome =
   | "needless"
   /** hb has no exact equivalent, so the administrator must review the statement. */
   | "left"
-  /** The statement has an error that the original software also rejects or misreads. */
+  /**
+   * The statement is invalid. The software that the file was written for would also reject or
+   * misread it.
+   */
   | "refused";
 
 export interface StatementConversionDiagnostic {
@@ -104,7 +107,10 @@ export class StatementConversionTracker {
     return [...this.#fates.keys()];
   }
 
-  /** All remarks, in the order in which they were added. */
+  /**
+   * The messages for the user about individual input statements, in the order in which they were
+   * added.
+   */
   get remarks(): readonly StatementConversionDiagnostic[] {
     return this.#remarks;
   }

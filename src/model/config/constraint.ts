@@ -73,9 +73,9 @@ export interface ConstraintResourceSet {
   readonly resources: readonly string[];
   readonly sequential: boolean;
   /**
-   * Used only by order constraints. If true, the next set waits only for the last member of this
-   * set. Otherwise it waits for every member. Pacemaker uses the first behaviour if `sequential` is
-   * explicitly true.
+   * Applies only to order constraints. If true, the next set waits only for the last member of this
+   * set, instead of for every member. Pacemaker behaves this way if the CIB explicitly sets
+   * `sequential` to true.
    */
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;
@@ -88,9 +88,9 @@ export interface ConstraintResourceSet {
 export interface OrderSetConstraint {
   readonly id: string;
   /**
-   * The number of order constraints without resource sets that come before this constraint. Absent
-   * if all of them do. The position matters if several constraints order the same two actions,
-   * because the first one wins.
+   * This constraint's position among the plain order constraints (those without resource sets): the
+   * number of them that precede it. If absent, it follows them all. The position matters because
+   * the first constraint wins if several order the same two actions.
    */
   readonly ordersBefore?: number;
   readonly sets: readonly ConstraintResourceSet[];

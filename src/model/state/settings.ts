@@ -1,7 +1,7 @@
 /**
- * Runtime settings: a replicated map with a last-writer-wins register per key. Merging is
- * commutative, associative and idempotent, so the nodes converge even if messages are reordered or
- * duplicated.
+ * The runtime settings: a map that is replicated to all nodes. For each key, the latest write wins.
+ * Merging is commutative, associative and idempotent, so the nodes converge even if messages are
+ * reordered or duplicated.
  */
 import * as v from "valibot";
 import { jsonByteLength, MAX_LOGICAL_TIMESTAMP, MAX_SETTINGS_BYTES } from "../config/bounds.ts";

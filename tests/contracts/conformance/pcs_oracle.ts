@@ -1,4 +1,7 @@
-/** Runs a script of `pcs/` with the real `pcs -f` and with hb, and compares the results. */
+/**
+ * Runs the scripts in the `pcs/` directory with the real `pcs -f` and with hb, and compares the
+ * results.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { resolvePcsAgents } from "../../../src/cli/pcs_agents.ts";
 import { productionCliIo } from "../../../src/cli/production_io.ts";

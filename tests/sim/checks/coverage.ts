@@ -249,8 +249,8 @@ type Order = {
 const ascii = new TextDecoder("latin1");
 
 /**
- * Extracts the DC's epoch and the target node's generation from a datagram that orders a resource
- * action. Returns null if they are in another fragment of the message.
+ * Parses a datagram in which the DC dispatches a resource action to a node. Returns the DC's epoch
+ * and that node's generation. Returns null if these fields are in another fragment of the message.
  */
 export function parseOrderHeader(bytes: Uint8Array): Order | null {
   const head = ascii.decode(bytes);

@@ -6,9 +6,9 @@ import type { AgentAction } from "../../../src/model/mod.ts";
 const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
 
 /**
- * Picks a random exit status for a failing agent. It avoids misleading statuses, such as "not
- * running" from the probe of a running resource. The `AgentFault` "lies" simulates those
- * separately.
+ * Picks a random exit status for a failing agent. It never picks a status that misreports the
+ * resource's state, such as "not running" for a running resource. A separate `AgentFault`, "lies",
+ * simulates that case.
  */
 export function randomFailureStatus(
   random: Random,

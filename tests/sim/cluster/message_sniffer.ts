@@ -19,8 +19,8 @@ import { TEST_KEYS } from "./cluster.ts";
 export interface SniffedMessage {
   readonly from: NodeName;
   /**
-   * The decoded message. Null if some of its fragments have not arrived yet. Also null for an
-   * abbreviated heartbeat if the full heartbeat that it refers to was not seen.
+   * The decoded message, or null if it cannot be decoded yet. Either some fragments are missing, or
+   * it is a short heartbeat that refers to an earlier heartbeat that was not captured.
    */
   readonly message: DecodedPeerMessage | null;
 }
@@ -28,8 +28,8 @@ export interface SniffedMessage {
 export class MessageSniffer {
   readonly #parts = new Map<string, Uint8Array[]>();
   /**
-   * The full heartbeats seen so far, keyed by sender, generation and first sequence number. They
-   * are needed to decode abbreviated heartbeats, which refer to an earlier full one.
+   * The full heartbeats captured so far, by sender, generation and first sequence number. A short
+   * heartbeat refers to an earlier full one, and cannot be decoded without it.
    */
   readonly #fullHeartbeats = new Map<string, ShortHeartbeatBaseline>();
 

@@ -37,9 +37,8 @@ const CATEGORY_PROBABILITY: Readonly<Record<FaultCategory, number>> = {
 };
 
 /**
- * Maps each fault category to the split-brain guarantees that a configuration needs to survive it.
- * Most simulation runs inject faults of a category only if their configuration has all of these
- * guarantees.
+ * For each fault category, the failure scenarios that it can produce. Most simulation runs inject a
+ * category only if the configuration guarantees no split brain in all of these scenarios.
  */
 const REQUIRED_GUARANTEES: Readonly<Record<FaultCategory, readonly PromisedFault[]>> = {
   crashes: ["crash"],
@@ -95,8 +94,8 @@ class FaultGenerator {
   ) {}
 
   /**
-   * Returns a random fault of this category. If `category` is null, returns a fault of a device,
-   * host or service that cannot cause a split brain.
+   * Returns a random fault of this category. A null category selects the faults that cannot cause a
+   * split brain. These affect a device, a host or a service.
    */
   faultOf(category: FaultCategory | null): Fault | null {
     switch (category) {

@@ -243,8 +243,8 @@ class FaultPairRun {
   }
 
   /**
-   * Returns true if the resource is running. If the configuration guarantees no split brain, the
-   * resource must also run on exactly one node, and that node must not be in standby.
+   * Returns true if the resource is running. If the configuration rules out a split brain, the test
+   * is stricter: exactly one node must run the resource, and that node must not be in standby.
    */
   #isRunningCorrectly(): boolean {
     const [holder, second] = this.#activeNodes;

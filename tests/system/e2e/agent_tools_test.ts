@@ -83,8 +83,8 @@ scenario(
     assertEquals(await asAgent(n2, "crm_resource -B -r db -N n2 -Q"), "");
     await prints(n2, "ls /run/hb/agents/Stateful-*", "No such file");
 
-    // The DC has completed a transition since the pings began to fail, but the service still runs
-    // because the attribute change is dampened.
+    // The service must still run on n1, although the ping checks are failing and the DC has since
+    // completed a transition. The dampening delay holds back the change of the `pingd` attribute.
     await n1.shell(state);
     await prints(n1, `/run/hb/bin/attrd_updater -n pingd -Y -d 0; ${state}`, "No such file");
   },

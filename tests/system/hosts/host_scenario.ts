@@ -23,7 +23,10 @@ export interface BootedCluster {
 
 const problem = await generalSkipReason();
 
-/** Registers a test that begins once n1 serves the client with nginx as a systemd unit. */
+/**
+ * Registers a test on two booted hosts whose cluster runs nginx as a systemd unit. The test body
+ * starts when the client gets responses from n1.
+ */
 export function hostScenario(
   name: string,
   cluster: Partial<LabClusterOptions>,

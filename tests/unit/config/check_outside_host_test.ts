@@ -1,4 +1,6 @@
-/** The host checks for [[alert]], [[run]] and [status]. */
+/**
+ * Tests the checks that this host provides what the [[alert]], [[run]] and [status] tables need.
+ */
 import { assertEquals } from "@std/assert";
 import { checkConfigAgainstHost, type HostFacts, parseConfig } from "../../../src/config/mod.ts";
 import { asNodeName } from "../../../src/model/mod.ts";

@@ -67,7 +67,10 @@ export class VethLink {
     await this.#outside(`link set ${this.ends.port} master ${this.ends.network.bridge}`);
   }
 
-  /** Drops all packets to the node with a queue of length 0. The node can still send. */
+  /**
+   * Drops all packets sent to the node, by giving its switch port a queue of length 0. The node can
+   * still send.
+   */
   async deafen(): Promise<void> {
     await runOrThrow(this.ends.outside.enter(dropAll(this.ends.port)));
   }

@@ -23,8 +23,9 @@ const MAX_OUTPUT = 4 * 1024 * 1024;
 
 export class ActiveOrEnabledSystemdUnitFinder {
   /**
-   * The systemd socket, timer and path units that can start the resources' services. They are
-   * cached from the last query, so that the next query needs only one systemctl call.
+   * The socket, timer and path units that can start the resources' systemd services, as found by
+   * the previous scan. The next scan queries them together with the services, which saves a second
+   * systemctl call.
    */
   #triggers: readonly string[] = [];
 

@@ -41,7 +41,10 @@ export interface DatagramReceiveResult {
   readonly effects: readonly Effect[];
 }
 
-/** The number of nodes that relay each datagram, so that one of them may fail. */
+/**
+ * The number of nodes that forward a datagram if its sender cannot reach the recipient directly.
+ * With two, the datagram still arrives if one of them fails.
+ */
 const RELAYS = 2;
 /** The maximum number of times that a datagram is relayed. */
 const MAX_HOPS = 2;
@@ -107,7 +110,10 @@ export class DatagramInbox {
     return accepted ? { incoming, effects } : { incoming: null, unverified: incoming, effects };
   }
 
-  /** This node's hb release, and the protocol level that it currently sends. */
+  /**
+   * This node's hb release, and the version (level) of the cluster protocol that it currently uses
+   * for sending.
+   */
   get own(): { readonly release: HbReleaseInfo; readonly level: number } {
     const { release, level } = this.codec;
     return { release, level };

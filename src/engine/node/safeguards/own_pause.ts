@@ -29,9 +29,9 @@ interface WakeContext extends PeerKnowledge {
 }
 
 /**
- * Handles a pause of this daemon's process, which is detected when a timer fires late. The paused
- * time does not count towards the peers' heartbeat timeouts. If the peers may have taken over
- * meanwhile, this node stops its resources and rejoins the cluster.
+ * Handles a pause of this daemon's process. A timer that fires late reveals the pause. The paused
+ * time is not counted as time without heartbeats from the peers. If the peers may have taken over
+ * during the pause, this node stops its resources and rejoins the cluster.
  */
 export function handleDaemonPause(node: WakeContext, now: Instant): readonly Event[] {
   const { membership, safeguards } = node;

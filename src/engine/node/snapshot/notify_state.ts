@@ -16,9 +16,11 @@ import type { ClusterStatusSnapshot, ResourceView } from "./snapshot.ts";
 
 export interface ObservedVrrpState {
   /**
-   * The keepalived state of the resource, or one of two intermediate states:
-   * - "unchecked": the resource is stopped, and a health check that it tracks has no result yet.
-   * - "unsettled": the resource is not probed yet, or is partly running.
+   * The resource's keepalived state, such as MASTER or BACKUP. Two more values mean that the state
+   * is not known yet:
+   * - "unchecked": the resource is stopped, and a health check that it depends on has no result
+   *   yet.
+   * - "unsettled": the resource has not been probed yet, or is only partly running.
    */
   readonly state: VrrpNotifyState | "unchecked" | "unsettled";
   /** The sum of the finite scores of the location rules that match this node. */

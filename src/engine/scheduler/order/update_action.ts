@@ -67,8 +67,8 @@ const allFlags = (action: GraphAction): number =>
   actionFlagsAsBitmask(action) | (action.shown ? 8 : 0);
 
 /**
- * Some actions are runnable once a minimum number of their predecessors are. This resets the count
- * of runnable predecessors for such an action.
+ * Resets an action's count of runnable predecessors. The count is used for actions that need only a
+ * minimum number of their predecessors to be runnable.
  */
 function beginCount(then: GraphAction): void {
   then.requiredBefore.runnable = 0;
@@ -96,8 +96,8 @@ function updateOne(s: ActionFlagPropagator, edge: IncomingEdge, then: GraphActio
       return ORDERING_SIDE_CHANGED_BITS.nothing;
     }
     edge.type = ORDERING_FLAGS.none;
-    // The action `then` now waits for a group's or clone's completion action, such as `running`.
-    // Mark `then` as changed, so that this new ordering is evaluated.
+    // The new edge makes `then` wait for the action that completes a group or clone operation
+    // (`running` completes `start`). Mark `then` as changed, so that the new edge is evaluated.
     s.touch(then);
     return ORDERING_SIDE_CHANGED_BITS.then;
   }
@@ -126,9 +126,10 @@ function cancel(s: ActionFlagPropagator, action: GraphAction): void {
 }
 
 /**
- * For the ordering "`first`, then `then`", returns the action that marks the end of `first`. For a
- * primitive, that is `first` itself. For a group or clone, it is the completion action, such as
- * `running` for `start`, or the end of the post-notifications. Source: action_for_ordering.
+ * Returns the action that `then` must wait for if it is ordered after `first`. For a primitive,
+ * that is `first` itself. For a group or clone, it is the pseudo-action that completes `first`,
+ * such as `running` for `start`. For a clone with notifications, it is the end of the "post"
+ * notifications. Source: Pacemaker's action_for_ordering.
  */
 function completionActionFor(first: GraphAction, then: GraphAction): GraphAction {
   const { resource } = first;

@@ -1,9 +1,10 @@
 /**
- * Applies changes expressed in Pacemaker's model to the text of cluster.toml.
+ * Applies changes to a Pacemaker configuration (CIB) to the equivalent cluster.toml text.
  *
- * Each change is converted on its own by the rules of `hb convert`, and only the keys that differ
- * are edited. If hb cannot represent a setting, the whole list is rejected. A setting that has no
- * effect in hb, or a different one, produces a note. The caller validates the resulting file.
+ * Each change is converted separately with the rules of `hb convert`, and only the keys that differ
+ * are edited. If hb cannot represent a setting, all the changes are rejected. If a setting has no
+ * effect or a different effect in hb, the result includes a note for the user. The caller validates
+ * the resulting file.
  */
 import type { XmlElement } from "../../cib/mod.ts";
 import {
@@ -48,8 +49,10 @@ export interface ConfigTextAfterCibChanges {
 }
 
 /**
- * @param isLive true if the edited configuration becomes active immediately, so that it cannot rely
- * on later commands to add missing fence devices.
+ * Applies the CIB changes to the text of cluster.toml.
+ * @param isLive true if the result becomes the active configuration immediately. It must then be
+ * valid without any later command, so adding a fence device also adds placeholders for the devices
+ * that are still missing.
  */
 export function applyCibChanges(
   text: string,
@@ -69,8 +72,8 @@ export function applyCibChanges(
 }
 
 /**
- * Wraps `applyCibChanges` as an edit of the running cluster's configuration. Its notes for the
- * administrator are discarded.
+ * Returns a function that applies the CIB changes to the running cluster's cluster.toml. It
+ * discards the notes that `applyCibChanges` produces for the administrator.
  */
 export const cibChangesToConfigEdit =
   (changes: readonly CibChange[]): ConfigTextTransform => (text) => {

@@ -48,8 +48,8 @@ export function convertHaCfFencing(
         "order",
     );
   }
-  // Nodes without a device get manual fencing, because Heartbeat does not take over their resources
-  // automatically either.
+  // If only some nodes have a fence device, configure manual fencing for the others. This matches
+  // Heartbeat, which does not automatically take over from a node that it cannot fence.
   const bare = nodes.filter((node) => !fenced.includes(node));
   if (fenced.length > 0 && bare.length > 0) {
     draft.table("[[fence]]")

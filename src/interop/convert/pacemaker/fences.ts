@@ -203,8 +203,9 @@ export const nodesInHostList = (param: string, list: string): readonly string[] 
     .map((word) => param === "hostlist" ? word.replace(/:.*/s, "") : word);
 
 /**
- * Returns the plug that a fence device's `port`, `plug` or `nodename` parameter sets, if any.
- * Pacemaker passes that plug for every node, even if `pcmk_host_map` names another.
+ * Returns the fixed plug (outlet or virtual machine) that the device's `port`, `plug` or `nodename`
+ * parameter specifies, if any. Pacemaker uses this plug whichever node it fences, and ignores the
+ * plugs in `pcmk_host_map`.
  */
 export const fixedPlugOfFenceDevice = (
   agent: string,

@@ -146,9 +146,8 @@ export class HaresourcesGroupReconciler {
       if (first < 0) return [];
       const { state, lastFailure } = states[first] as ResourceReport;
       if (state === "failed" && lastFailure?.action === "start") return this.#giveUp(line, first);
-      // Start the first member that is not running, provided that it and all later members are
-      // stopped. Otherwise stop the last member that is not stopped yet, so that the group restarts
-      // in order.
+      // A group starts in order. If its first members are running and all the others are stopped,
+      // start the next member. In any other state, stop members from the end until that is true.
       if (last < first && state === "stopped") this.#order(members[first]?.id, "start");
       else this.#stop(members[last]?.id, states[last], now);
     } else if (last >= 0) this.#stop(members[last]?.id, states[last], now);

@@ -23,8 +23,8 @@ export interface DescribedIncidentEvent extends RecordedEvent {
   readonly node: NodeName;
   readonly text: string;
   /**
-   * The service outage that ended with this event. It is set only if the event reports that a
-   * resource is active again (event kind `serves`).
+   * The service outage that this event ended, if any. Only a `serves` event, which reports that a
+   * resource is active again, can end an outage.
    */
   readonly outage: ServiceOutage | undefined;
 }
@@ -32,8 +32,8 @@ export interface DescribedIncidentEvent extends RecordedEvent {
 export interface ServiceOutage {
   readonly length: Millis;
   /**
-   * The event that began the outage. The next field, `after`, describes this event in words, such
-   * as `the last heartbeat from n1`.
+   * `began` is the event that began the outage. `after` describes that event for display, for
+   * example `the last heartbeat from n1`.
    */
   readonly began: Event;
   readonly after: string;
@@ -90,8 +90,8 @@ function causeOf(events: readonly DescribedIncidentEvent[]): DescribedIncidentEv
 
 interface ActionLine {
   /**
-   * The beginning of the summary line, such as `Started`. If `node` is defined, the resource names
-   * and the node name follow it.
+   * The first words of the summary line, such as `Started`. If the line has a `node`, these words
+   * are followed by the resource names and the node's name.
    */
   readonly start: string;
   readonly node: NodeName | undefined;

@@ -38,12 +38,18 @@ export class VmLab implements VmHost {
     return guest;
   }
 
-  /** Runs a bash script on the gateway. It shares the host's files, so write only below `room`. */
+  /**
+   * Runs a bash script in the lab's gateway namespace. The script sees the real host's file system,
+   * so it must write only to the lab's temporary directory, `room`.
+   */
   try(script: string, input = ""): Promise<LabCommandResult> {
     return runLabCommand(this.space.enter(["bash", "-ec", script]), input);
   }
 
-  /** Like `try`, but throws if the script fails. Background processes end with the lab. */
+  /**
+   * Runs a bash script in the lab's gateway namespace, and returns its output. Throws if the script
+   * fails. Its background processes are killed when the lab closes.
+   */
   async sh(script: string, input = ""): Promise<string> {
     return (await runOrThrow(this.space.enter(["bash", "-ec", script]), input)).trim();
   }

@@ -1,4 +1,4 @@
-/** Saving the state on a disk that is temporarily full. */
+/** Tests how a node saves its state if the disk is temporarily full. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { asNodeName } from "../../../../src/model/mod.ts";

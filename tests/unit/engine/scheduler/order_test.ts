@@ -91,7 +91,7 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
   return working;
 }
 
-/** The plan's real actions, in an order in which they can be executed. */
+/** Lists the plan's actions in a valid execution order, without pseudo-actions. */
 function steps(working: WorkingSet): string[] {
   const told: string[] = [];
   const done = new Set<number>();

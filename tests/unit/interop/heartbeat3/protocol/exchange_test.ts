@@ -1,5 +1,6 @@
 /**
- * Reliable delivery between two nodes over a network that loses, duplicates and reorders datagrams.
+ * Tests that the Heartbeat 3 protocol delivers messages reliably, although the network loses,
+ * duplicates and reorders datagrams.
  */
 import "../../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
