@@ -124,8 +124,8 @@ async function bundle({ name, sources, info }: ExecutableOptions): Promise<strin
 }
 
 /**
- * Compiles with the official runtime. Returns null if it cannot be downloaded; any other failure
- * ends the build.
+ * Compiles the bundle with Deno's official runtime, and returns a description of that runtime.
+ * Returns null if the runtime cannot be downloaded. Any other failure aborts the build.
  */
 async function compileWithOfficialRuntime(
   bundled: string,

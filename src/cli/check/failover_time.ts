@@ -106,8 +106,8 @@ function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[]
 }
 
 /**
- * Returns the fencing step of the failover timeline. Its worst case is the time that the first
- * fencing level takes for the slowest node. Witnesses are ignored.
+ * Returns the fencing step of the failover timeline. For each node except witnesses, it adds up the
+ * delays and timeouts of the devices in the first fencing level. The largest sum is the worst case.
  */
 function fenceStep(config: ClusterConfig, last: Millis | null): Step {
   const { fencing: { devices, priorityDelay }, watchdog } = config;

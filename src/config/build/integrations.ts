@@ -34,10 +34,10 @@ export const buildArbiterConfig = (
 /**
  * Returns the arbiter's `ttl` and request `timeout`, with defaults filled in.
  *
- * The default `ttl` is at least 5 s. A node counts the arbiter's vote for ¾ of `ttl`, which then
- * outlasts an etcd leader election (two seconds). The last quarter is the time for stopping
- * resources after losing the vote. The default is rounded up because etcd accepts only whole
- * seconds.
+ * A node counts the arbiter's vote for the first ¾ of `ttl`. The last quarter gives it time to stop
+ * its resources after losing the vote. The default `ttl` is `deadtime`, but at least 5 s, so that
+ * the vote outlasts an etcd leader election (2 s). The default is rounded up because etcd accepts
+ * only whole seconds.
  */
 export function resolveArbiterTtlAndTimeout(
   { ttl, timeout }: Pick<ParsedArbiterTable, "ttl" | "timeout">,

@@ -81,16 +81,16 @@ function explainPasted(line: string): string | null {
 }
 
 /**
- * The maximum length of a line that is matched against `MISTAKES`, because the patterns could be
- * slow on long input.
+ * Longer lines are not checked for common mistakes, because the regular expressions could be slow
+ * on long input.
  */
 const MAX_EXPLAINED = 200;
 
 const KEY = String.raw`^("[^"]*"|[\w.-]+)\s*`;
 
 /**
- * Common mistakes and their fixes. `$1` is the key and `$2` its value; the advice omits a trailing
- * comment.
+ * Common TOML mistakes, each with advice on how to fix it. In the advice, `$1` stands for the key
+ * and `$2` for the value, without any trailing comment.
  */
 const MISTAKES: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
   {

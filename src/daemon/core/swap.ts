@@ -1,4 +1,7 @@
-/** Detects a host that can swap out the daemon's heap: `MemorySwapMax=0` needs cgroup v2. */
+/**
+ * Detects whether the daemon's memory can be swapped out. The systemd setting `MemorySwapMax=0`
+ * prevents that, but only with cgroup v2.
+ */
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /**

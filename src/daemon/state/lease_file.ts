@@ -32,7 +32,8 @@ export class LeaseFile {
   }
 
   /**
-   * Overwrites the lease file. A failure is ignored. Only the first write needs free space in /run.
+   * Overwrites the lease file, and ignores any error. Later writes reuse the space of the first
+   * one, so they succeed even if /run is full.
    */
   write(left: InheritedLease | null): void {
     const line = `${this.boot} ${left === null ? NONE : JSON.stringify(left, neverReplacer)}`;

@@ -208,8 +208,8 @@ export class Leadership {
   }
 
   /**
-   * Whether this node must stay out of the cluster because another host uses the same node name. Of
-   * the two hosts, the one that had quorum first remains a member.
+   * Returns true if this node must stay out of the cluster because another host uses the same node
+   * name. A host that already had quorum when it detected the duplicate remains a member.
    */
   #losesToDuplicate(now: Instant): boolean {
     const hasDuplicate = this.membership.identity.hasDuplicate(this.membership.deadtime, now);
@@ -297,8 +297,8 @@ export class Leadership {
       const leads = this.mutualPeers().find(({ name }) => name === this.coordinator)?.keepalive
         .leads;
       this.#members = leads?.members ?? [];
-      // Remove this node from the DC's member list. `presentVotes` always adds this node's own
-      // vote, even if the DC does not list it yet.
+      // Do not pass this node to `presentVotes`, which always adds this node's own vote. It does so
+      // even if the DC does not list this node as a member yet.
       const others = this.#members.filter((name) => name !== this.self);
       return { held: leads?.quorum ?? false, votes: this.membership.presentVotes(others, now), of };
     }

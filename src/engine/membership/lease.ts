@@ -12,9 +12,9 @@ import {
 import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 
 /**
- * A safety factor for sharing the arbiter's vote. The node that holds the vote lets its peers count
- * it too, but only for this fraction of its remaining arbiter lease. The margin allows for clock
- * rates that differ by 10%.
+ * The node that has the arbiter's vote lets its peers count that vote too. They may count it only
+ * for this fraction of the time until the vote expires. The margin allows for clock rates that
+ * differ by 10%.
  */
 export const SHARED_ARBITER_LEASE_FRACTION = 0.88;
 
@@ -42,8 +42,8 @@ export function peerLeaseEnd(
     case "alive":
       if (peer.echoedSentAt !== null) return instantAfter(peer.echoedSentAt, lease);
       // The peer has acknowledged nothing yet, so use the lease inherited from the previous daemon
-      // process. Limit it to one lease duration. It can be unlimited if this peer was offline when
-      // the lease was saved.
+      // process. That lease may have no expiry if the peer was offline when it was saved. Therefore
+      // cap it at one lease duration after the peer came online.
       return earliestInstant(inheritedUntil, instantAfter(peer.aliveSince, lease));
     case "unseen":
       return peer.dead ? none : inheritedUntil;

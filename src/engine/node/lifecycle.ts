@@ -1,10 +1,11 @@
 /**
  * Tracks this node's phase: starting, ready, shutting down, or "releasing". A releasing node stops
- * its resources on its own, without orders from a DC.
+ * its resources on its own, without instructions from a DC.
  *
- * Invariants (Lease, in docs/internals/safety.md): a node that loses its lease stops its resources.
- * Exceptions, such as unmanaged resources, are defined in `lease_exemption.ts`. While the node
- * stops its resources, it is not the DC and starts nothing.
+ * Invariants (see "Lease" in docs/internals/safety.md):
+ * - A node that loses its lease stops its resources. `lease_exemption.ts` defines the exceptions,
+ *   such as unmanaged resources.
+ * - A releasing node is not the DC and starts no resource.
  */
 import {
   type Executor,
@@ -92,7 +93,8 @@ export class NodeLifecycle {
 
   /**
    * True if resources should have stopped on this node by now, but have not. There are two cases:
-   * - The node has been stopping them for longer than the interval from lease expiry to `deadtime`.
+   * - The stops have taken longer than a quarter of `deadtime`. That is the time between lease
+   *   expiry and a takeover.
    * - A stop has failed, and the node is not allowed to run resources.
    */
   overdue(config: ClusterConfig, now: Instant): boolean {
@@ -285,7 +287,8 @@ export class NodeLifecycle {
     if (!this.executor.stopLocally(this.#stopSteps(config), spared)) return [];
     const took = millisBetween(start, now);
     this.#localStop = null;
-    // If the node ignored all messages while it stopped its resources, restart its wait for peers.
+    // `mute` means that the node ignored all messages while it stopped its resources. Its
+    // information about its peers is then outdated, so it must wait for their heartbeats again.
     if (mute) this.membership.resetAfterPause(now);
     return [{ kind: "released", took }];
   }

@@ -1,5 +1,5 @@
 /**
- * The replicated records of configuration transactions. See
+ * Defines the replicated values with which the nodes agree on a change to cluster.toml. See
  * docs/internals/configuration-protocol.md.
  */
 import * as v from "valibot";
@@ -20,7 +20,7 @@ import { PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA } from "./check_trials.ts";
 import { ReplicatedJsonRegister } from "./register.ts";
 
 const REVISION_ENTRY_SCHEMA = v.object({
-  /** The Paxos ballot that first proposed this revision. */
+  /** The revision's ID. It is the Paxos ballot in which the revision was first proposed. */
   id: LENGTH_LIMITED_NAME_SCHEMA,
   /** The id of the committed revision that this one follows, or null for the first. */
   after: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
@@ -52,8 +52,8 @@ const REVISION_CONTENT_SCHEMA = v.object({
   /** The most recent committed revisions before this one, oldest first. */
   ancestors: v.array(ANCESTOR_CONFIG_REVISION_SCHEMA),
   /**
-   * The revision number from which `ancestors` has no gaps. Every committed revision between that
-   * number and this revision is listed there.
+   * `ancestors` lists every committed revision from this number onwards. Earlier revisions may be
+   * missing from it.
    */
   completeFrom: WHOLE_NUMBER_SCHEMA,
   /**

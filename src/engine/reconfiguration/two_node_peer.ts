@@ -1,9 +1,10 @@
 /**
- * Remembers the peer that was offline when a two-node cluster gained a third vote.
+ * Records the peer that was offline when a third vote was added to a two-node cluster.
  *
- * Joint consensus assumes that an absent node has no quorum under the old configuration. That is
- * false for two nodes, because each can have quorum alone. A split brain is therefore possible
- * until the offline peer has activated the new configuration.
+ * hb changes the quorum configuration by joint consensus, as in Raft. That method assumes that an
+ * offline node cannot have quorum under the old configuration. In a two-node cluster, however, each
+ * node can have quorum alone. A split brain is therefore possible until the offline peer has
+ * activated the new configuration.
  */
 import * as v from "valibot";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";

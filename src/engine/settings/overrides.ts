@@ -80,8 +80,8 @@ export interface PendingCleanup {
 
 /**
  * Returns the requested cleanups that `node` must still perform.
- * @param done the counter of the last performed request for each cleanup. A cleanup that was
- * requested again has a higher counter, and is returned again.
+ * @param done maps the key of each cleanup to the counter of the last request that the node
+ * performed. Repeating a request raises its counter, so the cleanup is returned again.
  */
 export const pendingCleanupsForNode = (
   settings: RuntimeSettingsByKey,
@@ -125,8 +125,8 @@ export const setRuntimeOverride: RuntimeSettingUpdater<[wish: RuntimeOverride]> 
     case "managed":
       return RUNTIME_SETTING_KINDS.managed.write(settings, [override.name], override.value, ...now);
     case "restart":
-      // Unlike the other settings, a restart request gets no new timestamp if its value is
-      // unchanged. It needs none, because hb clears the request automatically.
+      // Repeating the same restart request does not renew its timestamp, unlike the other settings
+      // here. Renewal is unnecessary because hb clears a restart request automatically.
       return RUNTIME_SETTING_KINDS.restart.change(
         settings,
         [override.name],

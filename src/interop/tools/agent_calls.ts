@@ -1,4 +1,7 @@
-/** Conventions for calls by resource agents, shared by the daemon and `hb tool`. */
+/**
+ * Resource agents call tools such as crm_attribute, which `hb tool` imitates. This file defines how
+ * the tool identifies such calls, and their failures, to the daemon.
+ */
 import { ToolExitStatus } from "./tool.ts";
 
 /** The query string that marks a control request as coming from a resource agent. */

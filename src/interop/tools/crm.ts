@@ -70,8 +70,8 @@ const cleanup = byHb("[RESOURCE] [NODE]", (words) => {
 });
 
 /**
- * Maps the actions `set`, `delete` and `show` to the options that crm_resource or crm_attribute
- * needs for the given attribute.
+ * Takes an attribute's name and value. Returns the crm_resource or crm_attribute options for each
+ * of crm's actions `set`, `delete` and `show`.
  */
 type ActionOptions = (name: string, value: string) => Readonly<Record<string, readonly string[]>>;
 

@@ -167,7 +167,7 @@ const ADDRESSES: readonly string[] = ["ip", "ipaddr", "ilo_hostname", "remote_ip
 const IGNORES_PLUG = /^fence_(scsi|kdump|heuristics_ping)$/;
 
 /**
- * Matches the fence agent parameters that are ignored when deciding whether two [[fence]] tables
- * describe the same device. These parameters often differ for one device.
+ * Matches the fence agent parameters that do not identify a device, such as timeouts. Two [[fence]]
+ * tables that differ only in these parameters describe the same device.
  */
 const NO_ADDRESS = /^(delay|verbose.*|retry_on|.*_(timeout|wait)|hostlist)$/;

@@ -128,7 +128,10 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * until the next start or stop on this node has finished.
    */
   migration: v.nullable(liveMigrationReportSchema(WIRE_FIELD_SCHEMAS)),
-  /** The operation in progress that may change the state, or null. Monitors are excluded. */
+  /**
+   * The running operation that may change the resource's state, or null. A running monitor is not
+   * shown here.
+   */
   busy: v.nullable(AGENT_ACTION),
   /**
    * The last action that this node accepted from the DC for the resource, and whether that action
@@ -268,8 +271,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   ),
   fencing: FENCING_REPORT_SCHEMA,
   /**
-   * The nodes that were fenced, or that an administrator confirmed to be off. Each maps to its
-   * latest generation that is known to have ended in this way.
+   * The nodes that were fenced, or that an administrator confirmed as powered off. The value is the
+   * node's latest generation that was fenced or confirmed.
    */
   fenced: nameKeyedRecordSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>()),
   /**
@@ -280,8 +283,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   /** The last known generation of each unreachable node. Absent if there is none. */
   unreachable: v.optional(nameKeyedRecordSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
   /**
-   * Why each unreachable node's daemon last stopped, as far as the reporting node knows: for
-   * example, shutdown or fencing. Absent if there are no entries.
+   * For each unreachable node, the known reason why its daemon last stopped, such as shutdown or
+   * fencing. Absent if there are no entries.
    */
   endings: v.optional(
     nameKeyedRecordSchema(GENERATION_END_REASON_SCHEMA, brandedNameSchema<NodeName>()),
@@ -308,8 +311,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   /** The results of the node's external health checks. Absent if none fails. */
   externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
   /**
-   * Copies of resources that run outside hb. Absent if there are none, or if the node runs an older
-   * hb.
+   * The resources that are active or enabled at boot on this node outside of hb's control. Absent
+   * if there are none, or if the node runs an older hb.
    */
   strays: v.optional(v.array(STRAY_RESOURCE_SCHEMA)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */

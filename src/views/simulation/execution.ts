@@ -49,9 +49,11 @@ export function findActionCycle(
 }
 
 /**
- * Lists the plan's actions by resource: a group before its members, a clone after its instances,
- * and actions without a resource last. Within a resource, the most recently created action comes
- * first.
+ * Lists the plan's actions, grouped by resource:
+ * - A group's actions come before those of its members.
+ * - A clone's actions come after those of its instances.
+ * - Actions without a resource come last.
+ * - Within one resource, the most recently created action comes first.
  */
 function planOrder(working: WorkingSet): readonly GraphAction[] {
   const actions = new Set<GraphAction>();
@@ -92,8 +94,8 @@ function lineOf(action: GraphAction, names: OperationHistoryNameIndex): string {
 }
 
 /**
- * Returns the name to print for a pseudo action. Like crm_simulate, it prefers the resource's name
- * from the operation history.
+ * Returns the name to print for a pseudo action. If the operation history records the resource
+ * under an alias, that alias is used, as in crm_simulate.
  */
 function pseudoKey({ resource, key, task, interval, meta }: GraphAction): string {
   const name = resource === null ? null : resourceAliasInOperationHistory(resource);

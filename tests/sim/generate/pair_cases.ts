@@ -103,8 +103,8 @@ export function pairCasesOf(column: GuaranteeColumn): readonly PairCase[] {
   const { nodes } = configForColumn(column);
   const names = nodes.map(({ name }) => name);
   const runners = nodes.filter(({ witness }) => !witness).map(({ name }) => name);
-  // In a five-node cluster, try only two nodes as the DC and as the active node. The other cases
-  // are symmetric.
+  // In a five-node cluster, choose the DC and the active node only from the first two nodes. Other
+  // choices would give equivalent cases.
   const few = <What>(all: readonly What[]) => column === "five" ? all.slice(0, 2) : all;
   return few(names).flatMap((lead) =>
     few(runners).flatMap((holder) =>

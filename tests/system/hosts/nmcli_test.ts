@@ -1,4 +1,6 @@
-/** Virtual IPs on booted hosts whose interfaces belong to the real NetworkManager. */
+/**
+ * Tests virtual IPs on containers in which a real NetworkManager manages the network interfaces.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import {

@@ -1,4 +1,7 @@
-/** Runs the lab's short-lived commands, and defines the lab's only error type. */
+/**
+ * Runs short-lived commands for the lab, the test cluster that `hb demo` and the tests use. Also
+ * defines the lab's error type.
+ */
 
 /** An error in setting up or operating the lab. Only the demo and the tests catch it. */
 export class DemoLabError extends Error {

@@ -39,7 +39,10 @@ export interface AgentReloadCapability {
   readonly parameters: ReadonlySet<string>;
 }
 
-/** The traits of each agent, keyed by the result of `formatAgentRef`. */
+/**
+ * The timeouts, reload support and other properties of each agent. The key is the agent's name as
+ * `formatAgentRef` formats it.
+ */
 export type AgentTraitsMap = ReadonlyMap<string, AgentTraits>;
 
 /**
@@ -88,8 +91,8 @@ export const agentTraitsFromMetadata = (metadata: AgentMetadata): AgentTraits =>
   };
 
 /**
- * Added to a systemd unit's own timeout, so that systemd times out before hb and can clean up and
- * report the cause.
+ * The margin that hb adds to a systemd unit's own timeout. It lets systemd time out first, so that
+ * systemd can clean up and report the cause.
  */
 const UNIT_MARGIN: Millis = 20_000;
 
@@ -130,8 +133,8 @@ export const agentTraitsFromInitScript = (script: string): AgentTraits => ({
 });
 
 /**
- * Patterns that find a PID file in a script: the chkconfig(8) comment, and the usual variable
- * names.
+ * Patterns that find the path of a PID file in a script. They match a chkconfig(8) `# pidfile:`
+ * comment, and assignments to variables such as `PIDFILE`.
  */
 const PID_FILE_PATTERNS = [
   /^#\s*pidfile:\s*(\/\S+)/gim,
@@ -186,8 +189,8 @@ function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
 
 /**
  * Returns the agent's reload action and reloadable parameters, or null if it cannot reload. An OCF
- * 1.1 agent declares these parameters. If an older agent has the action `reload`, every parameter
- * that is not `unique` is reloadable, as in Pacemaker.
+ * 1.1 agent marks its parameters as `reloadable`. For an older agent with a `reload` action, all
+ * parameters count as reloadable unless marked `unique`, as in Pacemaker.
  */
 function reloadOf(
   { actions, parameters, ocfVersion = "" }: AgentMetadata,

@@ -55,8 +55,8 @@ export function buildStartReadinessStatus(
         return reason === undefined || excluded.has(resource) ? [] : [{ unit, resource, reason }];
       })
     );
-  // List a disconnected network interface as inconclusive instead of failed, because placement
-  // already accounts for it.
+  // A virtual IP whose network interface is disconnected is listed as inconclusive, not as failed.
+  // The scheduler already takes the interface's state into account.
   const disconnected = Object.fromEntries(view.config.resources.flatMap(({ id }) => {
     const connectivity = virtualIpConnectivityOf(id, node.attributes);
     return connectivity === "full"

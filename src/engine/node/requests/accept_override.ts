@@ -1,6 +1,6 @@
 /**
- * Validates a quorum override (`hb fence confirm --override-quorum`), and describes it for the
- * snapshot.
+ * Validates a quorum override (`hb fence confirm --override-quorum`), and builds its entry in the
+ * cluster status.
  */
 import { isTwoNodeCluster, totalVotesOf } from "../../membership/mod.ts";
 import type { ClusterConfig, Instant, NodeName } from "../../../model/mod.ts";
@@ -22,8 +22,9 @@ export function grantQuorumByOperatorOverride(
   if (leadership.quorum.held) return null;
   const problem = whyRunning(nodes, parts, now) ?? whyInsufficient(nodes, parts);
   if (problem !== null) return problem;
-  // In a two-node cluster, this node need not count the absent peer's vote as its own. It has
-  // quorum alone as soon as it stops waiting for that peer.
+  // An override normally adds the votes of the confirmed nodes to this node's own. A two-node
+  // cluster needs no added votes, because one node has quorum as soon as it stops waiting for its
+  // peer.
   membership.overrideQuorum(isTwoNodeCluster(config) ? [] : nodes);
   return null;
 }
@@ -55,9 +56,10 @@ function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): str
 }
 
 /**
- * Returns the reason to refuse `--override-quorum`, or null to allow it. It is refused if this
- * node's configuration is outdated. It is also refused unless the command names every unreachable
- * node. A witness runs no resources, so it may be left out if quorum does not need its vote.
+ * Returns the reason to refuse `--override-quorum`, or null to allow it. The reasons are:
+ * - This node's configuration is outdated.
+ * - The command omits an unreachable node. A witness runs no resources, so it may be omitted if
+ *   quorum does not need its vote.
  */
 function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | null {
   const { self, change, config, leadership } = parts;

@@ -1,10 +1,10 @@
 /**
  * Stops the resources that a previous daemon left running, without joining the cluster.
  *
- * To its peers this node looks unreachable, so it behaves as after a loss of quorum. It uses the
- * same stop order, and makes the same exceptions for maintenance mode and unmanaged resources. It
- * runs a stop for every configured resource, because the saved state may not record the latest
- * start.
+ * The peers see this node as unreachable, so the node must act as if it had lost quorum. It uses
+ * the same stop order as in that case, and the same exceptions for maintenance mode and unmanaged
+ * resources. Every other configured resource gets a stop operation, because the saved state may not
+ * record the latest start.
  */
 import {
   type AgentTraitsMap,
@@ -101,9 +101,9 @@ export class LeftoverResourceStopper {
   }
 
   /**
-   * Returns the resource states to save for the next daemon, which probes any resource that is
-   * omitted. Resources without a previously saved state are omitted. They were stopped only as a
-   * precaution, and must not get a fail count.
+   * Returns the resource states to save for the next daemon. A resource that had no saved state is
+   * omitted, so the next daemon probes it. Such a resource was stopped only as a precaution, and a
+   * failure of that stop must not raise its fail count.
    */
   saved(): SavedResourceStates {
     const entries = Object.entries(this.#executor.saved());

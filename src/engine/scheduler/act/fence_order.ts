@@ -50,8 +50,8 @@ function orderStarts(primitive: Primitive, fencing: GraphAction, node: Scheduler
       action.needs === "quorum" && action.task === "start" &&
       primitive.allowed.scores[node.index] !== SCORE_NOT_ALLOWED && !isKnown(primitive, node)
     ) {
-      // The resource may be running on the node that will be fenced, because its state there is
-      // unknown. So it must not start anywhere before the fencing.
+      // The resource's state on the node to be fenced is unknown, so it may be running there. It
+      // must not start on any node until the fencing is complete.
       addOrderingEdgeBetweenActions(
         fencing,
         action,

@@ -16,8 +16,9 @@ export function assignAllResources(working: WorkingSet): void {
 }
 
 /**
- * Assigns a resource to a node and returns that node. Returns null if it gets no node, or several
- * as a clone does. Source: Pacemaker's method `assign`.
+ * Assigns a resource to a node and returns that node. Returns null if the resource cannot be
+ * placed. Also returns null for a clone, which may run on several nodes. Source: Pacemaker's method
+ * `assign`.
  */
 export function assignResource(
   a: NodeAssignmentScratchState,

@@ -227,7 +227,10 @@ function isPromotable(meta: ResourceMetaAttributes, parent: Parent): boolean {
   return clone?.promotable ?? meta.promotable ?? false;
 }
 
-/** The effective `requires` of a resource. Source: Pacemaker Explained, `requires`. */
+/**
+ * Returns the effective value of a resource's `requires` meta attribute. Source: Pacemaker
+ * Explained.
+ */
 function requirementOf(
   input: SchedulerPrimitiveInput,
   { requires }: ResolvedMetaAttributes,

@@ -21,8 +21,8 @@ export class FailcountTotals {
   readonly #sums = new Map<string, Map<string, FailcountTotal>>();
 
   /**
-   * @param byResource true for an old cluster, which has one fail count per resource instead of one
-   * per operation.
+   * @param byResource true if the CIB comes from an old Pacemaker version, which keeps one fail
+   * count per resource instead of one per operation.
    */
   constructor(
     nodes: readonly CibNode[],

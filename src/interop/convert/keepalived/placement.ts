@@ -11,8 +11,8 @@ import type { VrrpInstanceOrSyncGroup } from "./unit.ts";
 const DEFAULT_PRIORITY = 100;
 
 /**
- * Priorities are multiplied by this factor, because a score difference of 1 would not make the
- * scheduler move a resource.
+ * The factor that converts a VRRP priority to a location score. Without it, priorities that differ
+ * by 1 would not make the scheduler move a resource.
  */
 const SCALE = 10;
 
@@ -218,8 +218,9 @@ function writeByState(
 }
 
 /**
- * Writes `auto_failback`, which applies to the whole cluster. If only some VRRP instances have
- * `nopreempt`, failback stays on and their resources get infinite stickiness.
+ * Writes `auto_failback`, which applies to the whole cluster. It is turned off only if all VRRP
+ * instances have `nopreempt`. Otherwise, the resources of the `nopreempt` instances get infinite
+ * stickiness.
  *
  * @param tables the [[resource]] or [[group]] table for each element of `places`.
  */

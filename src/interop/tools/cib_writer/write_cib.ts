@@ -117,7 +117,7 @@ function propertiesOf(
     "priority-fencing-delay": fencing.devices.length > 0 || fencing.priorityDelay > 0
       ? formatPacemakerTime(fencing.priorityDelay)
       : null,
-    // sbd's manual recommends twice the timeout of the watchdog.
+    // The sbd manual recommends setting this property to twice the watchdog's timeout.
     "stonith-watchdog-timeout": usesWatchdog && watchdog
       ? formatPacemakerTime(2 * watchdog.timeout)
       : null,

@@ -22,7 +22,7 @@ const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 class Rollout extends TransactionRig {
   /**
    * Returns the test configuration with the given version number. Versions differ only in a node
-   * attribute, so a change of version does not need joint consensus.
+   * attribute, so switching between them does not change the quorum configuration.
    */
   override file(version: number) {
     const { config } = this.rig;

@@ -20,9 +20,12 @@ function splitBrainsDuring(rig: Rig, play: () => void): readonly string[] {
 }
 
 /**
- * Plays this scenario on three nodes, and returns any split brains:
- * - The DC loses contact with the active node, and the third node stops hearing the DC.
- * - After `silence` ms the third node hears the DC again, but loses contact with the active node.
+ * Runs this scenario on three nodes (the active node, the DC and a third node), and returns any
+ * split brains:
+ * - The DC loses contact with the active node, and the third node stops receiving the DC's
+ *   messages.
+ * - After `silence` ms, the third node receives the DC's messages again, but loses contact with the
+ *   active node.
  */
 function coordinatorComesBack(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });

@@ -1,4 +1,4 @@
-/** The active nodes of a resource, group or clone, as the status snapshot reports them. */
+/** Tests which nodes the cluster status lists as active for a resource, group or clone. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
@@ -16,7 +16,8 @@ const STARTED: ResourceReport = { ...STOPPED, state: "started" };
 
 /**
  * Returns the active nodes of the group `web`, separated by spaces.
- * @param here each node's resources. They are started, unless the given fields override that.
+ * @param here the resources on each node. Each value overrides fields in the report of a started
+ * resource.
  */
 function activeNodesFor(
   clone: readonly string[],
