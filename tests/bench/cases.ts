@@ -203,8 +203,8 @@ async function partitionAndRepair(
 }
 
 /**
- * Runs `event` and returns the client's longest downtime. The measurement ends when the node named
- * by the `then` parameter serves the client.
+ * Runs `event` and returns the longest downtime that the client sees. The measurement ends once the
+ * client gets steady replies from the expected node, whose name is in `then`.
  */
 function gapOf(
   hb: HbExecutableArgv,

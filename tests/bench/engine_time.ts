@@ -58,7 +58,10 @@ function timeMoves(count: number): readonly number[] {
   });
 }
 
-/** Times a failover from declaring the active node dead until the first start. */
+/**
+ * Measures the CPU time of a failover, from the moment the active node is declared dead until the
+ * first resource start.
+ */
 function timeFailover(size: number): number {
   const alone = Array.from({ length: size }, (_, at) => `v${at}`);
   const resource = Object.fromEntries(alone.map((id, at) => [id, [

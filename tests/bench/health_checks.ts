@@ -119,8 +119,8 @@ function cpuTime(node: LabNode): number {
       // utime, stime, cutime and cstime, in ticks of 10 ms: proc(5).
       for (const field of fields.slice(11, 15)) ticks += Number(field);
     } catch {
-      // The process has just exited, so its CPU time now counts under its parent. Start the sum
-      // again.
+      // The process has just exited, and the kernel has added its CPU time to its parent's. Read
+      // all processes again so that this time is not missed.
       return cpuTime(node);
     }
   }

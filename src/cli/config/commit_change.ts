@@ -36,7 +36,10 @@ type Outcome =
      * quorum. Null in all other cases.
      */
     readonly rival: NodeName | null;
-    /** An offline node that still has the cluster's earlier two-node configuration, if any. */
+    /**
+     * A node that was offline while the two-node cluster gained a third vote. It may still count
+     * only two votes, and claim quorum on its own.
+     */
     readonly twoNodePeer?: NodeName;
   }
   /** The revision is durable, but it is not active on every online node. */

@@ -64,8 +64,8 @@ export async function readClusterEventTimeline(
     return ok({ self, events: stored.value, sources, missing: [] });
   }
   const { node: self, peers, lines } = own.value;
-  // Prefer the history files, which go further back than the daemon's response but which only root
-  // can read.
+  // Use the history files if they are readable, which requires root. They contain older events than
+  // the daemon returns.
   const history = stored.ok
     ? {
       lines: mergeRecentHistoryLines(stored.value.map(({ line }) => line), lines),

@@ -243,8 +243,8 @@ async function makeGroup(job: HbInstallContext): Promise<InstallStepErrorOrNull>
 }
 
 /**
- * Replaces the symlink by which release 0.2.0 made hb.service require hb-sbd.service, and enables
- * hb-sbd.service instead. Installing the new unit file does not remove that symlink from /etc.
+ * Removes the symlink that made hb.service require hb-sbd.service in release 0.2.0, and enables
+ * hb-sbd.service instead. Installing the new systemd unit file would leave that symlink in /etc.
  */
 async function detachSbd(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
   if (await job.io.readLink(SBD_REQUIREMENT) === null) return null;
@@ -269,8 +269,8 @@ async function reloadSystemd(
 }
 
 /**
- * Removes the scripts through which resource agents call emulated Pacemaker commands. The daemon
- * writes them to this directory if /run is mounted `noexec`.
+ * Removes the scripts that let resource agents call hb's imitations of Pacemaker commands. The
+ * daemon writes them to `CRM_COMMANDS_FALLBACK_DIRECTORY` if /run is mounted `noexec`.
  */
 async function removeToolClients(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
   const names = await job.io.namesIn(CRM_COMMANDS_FALLBACK_DIRECTORY);

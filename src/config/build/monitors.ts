@@ -70,8 +70,8 @@ function buildMonitor(
   { onFail: usual }: MonitorOperationDefaults,
 ): MonitorConfig {
   const onFail = draft?.on_fail ?? (isOnFailValidForAction("monitor", role, usual) ? usual : null);
-  // The basic monitor (depth 0, no role) uses the same timeout as probes. That value is stored in
-  // the resource's `timeouts` field, so do not store it on the monitor.
+  // The default monitor (depth 0, no role) shares its timeout with probes. That timeout is stored
+  // in the resource's `timeouts`, so omit it here.
   const timeout = draft !== undefined && isDepthZeroMonitorWithoutRole(draft)
     ? null
     : draft?.timeout;

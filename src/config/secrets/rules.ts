@@ -44,7 +44,8 @@ export function extractSecretStrings(
   privateNames: readonly string[],
 ): readonly string[] {
   const secrets = values.flatMap(({ mark, name, words }) =>
-    // Join a list into one command line, because `--password` and its value are separate items.
+    // Join the list items with spaces, so that an option such as `--password` is matched together
+    // with its value in the next item.
     findSecretsInParams({ [name]: words.join(" ") }, mark === "secret" ? [name] : privateNames)
   );
   return [...new Set(secrets)].toSorted((one, other) => other.length - one.length);

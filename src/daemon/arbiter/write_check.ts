@@ -35,8 +35,8 @@ export class ArbiterWriteChecker {
   }
 
   /**
-   * Applies a new arbiter configuration and tests a write immediately. The previous result stays
-   * until that test ends.
+   * Applies a new arbiter configuration and immediately starts a test write to etcd. `result` keeps
+   * its old value until that write ends.
    */
   configure(config: ArbiterConfig | null): void {
     void this.close();

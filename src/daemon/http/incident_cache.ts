@@ -31,7 +31,10 @@ export class IncidentCache {
     private readonly now: () => Instant = bootNow,
   ) {}
 
-  /** Returns the cached result, and begins a refresh if one is due. */
+  /**
+   * Returns the cached incident without waiting, or null if it has expired. Starts a background
+   * refresh if one is due.
+   */
   peek(): LatestIncidentSummary | null {
     const age = this.now() - this.#refreshedAt;
     if (age >= REFRESH_AFTER) this.#refreshing ??= this.#refresh();

@@ -62,10 +62,11 @@ function readToken(path: string): Result<string, string> {
 }
 
 /**
- * Calls `handler` if the request has the token or none is required.
+ * Calls `handler` if the request has the access token, or if no token is configured.
  *
- * Load balancers have no token, so the health endpoints also respond without one, but only with
- * `ok` or `no`. Load balancers need only the status code, and this body reveals no names.
+ * Health endpoints also accept requests without the token, because load balancers do not send it.
+ * The response then keeps its status code, but its body is only `ok` or `no`, so that it reveals no
+ * names.
  */
 export async function serveWithTokenCheck(
   token: string | null,

@@ -1,8 +1,8 @@
 /**
- * Pings all addresses of the ping nodes once per interval, and reports those that reply.
+ * Pings every address of each ping node once per interval, and reports which ping nodes reply.
  *
- * Replies are read shortly after the requests, and again before the next ones. That is precise
- * enough for the engine, and an idle host wakes only twice per interval.
+ * The socket is read shortly after the pings are sent, and again before the next pings. This timing
+ * is precise enough, and wakes an idle host only twice per interval.
  */
 import {
   type Instant,

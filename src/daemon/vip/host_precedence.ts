@@ -28,9 +28,11 @@ export function isHostAddressSecondaryToVip(
 }
 
 /**
- * True if the interface has lost the IP address of the node's only cluster link, but still has the
- * virtual IP. The node then receives no heartbeats, yet still sends heartbeats and pings from the
- * virtual IP. As a result, it would not stop its resources, and no peer would take them over.
+ * True if the interface still has the virtual IP, but has lost the IP address of the node's only
+ * cluster link.
+ *
+ * The node then receives no heartbeats, but its own heartbeats and pings still go out from the
+ * virtual IP. The node would therefore keep its resources, and no peer would take them over.
  */
 export const doesVipHideNodeIsolation = (
   vip: VipParams,

@@ -43,7 +43,7 @@ export class SavedStateWriteTracker {
   problem: string | null = null;
   /** The writes in progress. They end in the order in which they began. */
   readonly #writing: Contents[] = [];
-  /** The result of the last completed write. */
+  /** The runtime settings in the last completed write, and that write's error, if any. */
   written: { readonly settings: RuntimeSettingsByKey; readonly problem: string | null } | null =
     null;
   /** The runtime settings that are on the disk. Null until this daemon has saved them. */
@@ -87,9 +87,10 @@ export class SavedStateWriteTracker {
   }
 
   /**
-   * Returns the part of this node's report that lists unsaved data: runtime settings, and records
-   * of peers that are running again. Returns undefined if everything is saved. The same object is
-   * returned until its content changes.
+   * Returns the changes that this node has not yet written to disk, for its report to the DC. They
+   * are changed runtime settings, and peers that have come back after a shutdown or fencing.
+   * Returns undefined if everything is saved. The result object is reused until its content
+   * changes.
    */
   unsaved(
     settings: RuntimeSettingsByKey,
@@ -113,8 +114,8 @@ export class SavedStateWriteTracker {
   }
 
   /**
-   * Returns the effect that saves the lease, so that a restarted daemon can inherit it. The write
-   * is skipped if the lease was only extended by less than one `keepalive` interval.
+   * Returns a request to save the lease, so that the daemon can keep using it after a restart.
+   * Returns no request if the only change is an extension of less than `keepalive`.
    */
   saveLease(left: InheritedLease | null, keepalive: Millis): readonly Effect[] {
     const before = this.#lease;

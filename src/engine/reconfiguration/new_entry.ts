@@ -22,8 +22,9 @@ type Ancestry = Pick<ConfigRevisionContent, "ancestors" | "completeFrom" | "relo
 export type ConfigRevisionWithoutAncestry = Omit<ConfigRevisionContent, keyof Ancestry>;
 
 /**
- * Builds a Paxos proposal for a new version of cluster.toml, with its ballot. Returns null if the
- * proposal would make the replicated runtime settings exceed their size limit.
+ * Builds a Paxos proposal for a new version of cluster.toml, and returns it with its ballot number.
+ * Proposals are replicated as part of the runtime settings. Returns null if those settings would
+ * become too large.
  */
 export function buildConfigRevisionProposal(
   replica: ConfigTransactionReplica,
@@ -53,8 +54,8 @@ export function buildConfigRevisionProposal(
 }
 
 /**
- * Returns the earlier versions of cluster.toml that the proposed version descends from. Other nodes
- * may overwrite their file if it is one of these versions.
+ * Returns the earlier versions of cluster.toml that led to the proposed version. A node may safely
+ * overwrite its own cluster.toml if the file matches one of them.
  */
 function ancestryOf(
   replica: ConfigTransactionReplica,

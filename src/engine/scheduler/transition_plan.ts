@@ -76,7 +76,7 @@ export interface BlockedUnit extends BlockedActionReason {
   readonly unit: UnitName;
 }
 
-/** The target node of a unit, and the evaluation of each candidate node. */
+/** The node chosen for a resource, group or clone, and how each candidate node was evaluated. */
 export interface PlacementDecision {
   readonly unit: UnitName;
   /**

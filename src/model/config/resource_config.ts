@@ -51,7 +51,10 @@ const MONITOR_CONFIG = v.object({
   interval: duration,
   /** OCF_CHECK_LEVEL; 0 is the ordinary monitor. */
   depth: duration,
-  /** The role of a promotable clone in which the monitor runs. Null means started or unpromoted. */
+  /**
+   * For a promotable clone, the role in which this monitor runs. Null means the started or
+   * unpromoted role.
+   */
   role: addedLater(OPERATION_PROMOTION_ROLE_SCHEMA),
   /** If absent, the resource's monitor timeout or its default applies. */
   timeout: v.optional(duration),
@@ -75,8 +78,8 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
    */
   monitors: v.array(MONITOR_CONFIG),
   /**
-   * The timeouts that cluster.toml sets. Others come from the agent's meta-data, or default to 20
-   * s.
+   * The action timeouts from cluster.toml. An action that has none uses the timeout in the agent's
+   * meta-data, or else 20 seconds.
    */
   timeouts: byAction(duration),
   /**

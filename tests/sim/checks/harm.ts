@@ -1,10 +1,12 @@
 /**
- * Checks that hb stops no healthy resource and fences no node without a cause.
+ * Checks that hb stops a healthy resource or fences a node only after a fault or command that
+ * justifies it. `causes.ts` lists what each fault and command justifies. For example:
  *
- * A cause is a fault or a command, and justifies only the stops and fencing that `causes.ts` lists
- * for it. The failure of one resource does not justify stopping an unrelated one, and the loss of a
- * node does not justify a stop on a node that keeps quorum. A quick restart of a daemon justifies
- * nothing. All causes expire once the cluster has had time to react to the last of them.
+ * - A resource failure does not justify stopping an unrelated resource.
+ * - The loss of a node does not justify a stop on a node that keeps quorum.
+ * - A quick daemon restart justifies no stop and no fencing.
+ *
+ * All justifications expire once the cluster has had time to react to the latest fault or command.
  */
 import {
   type RawAgentRunResult,
@@ -46,7 +48,7 @@ export class HarmChecker {
   readonly #absent = new Map<NodeName, number>();
   /** Nodes that had no running daemon at some time during the current period of faults. */
   readonly #missed = new Set<NodeName>();
-  /** Nodes that were told to shut down, and have not returned. */
+  /** Nodes that were asked to shut down cleanly and have not started again. */
   readonly #leaving = new Set<NodeName>();
   /** For each node, the time at which its daemon is back from its most recent quick restart. */
   readonly #restartEnds = new Map<NodeName, number>();
@@ -96,8 +98,8 @@ export class HarmChecker {
   }
 
   /**
-   * Records the stops and fencing that the fault justifies. Must be called before the fault is
-   * injected.
+   * Records which resource stops and fencing actions are acceptable after this fault. Call it
+   * before injecting the fault.
    */
   onFault(fault: Fault): void {
     const cause = disruptionCauseOf(fault, this.cluster);
@@ -265,8 +267,8 @@ export class HarmChecker {
     const votesOf = (nodes: typeof config.nodes): number =>
       nodes.reduce((sum, { votes }) => sum + votes, 0);
     const arbiter = config.arbiter === null ? 0 : 1;
-    // The arbiter's vote may be unavailable: a slow arbiter loses requests, and a faulty node may
-    // hold the vote.
+    // Assume that the arbiter's vote is unavailable if the arbiter is slow or has a fault. Assume
+    // the same if a node is unreliable, because the arbiter may have granted its vote to that node.
     const mayLackArbiter = hardware.slowestArbiter > 0 ||
       this.#any((cause) => cause.arbiter || (cause.unreliable ?? []).length > 0);
     const missing = votesOf(lost) + (mayLackArbiter ? arbiter : 0);

@@ -32,10 +32,7 @@ export type StepChooser = (names: readonly string[], index: number) => string | 
 
 export interface SequenceResult {
   readonly steps: readonly string[];
-  /**
-   * The names of the faults and commands that could come next in this sequence. `filterStepsByRole`
-   * selects them.
-   */
+  /** The names of the faults and commands that could extend this test sequence by one step. */
   readonly next: readonly string[];
   readonly violation: string | null;
   readonly events: number;

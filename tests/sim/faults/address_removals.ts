@@ -1,6 +1,6 @@
 /**
- * Simulates another program that removes virtual IPs. The daemon restores an address if its engine
- * approves.
+ * Simulates another program that removes virtual IPs from their interfaces. The daemon adds an
+ * address again only if its cluster logic (the engine) allows that.
  */
 import { Random } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";

@@ -58,8 +58,8 @@ export function scheduleRollback(cluster: SimulatedCluster, name: NodeName, wait
 }
 
 /**
- * Rebuilds a daemon's earlier state by replaying its first `inputCount` inputs. Also returns the
- * I/O requests that were still pending at that point.
+ * Rebuilds an earlier state of a simulated daemon by replaying its first `inputCount` recorded
+ * inputs. Returns the rebuilt daemon and its unfinished I/O requests.
  */
 function replayInputs(
   { recreate, recordedInputs, working }: SimulatedDaemon,

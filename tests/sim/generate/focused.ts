@@ -51,8 +51,8 @@ export function generateFocusedRun(seed: number, focus: FocusedLoad): RunSpec {
       late: focus === "late" ? 0.4 : 0,
       latest: DEADTIME * 2,
     },
-    // After losing quorum, a node has a quarter of deadtime to stop its resources. With this stop
-    // duration, a group of three resources needs most of that time.
+    // After losing quorum, a node has a quarter of deadtime to stop its resources. `slowestStop` is
+    // chosen so that stopping three resources in sequence can take most of that time.
     agentProfile: { slowestStart: 20, slowestStop: 70, startFails: 0 },
     hardware: {
       rates: {},

@@ -26,8 +26,8 @@ export function generateRecoveryRun(seed: number): RunSpec {
 }
 
 /**
- * Isolates a node for long enough that its lease expires, but usually too briefly for it to be
- * declared dead.
+ * Isolates a node briefly. The partition is meant to outlast the node's lease, but usually ends
+ * before the node is declared dead.
  */
 function shortPartition(
   random: Random,

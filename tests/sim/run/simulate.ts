@@ -20,8 +20,8 @@ const FAULTS_PER_RUN = 30;
 export interface SimulateOptions {
   readonly logging?: boolean;
   /**
-   * If set, the run repeats its faults for about this long. Applies only to workloads whose faults
-   * are scheduled in advance.
+   * If set, the simulation repeats its faults for about this much simulated time. It is ignored
+   * unless the workload generates all its faults before the run starts.
    */
   readonly length?: Millis;
   /**

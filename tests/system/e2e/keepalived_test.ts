@@ -126,7 +126,8 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   for (const node of lab.nodes) {
     await node.shell(`/etc/init.d/${lab.service} start`);
     await node.shell(`keepalived --use-file=${node.directory}/keepalived.conf`);
-    // If both start together, n2 can briefly become master and leave its MAC in the client's cache.
+    // Wait for n1 before starting n2. Otherwise, n2 can briefly become master and leave its MAC
+    // address in the client's ARP cache.
     await until("keepalived serves on n1", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
   }
 

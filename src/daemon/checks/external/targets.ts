@@ -40,8 +40,8 @@ export function servicesToHealthCheckViaVip(
 }
 
 /**
- * Returns the node that runs both the service and its virtual IP. Returns null if there is no such
- * node, the address runs on several nodes, or the service is in maintenance mode.
+ * Returns the node that runs both the service and its virtual IP, or null if there is none. Also
+ * returns null if the virtual IP runs on several nodes or the service is in maintenance mode.
  */
 export function nodeRunningServiceAndVip(
   { resource, vip }: ServiceToHealthCheckViaVip,

@@ -1,6 +1,6 @@
 /**
- * Tracks the resources whose monitors are paused for maintenance. When the pause ends, it remembers
- * which of them still need a probe.
+ * Tracks which resources have their monitors paused for maintenance, and which still need a probe
+ * after such a pause.
  */
 import type { ResourceId } from "../../../model/mod.ts";
 import type { ExecutorResourceState } from "../resource_record.ts";

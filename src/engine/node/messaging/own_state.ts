@@ -29,8 +29,8 @@ export interface PublishedNodeState
 }
 
 /**
- * The fields of a node's report, except for the resource states. A field keeps referring to the
- * same object until its content changes.
+ * The fields of a node's report, except for the resource states. Each field's object is reused
+ * until its content changes.
  */
 export type NonResourceReportFields = Pick<
   NodeReport,
@@ -79,8 +79,8 @@ const maxReasonLength = (count: number): number =>
   Math.max(MIN_REASON, Math.min(MAX_SENT_EXPLANATION_LENGTH, Math.floor(REASONS_LIMIT / count)));
 
 /**
- * Converts the reason why each group, clone or resource cannot run into text, for reports and the
- * status.
+ * Formats the reason why each resource, group or clone cannot run. The texts appear in reports and
+ * in the cluster status.
  */
 export const describeBlockedUnits = (
   blocked: readonly { readonly unit: UnitName; readonly reason: ClusterDecisionReason }[],

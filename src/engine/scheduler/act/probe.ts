@@ -27,8 +27,8 @@ export function scheduleProbes(working: WorkingSet): void {
     online && !unclean && input.probes
   );
   if (nodes.length === 0) return;
-  // Assigning the instances to nodes has changed their order in each clone. Restore the order by
-  // instance number for all later stages.
+  // Node assignment has reordered each clone's instances. Sort them by instance number again for
+  // the remaining scheduler steps.
   for (const one of working.resources) {
     if (one.kind === "clone") one.children.sort(compareByInstanceNumber);
   }

@@ -90,8 +90,8 @@ const RESOURCES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Copies the cluster name from corosync.conf, and enables `auto_failback`. A later step overwrites
- * the name if the CIB has a `cluster-name` property.
+ * Copies the cluster name from corosync.conf, and enables `auto_failback`. If the CIB has a
+ * `cluster-name` property, that property later replaces the name.
  */
 function nameCluster({ draft }: ConfigConversionContext, corosync: CorosyncConf | null): void {
   const cluster = draft.table("[cluster]");

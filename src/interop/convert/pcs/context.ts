@@ -42,7 +42,8 @@ export const allConstraintIdsOf = (config: ClusterConfig): readonly string[] =>
     .flatMap((constraints) => constraints.map(({ id }) => id));
 
 /**
- * Makes an id as pcs does: it drops invalid characters, and appends a number if the id is in use.
+ * Generates a unique CIB id as pcs does. Removes invalid characters, and appends a number if the id
+ * is already in use.
  */
 export function uniqueCibId(wanted: string, config: ClusterConfig): string {
   const used = new Set([...allResourceIdsOf(config), ...allConstraintIdsOf(config)]);

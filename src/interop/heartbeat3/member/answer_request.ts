@@ -1,6 +1,6 @@
 /**
- * Executes operator requests, such as `hb standby` and `hb move`, in a Heartbeat 3 cluster. Moves
- * map to Heartbeat's hb_standby and hb_takeover, and create no persistent setting.
+ * Executes operator requests, such as `hb standby` and `hb move`, in a Heartbeat 3 cluster. A move
+ * works like Heartbeat's hb_standby or hb_takeover command, so it creates no runtime setting.
  */
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { AdminOrAgentRequest } from "../../../engine/node/mod.ts";

@@ -22,7 +22,10 @@ const MAX_BUFFERED = 250;
  */
 const MIN_RETRANSMIT_INTERVAL: Millis = 240;
 
-/** The `ttl` of a message: the number of nodes plus one (ha.cf: hopfudge). */
+/**
+ * The hop limit in a message's `ttl` field. Heartbeat uses the number of nodes (two here) plus one;
+ * see `hopfudge` in ha.cf.
+ */
 const HOPS = "3";
 
 export class RetransmissionBuffer {

@@ -1,11 +1,13 @@
 /**
- * Tests the lease arithmetic of docs/internals/safety.md. D is deadtime, L = ¾ D is the lease, and
- * ε is the largest error of a clock's rate.
+ * Tests the lease timing of docs/internals/safety.md. D is deadtime, L = ¾ D is the lease, and ε is
+ * the largest relative clock drift. Suppose that a node sends its last message at time 0.
  *
- * - A voter declares a node dead no earlier than D / (1 + ε) after its last message.
- * - That node's lease ends no later than L / (1 − ε) after it sent the message.
- * - The stop budget is therefore D / (1 + ε) − L / (1 − ε).
- * - The members' statements are recent enough if (1 − ε) / (1 + ε) ≥ (L + (D − L) / 2) / D.
+ * - Its peers declare it dead no earlier than D / (1 + ε).
+ * - Its lease ends no later than L / (1 − ε).
+ * - It therefore has D / (1 + ε) − L / (1 − ε) to stop its resources.
+ *
+ * Before a takeover, the DC needs recent heartbeats in which peers confirm that the node is
+ * unreachable. Those heartbeats are recent enough if (1 − ε) / (1 + ε) ≥ (L + (D − L) / 2) / D.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
@@ -156,9 +158,10 @@ Deno.test("the lease simulation detects an unsafe takeover if the lease is lengt
 });
 
 /**
- * Whether n1 could take over from n2 while n3 still renews n2's lease. First n3 loses contact with
- * n2, and then n1 does. After `silence` milliseconds, n3 reaches n2 again, but n3's heartbeats no
- * longer reach n1.
+ * Returns true if n1 could take over n2's resources while n3 still renews n2's lease. The scenario:
+ * 1. n3 loses contact with n2.
+ * 2. n1 also loses contact with n2.
+ * 3. After `silence` milliseconds, n3 reaches n2 again, but loses contact with n1.
  */
 function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
   const shape = {

@@ -46,7 +46,8 @@ Deno.test("a successful ban still applies after all nodes lose power, even if th
   rig.shutDown(n2);
   assertEquals(rig.command(n1, BAN).problem, null);
   rig.crashPermanently(n1);
-  // The witness is the only surviving node that knows of the ban. Drop its reports at first.
+  // Of the surviving nodes, only the witness (n3) has saved the ban. Drop n3's reports for now, so
+  // that n2 does not learn of the ban.
   rig.loses = (from, _to, message) => from === n3 && message?.kind === "report";
   rig.powerCycle(n2, n3);
   assertEquals(rig.active, []);

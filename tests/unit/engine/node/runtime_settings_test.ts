@@ -323,7 +323,7 @@ Deno.test("if a peer's signed report contains oversized runtime settings, the no
     new Set([N1]),
     CURRENT_RELEASE,
   );
-  // Advance the sequence number beyond any that n2 has used.
+  // Raise the sequence number for the forged messages above any that the real n2 has sent.
   const addressed = (message: DecodedPeerMessage) => ({ to: null, at: rig.now, message });
   while (codec.lastSeq < 5000) codec.write(addressed({ kind: "want", lost: [] }));
   const settings = Object.fromEntries(

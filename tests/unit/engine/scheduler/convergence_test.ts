@@ -85,8 +85,7 @@ function chainOfPromotions(): ScheduleInput {
     resources,
     clones,
     orders,
-    // This constraint gives the second clone a promotion score, so it could be promoted if it could
-    // start.
+    // Give the second clone a promotion score. It would then be promoted if it were able to start.
     locations: [{
       id: "b-promoted",
       resource: "all-b",

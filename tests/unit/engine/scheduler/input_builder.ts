@@ -62,7 +62,9 @@ export const aColocation = (
   ...changes,
 });
 
-/** The input with its locations and colocations replaced by these. */
+/**
+ * Returns a copy of `input` with the given location and colocation constraints in place of its own.
+ */
 export const withConstraints = (
   input: SchedulerInput,
   { locations = [], colocations = [] }: {

@@ -22,8 +22,8 @@ export interface ScheduleInput extends ClusterState {
 }
 
 /**
- * The nodes chosen for a unit or for one clone instance. It should run there even if another node
- * has a higher score.
+ * The nodes chosen for a resource, group, clone or single clone instance. This choice applies even
+ * if another node has a higher score.
  */
 export interface UnitTargetNodes {
   readonly unit: UnitName;
@@ -51,9 +51,9 @@ export interface AllResourceStatesFingerprint {
 export interface NodeStateFingerprint
   extends AllResourceStatesFingerprint, Pick<ClusterNodeState, "resources"> {
   /**
-   * A string for detecting changes in the node's membership, configuration, ping results or
-   * unfencing state. It is updated only while the node can receive actions from the DC. Null if the
-   * node never could.
+   * The node's membership, configuration, ping and unfencing state, joined into one string to
+   * detect changes. It is updated only while the DC can send actions to the node, and is null
+   * before the first update.
    */
   readonly conditions: string | null;
 }
@@ -70,7 +70,10 @@ export interface PlanLoopDetectionState {
   readonly states: readonly AllResourceStatesFingerprint[];
   /** The last reported state of each node. */
   readonly nodes: ReadonlyMap<NodeName, NodeStateFingerprint>;
-  /** Actions that were planned since the last external change and may still be running. */
+  /**
+   * Actions that may still be running. Includes only those planned since the last change that hb
+   * did not cause itself.
+   */
   readonly pending: readonly PlannedAction[];
   /** How often planning has been retried after it was paused because the plans went in a loop. */
   readonly retries: number;

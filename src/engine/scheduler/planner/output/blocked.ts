@@ -270,7 +270,10 @@ function notRunnable(
   return null;
 }
 
-/** Whether the instance already has the role or gets it in this plan. */
+/**
+ * True if the plan includes the action `task` for this resource. Also true for a clone instance
+ * that already has `role` or a higher role.
+ */
 const hasRole = (one: Primitive, role: "started" | "promoted", task: string): boolean =>
   roleRank(one.role) >= roleRank(role) && enclosingCloneOf(one) !== null ||
   one.actions.some((action) => action.task === task && action.inPlan);
