@@ -2,7 +2,7 @@
  * Builds the action graph. Every scheduler stage uses these functions.
  *
  *     findOrCreate…Action                          create a resource, node or pseudo action
- *     fenceAction · markUncleanAndScheduleFencing  schedule fencing
+ *     markUncleanAndScheduleFencing                schedule fencing
  *     triggerUnfencing                             schedule unfencing
  *     addActionOrdering · addOrderingBetweenTasks  order actions that may not exist yet
  *     addOrderingEdgeBetweenActions                add an edge between two actions
