@@ -82,7 +82,8 @@ const unmark = (word: string): string => word.replace(LITERAL, "");
  * `-odir` as four flags, `-f1` as `-f 1`, and `--no-out=dir` as `--out=dir`.
  */
 function separate(word: string, valued: readonly CommandOption[]): readonly string[] {
-  // Splitting `-f-` yields `-f` and `--`. Mark that `--`, so that it does not end the options.
+  // The argument `-f-` splits into `-f` and `--`. Append `LITERAL` to such a `--`, so that the
+  // parser does not treat it as the end of the options.
   const spell = (option: string): string => option === "--" ? option + LITERAL : option;
   const [, long, attached] = /^(--[^=]*)=(.*)$/s.exec(word) ?? [];
   if (long !== undefined) return [spell(long), LITERAL + attached];

@@ -19,8 +19,8 @@ type ReadOnly<Data> = Data extends string | number | boolean | null | undefined 
   : { readonly [Key in keyof Data]: ReadOnly<Data[Key]> };
 
 /**
- * Narrows a schema's type beyond what it validates, for example to a branded string or a union of
- * literals.
+ * Casts a schema to a narrower TypeScript type, such as a branded string or a union of literals.
+ * The runtime validation does not change.
  */
 export const castSchemaType = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
   schema as v.GenericSchema<Type>;

@@ -198,8 +198,8 @@ function hang(grounds: ConfigSafetyProperties): ActiveNodeBounds {
 }
 
 /**
- * Returns the guarantee if a virtual machine pauses. This is like a hung node, except that its
- * watchdog and sbd pause too.
+ * Returns the split-brain guarantee for a paused virtual machine. This fault is like a hung node,
+ * but the node's watchdog and sbd are paused too.
  */
 function vmPause(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { fencing } = grounds;
@@ -446,8 +446,8 @@ function arbiterLost({ votes }: ConfigSafetyProperties): ActiveNodeBounds {
 }
 
 /**
- * The guarantee if nodes boot during a partition, and so do not know which resources their peers
- * run.
+ * Returns the split-brain guarantee for nodes that boot during a network partition. Such nodes do
+ * not know which resources their peers run.
  */
 function powerUp(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const { nodes, runners, fencing, waitForAll, twoNodes, ignoresQuorum } = grounds;

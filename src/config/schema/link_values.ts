@@ -1,4 +1,7 @@
-/** Readers for [[link]]: node addresses, the multicast group and the baud rate. */
+/**
+ * Parses and validates the values of a [[link]] table: node addresses, the multicast group and the
+ * baud rate.
+ */
 import { explainInvalidIpv4Host, isIpv6, parseIpv4Cidr } from "./address.ts";
 import { rejectTomlValue, type TomlValueReader, withConfigValueHelp } from "./decode.ts";
 import { tomlStringReader } from "./values.ts";

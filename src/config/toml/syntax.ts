@@ -20,9 +20,9 @@ import { buildTomlTree, type TomlTableTree } from "./tree.ts";
 const MAX_LENGTH = 4_000_000;
 const MAX_PROBLEMS = 20;
 /**
- * The maximum number of TOML values that are parsed for one file, summed over all attempts. The
- * file is parsed again after each syntax error. Fewer errors are therefore reported at a time for a
- * large file.
+ * Limits the work spent on a file with syntax errors. The file is parsed again after each error,
+ * until this many values have been parsed in total. A large file therefore gets fewer error
+ * messages per run.
  */
 const VALUES_PARSED = 400_000;
 

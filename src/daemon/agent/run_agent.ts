@@ -144,8 +144,8 @@ export class AgentRunner {
   }
 
   /**
-   * Runs the operation after any agent that an earlier daemon left running for the resource has
-   * exited.
+   * Runs the operation. If a previous run of the daemon left an agent running for this resource, it
+   * first waits for that agent to exit.
    */
   async #runAlone(
     operation: ResourceAgentOperation,
@@ -301,8 +301,8 @@ async function runBuiltIn(
 ): Promise<RawAgentRunResult> {
   const controller = new AbortController();
   const start = bootNow();
-  // Forward the abort synchronously. Otherwise the next task in the work queue could still run for
-  // the cancelled operation.
+  // Pass a cancellation on to the built-in agent immediately. With any delay, the work queue could
+  // start another task of the cancelled operation.
   signal?.addEventListener("abort", () => controller.abort());
   const running = run(operation, controller.signal)
     .catch((error): RawAgentRunResult => ({

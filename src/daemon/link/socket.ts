@@ -67,8 +67,8 @@ export interface LinkSocketBinding {
   readonly port: number;
   readonly isIpv6: boolean;
   /**
-   * The local address to bind to, if the routing table selects the link's interface. Null if the
-   * socket is bound to one interface instead.
+   * For a routed link, the local address to bind to. The routing table then selects the interface.
+   * Null for other links, whose socket is bound to one interface.
    */
   readonly routedFrom: string | null;
 }

@@ -1,4 +1,7 @@
-/** The requests and responses that every kind of consensus store supports. */
+/**
+ * The requests that hb sends to the arbiter, and its responses. They do not depend on the kind of
+ * arbiter, such as etcd.
+ */
 import type { DiscriminatedUnionOnKind } from "../../base/mod.ts";
 import type { Millis, NodeName } from "../../model/mod.ts";
 
@@ -9,7 +12,7 @@ import type { Millis, NodeName } from "../../model/mod.ts";
 export type ArbiterVoteState =
   & { readonly revision: string }
   & DiscriminatedUnionOnKind<{
-    /** The last owner has released the vote. */
+    /** No node has the arbiter's vote, because its last owner released it. */
     free: null;
     /**
      * The node `by` has the arbiter's vote. `lease` is the ID of the etcd lease under which it has

@@ -198,9 +198,9 @@ export class ConfigChangeRequestHandler {
     { text, base, force, forceChecks, withoutQuorum }: ConfigChangeRequest,
   ): ConfigRevisionWithoutAncestry {
     const hash = hashOfConfigText(text);
-    // `expects` lists the hashes of the cluster.toml files that a node may overwrite with the new
-    // text. If this node has already loaded the new text, add the hashes of its earlier files. A
-    // peer that still has one of those files can then catch up.
+    // A node overwrites its cluster.toml only if that file's hash is in `expects`. If the request
+    // resubmits an unchanged file, also list the hashes of this node's earlier files. A peer that
+    // still has one of those files is then updated too.
     const expects = hash === base ? [base, ...this.loaded.saved.earlier] : [base, hash];
     return { text, expects: force ? null : expects, withoutQuorum, forceChecks };
   }

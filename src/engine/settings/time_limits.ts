@@ -25,9 +25,7 @@ export interface TimeLimitedSetting {
   readonly length: Millis;
   /** The node that accepted the command. */
   readonly by: NodeName;
-  /**
-   * The runtime setting's last-writer-wins counter, which changes whenever the setting is written.
-   */
+  /** The runtime setting's version number, which changes whenever the setting is written. */
   readonly counter: number;
 }
 
@@ -52,8 +50,8 @@ export const setSettingTimeLimit: RuntimeSettingUpdater<[key: string, length: Mi
     return RUNTIME_SETTING_KINDS.lifetime.change(settings, [key], null, ...now);
   }
   const [by, seconds] = now;
-  // Write the setting again to record this node as its last writer. The last writer must remove the
-  // setting when its time limit passes.
+  // The node that last wrote a setting is responsible for removing it when its time limit passes.
+  // Write the setting again, so that this node becomes responsible.
   const rewritten = withRuntimeSetting(settings, key, value, by, seconds);
   const of = rewritten[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;

@@ -120,9 +120,8 @@ export class InFlightActions {
   }
 
   /**
-   * Abandons old actions that were dispatched to a node that no longer follows this DC. An action
-   * is old if it was last sent no later than the time `before`. The node would reject such an
-   * action if it still arrived.
+   * Stops tracking the actions that were last sent to the node at or before the time `before`. It
+   * is called if the node no longer accepts this DC. The node would then reject a delayed action.
    */
   giveUp(node: NodeName, before: Instant): void {
     for (const [key, entry] of this.#inFlight) {
@@ -149,9 +148,9 @@ export class InFlightActions {
 }
 
 /**
- * Whether the `wanted` action may interrupt the one that is running. Only a stop or demotion may,
- * and only if a start, promotion or migration is running. The planner requests this only while the
- * running action waits for a health check.
+ * Returns true if the `wanted` action may interrupt the running one. Only a stop or a demotion can
+ * interrupt. Only a start, a promotion or a migration can be interrupted. The planner requests an
+ * interruption only while the running action waits for a health check.
  */
 const interrupts = (
   wanted: DispatchedActionName,

@@ -105,7 +105,10 @@ export class FragmentAssembler {
   }
 }
 
-/** The sequence numbers that are missing among the first `sent` fragments. */
+/**
+ * Returns the sequence numbers of a message's missing fragments. `sent` is the number of its
+ * fragments that are known to have been sent.
+ */
 const missingOf = ({ have, from }: Pending, sent: number): readonly number[] =>
   Array.from({ length: sent }, (_, part) => part).filter((part) => !have.has(part))
     .slice(0, MAX_DATAGRAMS_PER_RESEND_REQUEST).map((part) => from + part);

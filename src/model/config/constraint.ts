@@ -58,8 +58,8 @@ export interface OrderConstraint {
   readonly kind: "mandatory" | "optional" | "serialize";
   readonly symmetrical: boolean;
   /**
-   * If false, one active resource of `first` is enough for `then` to proceed (Pacemaker:
-   * require-all).
+   * Pacemaker's `require-all`. If false and `first` has several instances, `then` waits for only
+   * one of them.
    */
   readonly requireAll: boolean;
 }

@@ -16,9 +16,9 @@ import {
 } from "../schema.ts";
 
 /**
- * Builds the schema of one runtime setting from the schemas of its fields. When settings are read
- * from disk, strings may have any length. `dropInvalidOrExcessSettings` later drops the settings
- * that are too long.
+ * Builds the schema of one runtime setting from the schemas of its fields. The field schemas are
+ * parameters because settings on disk are read without a length limit.
+ * `dropInvalidOrExcessSettings` later removes those that are too long.
  */
 export const buildRuntimeSettingSchema = (
   text: v.GenericSchema<unknown, string>,

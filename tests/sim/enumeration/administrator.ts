@@ -1,4 +1,7 @@
-/** Runs commands as the CLI does, and records which changes hb has acknowledged. */
+/**
+ * A simulated administrator. It runs commands as the CLI does, and records which changes hb has
+ * confirmed.
+ */
 import { hashOfConfigText } from "../../../src/config/mod.ts";
 import { banAppliesToNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type {

@@ -73,8 +73,8 @@ export function generateFaultSchedule(
     const fault = draw.faultOf(trouble);
     if (fault !== null) scheduled.push({ at, fault });
   }
-  // Sometimes add a time-limited standby or maintenance request. Draw its random values last, so
-  // that existing seeds still generate the same other faults.
+  // Sometimes add a standby or maintenance request with a time limit. Its random values are drawn
+  // last, so that they do not change the other faults that a seed generates.
   if (!random.chance(0.1)) return scheduled;
   const [asked, node] = [random.pick(config.nodes).name, random.pick(config.nodes).name];
   const lasts = Math.round(pace * random.between(1, 5));

@@ -110,8 +110,8 @@ class FaultPairRun {
   }
 
   /**
-   * Makes the nodes that the test case specifies the DC and the active node. Returns true on
-   * success.
+   * Sets up the initial state: the test case's `lead` node becomes the DC, and its `holder` node
+   * runs the resource. Returns true on success.
    */
   #setUp(): boolean {
     const { lead, holder } = this.one;
@@ -230,8 +230,8 @@ class FaultPairRun {
       this.#unfit,
     );
     if (core === null || !this.#guarantees.atLeastOne) return;
-    // In a partitioned two-node cluster, the nodes keep fencing each other and the resource
-    // alternates between them. It is then enough to see the resource running once.
+    // Two partitioned nodes with fence devices keep fencing each other, so the resource keeps
+    // moving between them. In that case the test passes if the resource runs at least once.
     const turns = this.#config.nodes.length === 2 && this.#config.fencing.devices.length > 0;
     const enough = turns ? 1 : STEADY;
     let steady = 0;

@@ -1,6 +1,8 @@
 /**
- * Regenerate docs/reference/commands.md: deno test -A tests/unit/cli/command_reference_test.ts --
- * --rewrite
+ * Tests the command reference and the examples in the help. To regenerate
+ * docs/reference/commands.md, run:
+ *
+ *     deno test -A tests/unit/cli/command_reference_test.ts -- --rewrite
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { parseArguments } from "../../../src/cli/arguments.ts";
@@ -76,7 +78,8 @@ Deno.test("every example in the help is a valid command line", async () => {
       const words = args === "" ? [] : args.split(" ");
       const line = [command.name, ...words];
       if (command.verbatim) {
-        // The emulated tool parses these arguments itself.
+        // This command passes its arguments unparsed to an emulated tool, so run the example to
+        // check it.
         assertEquals(
           await main(line, fakeIo({ documents: [statusDocumentOf()] })),
           0,

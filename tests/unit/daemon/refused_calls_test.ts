@@ -10,7 +10,10 @@ import type { Instant } from "../../../src/model/mod.ts";
 import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
-/** Returns the warnings that these tool calls cause if the engine refuses every change. */
+/**
+ * Simulates an agent's calls of Pacemaker tools while the daemon refuses every change. Returns the
+ * warnings that are logged.
+ */
 async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
   const log = new AgentOutputLogFilter();
   const warnings: string[] = [];

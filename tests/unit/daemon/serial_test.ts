@@ -169,7 +169,8 @@ Deno.test({
       for (const bytes of encodeSerialFrames(new TextEncoder().encode("heartbeat"))) {
         modem.disturb(Uint8Array.from(bytes));
       }
-      // The loop blocks the event loop, so the asynchronous reader cannot deliver the frame.
+      // Poll without yielding to the event loop. The asynchronous reader then cannot run, so only
+      // `waiting()` can receive the frame.
       const queued = [];
       const deadline = performance.now() + 5000;
       while (queued.length === 0 && performance.now() < deadline) {

@@ -1,6 +1,6 @@
 /**
- * Connects the external checks, in which standby nodes test a service through its virtual IP, to
- * this host's timers, sockets and firewalld.
+ * Schedules the external checks. In an external check, a standby node tests a service through its
+ * virtual IP. This module provides the timers, the sockets and the access to firewalld.
  */
 import type { ClusterConfig, HealthCheckEndpoint, Millis, NodeName } from "../../../model/mod.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
@@ -13,8 +13,8 @@ import { explainUnreachableTcpPort } from "./firewall_advice.ts";
 import { type ReachabilityCheckEngineCallbacks, ServiceReachabilityCheckRunner } from "./rounds.ts";
 
 /**
- * firewall-cmd is slow, so its output is reused for this long while a service stays unreachable
- * from other nodes.
+ * How long the firewall rules are cached while a service stays unreachable from other nodes. They
+ * are cached because firewall-cmd is slow.
  */
 const REREAD_AFTER: Millis = 60_000;
 

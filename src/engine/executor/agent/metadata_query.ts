@@ -30,8 +30,8 @@ export function parseMetadataQueryOutcome(
 }
 
 /**
- * Converts a systemd unit's properties to meta-data. Mount, swap and socket units have one timeout
- * for both start and stop.
+ * Builds agent meta-data from a systemd unit's properties. Mount, swap and socket units have only
+ * `TimeoutUSec`, which is used for both start and stop.
  */
 function unitMetadata(name: string, output: string): AgentMetadata {
   const properties = parseSystemdUnitProperties(output);

@@ -1,10 +1,10 @@
 /**
- * Decodes incoming datagrams. A message is accepted only after the sender's generation is verified
- * not to be a replay.
+ * Decodes incoming datagrams. A message is accepted only if it comes from the sender's current
+ * generation (the current run of its daemon). This prevents replays.
  *
- * A node also relays datagrams to peers that receive from it but not from the sender. A relayed
- * datagram keeps its signature, sequence number and timestamp, so a failed link needs no special
- * rules.
+ * If a peer cannot receive from the sender but can receive from this node, this node relays the
+ * datagram. A relayed datagram keeps its signature, sequence number and timestamp. The recipient
+ * therefore needs no special rules for a failed link.
  */
 import {
   lastHeartbeatOfAlivePeer,
@@ -160,11 +160,11 @@ export class DatagramInbox {
   }
 
   /**
-   * Whether this node should relay a datagram from the node `from` to the node `to`.
+   * Returns true if this node should relay a datagram from the node `from` to the node `to`.
    *
-   * A node is a candidate if it receives directly from the sender and can send directly to the
-   * recipient. The first `RELAYS` candidates in configuration order relay the datagram. If there is
-   * no candidate, every node that got the datagram from another relay forwards it.
+   * The candidates are the nodes that have a direct path from the sender and to the recipient. Only
+   * the first `RELAYS` candidates, in configuration order, relay the datagram. Without candidates,
+   * two hops are needed. Every node that received an already relayed datagram then forwards it.
    */
   #isRelay(
     from: NodeName,

@@ -55,7 +55,10 @@ export const wasPausedPastTakeoverLimit = (node: WakeContext, now: Instant): boo
 const isLate = ({ expected, config }: WakeContext, now: Instant): boolean =>
   millisBetween(expected, now) > config.keepalive / 2;
 
-/** Stops the resources, discards all knowledge of the peers, and rejoins as after a start. */
+/**
+ * Stops the resources, discards this node's state about its peers, and rejoins the cluster as if
+ * the daemon had just started.
+ */
 export function stopResourcesAndRejoin(
   why: string,
   { entries, membership, safeguards, reports, lifecycle }: PeerKnowledge,

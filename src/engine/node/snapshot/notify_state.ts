@@ -29,8 +29,8 @@ export interface ObservedVrrpState {
 }
 
 /**
- * Returns a function that derives the keepalived state (MASTER, BACKUP, …) of a resource, group or
- * clone from the snapshot.
+ * Returns a function that gives the keepalived state (MASTER, BACKUP, …) of a resource, group or
+ * clone on this node. `snapshot` is this node's view of the cluster status.
  *
  * @param now seconds since 1970.
  */
@@ -95,8 +95,8 @@ function hasValues(rule: Rule, attributes: ReadonlyMap<string, string>): boolean
 }
 
 /**
- * The last state for which notify scripts ran, or "INIT" if the resource was found stopped and no
- * script has run yet.
+ * The keepalived state for which notify scripts last ran. It is "INIT" if no script has run yet,
+ * and the stopped resource is waiting for its first health check result.
  */
 export type LastNotifiedVrrpState = VrrpNotifyState | "INIT";
 
@@ -108,8 +108,8 @@ export function vrrpStatesToNotify(
   previous: LastNotifiedVrrpState | undefined,
   { state, managed }: ObservedVrrpState,
 ): readonly LastNotifiedVrrpState[] {
-  // Run no script for a resource that has been unmanaged since hb started. During a migration from
-  // keepalived, keepalived still runs the scripts.
+  // Run no script if the resource has been unmanaged since hb started. This happens during a
+  // migration from keepalived, while keepalived still runs the scripts itself.
   if (previous === undefined && !managed) return [];
   if (state === previous || state === "unsettled") return [];
   if (state === "unchecked") {

@@ -44,7 +44,7 @@ export function assignGroupMembersToNodes(
 }
 
 /**
- * Copies a group's colocations to its members:
+ * Moves a group's colocations to its members:
  * - If the group depends on another resource, the first member gets the colocation. The other
  *   members follow the first.
  * - If another resource depends on the group, the last member gets the colocation.
@@ -57,8 +57,8 @@ function moveColocationsToMembers(group: Group): void {
     insertColocationSortedByPrimary(first.thisWith, colocation);
   }
   // Normally each member follows the one before it. An unmanaged member cannot move, so it could
-  // hold the later members on the wrong node. Apply the group's mandatory colocations to those
-  // later members directly.
+  // keep the members after it on the wrong node. Those members therefore get the group's mandatory
+  // colocations too.
   let broken = !first.managed;
   for (const member of others) {
     if (broken) {

@@ -80,9 +80,11 @@ const scoreOf = ({ input: { options } }: WorkingSet, text: string): Score =>
   parseScoreText(text, nodeHealthColorScoresFor(options.nodeHealth));
 
 /**
- * Returns the role to which a location constraint applies, or null if it applies to all roles. A
- * constraint on the unpromoted role applies to all roles, because a resource must start unpromoted
- * before it is promoted. So does a constraint on the started role that names a node.
+ * Returns the role to which a location constraint applies, or null for all roles. Two kinds of
+ * constraints name a role but still apply to all roles:
+ * - A constraint on the unpromoted role, because a resource must start unpromoted before it is
+ *   promoted.
+ * - A constraint on the started role that names a node instead of a rule.
  */
 function filterOf({ role, where }: LocationConstraint): ResourceRole | null {
   if (role === "unpromoted" || role === "unknown") return null;

@@ -2,15 +2,15 @@
 import { type GraphAction, ORDERING_FLAGS, type OutgoingEdge } from "../state/mod.ts";
 
 /**
- * If both actions have more edges than this, duplicate edges are found through an index instead of
- * a linear search.
+ * The threshold for the search for duplicate edges between two actions. If both actions have more
+ * edges than this, the search uses an index. Otherwise it is linear.
  */
 const MAX_UNINDEXED_EDGES = 16;
 
 /**
- * Orders `first` before `then` by adding an edge with these `ORDERING_FLAGS` flags. Returns false
- * and adds nothing if an existing edge between them already has one of the flags. Source:
- * order_actions.
+ * Adds an edge that orders the action `first` before the action `then`. `flags` is a combination of
+ * `ORDERING_FLAGS`. If an edge between the two already has one of these flags, nothing is added and
+ * the result is false. Source: Pacemaker's order_actions.
  */
 export function addOrderingEdgeBetweenActions(
   first: GraphAction,

@@ -1,6 +1,6 @@
 /**
- * Updates an action and its predecessors according to their orderings, which can make either one
- * required or unrunnable. Source: pcmk__update_action_for_orderings.
+ * Applies the orderings between an action and its predecessors. An ordering can make either action
+ * required or unrunnable. Source: Pacemaker's pcmk__update_action_for_orderings.
  */
 import { type ActionFlagPropagator, ORDERING_SIDE_CHANGED_BITS } from "./flag_propagation.ts";
 import {
@@ -22,8 +22,9 @@ import {
 import { applyEdgeFlagsToActions } from "./update_edge.ts";
 
 /**
- * Evaluates each ordering in which the action `then` comes second, once. If that changes an
- * action's flags, the change is propagated immediately to the actions before and after it.
+ * Evaluates each ordering between the action `then` and its predecessors once. An ordering can
+ * change an action's flags, such as whether it is runnable. Such a change is propagated immediately
+ * to the adjacent actions.
  */
 export function updateActionForOrderings(s: ActionFlagPropagator, then: GraphAction): void {
   const wasRunnable = then.runnable;

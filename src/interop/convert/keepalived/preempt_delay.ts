@@ -32,8 +32,9 @@ export function convertPreemptDelay(
   for (const { entry } of delays) if (!longest.includes(entry)) reporter.left(entry, reason);
   for (const { place: { nopreemptLine, ranks: [preferred] } } of byUnit) {
     if (nopreemptLine !== null || preferred === undefined) continue;
-    // Only the preferred host's `preempt_delay` controls failback, so check only that one. Another
-    // host's delay matters only if a check's weight gives that host the highest priority.
+    // Failback moves the resources to the host with the highest priority, so check only that host's
+    // `preempt_delay`. Another host's delay matters only if a weighted health check makes its
+    // priority the highest.
     const own = preferred.instance.directives.get("preempt_delay");
     if (delays.some(({ entry }) => entry === own)) continue;
     reporter.left(preferred.instance, `this instance fails back immediately, but ${reason}`);

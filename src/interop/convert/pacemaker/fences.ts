@@ -187,8 +187,8 @@ export const fencePlugParamNames = (agent: string): readonly string[] =>
   agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
 
 /**
- * Returns the names of the parameters that list the nodes that a device fences. All but
- * `pcmk_host_list` belong to cluster-glue's plugins.
+ * Returns the names of the parameters that can list a fence device's target nodes. `pcmk_host_list`
+ * is Pacemaker's; the others come from cluster-glue's plugins.
  */
 export const fenceHostListParamNames = (agent: string): readonly string[] => [
   "pcmk_host_list",

@@ -103,8 +103,9 @@ export class HaresourcesGroupReconciler {
   }
 
   /**
-   * Sends gratuitous ARP for this node's virtual IPs, to correct ARP caches after the peer has used
-   * the same addresses. It repeats for `length` milliseconds, or sends once if `length` is 0.
+   * Sends gratuitous ARP for this node's virtual IPs. This corrects the neighbors' ARP caches after
+   * the peer has used the same addresses. The packets are repeated for `length` milliseconds, or
+   * sent once if `length` is 0.
    */
   announce(length: Millis, now: Instant): void {
     this.#announceAt = now;

@@ -140,9 +140,9 @@ function actionsOf(events: readonly DescribedIncidentEvent[]): readonly string[]
 }
 
 /**
- * Describes the downtime that ended when a resource, group or clone became active again. Returns
- * null if it was neither started nor promoted during the outage. It was then already running, as in
- * an overlapping move or a split brain, so there was no downtime.
+ * Describes the downtime of a resource, group or clone that has become active again. Returns null
+ * if there was no downtime, because it was already running on the node and needed no start or
+ * promotion. This happens after an overlapping move or a split brain.
  */
 function downtimeOf(
   { event: serves, wall, outage }: DescribedIncidentEvent,

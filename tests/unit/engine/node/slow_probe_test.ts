@@ -35,8 +35,8 @@ const cluster = (more: string[]) =>
   });
 
 /**
- * Restarts a daemon whose probe of the resource `disk` is slow, and returns the starts, stops and
- * demotions that follow.
+ * Restarts the node's daemon, and makes its probe of the resource `disk` take 3 s. Returns the
+ * starts, stops and demotions that follow.
  */
 function restart(rig: Rig, name: NodeName) {
   const host = rig.host(name);

@@ -11,7 +11,10 @@ const [N1, N2] = nodes(2) as [NodeName, NodeName];
 const DEADTIME = 2000;
 const LATER = { version: "7.0.0", lowest: 7, highest: 8 };
 
-/** Kills n2's daemon, and sends forged messages to n1 in its name. */
+/**
+ * Impersonates node n2. It kills n2's real daemon, and then sends test messages to n1 under n2's
+ * name.
+ */
 class FakePeer {
   readonly rig = Rig.settled({ nodes: 2, ...WEB });
   readonly #generation: number;

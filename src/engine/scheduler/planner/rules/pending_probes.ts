@@ -85,8 +85,8 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
 }
 
 /**
- * Returns the [prerequisite, dependent] pairs of units that mandatory orders and colocations
- * define.
+ * Returns the [prerequisite, dependent] pairs that colocations and mandatory order constraints
+ * define. Each side of a pair is a group, a clone or a standalone resource.
  */
 function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] {
   const { orders, orderSets, colocations, colocationSets } = input.config;
@@ -108,8 +108,8 @@ function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] 
 const isMandatory = ({ kind }: { readonly kind: string }): boolean => kind === "mandatory";
 
 /**
- * Makes all resources of a set constraint depend on each other, directly or indirectly. It returns
- * pairs in which each resource depends on the previous one, and the first depends on the last.
+ * Returns [prerequisite, dependent] pairs that link all resources of a set constraint in a cycle.
+ * Every resource then depends on all the others, directly or indirectly.
  */
 function ringOf(sets: readonly ConstraintResourceSet[]): readonly (readonly [string, string])[] {
   const names = sets.flatMap(({ resources }) => resources);

@@ -250,8 +250,8 @@ export class HeartbeatPair {
   }
 
   /**
-   * Runs an agent action and returns its exit status. Heartbeat scripts use the LSB codes, except
-   * that they report their state as output.
+   * Simulates an agent action and returns its exit status. Heartbeat resource scripts use the LSB
+   * exit codes, but report whether they are running in their output.
    */
   #act(self: NodeName, action: string, id: string): number {
     if (this.failing.has(`${self} ${action} ${id}`)) return 1;
