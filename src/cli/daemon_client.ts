@@ -115,9 +115,9 @@ export async function fetchDaemonText(
 }
 
 /**
- * Sends a GET request and returns the JSON body. HTTP status 404 is reported as a daemon that needs
- * an upgrade.
- * @param what the action for the error message "Cannot …", e.g. `read revision 4`.
+ * Sends a GET request to the daemon and returns the JSON body. An unexplained HTTP status 404
+ * produces an error that asks the user to upgrade the daemon.
+ * @param what completes the error message "Cannot …", for example `read revision 4`.
  */
 export async function fetchDaemonJson<Body>(
   what: string,

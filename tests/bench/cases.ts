@@ -186,8 +186,8 @@ function killNginx({ n1 }: Stage): Promise<void> {
 }
 
 /**
- * Partitions n1 and repairs the link. Returns the time of the repair and the time at which the
- * split brain ended.
+ * Causes a split brain by disconnecting n1, and then reconnects n1. Returns when it was reconnected
+ * (`healed`) and when the split brain ended (`alone`).
  */
 async function partitionAndRepair(
   { n1, probe, holding }: Stage,

@@ -109,7 +109,10 @@ const activeNode = ({ nodes }: DemoLab): Promise<LabNode> =>
     200,
   );
 
-/** Milliseconds of CPU time of the node's processes except nginx, with their finished children. */
+/**
+ * Returns the total CPU time of the node's processes and their exited children, in milliseconds.
+ * nginx is excluded.
+ */
 function cpuTime(node: LabNode): number {
   const service = node.processes("nginx");
   let ticks = 0;

@@ -32,8 +32,8 @@ type Outcome =
     readonly online: readonly NodeName[];
     readonly offline: readonly NodeName[];
     /**
-     * The peer in a two-node cluster, if it is unreachable and may still be running with its own
-     * quorum. Null in all other cases.
+     * In a two-node cluster, an unreachable peer that may still be running and claim quorum on its
+     * own. Null if there is no such peer.
      */
     readonly rival: NodeName | null;
     /**

@@ -14,8 +14,9 @@ export interface ChangedHealthCheck {
   readonly resource: ResourceId;
   readonly check: HealthCheck;
   /**
-   * True if the same configuration change also starts or restarts the checked service, or adds the
-   * checked address. A check that fails now may then pass after the change.
+   * True if the configuration change also starts or restarts the checked service, or adds the IP
+   * address that the check connects to. The check may then fail before the change but pass after
+   * it.
    */
   readonly altersService: boolean;
 }

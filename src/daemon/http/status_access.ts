@@ -43,7 +43,8 @@ function readPair(
 }
 
 /**
- * The minimum token length. An attacker could guess a shorter token even at 50 requests per second.
+ * The minimum length of the access token. A shorter token could be guessed by brute force, even at
+ * only 50 requests per second.
  */
 const MIN_TOKEN_LENGTH = 16;
 

@@ -19,7 +19,10 @@ import type { FfiByteBuffer, SystemError } from "../../host/system/libc.ts";
 export interface PingMonitorCallbacks {
   /** Called when one of the ping node's addresses has replied. */
   onAnswer(ping: PingNodeName): void;
-  /** Called once for each reason why an address cannot be pinged. */
+  /**
+   * Called when an address cannot be pinged. The same error for the same address is not reported
+   * twice in a row.
+   */
   onProblem(problem: string): void;
 }
 

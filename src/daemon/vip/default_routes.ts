@@ -1,8 +1,8 @@
 /**
  * Detects that an interface has lost the host's default route.
  *
- * It polls a route lookup, which sends no packet. Notifications or a dump would cost too much on a
- * router with a full routing table.
+ * It periodically asks the kernel to look up a route, which sends no packet. Subscribing to route
+ * changes or listing all routes would be too expensive on a router with a full routing table.
  */
 import type { Millis } from "../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";

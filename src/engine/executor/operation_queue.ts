@@ -21,8 +21,8 @@ import {
 import type { ResourceAgentOperation } from "./operation.ts";
 
 /**
- * An agent that has run for this long is assumed to be blocked, and no longer counts toward the
- * limit.
+ * An agent that has run for this long is assumed to be waiting and not using the CPU. It no longer
+ * counts toward the limit on concurrent agents.
  */
 const MAX_BUSY_TIME: Millis = 2000;
 

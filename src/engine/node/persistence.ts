@@ -53,7 +53,8 @@ export class SavedStateWriteTracker {
     | null = null;
 
   /**
-   * @param savedEntries the records in the state file of which peers have shut down or were fenced.
+   * @param savedEntries the peer records from the state file. They show which peers have shut down
+   * or were fenced.
    */
   constructor(private readonly boot: string, private savedEntries: PeerGenerationRecordsByNode) {}
 

@@ -26,8 +26,8 @@ export interface PlannedFencing {
   readonly action: "off" | "reboot";
   readonly because: ClusterDecisionReason;
   /**
-   * The delay before fencing, which lets the node with the more important resources win a fence
-   * race.
+   * The delay before fencing. If two nodes try to fence each other, the delay lets the node with
+   * the more important resources survive.
    */
   readonly delay: Millis;
   /** True if the fencing of another node must complete first. */
@@ -104,8 +104,11 @@ export interface PlacementCandidateNode {
 
 export interface NodeScoreContribution {
   /**
-   * The source of this part of a node's score. `move` comes from an administrator's move command.
-   * `stay` keeps the resource on its current node, because its start on another node is blocked.
+   * The origin of this score:
+   * - `move`: an administrator's move command.
+   * - `stay`: a score that keeps the resource on its current node, because it cannot start on
+   *   another node.
+   * - `other`: any other origin.
    */
   readonly kind: "move" | "stay" | "other";
   readonly name: string;

@@ -36,7 +36,8 @@ function isDisabled(index: number): boolean {
   const body = link.ok ? link.value[0]?.body : undefined;
   const families = body && readNetlinkAttributes(body, SIZE_OF_IFINFOMSG).get(IFLA_AF_SPEC);
   const settings = nested(nested(families, AF_INET), IFLA_INET_CONF);
-  // The kernel reports the settings as an array, whose first element is setting 1.
+  // The kernel returns an array of 4-byte values. Setting numbers start at 1, so subtract 1 to get
+  // the index.
   return settings?.[4 * (IPV4_DEVCONF_PROMOTE_SECONDARIES - 1)] === 0;
 }
 

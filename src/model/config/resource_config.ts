@@ -35,8 +35,8 @@ const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
 
 const { number, duration, addedLater } = SAVED_STATE_FIELD_SCHEMAS;
 /**
- * The schema of `on_fail`. It accepts any string, because the parser already validates
- * cluster.toml, and a later hb may have saved other values.
+ * The schema of `on_fail`. It accepts any string, because a newer hb release may have saved values
+ * that this one does not know. The values in cluster.toml are validated by its parser.
  */
 const ON_FAIL = castSchemaType<OnFail>(v.string());
 const META = castSchemaType<ResourceMetaAttributes>(

@@ -10,7 +10,7 @@ import type { Score } from "../score.ts";
 export interface Unit {
   readonly name: UnitName;
   readonly isGroup: boolean;
-  /** Null if the unit is not a clone. */
+  /** The clone's configuration, or null if this is not a clone. */
   readonly clone: CloneConfig | null;
   readonly prefer: readonly NodeName[];
   readonly members: readonly ResourceConfig[];
@@ -47,7 +47,9 @@ export function unitsOf(
   return [...lone, ...clones];
 }
 
-/** Whether the unit is a clone whose instances have their own ids: `web:0`, `web:1` and so on. */
+/**
+ * True for a globally unique clone, whose instances have their own ids: `web:0`, `web:1` and so on.
+ */
 export const isUniqueClone = ({ clone, members }: Unit): boolean =>
   clone?.meta.globallyUnique === true &&
   members.every(({ agent }) => supportsUniqueClones(agent.class));
@@ -91,10 +93,12 @@ export function preferredNodeScoresOf(config: ClusterConfig): readonly Preferred
 }
 
 /**
- * Returns the resources of a group that may briefly run on two nodes during a move (`overlap =
- * true`). A standalone resource counts as a group of one. The list is empty in these cases:
+ * Returns the group members that may briefly run on both nodes during a move. IP addresses are
+ * never included. A standalone resource counts as a group of one.
+ *
+ * The list is empty in these cases:
  * - The resources are cloned.
- * - A member that is not an IP address lacks `overlap = true`.
+ * - Any member other than an IP address lacks `overlap = true`.
  * - A constraint or the placement strategy restricts the start.
  */
 export function membersAllowedToOverlapInMove(
@@ -119,11 +123,12 @@ export function membersAllowedToOverlapInMove(
 }
 
 /**
- * True if a standalone resource, group or clone instance is fully active on a node. All its
- * resources must be started, and none may be stopping. If it is promotable, all must also be
- * promoted, with no demote in progress.
+ * True if all resources of a group, clone instance or standalone resource are started on a node,
+ * and none is stopping. For a promotable clone, all must also be promoted, with no demote in
+ * progress.
  *
- * @param reports the node's report for each resource, or undefined if it has reported none.
+ * @param reports each resource's state as the node reported it. An entry is undefined if the node
+ * has not reported that resource.
  */
 export const isUnitFullyActiveOnNode = (
   reports: readonly (Pick<ResourceReport, "state" | "promoted" | "busy"> | undefined)[],

@@ -23,10 +23,7 @@ export type ResourceStopEvidence =
    */
   | "assumed";
 
-/**
- * Evidence that an absent node has stopped its resources. A node is absent if it no longer sends
- * reports.
- */
+/** Evidence that a node has stopped its resources, for a node that no longer sends reports. */
 export interface AbsentNodeStopEvidence {
   readonly evidence: ResourceStopEvidence;
   /**

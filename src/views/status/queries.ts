@@ -194,8 +194,9 @@ export function countResourceInstances(
 }
 
 /**
- * Returns crm_mon's label for an unmanaged resource, or null if it is managed. `on` lists the nodes
- * on which the resource is active.
+ * Returns the label that crm_mon shows for a resource that is unmanaged or in maintenance mode.
+ * Returns null for any other resource.
+ * @param on the nodes on which the resource is active.
  */
 export function unmanagedLabelOf(
   { maintenance, managed }: Pick<UnitView, "maintenance" | "managed">,

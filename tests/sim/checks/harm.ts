@@ -150,8 +150,8 @@ export class HarmChecker {
   }
 
   /**
-   * Records that an agent or a health check found a resource failed on a host, which justifies its
-   * recovery.
+   * Records a resource failure that an agent or a health check detected. The stops needed to
+   * recover that resource are then acceptable.
    */
   #recordFailure(
     node: NodeName,

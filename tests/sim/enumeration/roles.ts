@@ -41,8 +41,9 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
 };
 
 /**
- * Keeps only the steps whose target node has a role that `TARGETS` lists for them. `last` is the
- * name of the previous step.
+ * Keeps a fault or command only if its target node has one of the roles that `TARGETS` lists for
+ * it. Steps that `TARGETS` omits are kept.
+ * @param last the name of the previous step.
  */
 export function filterStepsByRole(
   site: SimulatedSite,
@@ -60,8 +61,8 @@ export function filterStepsByRole(
     behind: site.absent[0] ?? peer,
   };
   return steps.filter(({ name, node }) => {
-    // Do not free a disk directly after filling it. No write happens between the two steps, so the
-    // full disk would have no effect.
+    // Skip a step that frees a disk if the previous step filled it. Nothing would be written in
+    // between, so the full disk would have no effect.
     if (name === `free:${node}` && last === `fill:${node}`) return false;
     const roles = TARGETS[name.split(":")[0] ?? ""];
     return roles?.some((role) => node === null || nodes[role] === node) ?? true;

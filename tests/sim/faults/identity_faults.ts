@@ -102,8 +102,8 @@ export function startClonedHost(cluster: SimulatedCluster, name: NodeName, wait:
   cluster.host(name).wasCloned = true;
   Object.assign(host.disk, disk);
   host.file = cluster.host(name).file;
-  // Make sure that the original host's next generation is higher than the clone's. That is so on
-  // real hosts, where generation numbers come from the wall clock.
+  // Give the original host a higher next generation than its copy. Real hosts behave the same way,
+  // because they derive generation numbers from the wall clock.
   disk.generation += 1;
   host.imposedBootId = "boot of the clone";
   cluster.clones.set(clone, name);

@@ -1,6 +1,8 @@
 /**
- * `deno task aarch64`: runs the bundle of dist/hb on Deno's own arm64 package under qemu-user, in a
- * cluster with a native node. It needs the Debian packages qemu-user and libgcc-s1-arm64-cross.
+ * `deno task aarch64`: tests a cluster of one native node and one emulated arm64 node. The emulated
+ * node runs the JavaScript bundle of dist/hb with Deno's arm64 build under qemu-user.
+ *
+ * Requires the Debian packages qemu-user and libgcc-s1-arm64-cross.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";

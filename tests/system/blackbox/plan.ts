@@ -87,8 +87,8 @@ export function generatePlan(seed: number): BlackboxPlan {
 }
 
 /**
- * Generates a round with every kind of configuration change in random order, and then a fault
- * during concurrent changes.
+ * Generates a test round that makes every kind of configuration change in random order. The round
+ * ends with a fault that is injected during concurrent changes.
  */
 function drawChangeRound(random: Random, { nodes, fencing }: ClusterShape): NemesisRound {
   const step = (action: NemesisAction, delay: number = 0): NemesisStep => (
@@ -134,8 +134,8 @@ function drawRound(random: Random, { nodes }: ClusterShape): NemesisRound {
     }
   }
   if (random.chance(0.2)) {
-    // `hb apply` is always the round's first action, because only a healthy cluster is required to
-    // accept the new file.
+    // Put `hb apply` first in the round, before any fault. The test can expect it to succeed only
+    // on a healthy cluster.
     const megabytes = random.between(2, 64);
     steps.unshift(step({ kind: "apply", megabytes, typo: random.chance(0.3) }, anyNode()));
   }

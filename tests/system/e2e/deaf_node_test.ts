@@ -17,8 +17,8 @@ import {
 const NFT = { nft: "nftables" };
 const TIMES = { deadtime: "2s", initdead: "3s" };
 /**
- * Milliseconds for which the tests watch for a wrong takeover. It exceeds deadtime and initdead,
- * after which such a takeover would happen.
+ * How long the tests watch for an unwanted takeover, in milliseconds. It must exceed deadtime and
+ * initdead, because a takeover would happen only after those timeouts.
  */
 const WATCH = 4000;
 const CLIENT = "10.77.0.100";

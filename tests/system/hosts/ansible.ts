@@ -88,8 +88,8 @@ bareHostScenario(
       (await onBoth("hb config")).every((text) => text.includes('deadtime = "7s"'));
     await until("both nodes use the new deadtime", EVENTUAL_TIMEOUT_MS, isActive);
 
-    // Change a padding byte in the ELF header, to get an executable with a different checksum. The
-    // running daemons must switch to it without a restart.
+    // Change a padding byte in the ELF header, so that the executable gets a different checksum.
+    // The running daemons must switch to the new executable through a reload, not a restart.
     await control.shell(`printf x | dd of=${files}/hb bs=1 seek=15 conv=notrunc`);
     assert((await play(deploy)).changed.includes("Reload hb"));
     const [wanted] = (await control.shell(`sha256sum <${files}/hb`)).split(" ");

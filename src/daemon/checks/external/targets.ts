@@ -1,4 +1,7 @@
-/** Selects the health checks that name a virtual IP, and finds the node that serves each. */
+/**
+ * Finds the health checks that connect to a virtual IP, and the node that currently runs each
+ * checked service.
+ */
 import { ipAddressesAddedByResource } from "../../../config/mod.ts";
 import {
   type ClusterConfig,

@@ -71,9 +71,8 @@ const REASONS_LIMIT = 256 * 1024;
 const MIN_REASON = 20;
 
 /**
- * Returns the maximum length of one "why it cannot run" text, in a report that has `count` such
- * texts. The result is at most `MAX_SENT_EXPLANATION_LENGTH`, because receivers reject longer
- * texts.
+ * A report contains `count` texts that explain why resources cannot run. Returns the maximum length
+ * of each text. It never exceeds `MAX_SENT_EXPLANATION_LENGTH`, because peers reject longer texts.
  */
 const maxReasonLength = (count: number): number =>
   Math.max(MIN_REASON, Math.min(MAX_SENT_EXPLANATION_LENGTH, Math.floor(REASONS_LIMIT / count)));

@@ -56,9 +56,11 @@ export function assignPrimitive(
 }
 
 /**
- * Applies a colocation of `resource` with another resource (the primary), which is assigned to a
- * node first. Two kinds of colocation are ignored if they would leave no eligible node: an optional
- * anti-colocation, and a colocation of the promoted role.
+ * Assigns the colocation's primary resource to a node, and then applies the colocation's score to
+ * `resource`.
+ *
+ * If that leaves `resource` with no eligible node, the score is undone in two cases: for an
+ * optional anti-colocation, and for a colocation of the promoted role.
  */
 function applyThisWith(
   a: NodeAssignmentScratchState,

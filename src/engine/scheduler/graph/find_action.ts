@@ -1,6 +1,6 @@
 /**
- * Finds a resource's actions, and maps between a group's or clone's task, such as `start`, and the
- * pseudo task that marks its completion, such as `running`.
+ * Helpers that find a resource's actions. Others convert between a task of a group or clone
+ * (`start`) and the pseudo task that marks its completion (`running`).
  */
 import type { GraphAction, Resource, SchedulerNode } from "../state/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
@@ -79,7 +79,8 @@ export const memberTaskOfCollectiveTask = (task: string): string =>
   getOwnProperty(MEMBER_TASKS, task) ?? task;
 
 /**
- * For a notification pseudo action, the task that it announces. For any other action, its own task.
+ * Returns the action's task. For a clone notification, returns the task that the notification is
+ * about, such as `start`.
  */
 export const announcedOrOwnTaskOf = (action: GraphAction): string =>
   action.task === "notify" || action.task === "notified"

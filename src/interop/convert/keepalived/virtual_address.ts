@@ -62,7 +62,8 @@ export function parseKeepalivedVirtualIp(
   }
   return {
     address: isAddress ? `${plain.toLowerCase()}/${length}` : keyword,
-    // keepalived deprecates a /128 address by default.
+    // By default, keepalived gives a /128 address a preferred lifetime of 0, which marks it as
+    // deprecated.
     preferredLifetime: options.get("preferred_lft") ?? (length === "128" ? "0" : null),
     interface: options.get("dev") ?? null,
     label,

@@ -1,4 +1,7 @@
-/** The cibadmin commands that change one location constraint, in the cluster or in $CIB_file. */
+/**
+ * Implements the cibadmin options that change a single location constraint, either in the live
+ * cluster or in the file that $CIB_file names.
+ */
 import { ok } from "../../../base/mod.ts";
 import type { XmlElement } from "../../../base/xml/mod.ts";
 import { bansInCib } from "../ban_xml.ts";

@@ -113,8 +113,8 @@ Deno.test("a ban on promoting a DRBD clone survives removing the clone from clus
 });
 
 /**
- * Sends a create-if-absent ban request to `node`, and then isolates that node. The node stores the
- * ban, but no peer receives it.
+ * Asks `node` to create a ban unless that ban already exists, and then isolates the node. The node
+ * stores the ban, but no peer receives it.
  */
 function storeAndIsolate(rig: Rig, node: NodeName): void {
   send(rig, node);

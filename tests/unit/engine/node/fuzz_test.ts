@@ -62,7 +62,10 @@ function sampleMessages(): readonly DecodedPeerMessage[] {
 /** The header fields of every message. */
 const HEADER = { level: 1, to: null, at: 1000 };
 
-/** Serializes a message, and makes `from` the author of any report in it. */
+/**
+ * Serializes a message. If it contains a node's report, the node name in that report is replaced by
+ * `from`.
+ */
 const serializeAs = (from: NodeName, message: unknown): string =>
   (typeof message === "string" ? message : JSON.stringify(withHeader(message))).replace(
     /"report":\{"node":"n\d"/,

@@ -1,6 +1,4 @@
-/**
- * Tests that a restarted daemon takes over the lease and the arbiter's vote from its previous run.
- */
+/** Tests that a daemon keeps its lease and the arbiter's vote across a quick restart. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";

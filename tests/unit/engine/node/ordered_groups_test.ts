@@ -1,4 +1,4 @@
-/** An order between two groups, when the dependent group cannot be stopped. */
+/** Tests an order constraint between two groups when the dependent group fails to stop. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { n1, ServiceRig } from "./service_rig.ts";

@@ -8,8 +8,8 @@ import { TransactionRig } from "./transaction_rig.ts";
 const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 
 /**
- * Returns a cluster whose configuration changed while the preferred node n1 was offline. The other
- * nodes are in standby.
+ * Returns a cluster in which n1, the preferred node, is offline and has missed a configuration
+ * change. The other nodes are in standby.
  */
 function missedChange(): TransactionRig {
   const cluster = new TransactionRig();

@@ -1,4 +1,4 @@
-/** The headline of the status page, and the overall state that it shows. */
+/** Tests the headline of the status page, which shows the overall cluster state. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";

@@ -33,7 +33,7 @@ export interface UnitTargetNodes {
    */
   readonly resources: readonly (UnitName | ResourceId)[];
   readonly nodes: ReadonlySet<NodeName>;
-  /** The subset of `nodes` on which the unit should be promoted. */
+  /** The subset of `nodes` on which the clone should be promoted. */
   readonly promoted: ReadonlySet<NodeName>;
 }
 

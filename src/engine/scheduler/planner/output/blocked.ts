@@ -1,4 +1,7 @@
-/** Finds the units that the plan cannot bring to their wanted state, with one reason for each. */
+/**
+ * Finds the resources, groups and clones that the plan cannot bring to their desired state, and
+ * explains why.
+ */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { assert, getOwnProperty } from "../../../../base/mod.ts";
 import {
@@ -138,9 +141,9 @@ function isPinnedByBlockedStart({ node, candidates }: PlacementDecision): boolea
 }
 
 /**
- * Returns a reason for each resource of `unit` that a failure blocks. That is a failed stop, or any
- * failure with `on_fail = "block"`. The resource stays blocked until its node is fenced or an
- * administrator intervenes.
+ * Finds the resources that have failed to stop, or have failed with `on_fail = "block"`. Returns
+ * one reason for each. Such a resource stays blocked until its node is fenced or an administrator
+ * intervenes.
  */
 const leftFailed = (
   unit: Unit,
@@ -168,8 +171,8 @@ const leftFailed = (
   );
 
 /**
- * Returns a reason for each resource of `unit` that is blocked because it has not been probed on
- * its assigned node yet.
+ * Finds the resources that cannot start because their assigned node has not probed them yet.
+ * Returns one reason for each.
  */
 const notProbed = (
   unit: Unit,
@@ -188,8 +191,9 @@ const notProbed = (
   );
 
 /**
- * Given the planned actions that wait for a running operation, returns a temporary reason why their
- * resource is blocked. hb plans again when that operation ends.
+ * Takes the planned actions that are waiting for a running operation, and returns that wait as the
+ * reason why their resource is blocked. The reason is temporary, because hb plans again when the
+ * operation ends.
  */
 const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockedActionReason[] => {
   if (first === undefined) return [];
