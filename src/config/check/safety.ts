@@ -1,4 +1,7 @@
-/** Warns of unsafe quorum, fencing, watchdog and arbiter settings in a valid file. */
+/**
+ * Warns about quorum, fencing, watchdog and arbiter settings in cluster.toml that are valid but
+ * unsafe.
+ */
 import {
   type ClusterConfig,
   formatMillis,

@@ -8,7 +8,7 @@ export interface SbdProcess {
   /** The watchdog's name in /sys/class/watchdog. */
   readonly watchdog: string;
   readonly watchers: readonly { readonly disk: string; readonly slot: number }[];
-  /** Returns true if this same process still has the watchdog open. */
+  /** Returns true if this sbd process is still running and still has the watchdog device open. */
   isArmed(): Promise<boolean>;
 }
 

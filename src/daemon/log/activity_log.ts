@@ -47,8 +47,8 @@ export class ActiveNodeHistoryFile {
   }
 
   /**
-   * Records which nodes are active now. The method is async, so an exception becomes an unhandled
-   * rejection. The daemon logs those instead of crashing.
+   * Records which nodes run resources now. An exception here does not crash the daemon: the method
+   * is async, and the daemon only logs unhandled rejections.
    */
   async #sample(snapshot: () => ClusterStatusSnapshot): Promise<void> {
     const now = wallNow();

@@ -236,8 +236,8 @@ async function runOne(
   signal: AbortSignal,
   resource: ResourceId,
 ): Promise<RawAgentRunResult> {
-  // Register the address as a virtual IP. It may not be known from the configuration, because a
-  // removed resource still gets a probe or a stop.
+  // Record that this address is a virtual IP. The configuration may no longer list it, because hb
+  // also probes and stops resources that have been removed.
   hostAddressTracker.noteVirtual(vip.address);
   if (action === "stop") missingVipRestorer.forget(resource, vip);
   const interfaces = readInterfacesFor(vip);
@@ -444,8 +444,8 @@ async function stop(context: ActionContext): Promise<RawAgentRunResult> {
 }
 
 /**
- * Sends gratuitous ARP for the address and sets its routes. The address works without either, so
- * errors are reported but do not fail the action.
+ * Sends gratuitous ARP for the virtual IP and sets its routes. Errors are reported but do not fail
+ * the action, because the virtual IP works even if these steps fail.
  */
 function announceHeld(context: ActionContext): Exited {
   const { address, vip } = context;

@@ -77,7 +77,10 @@ export class ClusterKeyRotator {
     this.#signing = same ?? before[0];
   }
 
-  /** Advances the rotation if that is safe. @returns the events, or null if nothing has changed. */
+  /**
+   * Performs the next step of the key rotation if that is safe.
+   * @returns the events for that step, or null if nothing has changed.
+   */
   settle(
     advertised: KeyFingerprintsByNode,
     deadtime: Millis,

@@ -223,7 +223,10 @@ async function ending(
 
 type NotSpawned = RawAgentRunResult & { readonly kind: "notSpawned" };
 
-/** Returns why the program was never executed, or null if it ran and `status` is its own. */
+/**
+ * Returns the reason why the program could not be executed. Returns null if it did run, which means
+ * that `status` is the program's exit status.
+ */
 async function whyNotBegun(
   status: number,
   { programs, env }: ResourceAgentCommandAndEnv,

@@ -128,7 +128,7 @@ const open = () =>
       tcsetattr: { parameters: ["i32", "i32", "buffer"], result: "i32" },
       cfmakeraw: { parameters: ["buffer"], result: "void" },
       cfsetspeed: { parameters: ["buffer", "u32"], result: "i32" },
-      /** poll(2) on another thread. Its errno is not visible to the caller. */
+      /** Calls poll(2) on a worker thread. The caller cannot read errno after a failure. */
       pollBeside: {
         name: "poll",
         parameters: ["buffer", "u64", "i32"],

@@ -291,8 +291,8 @@ export interface Heartbeat3CompatConfig {
   /** True if the peer's ha.cf has `auto_failback legacy`, or no auto_failback. */
   readonly legacyFailback: boolean;
   /**
-   * The name by which Heartbeat knows each group: that of the first resource on the group's
-   * haresources line. A group has no entry if hb can derive this name itself.
+   * Maps each hb group to its name in Heartbeat, which is the first resource on its haresources
+   * line. A group is omitted if hb can derive that name.
    */
   readonly lines: Readonly<Record<UnitName, string>>;
 }

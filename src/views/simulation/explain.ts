@@ -215,8 +215,8 @@ function remedyOf({ name }: SchedulerNode, state: string, plan: WorkingSet): str
 }
 
 /**
- * Suggests changes that would let a resource start. It is for a resource that the scheduler placed
- * nowhere, although a node could run it.
+ * Suggests changes that would let a resource start, if the scheduler assigned it no node although a
+ * node could run it.
  */
 const remediesForUnassigned = (plan: WorkingSet, { meta }: Primitive): readonly string[] => [
   ...(meta.targetRole === "stopped" ? ["a target-role other than Stopped"] : []),

@@ -10,7 +10,7 @@ import { unitPlacementsWithScores } from "../../../src/engine/scheduler/planner/
 
 /**
  * Returns the placement scores that `hb explain` would compute for each resource and node. The
- * state first makes a JSON round trip, as it does on the control socket.
+ * state is first converted to JSON and back, as if it had been sent over the control socket.
  */
 function explained(state: ClusterState): readonly string[] {
   const known = initialScheduleInput(JSON.parse(JSON.stringify(state)));

@@ -22,8 +22,9 @@ export class SafetyChecker {
   #since: ReadonlyMap<string, number> = new Map();
 
   /**
-   * Returns a violation, or null. Samples are not atomic, so a violation must appear in two
-   * consecutive samples.
+   * Returns a description of a split brain or ordering violation, or null if there is none. The
+   * hosts are not all sampled at the same instant, so a violation counts only if two consecutive
+   * samples show it.
    */
   check(placement: ObservedPlacement, exclusion: MutualExclusion, now: number): string | null {
     const anomalies = [

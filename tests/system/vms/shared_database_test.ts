@@ -17,7 +17,10 @@ const BIN = "/usr/lib/postgresql/15/bin";
 const DATABASE = "192.168.1.101";
 const THREE_NODES = { guests: ["node1", "node2", "node3"] };
 
-/** Follows the set-up in three-nodes.toml, and returns a client that is writing. */
+/**
+ * Sets up PostgreSQL on the shared disk as three-nodes.toml describes, and starts hb with the
+ * example configuration `name`. Returns a client that keeps writing to the database.
+ */
 async function startExample(lab: VmLab, name: string): Promise<PostgresqlClient> {
   await writeHostNameWebPages(lab.guests);
   await Promise.all(lab.guests.map((guest) => guest.sh("mkdir -p /srv/postgresql")));

@@ -1,4 +1,4 @@
-/** A real configuration history in a temporary directory. */
+/** Test helpers that create a real `ConfigHistory` in a temporary directory. */
 import { libc } from "../../../src/host/system/libc.ts";
 import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
 import { asNodeName, type ConfigRevision } from "../../../src/model/mod.ts";

@@ -9,14 +9,16 @@ import { labNow } from "./until.ts";
 import { WEB_SERVER_PID_FILE } from "./web_service.ts";
 
 /**
- * The `env` arguments that unset variables which the daemon must not inherit from the lab's caller.
+ * Arguments for `env` that unset these variables, so that the daemon does not inherit them from the
+ * process that started the lab.
  */
 const NOT_INHERITED = ["NOTIFY_SOCKET", "STATE_DIRECTORY", "RUNTIME_DIRECTORY", "HB_SOCKET"]
   .flatMap((name) => ["-u", name]);
 
 /**
- * A node that fences itself must not reboot the lab's host. Without CAP_SYS_BOOT, reboot(2) fails,
- * and own_files.ts mounts a regular file over /proc/sysrq-trigger.
+ * A command prefix that drops CAP_SYS_BOOT, so that a node that fences itself cannot reboot the
+ * lab's host with reboot(2). own_files.ts blocks the other way to reboot: it mounts a regular file
+ * over /proc/sysrq-trigger.
  */
 const WITHOUT_REBOOT = ["setpriv", "--bounding-set=-sys_boot", "--inh-caps=-sys_boot"];
 

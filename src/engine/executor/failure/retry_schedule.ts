@@ -37,9 +37,8 @@ function scheduleOf(record: ExecutorResourceState, isEnabled: boolean): Schedule
   const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
   const short = nonDisruptiveRetryDelay(backoff.failures);
-  // Retrying on this node may require moving a running service back to it, which normally waits for
-  // the long delay. If the health check has since passed on another node, the short delay is
-  // enough.
+  // `long` is the delay before a retry that may move a running service back to this node. It is
+  // reduced to the short delay if the failed health check has since passed on another node.
   const long = backoff.passedElsewhere ? short : disruptiveRetryDelay(backoff.failures);
   if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRetryStoppedResource(record)) return null;

@@ -1,21 +1,22 @@
 /**
  * Confirms an administrator's command with the other nodes, before and after it is stored.
  *
- * Runtime settings merge when a network partition heals, so a command that a minority stores takes
- * effect at an unexpected time. Checking the quorum flag is not enough, because the flag stays set
- * until the partition is detected.
+ * Runtime settings merge when a network partition heals. A command that was stored in a minority
+ * partition would therefore take effect at an unexpected time. Checking the quorum flag is not
+ * enough, because the flag stays set until the partition is detected.
  *
- * 1. The node requests a heartbeat from its peers, and waits until a quorum has echoed a message
- *    that it sent after the command arrived. Otherwise it refuses the command and stores nothing.
- * 2. It stores the command. It has that quorum's current settings, so the new stamp exceeds the
- *    stamp of every command that was confirmed before, regardless of the clocks.
- * 3. It replies when a quorum has saved the setting. If the network fails between steps 1 and 3,
- *    the reply states that the result is unknown.
+ * 1. The node sends a heartbeat request, and waits until a quorum acknowledges a message sent after
+ *    the command arrived. If that fails, it refuses the command and stores nothing.
+ * 2. The node stores the command with a timestamp. It now has the quorum's current settings, so
+ *    this timestamp is later than that of every confirmed command, regardless of the clocks.
+ * 3. The node replies when a quorum has saved the setting. If the network fails between steps 1 and
+ *    3, the reply states that the result is unknown.
  *
- * A conditional ban is a compare-and-set. It waits for all members, and passes steps 2 and 3 twice.
- * The first write is tentative and has the lowest possible stamp. If two members race, both have
- * merged both writes after step 3, so the loser's condition fails at its second write. The winner's
- * second write also outranks a tentative write that an isolated node delivers later.
+ * A ban with a precondition is a compare-and-set. It waits for all members, and runs steps 2 and 3
+ * twice. The first write is tentative and has the lowest possible timestamp. If two members race,
+ * each has both tentative writes after step 3. The loser's precondition then fails at its second
+ * write. The winner's second write also overrides a tentative write that an isolated node delivers
+ * later.
  *
  * No step waits for a resource action, so an agent can issue a command during a transition.
  */
@@ -66,8 +67,8 @@ interface Waiting {
   readonly needs: RequiredCommandConfirmations;
   readonly arrived: Instant;
   /**
-   * The id of the readiness check that the command waits for, or null. That check asks every node
-   * whether it could start the resources.
+   * The ID of the check that this command waits for, or null if there is none. In that check, every
+   * node tests whether it could start the resources.
    */
   readonly verification: number | null;
 }
@@ -212,8 +213,9 @@ export class CommandQueue {
     const changed = Object.entries(runtimeSettings.settings).filter(([key, one]) =>
       one !== before[key]
     );
-    // A repeated command changes no setting, because its first attempt already did. It must still
-    // wait until the nodes have saved that setting to disk, which may not have happened yet.
+    // If an administrator repeats a command, no setting changes. The reply must still wait until
+    // the nodes have saved the setting to disk, because the earlier command's save may not be
+    // complete.
     const isRepeated = changed.length === 0 && waiting.needs.save === "required";
     if (problem !== null || (changed.length === 0 && !isRepeated)) return [reply(command, problem)];
     const changes = isRepeated ? before : Object.fromEntries(changed);
@@ -278,8 +280,9 @@ export class CommandQueue {
   }
 
   /**
-   * Periodically requests heartbeats from the peers while commands wait for confirmation. A
-   * heartbeat names its sender's report version, so lost reports are recovered too.
+   * Periodically requests heartbeats from the peers while commands wait for confirmation. This also
+   * recovers lost reports, because each heartbeat contains the version of its sender's latest
+   * report.
    */
   #requestHeartbeats(now: Instant): readonly Effect[] {
     if (this.isEmpty || now < this.#retryAt) return [];

@@ -64,8 +64,9 @@ export class RuntimeSettingExpirer {
   }
 
   /**
-   * Returns the next time at which this node must undo a time-limited setting. Overdue settings
-   * need no timer and are ignored: the `end` method undoes them on its next call.
+   * Returns the next future time at which this node must undo a runtime setting that has a time
+   * limit. Settings that have already expired are ignored, because the next call of `end` undoes
+   * them.
    */
   deadline(now: Instant): Instant {
     return earliestInstant(

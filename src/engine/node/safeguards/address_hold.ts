@@ -29,7 +29,7 @@ import type { NodeEntries } from "../node_entries.ts";
 
 export const VIRTUAL_IP_PING_INTERVAL: Millis = 1000;
 /**
- * The takeover proceeds once this many consecutive pings of the virtual IPs have gone unanswered.
+ * The number of consecutive unanswered pings of the virtual IPs after which this node takes over.
  */
 const MAX_UNANSWERED = 3;
 

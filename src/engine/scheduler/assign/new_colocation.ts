@@ -43,15 +43,15 @@ const roleOf = (role: ResourceRole | null): ResourceRole | null =>
   role === "started" || role === "unknown" ? null : role;
 
 /**
- * Inserts a colocation into a list that is sorted by primary resource. Each dependent resource has
- * such a list. The scheduler assigns the primaries to nodes in this order.
+ * Inserts a colocation into its dependent resource's list, which is sorted by primary resource. The
+ * scheduler assigns the primaries to nodes in that order.
  */
 export const insertColocationSortedByPrimary = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ primary }) => primary);
 
 /**
- * Inserts a colocation into a list that is sorted by dependent resource. Each primary resource has
- * such a list. The scheduler adds the dependents' scores to the primary's scores in this order.
+ * Inserts a colocation into its primary resource's list, which is sorted by dependent resource. The
+ * scheduler adds the dependents' scores to the primary's scores in that order.
  */
 export const insertColocationSortedByDependent = (
   list: Colocation[],
@@ -138,12 +138,12 @@ export const dependentInfluencesPrimary = (
 type ColocationEffect = "nothing" | "location" | "role";
 
 /**
- * Returns what the colocation can still change for its dependent resource: its location, its role,
- * or nothing. The location can change until the dependent is assigned to a node. After that, only
- * the role of a promotable instance can. Source: pcmk__colocation_affects.
+ * Returns what a colocation can still change about its dependent resource: "location", "role" or
+ * "nothing". The location can change until the dependent is assigned to a node. After that, only
+ * the role of a promotable instance can change. Source: pcmk__colocation_affects.
  *
- * @param preview true to skip the requirement that the primary is assigned and the dependent is
- * not.
+ * @param preview if true, the location counts as changeable even if the primary has no node yet or
+ * the dependent already has one.
  */
 export function whatColocationCanStillAffect(
   dependent: Resource,

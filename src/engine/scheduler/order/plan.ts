@@ -10,7 +10,10 @@ import {
 import { effectiveActionFlags, forEachInReverse } from "../graph/mod.ts";
 import { createCloneNotifyActions } from "../act/mod.ts";
 
-/** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
+/**
+ * Selects the actions that belong in the plan, and the ordering edges that they must wait for.
+ * Marks both as `inPlan`.
+ */
 export function selectActionsForPlan(working: WorkingSet): void {
   for (const resource of working.resources) addResource(working, resource);
   forEachInReverse(working.actions, add);
@@ -73,7 +76,7 @@ function mergeDuplicates(edges: IncomingEdge[]): void {
 function belongsToPlan(action: GraphAction): boolean {
   const { resource, node, task } = action;
   if (!action.runnable || (action.optional && !action.shown)) return false;
-  // Monitors and cancellations are the only actions that an unmanaged resource gets.
+  // Leave out all actions of an unmanaged resource, except monitors and their cancellations.
   if (resource !== null && !resource.managed && task !== "monitor" && action.interval === 0) {
     return false;
   }

@@ -62,8 +62,8 @@ function orderBeforeRestarts(
 }
 
 /**
- * Returns the stops and demotions of other resources that the action `start` would cause by
- * restarting them.
+ * Finds the other resources that would restart because of the action `start`, and returns their
+ * stop and demote actions.
  */
 function restartsAfter(
   working: WorkingSet,
@@ -153,9 +153,9 @@ function followersOf(ordering: ActionOrdering): readonly GraphAction[] {
 }
 
 /**
- * Whether the action `then` must wait for the probe. Unfencing a node does not wait for probes on
- * that node, because it must precede them. A node's shutdown does not wait for probes on other
- * nodes.
+ * Returns true if the action `then` must wait for the probe. There are two exceptions:
+ * - Unfencing a node does not wait for probes on that node, because it must run before them.
+ * - Shutting down a node does not wait for probes on other nodes.
  */
 function isNeededBefore(probe: GraphAction, then: GraphAction): boolean {
   const elsewhere = probe.node !== null && then.node !== null && probe.node !== then.node;

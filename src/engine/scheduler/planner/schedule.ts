@@ -177,8 +177,9 @@ const onePerUnit = (blocked: readonly BlockedUnit[]): readonly BlockedUnit[] =>
   [...new Map(blocked.toReversed().map((one) => [one.unit, one])).values()].toReversed();
 
 /**
- * Turns a temporary block into a permanent one if the unit is waiting for other units to change. It
- * is used while planning is paused because of a loop, when no unit can change.
+ * Marks a resource, group or clone as permanently blocked if it is waiting for other resources to
+ * change. This applies while hb has paused a looping plan, because no resource changes during the
+ * pause.
  */
 const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
   ["nowhere", "unrunnable", "alone", "together"].includes(blocked.reason.kind)

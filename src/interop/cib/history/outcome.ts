@@ -14,9 +14,9 @@ export interface OperationExecutionAndExitStatus {
 }
 
 /**
- * Returns an operation's execution status and exit status, adjusted for the result that was
- * expected. Also updates `state` if the exit status shows that the resource is stopped or promoted,
- * or must be blocked.
+ * Returns an operation's execution status and exit status, adjusted by comparing the actual result
+ * with the expected one. Also records in `state` if the result shows that the resource is stopped,
+ * is promoted, or must be blocked.
  */
 export function remapOperationOutcome(
   state: OperationHistoryReplayState,

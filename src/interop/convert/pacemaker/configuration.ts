@@ -141,8 +141,8 @@ export class CibConversionTracker {
   }
 
   /**
-   * Adds a remark for the administrator about the XML attributes of an element and its descendants.
-   * Attributes that are already converted or have a remark are skipped.
+   * Adds a note to the conversion report for the XML attributes of an element and its descendants.
+   * Skips attributes that have already been converted or reported.
    */
   report(fate: StatementConversionDiagnostic["fate"], element: XmlElement, text: string): void {
     this.reportStatements(

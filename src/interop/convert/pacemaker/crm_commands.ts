@@ -269,8 +269,8 @@ function colocation(before: CrmWordCursor): XmlElement {
 }
 
 /**
- * True if a constraint uses resource sets. crm writes `_rsc_set_` before a set that would look like
- * two plain resources.
+ * Returns true if a constraint's arguments are resource sets. A set of two resources looks like two
+ * plain arguments, so crm marks it with `_rsc_set_`.
  */
 const areSets = (rest: readonly CrmWord[]): boolean =>
   rest.length > 2 || rest[0]?.text === "_rsc_set_";

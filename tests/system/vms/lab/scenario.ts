@@ -73,7 +73,7 @@ export async function readExampleConfig(
   changes: Record<string, string> = {},
 ): Promise<string> {
   const text = await Deno.readTextFile(new URL(`../../../../config/${name}.toml`, import.meta.url));
-  // An emulated guest can stall for several seconds.
+  // Lengthen the timeouts, because an emulated virtual machine can stall for several seconds.
   const slowed = text.replace(/^deadtime = "3s"/m, 'deadtime = "10s"')
     .replace(/^(check = \{.*) \}/gm, '$1, interval = "20s", timeout = "1m" }')
     // A virtual IP with a health check does not finish starting until its service responds, so it

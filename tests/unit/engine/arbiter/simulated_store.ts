@@ -69,8 +69,8 @@ export class SimulatedStore {
   }
 
   /**
-   * Expires the lease early, like an etcd leader that stalled and has not noticed that it was
-   * deposed.
+   * Simulates an etcd fault in which the lease expires too early. A stalled etcd leader can cause
+   * this if it has not noticed that it was replaced.
    */
   endLeaseTooEarly(): void {
     this.#held = null;

@@ -1,4 +1,7 @@
-/** Standby readiness in a simulated cluster: warnings, planned moves, failover and failback. */
+/**
+ * Tests the checks of whether a standby node could start a resource. Covers their warnings and
+ * their effect on planned moves, failover and failback in a simulated cluster.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   asNodeName,

@@ -1,6 +1,6 @@
 /**
- * Tests the detection of scheduling cycles, in which hb's own successful actions lead back to an
- * earlier state. Such a plan is paused and then retried with back-off.
+ * Tests the detection of planning loops: hb's actions succeed, but return the cluster to an earlier
+ * state. hb then pauses the plan and retries it with back-off.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
@@ -18,8 +18,8 @@ const GROUP = "group web: vip nginx prefer n1";
 const BASE = parseScheduleScenario([GROUP, "n1:", "n2:"]);
 
 /**
- * Builds a cluster state in which the nodes never report the configured definition of nginx, so
- * that every restart leads to another one.
+ * Builds a cluster state in which nginx always appears to run with an outdated configuration. The
+ * planner therefore restarts nginx again after every restart.
  */
 const stateOf = (...nodes: readonly string[]): ScheduleInput => ({
   ...BASE,

@@ -1,6 +1,6 @@
 /**
- * Tests that the codec expands a short heartbeat, which omits unchanged fields, so that other code
- * sees only full heartbeats.
+ * Tests short heartbeats, which omit unchanged fields. The codec must restore those fields, so that
+ * other code sees only full heartbeats.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";

@@ -91,8 +91,9 @@ export function reportedResourceStatesOf(
       // An orphaned resource matters only while it is active or migrating.
       if (config === undefined && !active && migration === null) return [];
       const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
-      // A resource that has not been probed yet is assumed to be started if another member of its
-      // group is active on this node. If not, it is left out of the scheduler's input.
+      // The state is "unknown" until the resource has been probed. Assume that it is started if
+      // another member of its group is active on this node. Otherwise, omit it from the scheduler's
+      // input.
       const isUnknown = report.state === "unknown" && pending !== "start";
       if (isUnknown && !isGroupOn(id, node)) return [];
       return [{
@@ -159,7 +160,8 @@ function reactionTo(
   if (state === "stopFailed") {
     const configured = config?.onFail.stop;
     if (configured === "ignore" || configured === "block") return configured;
-    // Fencing cannot repair a missing agent; an administrator must.
+    // If the stop failed because the agent could not be executed, block the resource instead of
+    // fencing the node. Only an administrator can repair a missing agent.
     return mayFence && !lastFailure?.notExecuted ? "fence" : "block";
   }
   if (state !== "failed") return null;
@@ -337,8 +339,8 @@ function migrationFrom(
 }
 
 /**
- * Returns true if the DC sent the action `there` after the action `here`. `there` is the last
- * action on the migration's target node, and `here` is `migrate_to` on its source node.
+ * Compares two actions of a live migration. Returns true if the DC sent the target node's last
+ * action (`there`) after the source node's `migrate_to` (`here`).
  */
 function isLater(there: DispatchedActionId | null, here: DispatchedActionId | null): boolean {
   if (there === null || here === null) return false;

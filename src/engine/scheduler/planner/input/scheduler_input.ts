@@ -115,8 +115,8 @@ export function schedulerInputForLiveCluster(input: ScheduleInput): LiveClusterS
 }
 
 /**
- * Adds probes and recurring monitors to the scheduler's input, so that simulations can show them.
- * In a running cluster each node schedules its own.
+ * Adds probes and recurring monitors to the scheduler's input, so that simulations can show them. A
+ * running cluster does not need this, because each node schedules its own probes and monitors.
  */
 export function withProbesAndMonitors(
   live: LiveClusterSchedulerInput,

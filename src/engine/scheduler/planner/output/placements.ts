@@ -119,7 +119,7 @@ function partsOf(
   return [...sums.values()];
 }
 
-/** The reason why a member of a unit cannot run on the node, or null if it can. */
+/** Returns the reason why the resource `member` cannot run on the node, or null if it can. */
 function objectionTo(
   member: ResourceConfig,
   resource: Resource | undefined,

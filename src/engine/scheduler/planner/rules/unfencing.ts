@@ -1,6 +1,6 @@
 /**
- * Keeps resources from starting on nodes that have not been unfenced yet, that is, given access to
- * the shared storage again.
+ * Keeps resources from starting on a node until it has been unfenced. Unfencing restores a node's
+ * access to shared storage.
  */
 import { INFINITY } from "../../../../model/mod.ts";
 import type { BlockedResourceAction, PlannerLocationConstraint } from "../../input.ts";

@@ -114,10 +114,10 @@ const stays = ({ assignedTo, runningOn }: Primitive): boolean =>
   assignedTo !== null && runningOn.includes(assignedTo);
 
 /**
- * Returns the resources that would be stopped, moved or left unpromoted if the unready nodes were
- * banned.
- * @param plain the plan without those bans.
- * @param trial the plan with them.
+ * Compares two plans, and returns the resources that `trial` stops, moves or leaves unpromoted
+ * although `plain` does not.
+ * @param plain the normal plan.
+ * @param trial a plan that bans resources from the nodes that are not ready to start them.
  */
 const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
   [...plain.byId].flatMap(([id, before]) => {
