@@ -52,8 +52,8 @@ export async function fetchDaemonStatus(
 
 /**
  * Fetches the text of cluster.toml from the daemon.
- * @param which "inForce" selects the active configuration. "loaded" selects the most recently
- * loaded revision, which may not be active yet and is the base for edits.
+ * @param which "inForce" for the active configuration, or "loaded" for the version that the daemon
+ * loaded last. That version may not be active yet. Edits start from it.
  */
 export async function fetchConfigText(
   given: ParsedArgs,

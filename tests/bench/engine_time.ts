@@ -40,7 +40,10 @@ const starts = (effects: readonly Effect[], id: string): boolean =>
     effect.operation.resource.id === id
   );
 
-/** Times each move from the end of nginx's stop until its start on the other node. */
+/**
+ * Moves nginx `count` times. Returns the CPU time of each move, from the completed stop on one node
+ * until the start on the other.
+ */
 function timeMoves(count: number): readonly number[] {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const watch = new Stopwatch(rig, (effects, watch) => {

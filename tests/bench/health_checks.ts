@@ -1,7 +1,10 @@
 /**
- * Compares hb with keepalived at equal timers and check settings: the CPU time of an HTTP check,
- * and the downtime after a removed virtual IP and a frozen service. See
- * docs/reference/benchmarks.md.
+ * Compares hb with keepalived, using equal timers and health check settings. It measures:
+ * - the CPU time of an HTTP health check;
+ * - the downtime after the virtual IP is removed;
+ * - the downtime after the service freezes.
+ *
+ * See docs/reference/benchmarks.md.
  */
 import {
   DemoLab,

@@ -42,7 +42,7 @@ type Outcome =
      */
     readonly twoNodePeer?: NodeName;
   }
-  /** The revision is durable, but it is not active on every online node. */
+  /** The new cluster.toml is committed and saved, but is not active on every online node. */
   | { readonly kind: "committed"; readonly number: number; readonly why: string }
   /**
    * The outcomes in which the change is not known to be committed. `validated` means that a dry run

@@ -8,8 +8,8 @@ import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 
 /**
- * Prints the systemd units of hb's resources that are disabled at boot. Uninstalling does not
- * enable them, because another node may still run them.
+ * Prints the systemd services that hb managed and that are disabled at boot. Uninstalling hb leaves
+ * them disabled, because another node may still be running them.
  */
 export async function printServicesDisabledAtBoot(io: CliIo): Promise<void> {
   const text = await io.readFile(DEFAULT_CONFIG_PATH);

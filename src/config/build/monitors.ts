@@ -88,8 +88,9 @@ function buildMonitor(
 
 /**
  * Returns true if the `on_fail` value is valid for the action (Pacemaker Explained, "Failure
- * Response"). A failed stop cannot be recovered by another stop, and "demote" applies only to
- * promote and to monitors of the promoted role.
+ * Response").
+ * - For a stop, values that would need another stop are invalid.
+ * - "demote" is valid only for promote and for monitors of the promoted role.
  */
 export function isOnFailValidForAction(
   action: ActionWithConfigurableTimeout,

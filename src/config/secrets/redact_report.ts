@@ -51,8 +51,8 @@ export function secretsForDiagnosticReport(
 }
 
 /**
- * Returns the command lines that a configuration value may contain, each split into words. Agents
- * do not declare which parameters hold commands, so any parameter is treated as a command line.
+ * Splits a configuration value into command lines, each as a list of words. Every agent parameter
+ * is treated as a command line, because agents do not declare which parameters contain commands.
  */
 const commandsIn = ({ mark, words }: SensitiveConfigValue): readonly (readonly string[])[] =>
   mark === "command" ? [words] : words.map((word) => word.trim().split(/\s+/));

@@ -15,8 +15,8 @@ import type { RedactionRule } from "../schema/decode.ts";
 export interface SensitiveConfigValue {
   readonly mark: RedactionRule;
   /**
-   * The name of the sensitive key. If the key's value is a table, the name of the entry in that
-   * table.
+   * The name of the sensitive configuration key. For one entry of a sensitive table, it is that
+   * entry's key.
    */
   readonly name: string;
   /** The items of a list, the arguments of an agent, or a single string. */

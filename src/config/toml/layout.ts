@@ -139,9 +139,8 @@ export function removeTomlArrayOrInlineEntry(
   const comma = commaAfter(text, member);
   const rest = comma === null ? text : replaceTextRange(text, comma, comma + 1);
   if (hasOwnLines(rest, member)) return removeLinesOfTomlNode(rest, member);
-  // When the last member is removed, the preceding comma is removed only if it is on the same line.
-  // A comma on an earlier line is harmless, because only arrays span lines and they allow a
-  // trailing comma.
+  // If no comma follows the removed item, remove the comma before it, but only on the same line. A
+  // comma on an earlier line can stay: only arrays span lines, and they allow a trailing comma.
   return comma === null
     ? rest.slice(0, start).replace(/,[ \t]*$/, "") + rest.slice(end)
     : rest.slice(0, start) + rest.slice(end).replace(/^[ \t]+/, "");

@@ -1,9 +1,9 @@
 /**
  * Reports the state of this host's sbd daemon.
  *
- * Once sbd has passed hb's check, it stays trusted while it has the watchdog open, even if its
- * disks fail. After such a failure sbd resets the host, and the peers must still be able to fence
- * the host and take over.
+ * Once sbd has passed hb's check, it is reported as working for as long as it has the watchdog
+ * open. This holds even if its disks fail. In that case sbd resets the host, and the peers must
+ * still be able to fence the host and take over.
  */
 import {
   type FenceDeviceConfig,
@@ -21,8 +21,8 @@ import type { SbdProcess } from "./sbd_process.ts";
 
 const INTERVAL: Millis = 1000;
 /**
- * The interval between checks of sbd after it has failed one. It is longer than the usual interval,
- * because the check reads all of /proc.
+ * The delay before sbd is checked again after a failed check. It is longer than the normal
+ * interval, because each retry reads all of /proc.
  */
 const RETRY_INTERVAL: Millis = 5000;
 

@@ -25,7 +25,10 @@ export class DefaultRouteMonitor {
 
   constructor(private readonly onChange: () => void) {}
 
-  /** Looks up the routes of these IP versions, now and periodically. */
+  /**
+   * Starts monitoring the default route for each of these IP versions. The first lookup happens
+   * immediately.
+   */
   watch(versions: ReadonlySet<Version>, interfaces: NetworkInterfaces): void {
     this.#interfaces = interfaces;
     for (const version of [4, 6] as const) {

@@ -1,12 +1,12 @@
 /**
- * Limits the number of concurrent agents (Pacemaker: node-action-limit), because they share the
- * processors with the engine and the services.
+ * Limits how many resource agents run concurrently (Pacemaker: node-action-limit), because they
+ * compete for CPU with the daemon and the services.
  *
  *     submit ─► start, stop, …     ┐
  *               probes, monitors   ┴─► begin, while fewer than the limit are busy ─► end
  *
- * Probes and monitors have the lower priority. Built-in agents run no process and are never queued.
- * An agent that has run for a while is probably blocked and uses no CPU, so it no longer counts
+ * Other actions take priority over probes and monitors. Built-in agents start no process, so they
+ * never wait. A long-running agent is probably waiting and not using the CPU, so it stops counting
  * toward the limit.
  */
 import {

@@ -58,7 +58,10 @@ export class SavedStateWriteTracker {
    */
   constructor(private readonly boot: string, private savedEntries: PeerGenerationRecordsByNode) {}
 
-  /** Returns the effect that saves the state, if it has changed or a failed write is due again. */
+  /**
+   * Returns a request to write the state file if the state has changed, or if it is time to retry a
+   * failed write.
+   */
   save(contents: Contents, executor: Executor, now: Instant): readonly Effect[] {
     const isSame = this.#executorVersion === executor.savedVersion &&
       Object.entries(contents).every(([key, value]) =>

@@ -38,8 +38,8 @@ export function buildConfigRevisionProposal(
     { ...content, ...ancestryOf(replica, loaded) },
     change.keys,
   );
-  // Check the size limit of the replicated settings. They will contain the encrypted cluster.toml
-  // twice: as the Paxos proposal and as the accepted value.
+  // Check that the replicated runtime settings stay within their size limit. They will contain the
+  // encrypted cluster.toml twice: once as the Paxos proposal, and once as the accepted value.
   if (jsonByteLength(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
   const ballot = replica.nextStamp(CONFIG_PAXOS_PROPOSAL_REGISTER, now);
   return {

@@ -34,7 +34,10 @@ export interface PlannedFencing {
   readonly waits: boolean;
 }
 
-/** An action to dispatch to a node, extracted from the scheduler's `GraphAction`s. */
+/**
+ * One action of the plan, to be executed on a node. It is derived from a `GraphAction` in the
+ * scheduler's action graph.
+ */
 export interface PlannedAction {
   readonly id: PlannedActionId;
   readonly kind: DispatchedActionName;

@@ -19,8 +19,8 @@ export interface FirewalldHostIo {
 const OUTPUT_BYTES = 512 * 1024;
 
 /**
- * Runs firewall-cmd. The time limit keeps a hung firewalld from failing the `hb check` that
- * precedes an upgrade.
+ * Runs firewall-cmd with a time limit. Without the limit, a hung firewalld could make `hb check`
+ * fail, and that check runs before an upgrade.
  */
 export async function runFirewallCmd(
   host: FirewalldHostIo,

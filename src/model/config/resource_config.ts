@@ -56,7 +56,9 @@ const MONITOR_CONFIG = v.object({
    * unpromoted role.
    */
   role: addedLater(OPERATION_PROMOTION_ROLE_SCHEMA),
-  /** If absent, the resource's monitor timeout or its default applies. */
+  /**
+   * The timeout of this monitor. If it is absent, the resource's general monitor timeout applies.
+   */
   timeout: v.optional(duration),
   onFail: v.optional(ON_FAIL),
   /** The delay between the resource's start and the first monitor. */
@@ -83,8 +85,8 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
    */
   timeouts: byAction(duration),
   /**
-   * The `on_fail` policy for each action, from the resource or from [defaults.operation]. The
-   * `monitor` entry applies to the default monitor, which has depth 0 and no role.
+   * The `on_fail` policy for each action, as set on the resource or in [defaults.operation]. The
+   * `monitor` entry applies only to the default monitor (depth 0, no role).
    */
   onFail: v.optional(byAction(ON_FAIL), {}),
   /**

@@ -27,7 +27,8 @@ export type ResourceStopEvidence =
 export interface AbsentNodeStopEvidence {
   readonly evidence: ResourceStopEvidence;
   /**
-   * The resources and clone instances that may still be running on the node, despite the evidence.
+   * The resources and clone instances that `evidence` does not cover. They may still be running on
+   * the node.
    */
   readonly except: readonly ResourceId[];
 }

@@ -20,8 +20,8 @@ export const localNodeOf = (snapshot: ClusterStatusSnapshot): NodeView | undefin
   snapshot.nodes.find(({ name }) => name === snapshot.node);
 
 /**
- * Whether the node is the local node or is sending heartbeats. A peer that has never sent a
- * heartbeat is not up, even while initdead has not passed.
+ * True for the local node, and for a peer whose heartbeats are arriving. False for a peer that has
+ * never sent a heartbeat, even during the startup grace period (`initdead`).
  */
 export const isNodeUp = ({ standing, because }: NodeView): boolean =>
   standing !== "offline" && (because === "heard" || because === "self");
@@ -100,8 +100,8 @@ export const promotedNodesOf = (
   nodesOf(activeResourceStatesOf(unit, snapshot).filter(({ promoted }) => promoted));
 
 /**
- * Splits a unit's resources into one list per clone instance. Only a globally unique clone gives
- * more than one list.
+ * For a globally unique clone, groups its resources into one list per instance. For any other
+ * clone, group or resource, returns a single list.
  */
 export function resourcesByCloneInstance(
   { clone, resources }: UnitView,
@@ -115,7 +115,10 @@ export function resourcesByCloneInstance(
   return [...numbers.values()];
 }
 
-/** Whether the unit, or one of its instances, is fully active on the node. */
+/**
+ * True if all resources of the group, standalone resource or one clone instance are started on the
+ * node. A promotable clone must also be promoted there.
+ */
 export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
   resourcesByCloneInstance(unit).some((resources) =>
     isUnitFullyActiveOnNode(resourceReportsOnNode(resources, node), unit.clone?.promotable === true)
@@ -146,7 +149,10 @@ export const firstActiveNodeOf = (
   snapshot: ClusterStatusSnapshot,
 ): NodeName | null => activeNodesOf(unit, snapshot)[0] ?? null;
 
-/** Returns the units that are running or promoted on more nodes than allowed (split brain). */
+/**
+ * Returns the resources, groups and clones that run or are promoted on more nodes than allowed
+ * (split brain).
+ */
 export function splitBrainUnits(
   snapshot: ClusterStatusSnapshot,
 ): readonly { readonly unit: UnitView; readonly holders: readonly NodeName[] }[] {

@@ -24,14 +24,14 @@ import { type DependencyGraph, dependencyGraphOf } from "./dependencies.ts";
 import { Violation } from "./violation.ts";
 
 /**
- * The time that the cluster may take to react to a fault or command, in deadtimes, in addition to
- * `initdead` and `failure_timeout`.
+ * The cluster gets this many deadtimes to react to a fault or command. `initdead` and
+ * `failure_timeout` are added to that time.
  */
 const REACTION = 6;
 
 /**
- * The maximum fraction of lost or late datagrams at which this checker is enabled. On a worse
- * network, a lease can expire at any time, so any stop may be justified.
+ * This check is disabled if a larger fraction of datagrams is lost or late. On such a network, a
+ * lease can expire at any time, so no resource stop can be called an error.
  */
 const MAX_LOSS = 0.055;
 
@@ -50,7 +50,7 @@ export class HarmChecker {
   readonly #missed = new Set<NodeName>();
   /** Nodes that were asked to shut down cleanly and have not started again. */
   readonly #leaving = new Set<NodeName>();
-  /** For each node, the time at which its daemon is back from its most recent quick restart. */
+  /** For each node, the time at which the latest quick restart of its daemon ends. */
   readonly #restartEnds = new Map<NodeName, number>();
   /**
    * The resources that have failed so far. A later `hb cleanup` or retry may start their recovery,

@@ -9,11 +9,11 @@ import type { SimulatedSite } from "./site.ts";
 import type { SequenceStep } from "./steps.ts";
 
 /**
- * The roles by which a fault or command selects its target node:
- * - `active`: the running node that has the database, or else the first running node.
- * - `peer`: another running node, preferably the witness.
- * - `successor`: another connected node that may run the database.
- * - `behind`: an absent node, which misses the next changes, or else the peer.
+ * Identifies the node that a fault or command targets:
+ * - `active`: the online node that runs the database, or else the first online node.
+ * - `peer`: another online node, preferably the witness.
+ * - `successor`: another reachable node that may run the database.
+ * - `behind`: an absent node, which will miss the next changes. If there is none, it is `peer`.
  */
 type Role = "active" | "peer" | "successor" | "behind";
 

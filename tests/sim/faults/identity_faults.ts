@@ -43,8 +43,8 @@ export function scheduleRollback(cluster: SimulatedCluster, name: NodeName, wait
     host.powered = true;
     host.imposedBootId = boot;
     host.runtime.lease = lease;
-    // Do not roll back the generation counter. A real host takes its next generation from the wall
-    // clock, so it still gets a higher one after a rollback.
+    // Restore the saved state, but keep the current generation counter. A real host derives its
+    // generation from the wall clock, so the number still increases after a rollback.
     host.runtime.saved = runtimeSaved;
     host.disk.saved = saved;
     host.disk.config = config;

@@ -1,6 +1,6 @@
 /**
- * Generates runs in which groups stop halfway and must start again: short network partitions and
- * cleanups.
+ * Generates simulation runs in which a partly stopped group must start again. The runs use short
+ * network partitions, and start failures followed by `hb cleanup`.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, unitsOf } from "../../../src/model/mod.ts";

@@ -1,6 +1,6 @@
 /**
- * Tests a wrong firewall rule on one of two nodes, by checking which node serves the client and
- * which has the virtual IP.
+ * Tests a two-node cluster in which a wrong firewall rule drops incoming packets on one node. The
+ * tests check which node has the virtual IP and serves the client.
  */
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";

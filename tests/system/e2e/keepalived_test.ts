@@ -1,8 +1,9 @@
 /**
- * Converts the keepalived.conf of two hosts and runs the result. hb must place the address as
- * keepalived does for priorities, a weighted check and the loss of a host.
+ * Converts the keepalived.conf files of two hosts, and runs hb with the result. hb must put the
+ * virtual IP on the same node as keepalived would. The tests cover priorities, a weighted health
+ * check and a host failure.
  *
- * `advert_int 1` gives a deadtime of 4 s, and the check runs every second.
+ * `advert_int 1` converts to a deadtime of 4 s. The health check runs every second.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type DemoLab, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -138,8 +139,8 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   // everything else on the machine.
   assertLess(probe.longestGap(began), TIMING_SLACK);
   const changed = labNow();
-  // SIGKILL leaves the address in place. The backup is killed first, because it would otherwise
-  // take over.
+  // Kill keepalived with SIGKILL, so that it cannot remove the virtual IP. Kill the backup first,
+  // so that it does not take over when the master dies.
   for (const node of lab.nodes.toReversed()) {
     assertLess(1, node.killAll("keepalived"), "keepalived did not run");
   }

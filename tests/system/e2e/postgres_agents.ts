@@ -36,7 +36,8 @@ scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, a
       sed -i '1i host replication all ${SERVICE_ADDRESS}/32 reject' pg_hba.conf`,
     );
   }
-  // PAF requires standbys that were shut down cleanly.
+  // Start and stop each standby once. The PAF agent (PostgreSQL Automatic Failover) requires that
+  // standbys were shut down cleanly.
   for (const node of lab.nodes.slice(1)) {
     const control =
       `runuser -u postgres -- ${POSTGRES_BIN_DIRECTORY}/pg_ctl -D ${POSTGRES_DATA_DIRECTORY} -l ${POSTGRES_HOME}/first.log -w`;

@@ -88,8 +88,8 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
     task: "monitor",
     optional: false,
   });
-  // Unmanaged resources are probed too, although `findOrCreateResourceAction` makes their actions
-  // optional.
+  // Make the probe mandatory, because unmanaged resources must be probed too.
+  // `findOrCreateResourceAction` marks all their actions as optional.
   probe.optional = false;
   orderAfterUnfencing(working, primitive, node, probe, ORDERING_FLAGS.optional);
   if (!primitive.runningOn.includes(node)) probe.expects = OCF_EXIT_STATUS.notRunning;
@@ -113,9 +113,8 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
 }
 
 /**
- * Whether the `resource-discovery` option of location constraints allows a probe on the node. The
- * value `never` forbids the probe. The value `exclusive` allows probes only on the nodes that have
- * that value.
+ * True if the `resource-discovery` option of the location constraints allows a probe on the node.
+ * `never` forbids probes on a node. If any node has `exclusive`, only such nodes are probed.
  */
 function isToBeDiscovered(primitive: Primitive, node: SchedulerNode): boolean {
   const own = resourceDiscoveryOf(primitive);

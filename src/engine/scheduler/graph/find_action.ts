@@ -74,7 +74,10 @@ const MEMBER_TASKS: Readonly<Record<string, string>> = {
 export const completionPseudoTaskOf = (task: string): string | null =>
   getOwnProperty(COMPLETION_TASKS, task) ?? (Object.hasOwn(MEMBER_TASKS, task) ? task : null);
 
-/** The member task that corresponds to a group's or clone's task, such as `start` for `running`. */
+/**
+ * Converts a task of a group or clone to the matching task of its members. For example, the pseudo
+ * task `running` (all members have started) becomes `start`.
+ */
 export const memberTaskOfCollectiveTask = (task: string): string =>
   getOwnProperty(MEMBER_TASKS, task) ?? task;
 

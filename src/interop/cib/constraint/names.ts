@@ -28,8 +28,8 @@ export class ConstraintResourceIdResolver {
     for (const [id, { clone }] of primitives) {
       if (clone === null) continue;
       this.#cloned.add(id);
-      // Pacemaker lets a constraint name the primitive inside a clone only if that primitive
-      // appears in a node's operation history.
+      // A constraint may name the primitive inside an anonymous clone, and then applies to the
+      // clone. Pacemaker allows this only if the primitive appears in a node's operation history.
       if (!clone.unique && recorded.has(id)) this.#known.set(id, clone.id);
     }
     for (const id of recorded) {

@@ -17,8 +17,8 @@ export interface IpaddrArgument {
   readonly prefix: number | null;
   readonly interface: string | null;
   /**
-   * An error message if Heartbeat would interpret the IPaddr argument differently from what the
-   * administrator must have meant. Otherwise null.
+   * An error message if the IPaddr argument contains a likely mistake, which Heartbeat would not
+   * interpret as the administrator intended. Otherwise null.
    */
   readonly mistake: string | null;
   /**

@@ -166,7 +166,10 @@ function readFile(task: ConfigConversionContext, file: ConverterInputFile): CibS
   return { file: name, cib, textOf: xmlTextOf };
 }
 
-/** Quotes an element: `name="value"` for a pair, otherwise its start tag. */
+/**
+ * Returns a short text that identifies an XML element in messages: `name="value"` for an `nvpair`,
+ * or the start tag for any other element.
+ */
 function xmlTextOf({ name, attributes }: XmlElement): string {
   const { name: key = "", value } = attributes;
   if (name === "nvpair" && value !== undefined) return `${key}="${redactParamValue(key, value)}"`;

@@ -28,8 +28,8 @@ export function convertLocationRule(
 }
 
 /**
- * Simplifies a rule: unwraps single-child rules, and turns open date ranges into `lt` or `gt`. Null
- * if cluster.toml cannot express it.
+ * Simplifies a rule, or returns null if cluster.toml cannot express it. A rule with a single child
+ * is replaced by that child. A date range with only one bound becomes `lt` or `gt`.
  */
 function simplify(rule: Rule, nodes: readonly PacemakerNode[]): Rule | null {
   switch (rule.kind) {

@@ -1,7 +1,7 @@
 /**
- * The resource groups that a node owns, as a bit mask that mirrors the `rsc_hold` field of
- * Heartbeat's messages. `OWNS_GROUPS_PREFERRING_SELF` are the groups that prefer that node, and
- * `OWNS_GROUPS_PREFERRING_PEER` those that prefer its peer.
+ * A bit mask of the resource groups that a node owns. It corresponds to the `rsc_hold` field in
+ * Heartbeat's messages. One bit stands for all groups that prefer this node, and the other for all
+ * groups that prefer its peer.
  */
 export type ResourceGroupOwnershipMask = number;
 
@@ -25,8 +25,8 @@ export function parseResourceGroupOwnership(
 }
 
 /**
- * Converts an ownership mask to the other node's point of view: one node's local groups are its
- * peer's foreign groups.
+ * Converts a mask of owned resource groups to the peer's point of view, by swapping its two bits.
+ * The groups that prefer this node are, for the peer, the groups that prefer the other node.
  */
 export const ownershipMaskFromOtherNodesView = (
   held: ResourceGroupOwnershipMask,

@@ -11,8 +11,8 @@ export type HeartbeatAuthkeysEntry =
   | { readonly method: "md5" | "sha1"; readonly secret: string };
 
 /**
- * The parsed authkeys file: its keys by key number, and in `signs` the number of the key that signs
- * outgoing messages.
+ * The parsed authkeys file. `keys` maps each key number to its key. `signs` is the number of the
+ * key that signs outgoing messages.
  */
 export interface ParsedAuthkeysFile {
   readonly signs: number;

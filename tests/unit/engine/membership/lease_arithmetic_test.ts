@@ -34,8 +34,8 @@ type TakeoverRule = (
 const actualRule: TakeoverRule = (one, name) => one.isLeaseExpired(name);
 
 /**
- * A deliberately unsafe takeover rule. A node may be taken over once no member's latest heartbeat
- * lists it as alive. The rule ignores how old those heartbeats are.
+ * A deliberately unsafe rule for taking over a node's resources. It allows the takeover once no
+ * peer's latest heartbeat lists that node as alive. It ignores how old those heartbeats are.
  */
 const unsafeRule: TakeoverRule = (_, name, of) =>
   of.off(name) && !of.names.some((other) => {
@@ -61,8 +61,8 @@ interface Phase {
   readonly sleeper: number;
   readonly sleeps: number;
   /**
-   * The fault that is injected into the node `sleeper`: a suspend ("stands"), a crash ("killed") or
-   * a clean shutdown ("leaves"). The node returns afterwards.
+   * How the node with index `sleeper` goes down for a while: it is suspended ("stands"), crashes
+   * ("killed") or shuts down cleanly ("leaves").
    */
   readonly how: "stands" | "killed" | "leaves";
   readonly lend: number;
@@ -116,7 +116,8 @@ const happen: Record<
 function firstFault(drawn: World, rule: TakeoverRule, leasePart?: number): string | null {
   const { votes, arbiter, phases, ...shape } = drawn;
   const config = configWithVotes(votes, arbiter);
-  // The survivor of two nodes takes over without a majority, so the property does not apply.
+  // Skip two-node clusters. Their surviving node takes over without a majority, so hb cannot
+  // guarantee a safe takeover.
   if (isTwoNodeCluster(config)) return null;
   const cluster = new SkewedCluster({
     ...shape,

@@ -147,8 +147,8 @@ Deno.test("a node keeps working if it receives malformed messages that have a va
         const bytes = forged(rig, from, 1_000_000 + at * 10, serializeAs(from, body));
         rig.sendInput(to, { kind: "datagram", link: TEST_LINK, bytes });
         rig.run(5);
-        // A signed message can legitimately get the node fenced. A crash would throw and fail the
-        // test.
+        // Stop here if the daemon is gone, because a forged message can legitimately get the node
+        // fenced. This hides no crash: a crash throws and fails the test.
         if (!rig.daemons.has(to)) return;
       }
       sent += bodies.length;

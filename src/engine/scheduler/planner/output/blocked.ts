@@ -66,8 +66,9 @@ export function findBlockedUnits(
       ...noEligibleNode(working, unit, placement, input, lacking, isChanging),
     ];
     const lasting = all.find(({ passing }) => !passing) ?? all[0];
-    // If no other reason was found, look for an action that cannot run. Skip this if an
-    // administrator is the cause, by having stopped a dependency or unmanaged a resource.
+    // If no reason was found above, check whether the start or promotion waits for an action that
+    // cannot run. Skip this check if an administrator has stopped a dependency or made the resource
+    // unmanaged.
     const isWanted = lacking(unit.name) !== null || instances.some(({ managed }) => !managed);
     const chosen = lasting ?? (isWanted ? null : notRunnable(unit, instances, isChanging));
     return chosen === null ? [] : [{ unit: unit.name, ...chosen }];
@@ -233,8 +234,8 @@ function noEligibleNode(
   const objections = candidates.flatMap(({ against }) =>
     against === null ? [] : reasonWithNextRetryTime(against, working, input)
   );
-  // A constraint may block the resource only temporarily. The resource that it is colocated with
-  // may still be starting or being promoted.
+  // While the cluster is still changing, treat a blocking constraint as temporary. For example, a
+  // colocation may be waiting for another resource to start or be promoted.
   const passing = isChanging && objections.some(({ kind }) => kind === "constraint");
   return [{ reason: { kind: "nowhere", what: unplaced.baseId, objections }, passing }];
 }
@@ -245,11 +246,13 @@ const withoutQuorum = (policy: NoQuorumPolicy): BlockedActionReason => ({
 });
 
 /**
- * Returns the reason why a resource, group or clone is blocked, if its start or promotion depends
- * on an action that cannot run. A clone's start is blocked only if no instance is or will be
- * started. The same rule applies to its promotion.
+ * Checks whether a start or promotion is waiting for an action that cannot run. If so, returns that
+ * as the reason why the resource, group or clone is blocked.
  *
- * @param passing true if the obstacle may be temporary.
+ * A clone counts as blocked only if none of its instances has, or will get, the role in question
+ * (started or promoted).
+ *
+ * @param passing true if the cause may be temporary.
  */
 function notRunnable(
   { clone }: Unit,
