@@ -49,8 +49,8 @@ export function buildConfigKeyReference(): readonly ConfigTableDocumentation[] {
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
       const { is } = field.read.form ?? {};
-      // Skip nested tables, because each gets its own section in the reference. List all other
-      // keys, including those whose valid values have no description.
+      // Skip a nested table, because it gets its own section in the reference. Any other key is
+      // listed, even if the schema does not describe its valid values.
       if (is === undefined && field.read.form?.keys !== undefined) return [];
       const like = first.get(field) ?? null;
       if (like === null) first.set(field, header);

@@ -31,8 +31,8 @@ export function buildStonithPluginCall(
   }
   const common = fenceAgentEnv(host);
   const env = {
-    // external/sbd fails if it cannot read Pacemaker's stonith-timeout, so bypass that test.
-    // sbd_check.ts checks hb's timeout instead.
+    // The external/sbd plugin fails if it cannot read Pacemaker's stonith-timeout. `timeout_bypass`
+    // disables that check, and sbd_check.ts checks hb's fencing timeout instead.
     ...name === "external/sbd" && { timeout_bypass: "yes" },
     ...device.params,
     ...LOGGING,

@@ -48,8 +48,9 @@ export class LinkManager {
   }
 
   /**
-   * Opens these links, and closes all others. An unchanged link stays open. The state of each new
-   * link is reported before this returns.
+   * Opens the given links that this node is attached to, and closes all others. A link with an
+   * unchanged configuration stays open. The state of each new link is reported before this method
+   * returns.
    */
   configure(links: readonly LinkConfig[], self: NodeName): void {
     const before = this.#links;

@@ -25,8 +25,8 @@ export class DownNodeRecordsValidityFile {
   }
 
   /**
-   * Returns the saved state without its records of safely stopped nodes if they may be outdated.
-   * They are up to date only while the file `entries-valid` exists.
+   * Removes possibly outdated records from the saved state: those that show which nodes were shut
+   * down or fenced. The records are kept only if the file `entries-valid` exists.
    */
   screen(state: SavedState | null): SavedState | null {
     const isValid = state?.nodes === undefined || statOrNull(`${this.directory}/${NAME}`) !== null;

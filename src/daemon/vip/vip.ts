@@ -116,8 +116,8 @@ const refreshOf = ({ resource, vip }: ActionContext): GratuitousArpRepeatSetting
 });
 
 /**
- * Updates address tracking, gratuitous ARP and virtual IP repairs. Call it whenever the network
- * interfaces may have changed.
+ * Passes the current network interfaces to the components that track addresses, send gratuitous ARP
+ * and restore missing virtual IPs. Call it whenever the interfaces may have changed.
  */
 export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): void {
   hostAddressTracker.observe(interfaces);
@@ -262,8 +262,9 @@ async function runOne(
 }
 
 /**
- * Reads the network interfaces. If an IPv6 virtual IP is missing from the cached data, it asks the
- * kernel again, because the kernel does not announce every added IPv6 address.
+ * Returns the cached network interfaces. If they lack this IPv6 virtual IP, it queries the kernel
+ * again first. The cache can be outdated, because the kernel does not send a notification for every
+ * new IPv6 address.
  */
 function readInterfacesFor(vip: VipParams): Result<NetworkInterfaces, SystemError> {
   const interfaces = readNetworkInterfaces();
@@ -365,8 +366,8 @@ async function start(context: ActionContext): Promise<RawAgentRunResult> {
 }
 
 /**
- * Handles a start while the network interface is not ready. The start succeeds, and the daemon adds
- * the address later. If this code runs outside the daemon, the start fails instead.
+ * Handles the start of a virtual IP whose network interface is not ready. In the daemon, the start
+ * succeeds and the address is added later. Outside the daemon, the start fails.
  */
 function deferStart(
   { resource, vip, address: { name, place } }: ActionContext,
@@ -485,8 +486,8 @@ function setSourceAddress(
 }
 
 /**
- * Retries a change with `ip`, which may be permitted where netlink is denied to this process.
- * Returns null on success, or the error.
+ * Adds or removes the address with the `ip` command if the kernel denied hb's netlink request. `ip`
+ * may have permissions that this process lacks. Returns an error message, or null on success.
  */
 async function retryWithIpCommand(
   refusal: SystemError,

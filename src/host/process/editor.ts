@@ -39,8 +39,8 @@ export async function createEditableTempFile(
 }
 
 /**
- * Runs the editor with SIGINT ignored by hb and by the wrapping shell, because Ctrl-C is a command
- * in some editors.
+ * Runs the editor. Meanwhile, hb and the shell that launches the editor ignore SIGINT, because some
+ * editors use Ctrl-C as a command.
  */
 async function runEditor(editor: string, path: string): Promise<number> {
   const ignore = (): void => {};

@@ -133,11 +133,11 @@ const PREAMBLE = "umask 022; cd /; read -r score </proc/self/oom_score_adj; " +
   "case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac; unset score; ";
 
 /**
- * A shell script that executes the first of several candidate paths that exists. Searching in the
- * daemon would block its main thread on the disk.
+ * A shell script that takes several candidate paths and executes the first one that exists. The
+ * search runs in the shell because disk access would block the daemon's main thread.
  *
- * The script kills itself with SIGUSR2 if the program is missing or the exec fails. After a failed
- * exec, bash continues only with execfail, whereas dash runs the trap.
+ * If the program is missing or the exec fails, the script's EXIT trap kills the shell with SIGUSR2.
+ * dash runs that trap after a failed exec, but bash needs the option `execfail` to do so.
  */
 const WRAPPER = `${PREAMBLE}program=
 while [ "$1" != -- ]; do

@@ -37,7 +37,8 @@ export interface ClusterConfig {
    */
   readonly failbackDelay: Millis | null;
   /**
-   * If true, a resource that no node can run because of earlier failures is retried with back-off.
+   * If true, hb retries a resource, with back-off, when its failures have excluded it from every
+   * node.
    */
   readonly retryFailed: boolean;
   /** The path of the file with the shared cluster keys. */

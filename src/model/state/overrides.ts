@@ -27,11 +27,11 @@ export const NO_RUNTIME_RESOURCE_OVERRIDES: RuntimeResourceOverrides = {
 };
 
 /**
- * Returns a resource's meta attributes with the runtime settings applied, such as those from `hb
- * stop`. If its group or clone is stopped or unmanaged, so is the resource, regardless of its own
- * settings.
+ * Returns a resource's meta attributes after applying runtime settings, such as those of `hb stop`.
+ * If the resource's group or clone is stopped or unmanaged, that overrides the resource's own
+ * setting.
  *
- * @param names the name of the resource, followed by those of its group and clone, innermost first.
+ * @param names the names of the resource, its group and its clone, in that order.
  */
 export function applyRuntimeMetaOverrides(
   meta: ResourceMetaAttributes,

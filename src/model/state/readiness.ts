@@ -30,8 +30,8 @@ export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
    */
   request: WHOLE_NUMBER_SCHEMA,
   /**
-   * Shows which requests to recheck readiness this result covers. It maps each node to the last
-   * `request` counter received from it before the check began.
+   * For each node, the last value of its `request` counter that had arrived when this check began.
+   * A node that requested a new check can thus see whether this result answers its request.
    */
   answered: nameKeyedRecordSchema(
     v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),

@@ -38,8 +38,8 @@ export interface SimulatedDisk {
 
 export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
   if (disk.writeError === null) [disk.before, disk.saved] = [disk.saved, state];
-  // The write has failed, but the daemon can still invalidate its saved data about the other nodes.
-  // A real daemon does that by deleting a file, which works even on a full disk.
+  // Even if the write fails, the daemon can invalidate its saved data about the other nodes. A real
+  // daemon does so by deleting a file, which works on a full disk.
   else if (disk.saved !== null) disk.saved = { ...disk.saved, nodes: {} };
 }
 

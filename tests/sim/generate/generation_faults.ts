@@ -33,8 +33,8 @@ const GUARDS: readonly (readonly [nodes: number, lines: readonly string[]])[] = 
 ];
 
 /**
- * The cluster configurations that have three nodes. Some simulator workloads use only these,
- * because they need a third node that reaches both sides of a partition.
+ * The three-node cluster configurations. Some fault scenarios use only these, because they need a
+ * witness, or a third node that can reach both sides of a partition.
  */
 const THREE = GUARDS.slice(0, 2);
 

@@ -72,7 +72,10 @@ async function addServices(guest: Guest): Promise<void> {
   await guest.write("/etc/systemd/system/backup.service", "[Service]\nExecStart=sleep infinity\n");
 }
 
-/** Waits until exactly one node serves each site, and until both starts have completed. */
+/**
+ * Waits until each of the two web sites is served by exactly one node, and `hb status` shows both
+ * as started.
+ */
 async function awaitSites(guests: readonly [Guest, ...Guest[]]): Promise<void> {
   for (const port of Object.values(PORTS)) {
     const urls = guests.map(({ name }) => `http://${name}:${port}/`).join(" ");

@@ -27,7 +27,7 @@ interface Schedule {
   readonly backoff: RetryBackoff;
   /**
    * Two delays, both measured from the last failure. After `due`, hb may retry the resource on this
-   * node. After `overdue`, hb may do so even if it must move running services.
+   * node. After `overdue`, hb may retry it even if that requires moving running services.
    */
   readonly due: Millis;
   readonly overdue: Millis;

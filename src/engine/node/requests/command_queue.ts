@@ -261,9 +261,9 @@ export class CommandQueue {
   }
 
   /**
-   * True if too few nodes are reachable to form a quorum. A command then fails immediately, instead
-   * of waiting for the partition to heal. False during a DC election or the daemon's startup, for
-   * which a command does wait.
+   * Returns true if too few nodes are reachable to form a quorum. A command then fails immediately
+   * instead of waiting for the partition to heal. Returns false during a DC election or daemon
+   * startup, so that the command waits.
    */
   #lacksQuorum(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;

@@ -124,9 +124,8 @@ function gaining(role: ResourceRole | null): readonly string[] {
 }
 
 /**
- * Whether the location preferences of a colocation's dependent resource affect where its primary
- * resource runs. They always do if the colocation's `influence` is true. If it is false, they do
- * only while the primary is not running.
+ * Returns true if the dependent resource's location preferences affect where the primary resource
+ * runs. That is the case if the colocation has `influence` set, or if the primary is not running.
  *
  * For a clone, pass the instance as `primary`. Source: pcmk__colocation_has_influence.
  */

@@ -89,8 +89,8 @@ function belongsToPlan(action: GraphAction): boolean {
 const PASSIVE = ORDERING_FLAGS.optional | ORDERING_FLAGS.showsFirst | ORDERING_FLAGS.showsThen;
 
 /**
- * Whether `action` must wait for the predecessor that `edge` comes from. As a side effect, it
- * disables the edge if that is a utilization or anti-colocation ordering that does not apply.
+ * Returns true if `action` must wait for the action at the other end of `edge`. Side effect:
+ * disables the edge if it is a utilization or anti-colocation ordering that does not apply.
  */
 function isAwaited(action: GraphAction, edge: IncomingEdge): boolean {
   const { action: input, type } = edge;

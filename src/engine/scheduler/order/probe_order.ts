@@ -37,9 +37,9 @@ const isUndoing = ({ task, pseudo, resource }: GraphAction): boolean =>
   (task === "stop" || task === "demote") && !pseudo && resource?.kind === "primitive";
 
 /**
- * Orders the probes of `resource` before the stops of the resources that depend on it. Starting
- * `resource` may restart those dependents, but a probe may show that it is already running. Source:
- * add_restart_orderings_for_probe.
+ * Makes the stops of dependent resources wait for the probes of `resource`. A start of `resource`
+ * may restart its dependents. That restart is unnecessary if a probe finds `resource` already
+ * running. Source: add_restart_orderings_for_probe.
  */
 function orderBeforeRestarts(
   working: WorkingSet,
@@ -120,8 +120,8 @@ function followers(
 }
 
 /**
- * If an action is ordered after a resource's stop, orders it after that resource's probes too. A
- * probe may show that the stop is needed. Source: add_probe_orderings_for_stops.
+ * Makes an action that waits for a resource's stop also wait for that resource's probes. The probes
+ * determine whether the stop is needed. Source: add_probe_orderings_for_stops.
  */
 function orderBeforeFollowers(
   ordering: ActionOrdering,

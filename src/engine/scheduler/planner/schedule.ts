@@ -45,7 +45,7 @@ import { runSchedulerAvoidingUnreadyNodes } from "./rules/unready_nodes.ts";
 export const computePlan = (input: ScheduleInput): TransitionPlan =>
   runGeneratorToCompletion(computePlanInStages(input));
 
-/** Like `schedule`, but yields between stages, so that the caller can send heartbeats. */
+/** Like `computePlan`, but yields between stages, so that the caller can send heartbeats. */
 export function* computePlanInStages(input: ScheduleInput): Generator<void, TransitionPlan> {
   const { schedulerInput: _, ...transition } = yield* computeSafetyCheckedPlan(input);
   return transition;
@@ -79,8 +79,8 @@ function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   const lasting = staying.length === 0 ? input : { ...input, targets: staying };
   let plan = staying.length === 0 ? first : yield* planInStages(lasting);
   let shortLived: readonly BlockedResourceAction[] = [];
-  // Repeat until no start remains that a later plan would undo. After the start of one clone
-  // instance is removed, the new plan may start another instance instead.
+  // Remove the starts that a later plan would undo, and plan again until none remain. One pass is
+  // not enough, because the new plan may start another clone instance instead of the removed one.
   for (;;) {
     const found = yield* findStartsUndoneByLaterPlans(plan, input, planInStages);
     const more = found.filter((one) => !shortLived.some((known) => isSameAction(one, known)));
@@ -157,10 +157,10 @@ const busyIn = ({ nodes }: ScheduleInput): PendingOperationWaitPredicate => (id,
 };
 
 /**
- * Extends the list of blocked units with those that a colocation keeps from starting. Such a block
- * is temporary in two cases:
- * - the other unit of the colocation is itself blocked temporarily;
- * - the other unit is not blocked, and the plan has actions for it.
+ * Adds to `blocked` the resources, groups and clones that cannot start because of a colocation.
+ * Such a block counts as temporary in two cases:
+ * - The colocation's other resource is itself blocked temporarily.
+ * - The other resource is not blocked, and the plan has actions for it.
  */
 const withColocationBlocks = (
   blocked: readonly BlockedUnit[],
@@ -200,8 +200,9 @@ function withoutChanges(plan: TransitionPlan, input: ScheduleInput): TransitionP
   return {
     ...plan,
     actions: plan.actions.filter(({ kind, after }) => kind === "announce" && after.length === 0),
-    // List the reason "planning is paused by a loop" first, because only the first reason of each
-    // blocked unit is kept. The other reasons may mislead: they assume that the plan's actions run.
+    // Only the first reason is kept for each blocked resource, so list the planning loop
+    // (`staying`) first. The other reasons could mislead, because they assume that the plan's
+    // actions run.
     blocked: onePerUnit([...staying, ...plan.blocked.map(asPermanentBlock)]),
   };
 }

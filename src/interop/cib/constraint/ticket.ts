@@ -1,5 +1,6 @@
 /**
- * Reads `rsc_ticket` elements, each as one constraint per resource, and the state of the tickets.
+ * Reads the CIB's ticket constraints (`rsc_ticket`) and ticket states. An element that names
+ * several resources yields one constraint for each.
  */
 import {
   parsesAsBooleanTrue,

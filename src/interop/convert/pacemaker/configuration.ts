@@ -18,7 +18,7 @@ import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement, StatementConversionDiagnostic } from "../statement.ts";
 import type { ConfigConversionContext } from "../task.ts";
 
-/** The `nvpair` that takes precedence among all sets that define its name. */
+/** The `nvpair` that takes effect when several attribute sets define the same name. */
 export interface EffectiveNvPair {
   readonly name: string;
   readonly value: string;
@@ -109,9 +109,8 @@ export class CibConversionTracker {
   }
 
   /**
-   * Sets a key in the generated cluster.toml. The key's comment quotes the CIB settings (`sources`)
-   * that it was converted from. A setting is not quoted if another quote from the same input line
-   * already contains it.
+   * Sets a key in the generated cluster.toml, with a comment that quotes the CIB settings it came
+   * from (`sources`). Omits a quote that is part of another quote from the same input line.
    */
   setBy(
     table: ConvertedTomlTableBuilder,
@@ -250,7 +249,8 @@ export class CibConversionTracker {
 }
 
 /**
- * Orders elements by source position, which is more useful to readers than the order of precedence.
+ * Sorts XML elements by their position in the input file. Users find that order easier to follow
+ * than the order of precedence.
  */
 const inFile = ({ at: one }: XmlElement, { at: other }: XmlElement): number =>
   one === undefined || other === undefined ? 0 : one.line - other.line || one.column - other.column;

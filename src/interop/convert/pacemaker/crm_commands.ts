@@ -361,8 +361,8 @@ function levels(words: CrmWordCursor): readonly XmlElement[] {
 }
 
 /**
- * Parses the `xml` command, which can define any element. Leading newlines keep the line numbers of
- * the file.
+ * Parses crm's `xml` command, which can define any CIB element. The XML is padded with leading
+ * newlines, so that the parser's line numbers match those of the input file.
  */
 function xml(source: string, line: number): XmlElement {
   const read = parseCibXml("\n".repeat(line - 1) + source.slice(source.indexOf("<")));

@@ -59,8 +59,8 @@ export class Heartbeat3LegacyFailbackProtocol implements GroupOwnershipProtocol 
   }
 
   /**
-   * The resource groups that the peer runs. Heartbeat's legacy protocol does not announce them, so
-   * an active peer is assumed to run every group that this node does not.
+   * The resource groups that the peer runs. Heartbeat's legacy protocol does not report them. If
+   * the peer is active, hb assumes that it runs all groups except those of this node.
    */
   get theirs(): ResourceGroupOwnershipMask {
     if (!this.host.isPartnerActive()) return OWNS_NO_RESOURCE_GROUPS;

@@ -64,8 +64,8 @@ export function formatCrmMonText(view: CrmMonView, options: MonTextOptions): rea
   const isFullHistory = options.sections.has("fencing-succeeded");
   const fenceList = (title: string, isListed: (attempt: FenceAttempt) => boolean): Block =>
     titled(title, fenceHistory.filter(isListed).map((one) => fenceLine(one, options)));
-  // Pacemaker shows a fencing failure until the history is cleaned up. hb shows it only while it is
-  // unresolved.
+  // Pacemaker shows a failed fencing action until an administrator clears the history. hb hides it
+  // as soon as the failure is resolved.
   const unresolved = unresolvedFenceFailures(snapshot);
   const blocks = [
     summary(view, options),

@@ -9,10 +9,14 @@ import type {
 } from "../../../../src/engine/arbiter/mod.ts";
 import type { Millis } from "../../../../src/model/mod.ts";
 
-/** Planted bugs in the store, which the simulation must detect. */
+/**
+ * Bugs that a test can deliberately enable in the simulated etcd store, to prove that the
+ * simulation detects them.
+ */
 export type StoreFault =
   /**
-   * The bug in which the store reports the vote as released although its lease has merely expired.
+   * The store wrongly reports that a node released the arbiter's vote, when the node's etcd lease
+   * has only expired.
    */
   | "endsAreReleases"
   /** A release succeeds even if its revision is outdated. */

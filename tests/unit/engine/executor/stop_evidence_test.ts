@@ -1,4 +1,7 @@
-/** An agent that could not check its service provides no evidence that the service has stopped. */
+/**
+ * Tests when a resource counts as stopped if its agent could not check the service. Such a result
+ * does not prove that the service has stopped.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { INFINITY } from "../../../../src/model/mod.ts";

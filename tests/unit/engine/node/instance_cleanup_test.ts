@@ -1,6 +1,6 @@
 /**
- * Tests the cleanup of a unique clone. The command names the resource, but a node records each of
- * its instances separately.
+ * Tests `hb cleanup` on a globally unique clone. The command takes the resource's name, but must
+ * clear the failures that a node records separately for each instance.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";

@@ -53,7 +53,8 @@ for (const [name, setup] of Object.entries(SETUPS)) {
   for (const end of ["shutdown", "power loss"] as const) {
     Deno.test(`after its peer's ${end}, a node keeps its resources when its own daemon restarts repeatedly (with ${name})`, () => {
       const rig = survivor(setup, end);
-      // The second restart is within initdead of the first.
+      // The first pause is short, so that the second restart happens before `initdead` (the startup
+      // wait for the peer) has passed.
       for (const pause of [3000, 20_000, 20_000]) {
         restart(rig, 500);
         rig.run(pause);

@@ -1,4 +1,7 @@
-/** Pacemaker's tools as agents call them; expected answers are those of Pacemaker 2.1.5. */
+/**
+ * Tests hb's imitations of the Pacemaker tools that resource agents call. The expected output is
+ * that of Pacemaker 2.1.5.
+ */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { FENCING } from "../../views/status/fencing.ts";
 import { STATUS_WITH_FAILING_SAFEGUARDS } from "../../views/status/guarded.ts";

@@ -35,7 +35,10 @@ import type {
 export interface ConcurrentNodeLimit {
   /** The limit for all roles together. Infinity if every node may run the resource. */
   readonly active: number;
-  /** The limit for the promoted role. 0 if the resource is not promotable. */
+  /**
+   * The maximum number of nodes on which the resource may be promoted. It is 0 if the resource is
+   * not promotable.
+   */
   readonly promoted: number;
 }
 

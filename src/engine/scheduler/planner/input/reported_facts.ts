@@ -1,7 +1,7 @@
 /**
- * Converts the nodes' reports into the scheduler's input about nodes and resource states. The
- * scheduler needs a role for every resource, so this file also decides how to represent a state
- * that is still unknown.
+ * Converts the nodes' reports into the node and resource states that the scheduler reads. The
+ * scheduler needs a role for every resource, so this file also handles resources whose state is
+ * still unknown.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
@@ -127,8 +127,8 @@ const NO_DETAILS = {
 } as const;
 
 /**
- * The operation that is running, or dispatched but not yet begun. Probes and notifications do not
- * count.
+ * Returns the resource's operation that is running or has been dispatched, or null. Probes,
+ * notifications and gratuitous ARP are ignored.
  */
 function pendingOf(ordered: AgentAction | null, { busy }: ResourceReport): string | null {
   const action = busy ?? ordered;
@@ -188,8 +188,8 @@ function onFailOf(
     }
     case "demote": {
       const promoted = config.monitors.find((one) => one.role === "promoted");
-      // By default, a failed demote uses the on-fail policy of the promoted role's monitor. The
-      // policy "demote" is excluded, because demoting again cannot recover from a failed demote.
+      // If demote has no on-fail policy, use the policy of the promoted role's monitor. Ignore that
+      // policy if it is "demote", because a second demote cannot recover from a failed one.
       return config.onFail.demote ?? (promoted?.onFail === "demote" ? undefined : promoted?.onFail);
     }
     case "start":

@@ -141,7 +141,7 @@ export function withProbesAndMonitors(
   };
 }
 
-/** The monitors that a node runs for the resource in its role. */
+/** Returns the recurring monitors that apply to the resource's current role. */
 const monitorsOf = (
   config: ResourceConfig | undefined,
   { role }: ResourceStateOnNode,
@@ -181,9 +181,9 @@ function mayMoveIn(input: ScheduleInput) {
 }
 
 /**
- * Sorts running resources first, so that the scheduler assigns them to nodes first. A stopped
- * resource counts as running if its last active node is online. It may be stopped only because a
- * plan is half executed.
+ * Sorts running resources first, so that the scheduler assigns their nodes first. A stopped
+ * resource counts as running if the node that last ran it is online, because a plan may have
+ * stopped it only temporarily.
  */
 function runningFirst(
   resources: readonly SchedulerResourceInput[],

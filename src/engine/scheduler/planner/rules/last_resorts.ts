@@ -98,9 +98,9 @@ function rankOf(
   const action = node.ordered[id] ?? report?.busy;
   const isLeaving = action === "stop" || action === "demote";
   const isStarting = serves && !isLeaving && (report?.check !== undefined || status.changing);
-  // Rank the node as healthy while the resource is starting there. The exception is an instance of
-  // a non-promotable clone, which must first pass its health check. Otherwise colocated resources
-  // would move to that instance too early.
+  // Rank the node as healthy while the resource is starting on it. For a non-promotable clone, wait
+  // until the instance passes its health check, so that colocated resources do not move to it too
+  // early.
   if (isStarting && (clone === null || clone.meta.promotable === true)) return RANK.healthy;
   if (stage !== "waiting") return RANK.checkFailedEarlier;
   return lastActiveNodeOfResource(id, input) === node.name

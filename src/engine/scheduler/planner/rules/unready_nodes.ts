@@ -65,8 +65,8 @@ export function* runSchedulerAvoidingUnreadyNodes(
 }
 
 /**
- * Returns a string that summarizes which resources the node is not ready to start. It changes only
- * if plans may be affected. It is empty if the node is ready for all resources.
+ * Returns a string that lists the resources that the node is not ready to start, or "" if there are
+ * none. The string changes only when the scheduler might produce a different plan.
  */
 export const nodeReadinessComparisonKey = (
   { readiness }: Pick<ClusterNodeState, "readiness">,
