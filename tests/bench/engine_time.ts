@@ -16,8 +16,8 @@ class Stopwatch {
   total = 0;
 
   /**
-   * @param see is called with the effects of each `node.step()` call. If it starts the stopwatch,
-   * the time of that call is included.
+   * @param see receives the result of each `node.step()` call, and may start or stop the stopwatch.
+   * The call that starts the stopwatch is included in the total.
    */
   constructor(rig: Rig, see: (effects: readonly Effect[], watch: Stopwatch) => void) {
     for (const { node } of rig.daemons.values()) {

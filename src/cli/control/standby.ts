@@ -94,8 +94,8 @@ const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
   snapshot.units.filter((unit) => nodesWithAnyResourceActive(unit, snapshot).includes(node));
 
 /**
- * True if putting `node` in standby will move this resource or group to another node. For a clone,
- * it is true only if the clone is promoted on `node`, because only that role moves.
+ * True if the resource, group or clone must move when `node` enters standby. A clone counts only if
+ * it is promoted on `node`, because its other instances just stop.
  */
 const isToMove = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   unit.clone === null

@@ -31,8 +31,8 @@ export const EVENT_TIMELINE_OPTIONS: readonly CommandOption[] = [
 ];
 
 /**
- * A clock offset between nodes is reported from this size on. Smaller offsets are corrected
- * silently.
+ * The smallest clock difference between nodes that causes a warning. Smaller differences are
+ * corrected silently.
  */
 const NOTABLE_OFFSET: Millis = 500;
 

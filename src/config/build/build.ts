@@ -44,8 +44,8 @@ import {
 import { heartbeatTimingWithDefaults } from "./times.ts";
 
 /**
- * @param draft the parsed cluster.toml. It must have no errors, and `directory` and `constraints`
- * must have been built from it.
+ * Builds the `ClusterConfig`. `directory` and `constraints` must have been built from `draft`.
+ * @param draft the parsed cluster.toml, which must have no errors.
  */
 export function buildConfig(
   draft: ParsedConfigTables,

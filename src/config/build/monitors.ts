@@ -8,7 +8,10 @@ import type {
 import type { ParsedOperationTable } from "../schema/resource_schema.ts";
 import { isDepthZeroMonitorWithoutRole, type ResourceMergedWithTemplate } from "./templates.ts";
 
-/** The monitor settings from [defaults]. An invalid value is undefined. */
+/**
+ * The monitor settings from [defaults]. A field is undefined if its value in cluster.toml is
+ * invalid.
+ */
 export interface MonitorOperationDefaults {
   readonly interval: Millis | undefined;
   readonly onFail: OnFail | null | undefined;

@@ -9,8 +9,8 @@ import { EtcdArbiterVoteClient } from "./etcd.ts";
 const CHECK_EVERY: Millis = 60_000;
 
 /**
- * The delay before a failed check is repeated. It is longer than a leader election in etcd, so that
- * an election fails only one check.
+ * The delay before a failed test write is retried. It is longer than an etcd leader election, so
+ * that one election cannot fail two tests in a row.
  */
 const RETRY_AFTER: Millis = 5000;
 
@@ -67,8 +67,8 @@ export class ArbiterWriteChecker {
   #record(result: ArbiterWriteTestResult | null): void {
     const hadProblem = (this.#result?.problem ?? null) !== null;
     this.#result = result;
-    // Log only if etcd became writable or unwritable. The engine already reports an unreachable
-    // arbiter.
+    // Log only when etcd changes between writable and unwritable. A null result means that etcd is
+    // unreachable, which is reported elsewhere.
     if (result === null || hadProblem === (result.problem !== null)) return;
     if (result.problem === null) this.log("info", "Arbiter writable again");
     else this.log("warning", describeUnwritableArbiter(result.problem));

@@ -34,7 +34,8 @@ export class SavedStateWriteTracker {
   #latest: Contents | null = null;
   #executorVersion = -1;
   /**
-   * When a failed write is retried. This needs no timer, because `save` runs with every heartbeat.
+   * The time at which to retry a failed write. No timer is needed, because `save` is called for
+   * every heartbeat and checks this time.
    */
   #retryAt: Instant = NEVER;
   /** The lease as last written. Undefined before the first write. */
@@ -145,8 +146,8 @@ export class SavedStateWriteTracker {
 }
 
 /**
- * True if the saved lease is close enough to the current lease that it need not be written again.
- * The saved lease may expire earlier by less than one `keepalive` interval, but never later.
+ * True if the saved lease does not need to be written again. Its expiry must not be later than that
+ * of the current lease, and must be less than one `keepalive` interval earlier.
  */
 function isSavedLeaseCurrent(
   before: InheritedLease | null,

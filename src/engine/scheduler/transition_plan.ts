@@ -1,4 +1,7 @@
-/** A plan: the ordered actions with their reasons, and the units that are blocked. */
+/**
+ * The types that describe a plan: its ordered actions, the reason for each action, and the
+ * resources that are blocked.
+ */
 import type {
   ClusterDecisionReason,
   DispatchedActionName,
@@ -30,7 +33,7 @@ export interface PlannedFencing {
    * the more important resources survive.
    */
   readonly delay: Millis;
-  /** True if the fencing of another node must complete first. */
+  /** True if this fencing action must wait until another node has been fenced. */
   readonly waits: boolean;
 }
 
@@ -93,7 +96,7 @@ export interface PlacementDecision {
 export interface PlacementCandidateNode {
   readonly node: NodeName;
   /**
-   * How many members of the group may run on the node, counting from the first member. A standalone
+   * The number of group members that may run on the node: 2 means the first two. A standalone
    * resource counts as a group of one.
    */
   readonly room: number;

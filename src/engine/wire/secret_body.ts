@@ -1,11 +1,11 @@
 /**
- * Encrypts a datagram's body (`encrypt` in `[cluster]`).
+ * Encrypts a datagram's body if `encrypt` is set in `[cluster]`. The encrypted body has two parts:
+ * 1. The IV: the first 16 bytes of HMAC-SHA256(header, body).
+ * 2. The body, encrypted with AES-256-CTR.
  *
- *     IV: the first 16 bytes of HMAC-SHA256(header, body) | AES-256-CTR of the body
- *
- * The IV is synthetic, as in RFC 5297. It never repeats with a different body, even after a
- * snapshot rollback, and needs no counter that survives a restart. The envelope's signature
- * authenticates the result.
+ * Because the IV is derived from the data (a synthetic IV, RFC 5297), different bodies never share
+ * an IV. This holds even after a snapshot rollback, and no counter has to survive a restart. The
+ * datagram's signature authenticates the encrypted body.
  */
 import { Buffer } from "node:buffer";
 import { createCipheriv, createDecipheriv } from "node:crypto";
@@ -59,7 +59,10 @@ export const decryptDatagramBody = (body: Uint8Array, key: ClusterKey): Uint8Arr
     body.subarray(IV_LENGTH),
   );
 
-/** Runs the cipher. `final` adds no bytes in CTR mode, but Deno leaks the cipher without it. */
+/**
+ * Encrypts or decrypts `bytes`. `final()` returns no data in CTR mode, but must be called because
+ * Deno otherwise never frees the cipher.
+ */
 function runCipher(cipher: ReturnType<typeof createCipheriv>, bytes: Uint8Array): Uint8Array {
   const result = cipher.update(bytes);
   cipher.final();

@@ -60,9 +60,9 @@ const captures = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, capture = ""]) => capture);
 
 /**
- * Parses one zone from the output of `firewall-cmd --list-all-zones`. A port counts as open if a
- * rich rule accepts it, even from only some sources. This keeps hb from opening a port that was
- * restricted on purpose.
+ * Parses one zone from the output of `firewall-cmd --list-all-zones`. A port counts as open even if
+ * a rich rule accepts it only from some sources. Otherwise, hb would open a deliberately restricted
+ * port to all sources.
  */
 async function readZone(
   text: string,

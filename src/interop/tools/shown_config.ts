@@ -14,8 +14,8 @@ export const isCalledByAgentOrDrbdHandler = (call: ImitatedToolInvocation): bool
 
 /**
  * Returns the configuration with its secrets redacted, unless the user passed `--show-secrets`.
- * Resource agents and DRBD handlers always get the real values, which they need. They also must not
- * be delayed by the redaction, which reads the agents' meta-data.
+ * Redaction is also skipped if the caller is a resource agent or DRBD handler. Those callers need
+ * the real values, and must not wait while the redaction reads agent meta-data.
  */
 export async function redactConfigUnlessSecretsWanted(
   call: ImitatedToolInvocation,

@@ -32,8 +32,8 @@ export const isIpAddressAgent = (agent: AgentRef): boolean =>
   isVirtualIp(agent) || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
 /**
- * Whether agents of this class receive their instance number, which a unique clone needs. Like
- * Pacemaker, hb treats a clone as anonymous if any of its agents does not.
+ * True if agents of this class are given their clone instance number, which a globally unique clone
+ * requires. As in Pacemaker, a clone with an agent of any other class is treated as anonymous.
  */
 export const supportsUniqueClones = (agentClass: string): boolean =>
   ["ocf", "hb", "stonith"].includes(agentClass);

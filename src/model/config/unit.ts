@@ -70,9 +70,10 @@ export interface PreferredNodeScore {
 }
 
 /**
- * Converts the `prefer` lists of cluster.toml to location scores. The lists of resources inside a
- * group or clone are ignored, with one exception. As in Pacemaker, if an anonymous clone contains a
- * single resource, that resource's list applies to the clone.
+ * Converts the `prefer` lists of cluster.toml to location scores.
+ *
+ * A `prefer` list on a resource inside a group or clone is normally ignored. The exception, as in
+ * Pacemaker, is an anonymous clone of a single resource. That resource's list applies to the clone.
  */
 export function preferredNodeScoresOf(config: ClusterConfig): readonly PreferredNodeScore[] {
   const units = unitsOf(config);

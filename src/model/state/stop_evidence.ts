@@ -1,6 +1,6 @@
 /**
- * Defines when a resource counts as stopped on a node: only if there is evidence of the stop.
- * Without evidence its state is unknown, and the scheduler does not start it on another node.
+ * A resource counts as stopped on a node only if there is evidence that it has stopped. Without
+ * evidence, its state is unknown, and the scheduler does not start it on another node.
  */
 import type { ResourceId } from "../names.ts";
 import type { NodeState } from "./node_state.ts";

@@ -31,8 +31,8 @@ export const isInLocalClusterPartition = ({ standing }: NodeView): boolean =>
   standing !== "pending" && standing !== "offline" && standing !== "unclean";
 
 /**
- * Whether a node's report shows that the resource runs, has failed, or is starting or stopping.
- * False does not mean stopped, because the state may be unknown; `mayBeActive` covers that case.
+ * True if the node reports the resource as running, failed, starting or stopping. False for an
+ * unknown state too, so use `mayBeActive` to confirm that a resource is stopped.
  */
 export const isReportedActive = ({ state, busy }: ResourceStatusOnNode): boolean =>
   state === "started" || state === "failed" || state === "stopFailed" ||
@@ -92,7 +92,7 @@ export const possiblyActiveNodesOf = (
   snapshot: ClusterStatusSnapshot,
 ): readonly NodeName[] => nodesOf(currentReports(unit, snapshot, mayBeActive));
 
-/** Nodes on which any part of a unit is promoted. */
+/** Returns the nodes on which at least one of these resources is promoted. */
 export const promotedNodesOf = (
   unit: Pick<UnitView, "resources">,
   snapshot: ClusterStatusSnapshot,
@@ -143,7 +143,10 @@ export const activeNodesOf = (
     { name },
   ) => name);
 
-/** The first node on which the unit is fully active, or null. */
+/**
+ * Returns the first node on which the resource, group or clone is fully active, or null if there is
+ * none.
+ */
 export const firstActiveNodeOf = (
   unit: UnitView,
   snapshot: ClusterStatusSnapshot,
@@ -222,7 +225,10 @@ export const isAtMigrationThreshold = (
   here: ResourceStatusOnNode,
 ): boolean => here.failcount >= resource.migrationThreshold;
 
-/** A resource, the unit that contains it, and its state as one node reports it (`here`). */
+/**
+ * One resource on one node. `here` is the state that the node reports. `unit` is the enclosing
+ * group or clone, or the resource itself if it is standalone.
+ */
 export interface ReportedResource {
   readonly unit: UnitView;
   readonly resource: ResourceView;

@@ -69,9 +69,8 @@ export class HarmChecker {
     const expiry = Math.max(...config.resources.map(({ failureTimeout }) => failureTimeout));
     this.#dependencies = dependencyGraphOf(config);
     this.#reaction = config.initdead + expiry + REACTION * config.deadtime;
-    // Disable the check if too many datagrams are lost or late. Also disable it if the run
-    // simulates mixed hb versions, because the nodes then cannot read some messages or their
-    // retransmissions.
+    // Disable the check if too many datagrams are lost or late. Also disable it if the nodes run
+    // different hb versions, because they then cannot read some messages, even when retransmitted.
     this.#isActive = loss + late <= MAX_LOSS && spec.hardware.versions === undefined;
     for (const name of cluster.names) this.#absent.set(name, cluster.now);
     if (spec.permanentFaults === undefined) return;
@@ -90,8 +89,8 @@ export class HarmChecker {
   }
 
   /**
-   * Declares that the cluster has finished reacting, so that earlier faults and commands justify no
-   * further stop or fencing.
+   * Marks the cluster's reaction to all earlier faults and commands as finished. Any later stop or
+   * fencing needs a new fault or command to justify it.
    */
   expireCauses(): void {
     this.#expiresAt = -Infinity;

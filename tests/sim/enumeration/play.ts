@@ -139,8 +139,8 @@ class Sequence {
   }
 
   /**
-   * Makes the node fail, with the most severe fault that hb guarantees to survive in this
-   * configuration. A hang is the most severe, then a network partition, then a power loss.
+   * Makes the node fail. Uses the first of these faults that hb guarantees to survive in this
+   * configuration: a hang, a network partition, a power loss.
    */
   #lose(name: NodeName): void {
     const { site } = this;

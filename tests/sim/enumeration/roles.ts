@@ -1,8 +1,9 @@
 /**
- * Limits the number of fault sequences that the simulator enumerates, which grows with the cube of
- * the number of possible steps. Each fault or command is applied only to the nodes in certain
- * roles, such as the active node (a symmetry reduction). Randomly sampled sequences are not limited
- * in this way.
+ * Reduces the number of fault sequences in the simulator's exhaustive search. That number grows
+ * with the cube of the number of possible steps.
+ *
+ * Each fault or command is therefore tried only on a few representative nodes, such as the active
+ * node (a symmetry reduction). Randomly sampled sequences may target any node.
  */
 import type { NodeName } from "../../../src/model/mod.ts";
 import type { SimulatedSite } from "./site.ts";
@@ -18,8 +19,8 @@ import type { SequenceStep } from "./steps.ts";
 type Role = "active" | "peer" | "successor" | "behind";
 
 /**
- * The roles of the nodes to which each kind of fault or command is applied. A kind that is not
- * listed, such as `start`, is applied to every possible node.
+ * For each kind of fault or command, the nodes that it may target, given as `Role`s. A kind that is
+ * not listed, such as `start`, may target any node.
  */
 const TARGETS: Readonly<Record<string, readonly Role[]>> = {
   "stop": ["active", "peer"],

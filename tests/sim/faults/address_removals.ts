@@ -34,9 +34,11 @@ export function generateAddressRemovalRun(seed: number): RunSpec {
 }
 
 /**
- * Simulates another program removing a virtual IP. A running resource on the node stands in for the
- * address. The daemon tries to restore it after `delay`. The real daemon cancels that attempt if
- * the resource is stopped, but the simulated one does not.
+ * Simulates another program removing a virtual IP. The simulator treats one of the node's running
+ * resources as that address.
+ *
+ * The simulated daemon tries to restore the address after `delay`. Unlike the real daemon, it tries
+ * even if the resource was stopped in the meantime.
  */
 export function removeAddress(
   cluster: SimulatedCluster,

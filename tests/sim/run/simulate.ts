@@ -25,8 +25,8 @@ export interface SimulateOptions {
    */
   readonly length?: Millis;
   /**
-   * Collects which rare situations the run reaches. Applies only to workloads whose faults are
-   * scheduled in advance.
+   * Counts the rare situations that occur in the simulation. It is ignored unless the workload
+   * generates all its faults before the run starts.
    */
   readonly coverage?: CoverageCounts;
 }

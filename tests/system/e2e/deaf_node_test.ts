@@ -1,6 +1,6 @@
 /**
- * Tests a two-node cluster in which a wrong firewall rule drops incoming packets on one node. The
- * tests check which node has the virtual IP and serves the client.
+ * Tests a two-node cluster in which a wrong firewall rule drops incoming packets. The tests check
+ * which node has the virtual IP and serves the client.
  */
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";

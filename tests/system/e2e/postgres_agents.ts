@@ -1,6 +1,8 @@
 /**
- * PostgreSQL agents that are too slow for CI: `deno task postgres-agents`.
- * The PAF package depends on Pacemaker's daemons, so the test unpacks it without installing it.
+ * `deno task postgres-agents`: tests of PostgreSQL resource agents that are too slow for CI.
+ *
+ * The package of the PAF agent (PostgreSQL Automatic Failover) depends on Pacemaker's daemons, so
+ * the test unpacks it without installing it.
  */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";

@@ -1,7 +1,8 @@
 /**
- * Simulates a serial null-modem cable in a separate real-time process. The test process itself can
- * wait a second for a CPU while real-time daemons start, and the nodes would see that as a link
- * failure.
+ * Simulates a serial null-modem cable in a separate process with real-time priority.
+ *
+ * The test process cannot relay the data itself. It can stall for a second while the real-time
+ * daemons start, and the nodes would see that as a link failure.
  */
 import { until } from "../../../src/cli/demo/lab/until.ts";
 import {

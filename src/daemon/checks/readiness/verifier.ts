@@ -1,6 +1,6 @@
 /**
- * Verifies for the engine that this node could start its resources. A verification is due every
- * minute and after a network interface changes.
+ * Checks whether this node would be able to start its resources. The check is due every minute, and
+ * after a network interface changes.
  */
 import type { HostFacts } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";

@@ -64,8 +64,8 @@ type LeadershipField =
   | "missingReports";
 
 /**
- * A report explains why each blocked unit cannot run. This is the limit on the total length of
- * those explanations, in characters. If there are many, each is truncated.
+ * The limit, in characters, on all the texts in one report that explain why resources cannot run.
+ * If there are many such texts, each is truncated to fit.
  */
 const REASONS_LIMIT = 256 * 1024;
 const MIN_REASON = 20;

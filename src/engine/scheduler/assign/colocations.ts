@@ -57,7 +57,8 @@ function unpackSet(
   for (const member of set.resources) {
     const dependent = findConstraintResource(working, member);
     if (dependent === null) return;
-    // Anti-colocation is not transitive, so it needs one colocation for every pair of members.
+    // With a positive score, colocate each member with the previous one only. An anti-colocation is
+    // not transitive, so it must be applied to every earlier member.
     for (const primary of score > 0 ? earlier.slice(-1) : earlier) {
       const roles = { dependentRole: role, primaryRole: role };
       addColocationToResources(working, { id, dependent, primary, ...roles, score, influence });
@@ -67,8 +68,9 @@ function unpackSet(
 }
 
 /**
- * Colocates one resource set with another. If the dependent set is sequential, only its first
- * member is used. If the primary set is sequential, only its last member is used.
+ * Colocates the members of the set `dependents` with those of the set `primaries`. If `dependents`
+ * is sequential, only its first member is colocated. If `primaries` is sequential, only its last
+ * member is used.
  */
 function relateSets(
   working: WorkingSet,

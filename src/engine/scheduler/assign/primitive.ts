@@ -138,8 +138,8 @@ function chooseNode(
     const score = scores[preferred.index] as number;
     if (score >= highest && isEligibleNode(a, resource.allowed, preferred)) return preferred;
   }
-  // If the current node ties with the best score, the resource stays there. Instances of a globally
-  // unique clone skip this rule, because those that can stay were assigned earlier.
+  // Keep the resource on its current node if that node ties for the best score. Skip this for a
+  // globally unique clone, because its instances that can stay have already been assigned.
   const unique = resource.parent?.kind === "clone" && enclosingCloneOf(resource)?.unique === true;
   if (unique || highest <= 0 || a.usable[best.index] === 0 || current === null) return best;
   const stays = a.usable[current.index] === 1 && scores[current.index] === highest;

@@ -68,8 +68,8 @@ const MEMBER_TASKS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the pseudo task that marks the completion of a group's or clone's task, such as `running`
- * for `start`. Null if there is none.
+ * Converts a task of a group or clone to the pseudo task that marks its completion. For example,
+ * `start` becomes `running`. Returns null if there is no such pseudo task.
  */
 export const completionPseudoTaskOf = (task: string): string | null =>
   getOwnProperty(COMPLETION_TASKS, task) ?? (Object.hasOwn(MEMBER_TASKS, task) ? task : null);
@@ -91,8 +91,8 @@ export const announcedOrOwnTaskOf = (action: GraphAction): string =>
     : action.task;
 
 /**
- * Returns the task of a clone's instances that corresponds to an action of the clone itself, such
- * as `start` for `running`.
+ * Given an action on a whole clone, returns the matching task of its instances. For example, the
+ * pseudo task `running` (all instances have started) becomes `start`.
  */
 export function instanceTaskOfCloneAction(action: GraphAction): string {
   const point = announcedOrOwnTaskOf(action);

@@ -13,8 +13,11 @@ import {
 import { addActionOrdering, findOrCreatePseudoAction } from "../graph/mod.ts";
 
 /**
- * If the placement strategy uses utilization, orders a resource's stops before, and its starts
- * after, each node's `load_stopped` pseudo action.
+ * Makes resources free a node's capacity before other resources use it. This applies only if the
+ * placement strategy uses utilization.
+ *
+ * Each node has a `load_stopped` pseudo action. The resource's stops are ordered before that
+ * action, and its starts after it.
  */
 export function addUtilizationOrderings(working: WorkingSet, resource: Primitive): void {
   if (working.input.options.placementStrategy === "default") return;

@@ -61,7 +61,10 @@ export class OperationHistoryReplayState {
     return roleRank(this.role) >= roleRank("started");
   }
 
-  /** Discards the target role (`nextRole`) that the recovery from earlier failures has set. */
+  /**
+   * Resets `nextRole`, the role that the resource was going to have after recovering from earlier
+   * failures.
+   */
   clearNextRole(): void {
     this.nextRole = null;
     this.nextRoleCleared = true;

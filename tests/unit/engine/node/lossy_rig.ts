@@ -41,7 +41,7 @@ export class LossyRig extends Rig {
     return this.names.find((name) => this.daemons.get(name)?.node.lastPlan) as NodeName;
   }
 
-  /** Moves the unit to the node `at`, and waits for the cluster to settle. */
+  /** Moves a resource or group to the node `at`, and then runs the simulation for two seconds. */
   place(unit: string, at: NodeName): void {
     this.sendRequest(this.leader, { kind: "move", unit: unit as never, to: at });
     this.run(2000);

@@ -1,6 +1,9 @@
 /**
- * Failures are cleared once their cause is gone: by retries with back-off, by a changed resource
- * definition, or by a readiness check that passes again.
+ * Tests that resources recover automatically once the cause of a failure is gone. Failures are
+ * cleared by:
+ * - retries with back-off;
+ * - a change to the resource's definition;
+ * - a check of the start prerequisites that passes again.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
@@ -161,8 +164,8 @@ Deno.test("a service that failed to start while the network cable was out starts
   const setCarrier = (node: NodeName, value: string | null) =>
     rig.sendRequest(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
   for (const node of [n1, n2]) setCarrier(node, "out");
-  // After this wait, the next regular retry is half a minute away. So only the returning carrier
-  // can cause the start that the test expects.
+  // Wait until the next automatic retry is half a minute away. A start in the next second can then
+  // only be caused by the network carrier returning.
   rig.during(1.5 * MINUTE);
   failOn(rig, []);
   for (const node of [n1, n2]) setCarrier(node, null);

@@ -28,8 +28,9 @@ const cluster = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 
 /**
- * The orders in which tests execute actions. An empty list executes whole plans; in the others,
- * each number picks the one ready action to run before replanning.
+ * The ways in which the tests execute plans. An empty list executes each plan completely. With any
+ * other list, a single action runs before the next plan is computed. The numbers select that action
+ * from those that are ready.
  */
 const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
 

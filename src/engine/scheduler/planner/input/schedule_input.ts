@@ -14,10 +14,13 @@ import type { PlannedAction } from "../../transition_plan.ts";
 export interface ScheduleInput extends ClusterState {
   /** The groups, clones and ungrouped resources of the configuration. */
   readonly units: readonly Unit[];
-  /** The nodes to which the previous plan was moving units. */
+  /** The destination nodes that the previous plan chose for resources, groups and clones. */
   readonly targets: readonly UnitTargetNodes[];
   readonly history: PlanLoopDetectionState;
-  /** Starts and promotions that are withheld because the next plan would undo them. */
+  /**
+   * Starts and promotions that are left out of this plan, because the next plan would immediately
+   * undo them.
+   */
   readonly shortLived: readonly BlockedResourceAction[];
 }
 

@@ -76,8 +76,8 @@ export function findBlockedUnits(
 }
 
 /**
- * Builds the reason for a blocked resource that cannot be stopped yet, because its node currently
- * accepts no actions.
+ * Builds the reason "this resource cannot be stopped yet, because the DC cannot send actions to its
+ * node".
  */
 const outOfReach = (resource: string, node: string): BlockedActionReason => ({
   reason: { kind: "outOfReach", resource, node },
@@ -107,8 +107,9 @@ const duplicatesOutOfReach = (
     : [];
 
 /**
- * Returns the reasons why a resource, group or clone may not be started or promoted now. If it
- * stays on its node only because a start elsewhere is blocked, returns the reasons for that too.
+ * Returns the reasons from `obstacles` that currently prevent these instances from being started or
+ * promoted. If the resource stays on its node only because it cannot start on a better one, those
+ * reasons are included.
  */
 function heldByObstacles(
   instances: readonly Primitive[],
