@@ -17,8 +17,9 @@ import {
 } from "./side_by_side.ts";
 
 /**
- * Each round averages this many planned moves, because the downtime varies more between single
- * moves than between two builds. The number is odd, so the last move ends on n2.
+ * The number of planned moves whose downtime is averaged in each round. One move is not enough,
+ * because the noise exceeds the difference between two builds. The number is odd, so that the group
+ * ends up on n2.
  */
 const MOVES = 7;
 

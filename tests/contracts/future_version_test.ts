@@ -1,4 +1,7 @@
-/** Checks that the patches for the future version still apply, without building it. */
+/**
+ * Checks that the source patches that simulate a future hb version still apply. It does not build
+ * that version.
+ */
 import { assertEquals } from "@std/assert";
 import { applyPatch, FUTURE_PATCHES } from "./future_version.ts";
 

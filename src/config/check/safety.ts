@@ -116,7 +116,7 @@ const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }
   }
 };
 
-/** Warns of settings that require fencing if the cluster has no working fencing. */
+/** If the cluster has no working fencing, warns about each setting that requires it. */
 const fencingRequired: SafetyCheck = (checking, config) => {
   if (isFencingEnabled(config.fencing)) return;
   config.resources.forEach(({ id, onFail, monitors }, index) => {

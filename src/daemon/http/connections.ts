@@ -7,7 +7,7 @@
  */
 
 export interface OpenConnection {
-  /** Connections from the same peer share a limit. */
+  /** Identifies the client. Connections with the same value count toward one per-peer limit. */
   readonly peer: string;
   /** Closes the connection immediately. */
   disconnect(): void;
@@ -65,7 +65,7 @@ export class HttpConnectionLimiter {
     for (const client of [...this.#busy, ...this.#idle]) this.#disconnect(client);
   }
 
-  /** Closes all connections without a request. */
+  /** Closes all connections that have no request in progress. */
   disconnectIdle(): void {
     for (const client of [...this.#idle]) this.#disconnect(client);
   }

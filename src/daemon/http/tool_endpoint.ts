@@ -42,8 +42,9 @@ export const withPacemakerToolEndpoint = (
 };
 
 /**
- * Treats a request from a resource agent as anonymous, so that its changes are not logged as an
- * administrator's commands. Only root may claim to be an agent.
+ * Returns the caller to record for a request that claims to come from a resource agent. Root
+ * becomes anonymous, so that an agent's changes are not logged as an administrator's commands.
+ * Other users keep their identity.
  */
 const asAgent = (asker: HttpCaller): HttpCaller => asker.uid === 0 ? UNKNOWN_HTTP_CALLER : asker;
 

@@ -1,6 +1,6 @@
 /**
- * Records which nodes were active over time, and keeps that record across daemon restarts in
- * `/var/lib/hb/activity.json`.
+ * Records which nodes ran resources at which times. The history is saved in
+ * `/var/lib/hb/activity.json`, so it survives daemon restarts.
  */
 import * as v from "valibot";
 import type { Millis } from "../../model/mod.ts";
@@ -55,8 +55,8 @@ export class ActiveNodeHistoryFile {
     this.#activity = extendActiveNodeHistory(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
     if (Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
     this.#savedAt = now;
-    // A failure is ignored. Nothing depends on this file, and a failed state write is already
-    // reported.
+    // Ignore write errors. The cluster does not depend on this file, and disk problems are already
+    // reported when the daemon fails to write its state file.
     await writeFileDurably(this.directory, NAME, JSON.stringify(this.#activity)).catch(() => {});
   }
 

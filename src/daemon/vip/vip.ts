@@ -77,7 +77,8 @@ interface ActionContext {
 type Exited = Extract<RawAgentRunResult, { kind: "exited" }>;
 
 /**
- * Shared by the whole process, because a stop must cancel the announcements of an earlier start.
+ * Sends gratuitous ARP. The whole process shares one sender, so that a stop can cancel the repeats
+ * that an earlier start has scheduled.
  */
 const announcer = new GratuitousArpSender();
 
@@ -128,8 +129,9 @@ export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): v
 const batch = new VipAddressChangeBatch(missingVipRestorer, hostAddressTracker);
 
 /**
- * Adds the addresses of a starting or stopping resource to a batch. One system call can then add or
- * remove many addresses. Afterwards, the caller must queue `runVipAction` to run the action itself.
+ * Queues the addresses of a starting or stopping resource, so that one system call can add or
+ * remove many addresses. The caller must still queue `runVipAction` afterwards to run the action
+ * itself.
  */
 export function queueVipAddressChanges(
   { action, resource, isLocal }: ResourceAgentOperation,
@@ -402,9 +404,9 @@ function probeInBackground({ address, signal }: ActionContext): void {
 }
 
 /**
- * Checks whether another host has the address. If this process was paused during the check, the
- * result may be outdated, so the check is repeated. That also gives the engine time to cancel the
- * start.
+ * Checks whether another host has the address. Repeats the check if this process was paused during
+ * it, because the result may be outdated. The repeat also gives the daemon time to cancel the
+ * virtual IP's start.
  */
 async function probeWithoutStall(
   { address, signal }: Pick<ActionContext, "address" | "signal">,
@@ -428,8 +430,9 @@ const describeProbeError = ({ text }: SystemError): string =>
 async function stop(context: ActionContext): Promise<RawAgentRunResult> {
   const { address } = context;
   announcer.stop(address);
-  // Remove the routes before the address. If the daemon dies in between, the next probe finds the
-  // address, but it would not find a leftover route.
+  // Remove the routes first and the address last. If the daemon dies in between, the next probe
+  // still finds the address and reports the resource as running. A leftover route alone would go
+  // unnoticed.
   const problems = removeVipRoutes(context.vip.routes, address.place);
   for (const held of address.held) {
     const removed = held.make();
@@ -514,8 +517,8 @@ async function retryWithIpCommand(
 const COMMAND_WITHIN: Millis = 60_000;
 
 /**
- * Converts a system error to an outcome. Resource exhaustion is transient: nothing was done, and
- * the address's state is unknown.
+ * Converts a system error to an agent result. If the OS has run out of resources, such as memory,
+ * the result is a transient failure to run the agent. The virtual IP's state then remains unknown.
  */
 const refusedBy = (refusal: SystemError, why: string): RawAgentRunResult =>
   isOutOfOsResourcesErrno(refusal.name)

@@ -61,8 +61,9 @@ export async function retryTransientSpawn(
 }
 
 /**
- * Runs a program until it exits. Daemons that it started keep running if it exits in time. After a
- * timeout, its process group and the descendants that left the group are killed.
+ * Runs a program and waits for it to exit. If it exits in time, any daemons that it started keep
+ * running. If it times out, hb kills its process group and any descendants that have left that
+ * group.
  */
 export async function runProgram(
   invocation: ResourceAgentCommandAndEnv,
@@ -165,8 +166,9 @@ const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
 
 /**
- * Returns the shell script and arguments that run the invocation. A `sh -c` command runs directly
- * in hb's wrapper shell, which saves one exec.
+ * Returns the shell script and arguments that launch the program. hb launches programs through a
+ * shell. If the program is itself `sh -c SCRIPT`, that shell runs SCRIPT directly, which saves one
+ * exec.
  */
 function scriptOf(
   { programs, args }: ResourceAgentCommandAndEnv,

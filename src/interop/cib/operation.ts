@@ -98,8 +98,8 @@ export function toSchedulerOperationOptions(
 export function extractOnFailOption(settings: NvPairs): Pick<OperationOptions, "onFail"> {
   const onFail = parseOnFailKeyword(settings.get("on-fail"));
   if (onFail === null) return {};
-  // Treat the `on-fail` values `ban` and `restart-container` as `restart` here. They differ from it
-  // only when a failure in the operation history is interpreted.
+  // Treat the `on-fail` values `ban` and `restart-container` as `restart`. The difference matters
+  // only to the code that reads failures from the operation history.
   return { onFail: onFail === "ban" || onFail === "restart-container" ? "restart" : onFail };
 }
 

@@ -15,8 +15,8 @@ import {
 /**
  * Validates CIB changes against the active configuration, and returns the request that applies
  * them.
- * @param what describes the change. It follows "Cannot" in error messages and is saved in the
- * history, so it must contain no parameter values.
+ * @param what a verb phrase that describes the change, for the error message "Cannot …". It is also
+ * saved in the configuration history, so it must not contain parameter values.
  */
 export const requestCibChanges = (
   call: ImitatedToolInvocation,

@@ -255,10 +255,11 @@ export interface ArbiterConfig {
    */
   readonly key: string;
   /**
-   * The time to live of the arbiter's vote. Three periods derive from it:
-   * - etcd expires the voting node's etcd lease after half the TTL.
-   * - That node counts the vote for three quarters of the TTL.
-   * - After the expiry, other nodes wait one full TTL before they take the vote.
+   * The time to live (TTL) of the arbiter's vote, which one node has at a time. It determines three
+   * periods:
+   * - etcd expires that node's etcd lease after half the TTL, unless the node renews it.
+   * - The node counts the vote toward quorum for three quarters of the TTL.
+   * - After the etcd lease expires, other nodes wait one full TTL before they acquire the vote.
    */
   readonly ttl: Millis;
   /** The timeout for one request. */

@@ -15,7 +15,10 @@ export const isTwoNodeCluster = (
  */
 export const MIN_DEADTIME_FOR_PING_ISOLATION: Millis = 500;
 
-/** True if a node that loses both its peer and its ping nodes gives up quorum. */
+/**
+ * Returns true if this is a two-node cluster that uses ping nodes to detect isolation. A node then
+ * gives up quorum if it can reach neither its peer nor its ping nodes.
+ */
 export const usesPingsToDetectIsolation = (config: ClusterConfig): boolean =>
   config.pings.length > 0 && isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
   config.deadtime >= MIN_DEADTIME_FOR_PING_ISOLATION && config.nodes.every(({ witness }) =>

@@ -5,7 +5,10 @@ import { type Infer, nameKeyedRecordSchema } from "../schema.ts";
 
 export const TARGET_ROLE_SCHEMA = v.picklist(["started", "stopped"]);
 
-/** The overrides, keyed by the name of a resource, group or clone. */
+/**
+ * The runtime settings that override the configured state of resources. The maps are keyed by the
+ * name of a resource, group or clone.
+ */
 export const RUNTIME_RESOURCE_OVERRIDES_SCHEMA = v.object({
   targetRoles: nameKeyedRecordSchema(TARGET_ROLE_SCHEMA),
   managed: nameKeyedRecordSchema(v.boolean()),

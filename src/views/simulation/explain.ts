@@ -100,8 +100,8 @@ function remarksOn(resource: Primitive): readonly string[] {
 }
 
 /**
- * Describes the constraints that ban the resource from the promoted role on its assigned node. They
- * are listed separately because they do not appear in the placement scores.
+ * Describes the constraints that forbid promoting the resource on its assigned node. They need
+ * their own list, because the placement scores do not include them.
  */
 function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
   const clone = parent?.parent ?? parent;

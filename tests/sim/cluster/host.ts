@@ -47,8 +47,8 @@ export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
 interface Runtime {
   lease: InheritedLease | null;
   /**
-   * The latest copy of the daemon's persistent state. The daemon writes this copy to /run before
-   * the state reaches the disk.
+   * A copy of the daemon's latest persistent state. The daemon writes it to /run first, so it can
+   * be newer than the copy on disk.
    */
   saved: SavedState | null;
 }

@@ -43,7 +43,10 @@ export class SafetyChecker {
   }
 }
 
-/** Returns the first difference between a status and the kernel state of `nodes`, or null. */
+/**
+ * Compares the output of `hb status` with the resources that really run on `nodes`. Returns a
+ * description of the first difference, or null.
+ */
 export function statusMismatch(
   { node: reporter, units }: Pick<ClusterStatusSnapshot, "node" | "units">,
   placement: ObservedPlacement,

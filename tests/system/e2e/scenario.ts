@@ -145,7 +145,7 @@ export async function awaitAllReportActive(
   await Promise.all(lab.nodes.map((node) => node.sees(GROUP_NAME, activeNode, bound)));
 }
 
-/** Waits until only the kernel of `activeNode` has the virtual IP. */
+/** Waits until the virtual IP is assigned on `activeNode` and on no other node. */
 export async function awaitSoleActiveNode(
   holding: AddressMonitor,
   activeNode: string,

@@ -21,8 +21,8 @@ export class LinuxNamespaceSet {
 
   /**
    * Creates the outermost namespace, which isolates the test cluster from the host. A shell process
-   * keeps the namespace alive. That shell runs the script `cleanup` with `args` when this process
-   * closes the namespace or exits for any reason.
+   * keeps the namespace alive. When this process closes the namespace or exits for any reason, the
+   * shell runs the script `cleanup` with `args`.
    */
   static async outermost(cleanup: string, args: readonly string[]): Promise<LinuxNamespaceSet> {
     const asUser = !(await mayUnshare([]));

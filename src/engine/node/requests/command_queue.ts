@@ -59,7 +59,10 @@ const REPLY_WITHIN: Millis = 9000;
  */
 const SAVE_WITHIN: Millis = 1000;
 const RETRY_AFTER: Millis = 250;
-/** After this time, a command proceeds without a peer's outstanding report or readiness result. */
+/**
+ * The longest time that a command waits for a peer's report, or for the peer's check of whether it
+ * could start the resources. The command then proceeds without that data.
+ */
 const PEER_DATA_WITHIN: Millis = 3000;
 
 interface Waiting {
@@ -141,7 +144,10 @@ export class CommandQueue {
   readonly #stored = new Set<Stored>();
   #retryAt: Instant = NEVER;
 
-  /** @param store validates and stores a command; returns null, or the reason for its refusal. */
+  /**
+   * @param store a callback that validates and stores a command. It returns null on success, or the
+   * reason why it refused the command.
+   */
   constructor(
     private readonly parts: NodeEngineComponents,
     private readonly store: (command: Command, now: Instant) => string | null,

@@ -5,11 +5,11 @@
  * on it measures the time with its boot clock. A jump of the wall clock therefore has no effect,
  * and the remaining time never exceeds the requested duration.
  *
- * The node that accepted the command normally expires the setting, so that one clock measures the
- * whole duration. The DC expires it instead in two cases:
- * - That node is no longer a member.
- * - The DC has known the setting for its whole duration. That node may have been downgraded to an
- *   hb version that does not expire settings.
+ * Normally, the node that accepted the command expires the setting, so that one clock measures the
+ * whole duration. The DC does so instead in two cases:
+ * - The accepting node has left the cluster.
+ * - The whole duration has passed since the DC received the setting. This covers an accepting node
+ *   that was downgraded to an hb version that does not expire settings.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {

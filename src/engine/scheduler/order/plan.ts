@@ -134,8 +134,8 @@ function antiColocationOrderingApplies(
 }
 
 /**
- * Whether `action` belongs to a clone, and the action before it belongs to another resource that is
- * failed and unmanaged. The clone must not wait for such a resource to stop.
+ * Returns true if a clone's `action` is ordered after an action of another resource that is failed
+ * and unmanaged. The clone must not wait for such a resource to stop.
  */
 function isStuckForClone(action: GraphAction, { resource }: GraphAction): boolean {
   return resource !== null && resource !== action.resource && resource.failed &&
@@ -143,8 +143,8 @@ function isStuckForClone(action: GraphAction, { resource }: GraphAction): boolea
 }
 
 /**
- * Breaks the deadlock that occurs if two resources swap nodes by live migration. Each would wait
- * for the other to free capacity. Source: pcmk__disable_invalid_orderings.
+ * Breaks the deadlock in which two resources swap nodes by live migration, and each waits for the
+ * other to free capacity. Source: pcmk__disable_invalid_orderings.
  */
 export function breakUtilizationOrderingCycles(working: WorkingSet): void {
   if (working.input.options.placementStrategy === "default") return;

@@ -48,7 +48,8 @@ function orderBeforeRestarts(
 ): void {
   const stopsAfter = new Map<GraphAction, readonly GraphAction[]>();
   for (const probe of probes) {
-    // Iterating backwards skips the edges that this loop adds.
+    // The loop appends edges to `probe.after`. It iterates backwards so that it does not visit
+    // them.
     for (let index = probe.after.length - 1; index >= 0; index -= 1) {
       const then = probe.after[index]?.action as GraphAction;
       const stops = getOrInsertComputed(

@@ -53,13 +53,16 @@ export function* computePlanInStages(input: ScheduleInput): Generator<void, Tran
 
 interface Plan extends TransitionPlan {
   /**
-   * The input of the scheduler run that produced the actions. If the scheduler was rerun with
-   * corrected input, this is the input of the last run.
+   * The scheduler input that produced this plan's actions. If the scheduler ran several times, this
+   * is the input of the last run.
    */
   readonly schedulerInput: LiveClusterSchedulerInput;
 }
 
-/** Runs all stages of planning, including cycle detection and the final check. */
+/**
+ * Computes the plan, pauses it if hb's actions form a loop, and finally withholds any unsafe
+ * actions.
+ */
 export function* computeSafetyCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* stablePlan(input);
   // The plan is empty, so the moves that earlier plans began are complete. Forget their
@@ -172,7 +175,7 @@ const withColocationBlocks = (
     return [...all, { unit, reason, passing }];
   }, blocked);
 
-/** Keeps only the first reason of each unit. */
+/** Keeps only the first blocking reason for each resource, group or clone. */
 const onePerUnit = (blocked: readonly BlockedUnit[]): readonly BlockedUnit[] =>
   [...new Map(blocked.toReversed().map((one) => [one.unit, one])).values()].toReversed();
 
@@ -187,8 +190,8 @@ const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
     : blocked;
 
 /**
- * Pauses the plan when hb's own actions keep returning the cluster to an earlier state. It removes
- * all actions except gratuitous ARP, and reports the affected units as blocked.
+ * Pauses a looping plan, whose actions keep returning the cluster to an earlier state. Removes all
+ * actions except gratuitous ARP, and reports the affected resources as blocked.
  */
 function withoutChanges(plan: TransitionPlan, input: ScheduleInput): TransitionPlan {
   const changes = plan.actions.filter((action) => !isNotificationAction(action));

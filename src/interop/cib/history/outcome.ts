@@ -1,4 +1,7 @@
-/** Remaps an operation's execution status and exit status according to the expected result. */
+/**
+ * Adjusts the status of an operation in the CIB's history by comparing its actual result with the
+ * expected one.
+ */
 import {
   isMaskedProbeFailure,
   isProbe,

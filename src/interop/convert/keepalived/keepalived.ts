@@ -102,9 +102,8 @@ function reportRemainingEntries(
           ...GLOBAL_DEFS_OMISSION_REASONS.keys(),
         ]);}
     }
-    // Report the block's unconverted lines. If the whole block has no effect, such as an unused
-    // `vrrp_script`, report them as unnecessary. In any other block, report them as needing manual
-    // review.
+    // Report the lines of this block that were not converted. They need manual review, unless the
+    // whole block has no effect, such as an unused `vrrp_script`.
     const isUnused = TOP_LEVEL_OMISSION_REASONS.get(keyword)?.fate === "needless";
     const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {

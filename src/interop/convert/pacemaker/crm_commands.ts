@@ -98,8 +98,8 @@ function node(words: CrmWordCursor): XmlElement {
 }
 
 /**
- * Parses the pairs of `property` or of a defaults command. An id may precede them: `property
- * cib-bootstrap-options: …`.
+ * Parses the `name=value` pairs of a `property`, `rsc_defaults` or `op_defaults` command. An ID may
+ * precede the pairs, as in `property cib-bootstrap-options: …`.
  */
 function globalSet(words: CrmWordCursor, name: string): XmlElement {
   const { at } = words;

@@ -40,9 +40,9 @@ export class SimulatedStore {
   }
 
   /**
-   * Runs the first of a request's two phases, which grants or renews an etcd lease. Returns the ID
-   * of the lease if it is new. The second phase is `endWith`, which reads or changes the record of
-   * the arbiter's vote.
+   * Simulates the first phase of an arbiter request: granting or renewing an etcd lease. Returns
+   * the ID of a new lease, or "". The second phase, `endWith`, reads or changes which node has the
+   * arbiter's vote.
    *
    * @param isDeposed true if a renewal reaches an etcd server that is no longer the leader. The
    * renewal then has no effect.

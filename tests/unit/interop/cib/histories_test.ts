@@ -1,6 +1,6 @@
 /**
- * Tests how the resource states derived from a CIB change when simulated actions are appended to
- * its operation history.
+ * Appends simulated actions to a CIB's operation history, and tests the resource states that
+ * result.
  */
 import { assertEquals } from "@std/assert";
 import { dummyPrimitiveXml, historyXml, onlineNodeXml, readSmallCib } from "./small_cib.ts";

@@ -242,7 +242,10 @@ export function schedulerConstraintsOf(
   };
 }
 
-/** A location constraint for one node. `hb explain` and the status show its score under `name`. */
+/**
+ * Creates a location constraint for one node. `name` labels its score in `hb explain` and `hb
+ * status`.
+ */
 export const locationConstraintForNode = (
   name: string,
   resource: string,

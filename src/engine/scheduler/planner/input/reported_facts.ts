@@ -88,7 +88,7 @@ export function reportedResourceStatesOf(
       const active = report.state !== "stopped" && report.state !== "unknown";
       const pending = pendingOf(node.ordered[id] ?? null, report);
       const migration = migrationFrom(node, id, report, nodes);
-      // An orphaned resource matters only while it is active or migrating.
+      // Ignore a resource that is no longer configured, unless it is still active or migrating.
       if (config === undefined && !active && migration === null) return [];
       const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
       // The state is "unknown" until the resource has been probed. Assume that it is started if
@@ -225,8 +225,8 @@ export function reloadOrRestartNeededFor(
 const REMOVED: ResourceStateOnNode["agent"] = { class: "ocf", provider: null, type: "removed" };
 
 /**
- * The node's fail counts. They have no time of failure, because the node itself expires them after
- * `failure_timeout`.
+ * Converts a node's fail counts for the scheduler. The time of the last failure is omitted, because
+ * the node, not the scheduler, expires fail counts after `failure_timeout`.
  */
 export const toSchedulerFailCounts = (node: ClusterNodeState): readonly SchedulerFailCount[] =>
   Object.entries(node.resources ?? {}).flatMap(([resource, { failcount }]) =>

@@ -1,4 +1,7 @@
-/** The target node of each unit and the scores of all nodes, for `hb explain` and the status. */
+/**
+ * Lists the node chosen for each resource, group or clone, and the scores of all nodes. `hb
+ * explain` and `hb status` use this data.
+ */
 import {
   addScores,
   type ClusterNodeState,
@@ -100,9 +103,9 @@ function evaluateCandidate(
 }
 
 /**
- * Breaks down a resource's score on a node by cause, such as a constraint or stickiness. Each cause
- * has its name from cluster.toml, and scores with the same cause are added up. Scores from other
- * group members are omitted, because they are listed under those members.
+ * Breaks down a resource's score on a node into one total per cause, such as a constraint or
+ * stickiness. Causes are named as in cluster.toml. Scores that come from other group members are
+ * omitted, because those members list them.
  */
 function partsOf(
   resource: Resource,

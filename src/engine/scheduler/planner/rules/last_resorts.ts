@@ -2,8 +2,8 @@
  * Ranks the nodes on which a resource has failed, so that the scheduler uses them only as a last
  * resort. A lower rank is better. `assign/last_resort.ts` applies the ranks.
  *
- * While a resource's health check keeps failing, the resource tries each node once and then stays
- * on the last one. No rank bans a node, so the resource keeps running even if its check fails
+ * If a resource's health check keeps failing, hb tries each node once and then leaves the resource
+ * on the last one. A rank never bans a node, so the resource keeps running even if its check fails
  * everywhere.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
@@ -83,8 +83,8 @@ function rankOf(
   const report = node.resources?.[id];
   const status = resourceStatusOn(node, { id });
   if (cause !== "check") {
-    // Give the node the best rank if the resource already runs there. Do the same if the resource
-    // still has a fail count there, because that already bans the node.
+    // Do not penalize the node if the resource already runs there. A node with a remaining fail
+    // count needs no penalty either, because the fail count already bans it.
     if (report?.failcount !== 0 || isActiveFailedOrChanging(status)) return RANK.healthy;
     return stage === "overdue" ? RANK.retryOverdue : RANK.retry;
   }

@@ -30,12 +30,12 @@ export const actionsAwaitingUnfencing = (
   );
 
 /**
- * Returns the location bans that keep resources off nodes that still need unfencing. A resource is
- * never banned from a node on which it is already active.
+ * Returns location bans for the nodes that still need unfencing. A resource is never banned from a
+ * node on which it is already active.
  *
- * - If the node's unfencing is blocked, all other resources are banned from it.
- * - If unfencing is only pending, only resources that run elsewhere are banned. A stopped resource
- *   waits for the unfencing instead, so that it can start on its preferred node.
+ * - If a node's unfencing is blocked, every resource that is not active there is banned from it.
+ * - If its unfencing is pending, only the resources that run on other nodes are banned. A stopped
+ *   resource waits for the unfencing, so that it can start on its preferred node.
  */
 export const bansFromNodesAwaitingUnfencing = (
   { nodes, units }: ScheduleInput,
