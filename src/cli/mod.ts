@@ -178,8 +178,9 @@ export async function main(
 
 /**
  * If hb was invoked through a symlink such as crm_mon, rewrites the arguments to `hb tool NAME …`.
- * The list of such tool names is not loaded for `hb`, `hb-0.2` or `deno`, because loading it would
- * delay the daemon's first heartbeat.
+ *
+ * For program names such as `hb`, `hb-0.2` and `deno`, it returns early. Importing the list of
+ * tools would delay the daemon's first heartbeat.
  */
 async function withCalledName(
   args: readonly string[],

@@ -21,8 +21,8 @@ const UNIT = "web";
 const PORT = 694;
 const TIMEOUT = 30_000;
 /**
- * The idle time before and after a fault or move, in milliseconds. It ensures that the measured
- * downtime has no other cause.
+ * How long the cluster stays idle before and after a fault or move, in milliseconds. This keeps
+ * other activity out of the measured downtime.
  */
 const QUIET = 1500;
 
@@ -177,7 +177,7 @@ async function timeFirstHeartbeat({ n1, n2 }: Stage): Promise<number> {
   }
 }
 
-/** The monitor interval with which Pacemaker was measured. */
+/** The same monitor interval as in the Pacemaker benchmark, so that the results are comparable. */
 const MONITOR_EVERY_SECOND = 'monitor = "1s"';
 
 function killNginx({ n1 }: Stage): Promise<void> {

@@ -104,8 +104,8 @@ async function runForPackage(
     return "Cannot use --from-package: the hb package is not installed";
   }
   if (isRemoval) {
-    // Close the firewall ports last. That step can fail, and the package manager would remove hb
-    // anyway, leaving any later step undone.
+    // Close the firewall ports last, because that step can fail. A failure skips all later steps,
+    // but the package manager removes hb regardless.
     const problem = await refuseIfRunning(job) ?? await removeCommandSymlinks(job) ??
       await removeToolClients(job) ?? await removeSymlinkToPackagedHb(job) ??
       await closeHeartbeatPortsInFirewall(job);

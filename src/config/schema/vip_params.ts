@@ -129,8 +129,8 @@ export const parseVipInterfacesByNode = (text: string): ReadonlyMap<string, stri
   );
 
 /**
- * Returns the interface that is configured for a virtual IP on a node. If it is undefined, hb uses
- * the interface in the address's subnet.
+ * Returns the network interface that is configured for a virtual IP on this node. Returns undefined
+ * if none is configured; hb then uses the interface that is on the virtual IP's subnet.
  */
 export const configuredVipInterface = (
   params: Readonly<Record<string, string>>,

@@ -28,8 +28,8 @@ export const redactForDiagnosticReport = (
   });
 
 /**
- * Returns the strings to redact from the logs in a diagnostic report: all secrets, and whole
- * command lines.
+ * Returns the strings that must be redacted from the logs in a diagnostic report. They are the
+ * secrets and the complete command lines found in the configuration.
  */
 export function secretsForDiagnosticReport(
   config: ClusterConfig,

@@ -1,6 +1,6 @@
 /**
- * The redaction rule for each kind of sensitive key (`RedactionRule`). Every output of the
- * configuration uses these rules.
+ * Redacts sensitive configuration values according to each key's `RedactionRule`. All code that
+ * prints the configuration uses these rules.
  */
 import {
   findSecretsInParams,

@@ -1,6 +1,6 @@
 /**
- * The latest incident for the status page. It needs the peers' events, so it is refreshed only
- * while the page is viewed, and at a rate that does not depend on the number of clients.
+ * Caches the latest incident for the status page. A refresh has to fetch the peers' events, so it
+ * happens only while the page is viewed. More viewers do not cause more refreshes.
  */
 import { describeBug } from "../../base/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";

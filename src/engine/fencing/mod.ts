@@ -12,7 +12,7 @@
  * - A node counts as fenced only after every device of one level has confirmed it.
  * - The result applies only to the target's generation that was known at the first agent call.
  * - An agent call with an unknown result counts as failed.
- * - The DC and the calling node both refuse a call that would fence a node other than the target.
+ * - The DC and the calling node both refuse a call that could power off the wrong node.
  * - A device handles one target at a time in the whole cluster, and one call at a time on each
  *   node.
  * - A `FenceOrder` is never cancelled. Its result counts even if fencing is no longer needed.

@@ -75,7 +75,8 @@ export async function runCibadmin(call: ImitatedToolInvocation): Promise<Imitate
   if (hasToolOption(options, "local") || !hasToolOption(options, "timeout")) {
     return await query(options, call);
   }
-  // DRBD's handlers use a query with a timeout to wait for the election of a DC.
+  // With --timeout, retry until a DC exists. DRBD's handlers use such a query to wait for the DC
+  // election.
   return await retryUntilTimeout(options, call, async () => {
     const status = await call.status();
     return status.ok && status.value.snapshot.coordinator === null

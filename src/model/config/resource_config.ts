@@ -19,7 +19,10 @@ import {
   SAVED_STATE_FIELD_SCHEMAS,
 } from "../schema.ts";
 
-/** A record keyed by action. Actions that this version does not know are dropped. */
+/**
+ * Builds the schema of a record whose keys are agent actions, such as `start`. Keys that this hb
+ * release does not know are dropped.
+ */
 const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
   v.pipe(
     v.record(v.string(), v.unknown()),
@@ -49,7 +52,10 @@ const META = castSchemaType<ResourceMetaAttributes>(
  */
 const MONITOR_CONFIG = v.object({
   interval: duration,
-  /** OCF_CHECK_LEVEL; 0 is the ordinary monitor. */
+  /**
+   * The depth of the check, which the agent receives as OCF_CHECK_LEVEL. The ordinary monitor has
+   * depth 0.
+   */
   depth: duration,
   /**
    * For a promotable clone, the role in which this monitor runs. Null means the started or

@@ -16,7 +16,10 @@ export interface Unit {
   readonly members: readonly ResourceConfig[];
 }
 
-/** Returns all units: groups, then ungrouped resources, then clones, each in the file's order. */
+/**
+ * Returns the groups, then the ungrouped resources, and then the clones. Within each kind, the
+ * order is that of cluster.toml.
+ */
 export function unitsOf(
   config: Pick<ClusterConfig, "groups" | "resources" | "clones">,
 ): readonly Unit[] {

@@ -1,6 +1,7 @@
 /**
- * A DC's term of office (Raft: term). It contains the DC's name and generation, so no two nodes or
- * generations ever share an epoch, even if a disk loses the counter.
+ * An epoch is the period during which one node is the DC (Raft: term). It is identified by a
+ * counter, the DC's name and the DC's generation. The last two keep epochs unique even if the saved
+ * counter is lost.
  */
 import * as v from "valibot";
 import { MAX_EPOCH } from "../config/bounds.ts";
@@ -25,8 +26,8 @@ export const EPOCH_SCHEMA = epoch(WIRE_FIELD_SCHEMAS);
 export interface Epoch extends Infer<typeof EPOCH_SCHEMA> {}
 
 /**
- * The schema of the ID of an action that the DC dispatches for a resource or fence device. Such an
- * action is called an order. Later orders have higher serial numbers.
+ * The schema of the ID of an action that the DC sends to a node, for a resource or fence device.
+ * The code also calls such an action an "order". Later actions have higher serial numbers.
  */
 export const dispatchedActionIdSchema = (strictness: WireOrSavedFieldSchemas) =>
   v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER_SCHEMA });

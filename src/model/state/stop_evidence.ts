@@ -13,7 +13,10 @@ export type ResourceStopEvidence =
   | "fenced"
   /** The node's lease has expired, so the node was required to stop the resource. */
   | "leaseExpired"
-  /** The node is a witness, or was added and has never joined. */
+  /**
+   * The node cannot have run any resource. It is a witness, or it has never joined since it was
+   * added to the cluster.
+   */
   | "neverEligible"
   /**
    * The node is only assumed to have stopped its resources, after a timeout. This applies to:

@@ -1,4 +1,7 @@
-/** Queries on a snapshot: which nodes are up, and where resources and units are active. */
+/**
+ * Helpers that query a snapshot of the cluster status: which nodes are online, and where resources,
+ * groups and clones are active.
+ */
 import type { ResourceInstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
   cloneInstanceNumberOf,
@@ -84,8 +87,8 @@ export const nodesWithAnyResourceActive = (
 ): readonly NodeName[] => nodesOf(activeResourceStatesOf(unit, snapshot));
 
 /**
- * Returns the nodes that are up and on which any resource of the unit is active or has an unknown
- * state. Use it to confirm that a unit has stopped.
+ * Returns the online nodes on which any of these resources is active or in an unknown state. Use it
+ * to confirm that the resources have stopped.
  */
 export const possiblyActiveNodesOf = (
   unit: Pick<UnitView, "resources">,
@@ -134,7 +137,7 @@ export const resourceReportsOnNode = (
 ): readonly (ResourceStatusOnNode | undefined)[] =>
   resources.map(({ on }) => on.find((here) => here.node === node));
 
-/** The nodes that are up and on which the unit is fully active. */
+/** Returns the online nodes on which the resource, group or clone is fully active. */
 export const activeNodesOf = (
   unit: UnitView,
   snapshot: ClusterStatusSnapshot,

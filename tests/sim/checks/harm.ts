@@ -42,8 +42,8 @@ export class HarmChecker {
   #causes: DisruptionCause[] = [];
   #expiresAt = -Infinity;
   /**
-   * The time since which each node has had no running daemon. A quick restart of the daemon does
-   * not count.
+   * For each node whose daemon is down, the time at which it went down. A quick daemon restart does
+   * not count as down.
    */
   readonly #absent = new Map<NodeName, number>();
   /** Nodes that had no running daemon at some time during the current period of faults. */
@@ -53,8 +53,8 @@ export class HarmChecker {
   /** For each node, the time at which the latest quick restart of its daemon ends. */
   readonly #restartEnds = new Map<NodeName, number>();
   /**
-   * The resources that have failed so far. A later `hb cleanup` or retry may start their recovery,
-   * and the stops of that recovery are justified.
+   * The resources that have failed so far. A later `hb cleanup` or automatic retry may recover
+   * them, so any resource stops needed for that recovery are acceptable.
    */
   readonly #failed = new Set<string>();
 
@@ -283,8 +283,8 @@ export class HarmChecker {
   }
 
   /**
-   * Returns true if the resource or a member of its group also runs on another host that has a
-   * fault. After such a split brain, the DC may stop either copy.
+   * Returns true if another host, which has a fault, also runs this resource or a member of its
+   * group. The DC may resolve this split brain by stopping the resource on either host.
    */
   #isDuplicate(id: ResourceId, node: NodeName): boolean {
     const { cluster } = this;

@@ -101,9 +101,11 @@ class Sequence {
   }
 
   /**
-   * Ends the test sequence by making the active node fail and then repairing all faults. Any other
-   * absent nodes return before the failed node does. They must therefore take over without any
-   * information from the failed node.
+   * Ends the test sequence in three steps:
+   * 1. The active node fails.
+   * 2. All other offline or isolated nodes return. They must take over without any information from
+   *    the failed node.
+   * 3. All remaining faults are repaired.
    */
   finish(): void {
     const { site, admin } = this;

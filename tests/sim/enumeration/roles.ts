@@ -27,8 +27,8 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
   "restart": ["active"],
   "reboot": ["peer"],
   "crash": ["active"],
-  // Apply a hang only to a node other than the active one. With fencing, every fault sequence
-  // already ends with a hang of the active node.
+  // Do not hang the active node here. If fencing is configured, every fault sequence already ends
+  // with that fault.
   "hang": ["peer"],
   "partition": ["active"],
   "fill": ["active", "behind"],

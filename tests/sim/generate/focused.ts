@@ -121,9 +121,8 @@ function drawFaults(
 }
 
 /**
- * The longest time, in milliseconds, for which an overloaded host stalls its daemon while no agent
- * runs. Each running agent adds this time once more. With four agents, a stall can last a quarter
- * of deadtime.
+ * The longest stall of a daemon on an overloaded host, in milliseconds. With N agents running, the
+ * limit is N + 1 times this value. For four agents, that is a quarter of deadtime.
  */
 const MAX_STALL = 50;
 

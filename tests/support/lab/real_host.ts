@@ -1,7 +1,11 @@
 /**
- * A script that makes the disk at $root resemble a production host: Pacemaker's tools are absent,
- * /run is `noexec`, and firewalld admits only SSH and HTTP. It removes the firewalld definitions
- * that no test uses, because they slow down each boot and each query.
+ * A shell script that makes the disk at $root resemble a production host:
+ * - Pacemaker's tools are absent.
+ * - /run is mounted `noexec`.
+ * - firewalld allows only SSH and HTTP.
+ *
+ * The script also removes the firewalld definitions that no test uses, because they slow down each
+ * boot and each query.
  */
 export const PRODUCTION_HOST_SCRIPT = `
 for name in 'crm*' 'cib*' 'pcs*' attrd_updater stonith_admin pacemakerd hb; do

@@ -7,9 +7,12 @@ export type WorkloadResource = typeof WORKLOAD_RESOURCES[number];
 export interface ClusterShape {
   readonly nodes: number;
   readonly fencing: boolean;
-  /** The database and the virtual IP form a group; otherwise constraints tie them together. */
+  /**
+   * If true, the database and the virtual IP form a group. If false, constraints keep them
+   * together.
+   */
   readonly grouped: boolean;
-  /** The duration of the disk agent's monitor, and therefore of its probe. */
+  /** How long the disk agent's monitor action takes. A probe takes equally long. */
   readonly monitorSeconds: number;
 }
 

@@ -105,8 +105,8 @@ scenarioServedByN1(
     await n1.crash();
     await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
 
-    // Once n2 has the virtual IP, it answers its own pings. That must not be mistaken for another
-    // node using the address.
+    // n2 pings the virtual IP to detect whether another node uses it. Now that n2 has the address
+    // itself, it must not mistake its own replies for another node's.
     await sleepMillis(1500);
     assertEquals((await eventKindsOf(n2)).filter((kind) => kind === "addressHold").length, 2);
   },

@@ -1,4 +1,7 @@
-/** `deno task ansible-test`: config/ansible under real Ansible, with n3 as the control node. */
+/**
+ * `deno task ansible-test`: tests the role in config/ansible with a real Ansible installation. n3
+ * is the control node.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";

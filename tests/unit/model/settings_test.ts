@@ -20,8 +20,8 @@ const settings: fc.Arbitrary<RuntimeSettingsByKey> = fc.dictionary(
   Object.fromEntries(
     Object.entries(stamps).map(([key, stamp]) => [
       key,
-      // The value is derived from the timestamp, because a node never gives two values the same
-      // timestamp.
+      // Derive the value from the timestamp, so that equal timestamps always have equal values.
+      // Real nodes guarantee the same.
       { stamp, value: stamp.counter % 2 === 0 ? null : `${key} by ${stamp.by} ${stamp.counter}` },
     ]),
   )

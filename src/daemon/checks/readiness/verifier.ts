@@ -10,8 +10,8 @@ import { verifyAgentsAndRunPreflights, verifyVipInterfaces } from "./verify.ts";
 
 const INTERVAL: Millis = 60_000;
 /**
- * The delay between a network interface event and the verification, so that a burst of events
- * causes only one.
+ * After a network interface changes, wait this long before checking the start prerequisites. A
+ * burst of changes then causes only one check.
  */
 const DEBOUNCE: Millis = 200;
 
@@ -64,7 +64,11 @@ export class StartPrerequisiteVerifier {
     clearTimeout(this.#debounce);
   }
 
-  /** Every host has a loopback interface, so an empty list means that the query failed. */
+  /**
+   * Checks the network interfaces that the virtual IPs need. If the host lists no interface at all,
+   * the findings are marked inconclusive. Such a list means that the query failed, because every
+   * host has a loopback interface.
+   */
   #verifyInterfaces(): readonly ResourceReadinessProblem[] {
     const { interfaces } = this.host();
     return verifyVipInterfaces(this.#resources, this.self, interfaces).map((finding) =>

@@ -79,7 +79,8 @@ function collectAction(
 ): void {
   const { task, node, optional, runnable } = action;
   if (optional || node === null || !isCloneNotificationTask(task)) return;
-  // A stop on an unclean node counts even if it is unrunnable, because fencing implies it.
+  // Skip actions that cannot run, except for a stop on an unclean node. Fencing that node will stop
+  // the instance.
   if (!runnable && !(task === "stop" && node.unclean)) return;
   facts.doing[task].push({ instance, node });
 }

@@ -57,8 +57,8 @@ function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): voi
   const discovery = resourceDiscoveryOf(clone);
   if (discovery?.exclusive === true && clone.allowed.scores[node.index] !== SCORE_NOT_ALLOWED) {
     if (discovery.modes.get(node.index) !== "exclusive") {
-      // With exclusive resource discovery, the clone can never run on this node. Remove the node
-      // from its allowed nodes, so that clone notifications do not list it.
+      // The clone has `resource-discovery=exclusive` only for other nodes, so it can never run on
+      // this node. Mark this node as not allowed, so that clone notifications do not list it.
       clone.allowed.scores[node.index] = SCORE_NOT_ALLOWED;
       return;
     }

@@ -32,9 +32,9 @@ function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): voi
 }
 
 /**
- * Expands a constraint with resource sets into pairwise colocations. They link the members of each
- * sequential set, and each set to the next. An unknown resource in a set causes the rest of that
- * set to be skipped.
+ * Expands a constraint with resource sets into pairwise colocations. It colocates the members
+ * within each sequential set, and each set with the next set. If a set names an unknown resource,
+ * its remaining members are skipped.
  */
 function unpackSets(working: WorkingSet, constraint: ColocationSetConstraint): void {
   let last: ConstraintResourceSet | null = null;

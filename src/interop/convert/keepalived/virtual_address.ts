@@ -27,8 +27,8 @@ export function parseKeepalivedVirtualIp(
   const { keyword, args } = entry;
   const [plain = "", prefix] = keyword.split("/");
   const isAddress = parseIpNetwork(keyword) !== null;
-  // Text that does not resemble an address is kept as a placeholder: <VIP>, {{ vip }},
-  // KEEPALIVED_VIP.
+  // Reject text that resembles an IP address but is invalid. Keep any other text, because it may be
+  // a template placeholder such as <VIP>, {{ vip }} or KEEPALIVED_VIP.
   if (!isAddress && /^[\da-fA-F.:/]*$/.test(keyword)) {
     reporter.refused(entry, `${keyword} is not a valid address; keepalived ignores it`);
     return null;

@@ -79,8 +79,9 @@ function convertNode(
 }
 
 /**
- * Standby and maintenance are runtime settings in hb, so these attributes become advice to run a
- * command.
+ * Pacemaker's `standby` and `maintenance` node attributes are runtime settings in hb, and are not
+ * written to cluster.toml. For each, this table tells the administrator which command to run
+ * instead.
  */
 const STATES: Readonly<Record<string, (name: string) => string>> = {
   standby: (name: string) => `after starting hb, run: hb standby ${name}`,

@@ -1,10 +1,10 @@
 /**
  * Converts Pacemaker's cib.xml, the output of `crm configure show`, and corosync.conf.
  *
- *     cib.xml ─ parseXml ─────┐
- *     crm text ─ parseCrmShellCommandsToCib ─┴─► elements, upgraded ─► CibConversionTracker ─► section rules
- *
- * Both inputs produce the same elements, so they share one set of rules.
+ * cib.xml and the crm text are both parsed into CIB XML elements, so they share all later steps:
+ * 1. The elements are upgraded from older CIB schemas.
+ * 2. They are loaded into a `CibConversionTracker`.
+ * 3. Each CIB section is converted by its own rules.
  */
 import {
   descendantsOf,

@@ -9,8 +9,8 @@ export type LocationNodeOrRule =
   | { readonly kind: "rule"; readonly text: string };
 
 /**
- * Converts a rule to a node name if it only tests `#uname eq NODE`, otherwise to rule text. Null if
- * cluster.toml cannot express it.
+ * Converts a Pacemaker location rule. A rule that only tests `#uname eq NODE` becomes that node's
+ * name, and any other rule becomes rule text. Returns null if cluster.toml cannot express the rule.
  */
 export function convertLocationRule(
   reading: CibReadContext,

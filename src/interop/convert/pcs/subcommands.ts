@@ -160,8 +160,8 @@ export const PCS_LISTING_SUBCOMMANDS = [
 export type PcsListingSubcommandName = typeof PCS_LISTING_SUBCOMMANDS[number];
 
 /**
- * Finds a subcommand that prints part of the configuration. The `words` of the result select
- * objects by name.
+ * Recognizes a pcs subcommand that prints part of the configuration, or returns null. The result's
+ * `words` are the remaining arguments, which name the objects to print.
  */
 export function findPcsListingSubcommand(
   line: PcsCommandLine,

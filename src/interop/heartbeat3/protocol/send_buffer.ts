@@ -17,8 +17,8 @@ import { buildHeartbeatMessage, type HeartbeatMessage } from "./message.ts";
 const MAX_BUFFERED = 250;
 
 /**
- * The minimum interval between retransmissions of one message, because several nodes may request it
- * at the same time (Heartbeat: max_rexmit_delay).
+ * The minimum interval between retransmissions of one message (Heartbeat: max_rexmit_delay). It
+ * prevents duplicates if several nodes request the message at the same time.
  */
 const MIN_RETRANSMIT_INTERVAL: Millis = 240;
 

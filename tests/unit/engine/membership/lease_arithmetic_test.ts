@@ -22,7 +22,7 @@ import type { NodeName } from "../../../../src/model/mod.ts";
 import { SkewedCluster } from "./skewed_cluster.ts";
 import { configWithVotes } from "./voters.ts";
 
-/** The largest error of a clock's rate. */
+/** The largest clock drift, as a fraction: a clock may run up to 5% fast or slow. */
 const SKEW = 0.05;
 
 type TakeoverRule = (
@@ -109,9 +109,8 @@ const happen: Record<
 };
 
 /**
- * Runs a random scenario and describes the first moment at which a takeover would be unsafe. A
- * takeover is unsafe if the other node still runs resources. Returns null if there is no such
- * moment.
+ * Runs a random scenario, and checks whether `rule` ever allows a takeover from a node that still
+ * runs resources. Returns a description of the first such case, or null if there is none.
  */
 function firstFault(drawn: World, rule: TakeoverRule, leasePart?: number): string | null {
   const { votes, arbiter, phases, ...shape } = drawn;

@@ -1,7 +1,7 @@
 /**
- * Fuzz tests with malformed but correctly signed messages, and with corrupt saved state. Such input
- * is counted, rejected or logged, and is never fatal: the node keeps running, its status renders,
- * and its peers can parse its messages.
+ * Fuzz tests with malformed but correctly signed messages, and with corrupt saved state. hb may
+ * count, reject or log such input, but must never crash. Afterwards, the node's status must still
+ * render, and its peers must still be able to parse its messages.
  */
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";

@@ -31,8 +31,8 @@ export interface ScheduleInput extends ClusterState {
 export interface UnitTargetNodes {
   readonly unit: UnitName;
   /**
-   * The resources that should run on `nodes`. This is normally the whole unit. For a globally
-   * unique clone, it is the members of one instance.
+   * The resources that should run on `nodes`. This is normally the whole resource, group or clone.
+   * For a globally unique clone, it is only the resources of one instance.
    */
   readonly resources: readonly (UnitName | ResourceId)[];
   readonly nodes: ReadonlySet<NodeName>;
@@ -67,8 +67,8 @@ export interface NodeStateFingerprint
  */
 export interface PlanLoopDetectionState {
   /**
-   * Fingerprints of the resource states since the last change that hb did not cause itself. The
-   * oldest comes first, and the current state comes last.
+   * One fingerprint for each successive state of the resources, from the oldest to the current one.
+   * The list starts over after any change that hb did not cause itself.
    */
   readonly states: readonly AllResourceStatesFingerprint[];
   /** The last reported state of each node. */
@@ -78,7 +78,10 @@ export interface PlanLoopDetectionState {
    * did not cause itself.
    */
   readonly pending: readonly PlannedAction[];
-  /** How often planning has been retried after it was paused because the plans went in a loop. */
+  /**
+   * Planning pauses when successive plans form a loop. This is the number of retries after such
+   * pauses.
+   */
   readonly retries: number;
 }
 
@@ -89,7 +92,10 @@ export const EMPTY_PLAN_LOOP_DETECTION_STATE: PlanLoopDetectionState = {
   retries: 0,
 };
 
-/** Maps each resource id to its unit. */
+/**
+ * Maps each resource id to the enclosing group or clone. A standalone resource maps to its own
+ * `Unit`.
+ */
 export const unitsByResourceId = ({ units }: ScheduleInput): ReadonlyMap<string, Unit> =>
   new Map(units.flatMap((unit) => unit.members.map(({ id }) => [id as string, unit] as const)));
 

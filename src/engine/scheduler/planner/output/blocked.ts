@@ -131,7 +131,10 @@ const isHeld = (resource: Primitive, task: string, node: string | null): boolean
     (node === null || action.node?.name === node)
   );
 
-/** Whether the unit would move to a better node if its start there were not blocked. */
+/**
+ * True if the resource, group or clone stays on its node only because it cannot start on a node
+ * with a higher score.
+ */
 function isPinnedByBlockedStart({ node, candidates }: PlacementDecision): boolean {
   const currentCandidate = candidates.find((one) => one.node === node);
   if (!currentCandidate?.parts.some(({ kind }) => kind === "stay")) return false;
@@ -202,7 +205,7 @@ const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockedActi
   return [{ reason: { kind: "before", action: first.id }, passing: true }];
 };
 
-/** Returns a reason if the unit, or one of its members, cannot run on any node. */
+/** If a resource or group member cannot run on any node, returns the reason. */
 function noEligibleNode(
   working: WorkingSet,
   unit: Unit,
