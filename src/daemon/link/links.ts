@@ -19,7 +19,8 @@ import { SerialLink } from "./serial_link.ts";
 import { NetworkInterfaceChangeWatcher } from "./monitor.ts";
 
 /**
- * The number of datagrams that are buffered before `listen`, about as many as the kernel buffers.
+ * The maximum number of datagrams to buffer until `listen` is called. The kernel buffers about the
+ * same number.
  */
 const MAX_KEPT = 1000;
 

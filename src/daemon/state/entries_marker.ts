@@ -1,9 +1,11 @@
 /**
- * An empty marker file that is present while the node entries in state.json are up to date. A node
- * entry records that a node is safely down, for example because it shut down cleanly or was fenced.
+ * Manages the empty file `entries-valid`. It exists only while the node entries in state.json are
+ * up to date. A node entry records that a node is known to be down, for example because it shut
+ * down cleanly or was fenced.
  *
- * An outdated entry could spare a running node from fencing (docs/internals/safety.md, "Node
- * entries"). A full disk prevents rewriting state.json, but not removing this file.
+ * An outdated entry could make hb skip the fencing of a running node (docs/internals/safety.md,
+ * "Node entries"). hb uses a separate file because it can remove a file on a full disk, but cannot
+ * rewrite state.json there.
  */
 import type { SavedState } from "../../engine/node/mod.ts";
 import { syncDirectory, writeFileDurably } from "../../host/file/durable_file.ts";

@@ -395,7 +395,10 @@ function announceAndProbe(context: ActionContext): Exited {
   return announced;
 }
 
-/** Probes for a duplicate in the background. A probe that cannot be sent is ignored. */
+/**
+ * Checks in the background whether another host has the address. Errors during the check are
+ * ignored.
+ */
 function probeInBackground({ address, signal }: ActionContext): void {
   workQueue.add("background", async () => {
     const other = await address.probeDuplicate(PROBE_TIMING, signal);

@@ -1,13 +1,12 @@
 /**
- * Rotates the cluster's keys so that no node ever rejects another node's messages. The old keys
- * remain valid until no node needs them.
+ * Rotates the cluster's keys so that no node ever rejects another node's messages. The steps are:
  *
- *     file loaded ──► the old key signs; the keys of both files are accepted
- *                 ──► all reachable nodes accept the new first key: it signs
- *                 ──► all of them sign with a key of the new file: the old keys are dropped
+ * 1. A node loads the new keys file. It still signs with the old key, but accepts old and new keys.
+ * 2. When all reachable nodes accept the new file's first key, the node signs with that key.
+ * 3. When all reachable nodes sign with keys from the new file, the node drops the old keys.
  *
  * The rotation does not wait for unreachable nodes. A node that returns with only old keys is
- * rejected, and both sides log that.
+ * rejected, and both sides log the rejection.
  */
 import { clusterKeyFingerprintOf } from "../../config/mod.ts";
 import {

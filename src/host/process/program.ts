@@ -21,10 +21,11 @@ export interface RunProgramOptions {
   /** Called when the process has been spawned. */
   readonly spawned?: (child: SpawnedChild) => void;
   /**
-   * The value of the environment variable HB_RUN, which identifies the program's descendants.
+   * The value for the environment variable HB_RUN, by which hb identifies the program's
+   * descendants.
    *
-   * By default, a timeout kills all descendants. If this option is set, it spares those that have
-   * left the process group. After a `start` action, such a process may be the service itself.
+   * By default, a timeout kills all descendants. If this option is set, descendants that have left
+   * the process group survive. After a `start` action, such a process may be the service itself.
    */
   readonly sparedMark?: string;
   /** The text for standard input, if any. */
@@ -121,8 +122,8 @@ const FREE_SOME = "check this host's memory, process and open-file limits";
 const LACKING = `no file descriptors are available for the agent's input and output; ${FREE_SOME}`;
 
 /**
- * How long to wait after SIGKILL. It acts immediately, unless the process is blocked in the kernel,
- * for example on a dead file server.
+ * How long to wait for a process to exit after SIGKILL. A process normally dies immediately, unless
+ * it is blocked in the kernel, for example by a dead file server.
  */
 const DEATH_WITHIN: Millis = 1000;
 
@@ -152,8 +153,8 @@ trap 'kill -USR2 $$' EXIT
 exec "$program" "$@"`;
 
 /**
- * The exit status that shows that a program could not be executed. The shell script that launches
- * programs then kills itself with SIGUSR2 (signal 12).
+ * The exit status of the launcher shell if it cannot execute the program. The shell reports that
+ * failure by killing itself with SIGUSR2 (signal 12).
  */
 const NOT_BEGUN = 128 + 12;
 
@@ -240,8 +241,8 @@ async function whyNotBegun(
   if (program === undefined) return { kind: "notSpawned", why: whyNowhere(programs) };
   const known = await diagnoseExecFailure(program, env["PATH"] ?? "");
   if (known !== null) return { kind: "notSpawned", ...known };
-  // The wrapper shell uses SIGUSR2 to signal a failed exec. If the shell printed no error, the
-  // program did run and was itself killed by SIGUSR2.
+  // After a failed exec, the launcher shell prints an error and kills itself with SIGUSR2. Without
+  // that error message, the program did run, and it was the program that received SIGUSR2.
   const refusal = output.split("\n").find((line) => line.startsWith("sh: "));
   if (status !== NOT_BEGUN || refusal === undefined) return null;
   const why = `${program} cannot be executed: ${refusal.slice(refusal.lastIndexOf(": ") + 2)}`;

@@ -188,8 +188,8 @@ export interface HttpStatusEndpointConfig {
   /** PEM files with the certificate chain and its private key. If absent, TLS is off. */
   readonly tls?: { readonly certificate: string; readonly key: string };
   /**
-   * A file with the token that requests must present. If absent, any client that may connect may
-   * read.
+   * A file that contains the token that HTTP requests must present. If absent, requests need no
+   * token.
    */
   readonly tokenFile?: string;
 }
@@ -217,7 +217,8 @@ export interface ClusterOptionsConfig {
 }
 
 /**
- * The effect of node attributes named `#health…`, which hold a score or `red`, `yellow`, `green`.
+ * Configures how node health attributes (`#health…`) affect placement, as in Pacemaker. Such an
+ * attribute contains a score, `red`, `yellow` or `green`.
  */
 export interface NodeHealthConfig {
   readonly strategy: "none" | "only-green" | "migrate-on-red" | "progressive" | "custom";

@@ -112,8 +112,8 @@ function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
 }
 
 /**
- * The reasons for a resource's next role that the placement explanation omits from its remarks.
- * Other parts of the explanation already show them.
+ * Values of `nextRoleBecause` that are not listed as remarks, because other parts of the placement
+ * explanation already show them.
  */
 const REDUNDANT_REASONS: ReadonlySet<string> = new Set(["target-role", "assignment"]);
 
@@ -168,9 +168,9 @@ function assessNode(
 }
 
 /**
- * Suggests changes that would make the given node outscore the resource's assigned node. No score
- * can beat INFINITY. In that case, it suggests removing the INFINITY preferences, or running `hb
- * move` if there are none.
+ * Suggests changes that would move the resource to the given node, which has a lower score than its
+ * assigned node. Normally it suggests a higher score. If the assigned node scores INFINITY, it
+ * suggests removing that node's INFINITY preferences, or `hb move` if there are none.
  * @param best the score of the assigned node.
  */
 function remediesForScore(

@@ -53,7 +53,10 @@ const smallest = (seed: number, file: string): Promise<XmlTree> =>
     async (cib) => ((await difference(cib, file, runCrmSimulate)) ?? []).length > 0,
   );
 
-/** Returns the lines in which the two simulations differ, or null if `other` produced no plan. */
+/**
+ * Simulates a CIB with hb and with the simulator `other`, and returns the output lines that differ.
+ * Returns null if `other` produced no plan.
+ */
 async function difference(
   cib: XmlTree,
   file: string,

@@ -84,7 +84,8 @@ export interface HostFreeze {
   readonly since: Instant;
   readonly clock: "stands" | "goes on";
   /**
-   * The work that became due during the freeze, each with its delay from the start of the freeze.
+   * The callbacks that became due while the host was paused. `after` is the time from the start of
+   * the pause until the callback was due.
    */
   readonly work: { readonly after: Millis; readonly run: () => void }[];
   readonly datagrams: (() => void)[];
@@ -102,7 +103,7 @@ export class SimulatedHost {
   /** Services that fail their health check until they are started again. */
   readonly frozenServices = new Set<ResourceId>();
   readonly faults = new ServiceFaults();
-  /** When each slowly starting service begins to pass its health check. */
+  /** For each service that starts slowly, the time at which its health check begins to pass. */
   readonly #readyAt = new Map<ResourceId, number>();
   readonly disk: SimulatedDisk = {
     generation: 0,

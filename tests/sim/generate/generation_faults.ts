@@ -1,11 +1,12 @@
 /**
- * Generates runs with faults that span daemon generations:
- * - replays: old datagrams are delivered again, also to later generations.
- * - astray: single messages are lost or delayed while a partition heals.
- * - wipes: saved state is lost.
- * - reverts: virtual machines are rolled back to a snapshot.
- * - twins: a host is cloned.
- * - sleeps: a witness is suspended for about the length of a lease.
+ * Generates simulation runs with faults that involve daemon restarts and outdated state. The
+ * scenarios are:
+ * - `replays`: old datagrams are delivered again, even after the receiving daemon has restarted.
+ * - `astray`: single messages are lost or delayed while a partition heals.
+ * - `wipes`: saved state is lost.
+ * - `reverts`: virtual machines are rolled back to a snapshot.
+ * - `twins`: a host is cloned.
+ * - `sleeps`: a witness is suspended for about the length of a lease.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { asNodeName, type ClusterConfig, type NodeName, unitsOf } from "../../../src/model/mod.ts";

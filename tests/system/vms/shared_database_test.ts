@@ -1,4 +1,7 @@
-/** The three-node examples with nginx, and with PostgreSQL on a shared disk. */
+/**
+ * Tests the three-node example configurations on virtual machines. They run nginx, and PostgreSQL
+ * on a shared disk.
+ */
 import { assert, assertEquals } from "@std/assert";
 import type { Guest } from "./lab/guest.ts";
 import { withLongerTimeouts } from "./lab/longer_timeouts.ts";

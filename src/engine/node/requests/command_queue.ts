@@ -54,8 +54,8 @@ const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
 /**
  * How long an administrator's command waits for a quorum of nodes to save its change to disk. After
- * that, the command succeeds with a warning. The limit does not apply to commands that require the
- * save.
+ * that, the command succeeds with a warning. This limit applies only if saving is optional for the
+ * command.
  */
 const SAVE_WITHIN: Millis = 1000;
 const RETRY_AFTER: Millis = 250;
@@ -117,8 +117,8 @@ function requirementsOf(
       return leadership.quorum.held ? { save: "advised" } : null;
     case "cleanup":
       return request.node === self ? null : ADVISED;
-    // Requests from resource agents need no quorum. Agents record their state during a stop or
-    // demotion, which a refusal would delay or fail.
+    // Requests from resource agents need no quorum. An agent may record its state during a stop or
+    // demotion, and refusing that request would delay or fail the operation.
     case "attribute":
       return request.fromAgent || request.scope === "reboot" ? null : REQUIRED;
     case "property":

@@ -1,16 +1,16 @@
 /**
- * Lifts a ban that DRBD's fence-peer handler created, in two stages.
+ * Removes a ban that DRBD's fence-peer handler created, in two stages.
  *
- * A DRBD primary resumes writing if its handler finds the ban in the local CIB. If the ban was
- * lifted without the primary's knowledge, it would vanish when the network partition heals,
- * although the primary relies on it.
+ * If the handler finds the ban in the local CIB, the DRBD primary resumes writing and relies on
+ * that ban. Suppose that another node removes the ban during a network partition. When the
+ * partition heals, the ban would disappear while the primary still needs it.
  *
- * 1. "announce" marks the ban. It stays in effect, but the nodes that it exempts omit it from their
- *    CIB, so their handlers create it again.
+ * 1. "announce" marks the ban for removal. It stays in effect, but the nodes that it does not ban
+ *    omit it from their CIB. If their handler runs, it therefore creates the ban again.
  * 2. "commit" removes the ban if it is still marked and all those nodes have received the mark.
  *
- * Each stage is written with the lowest possible logical timestamp, so a ban that is created again
- * outranks both.
+ * Each stage is written with the lowest possible logical timestamp, so a newly created ban
+ * overrides both.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { banAppliesToNode, type RuntimeSettingsByKey } from "../../../model/mod.ts";

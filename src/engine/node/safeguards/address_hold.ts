@@ -1,10 +1,12 @@
 /**
- * Delays a takeover while a virtual IP answers pings, if the peer has never sent a heartbeat.
+ * Delays a takeover from a peer that has never sent a heartbeat, for as long as a virtual IP
+ * answers pings.
  *
- * In a two-node cluster without fencing, a node waits `initdead` for its peer and then assumes that
- * the peer runs nothing. That is wrong if heartbeats are blocked, or if hb left resources running
- * there in maintenance mode. A ping reply from a virtual IP that this host does not have disproves
- * the assumption (`node_states.ts`). A missing reply proves nothing, so this is only a heuristic.
+ * In a two-node cluster without fencing, a starting node waits for its peer for the time
+ * `initdead`. It then assumes that the peer runs nothing (`node_states.ts`). That is wrong if
+ * heartbeats are blocked, or if hb left resources running on the peer in maintenance mode. If a
+ * virtual IP that this host does not have answers a ping, the assumption is false. A missing reply
+ * proves nothing, so this is only a heuristic.
  *
  * The delay ends after several unanswered pings. It has no timeout, because a timeout could expire
  * while this daemon is paused.
@@ -47,9 +49,9 @@ export class VirtualIpTakeoverGuard {
   constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
 
   /**
-   * The reason why a takeover is delayed: a peer has sent no heartbeat, but a virtual IP answers
-   * pings. Null if there is no delay. It is always null until `initdead` has passed, because a
-   * healthy peer may answer pings before its first heartbeat.
+   * The peer and virtual IP that are delaying a takeover, or null. A takeover is delayed if the
+   * peer has sent no heartbeat, but the virtual IP answers pings. This is null during the startup
+   * wait (`initdead`), because a healthy peer may answer pings before its first heartbeat.
    */
   get current(): Hold | null {
     return this.#hold;
@@ -76,8 +78,8 @@ export class VirtualIpTakeoverGuard {
   }
 
   /**
-   * Returns the peer for which this node must ping the virtual IPs before a takeover, or undefined.
-   * All of these must hold:
+   * Returns the peer that may be running resources unnoticed, or undefined. This node must then
+   * ping the virtual IPs before it takes over. All of these conditions must be true:
    * - The cluster has two nodes, no fencing and at least one virtual IP.
    * - This node has never received a heartbeat from the peer.
    * - Nothing proves that the peer is off.

@@ -1,4 +1,7 @@
-/** Creates colocations, keeps them sorted, and determines what they can still affect. */
+/**
+ * Adds colocations to the sorted lists of their resources, and determines whether a colocation can
+ * still affect a resource's location or role.
+ */
 import {
   type Colocation,
   ORDERING_FLAGS,

@@ -94,9 +94,9 @@ function undoing({ task }: GraphAction, resource: Primitive): readonly GraphActi
 }
 
 /**
- * Returns the outgoing edges of `action` whose target actions become required if `action` is
- * required. For a group or clone, these include the edges to its children's actions. For an
- * interleaved clone, only the instance on the same node as `probed` counts.
+ * Returns the ordering edges from `action` to the actions that must also run if `action` runs. For
+ * an action of a group or clone, this includes the edges to its children's actions. In an
+ * interleaved clone, only the instance on the same node as the resource `probed` counts.
  */
 function followers(
   working: WorkingSet,

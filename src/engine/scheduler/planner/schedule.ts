@@ -130,8 +130,8 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
     actions: [...actions, ...gratuitousArpActions(actions, input)],
     blocked: onePerUnit(withColocationBlocks(
       [
-        // Use the scheduler's first run to explain why units are blocked. Later runs leave out the
-        // starts that must wait, so they no longer show the reasons.
+        // Take the reasons why resources are blocked from the scheduler's first run. Later runs
+        // omit the blocked starts, so they cannot explain them.
         ...findBlockedUnits(first, live, input, placements, actions),
         ...unitsBlockedByFencing(read.postponed, live, input),
         ...blocked,

@@ -1,12 +1,14 @@
 /**
- * Converts the keepalived.conf files of all hosts to one cluster.
+ * Converts the keepalived.conf files of all hosts to one cluster.toml, in three steps:
  *
- *     text ─ source_lines (comments, definitions, @host lines) ─ entry (blocks) ─► hosts
- *     ─ instance, unit (one virtual router across the hosts' files) ─► cluster, links,
- *       services (virtual IPs), placement (priorities), checks (tracking)
+ * 1. Parse each host's file. `source_lines.ts` handles comments, definitions and `@host` lines, and
+ *    `entry.ts` parses the blocks.
+ * 2. Match each virtual router across the hosts' files (`instance.ts`, `unit.ts`).
+ * 3. Write the cluster settings, links, virtual IPs (`services.ts`), priorities (`placement.ts`)
+ *    and tracking checks (`checks.ts`).
  *
- * Every line becomes a cluster.toml key or a note. `omissions.ts` has the reasons for directives
- * without a key.
+ * Every input line becomes a cluster.toml key or a note. `omissions.ts` explains why some
+ * directives have no key.
  */
 import type { StatementConversionTracker } from "../statement.ts";
 import type {

@@ -51,8 +51,8 @@ export class CibConversionTracker {
   readonly #waiting = new Set<SourceStatement>();
 
   /**
-   * @param root the configuration, upgraded to the current schema. Its elements keep their source
-   * positions from `entries`.
+   * @param root the CIB's `<configuration>`, upgraded to the current schema. Its elements keep
+   * their positions in the input files, which are passed as `entries`.
    */
   constructor(
     readonly task: Pick<ConfigConversionContext, "draft" | "account">,
@@ -189,8 +189,8 @@ export class CibConversionTracker {
   }
 
   /**
-   * Reports the CIB settings that hb does not need, with a separate remark for each. Element ids
-   * are not reported. `reportNeedless` is the alternative that groups the remarks.
+   * Reports each CIB setting that hb does not need in a separate remark, except element IDs. To
+   * combine similar remarks, call `reportNeedless` instead.
    */
   listNeedless(): void {
     const { account } = this.task;

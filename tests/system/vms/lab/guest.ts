@@ -118,7 +118,10 @@ export class Guest {
     );
   }
 
-  /** Connects or disconnects an interface at the switch. The guest keeps its carrier. */
+  /**
+   * Connects or disconnects a guest's interface at the virtual switch. The guest does not see a
+   * loss of carrier.
+   */
   async link(eth: "eth0" | "eth1", state: "up" | "down"): Promise<void> {
     await runOrThrow(
       this.machine.space.enter(["ip", "link", "set", `g${this.number}${eth}`, state]),

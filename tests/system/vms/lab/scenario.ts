@@ -1,5 +1,6 @@
 /**
- * Registers a test that runs dist/hb on virtual machines, and starts clusters from the examples.
+ * Helpers for tests that run dist/hb on virtual machines. They register the tests and start
+ * clusters from the example configurations.
  */
 import { assert } from "@std/assert";
 import { runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
@@ -65,8 +66,8 @@ export function scenario(
 
 /**
  * Reads the example config/NAME.toml and lengthens its timeouts for slow virtual machines.
- * `changes` maps old text to new text. Only lines that the example marks with (*) are changed, and
- * every entry must match one.
+ * @param changes text replacements, from old text to new. They apply only to lines that the example
+ * marks with `(*)`. A replacement that changes nothing fails the test.
  */
 export async function readExampleConfig(
   name: string,

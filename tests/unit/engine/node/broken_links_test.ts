@@ -1,6 +1,6 @@
 /**
- * Permanent link failures. If a majority is connected, even only through relays, it elects a DC and
- * runs all resources. A single failed link changes nothing.
+ * Tests permanent link failures. A connected majority must elect a DC and run all resources, even
+ * if some nodes communicate only through other nodes. A single failed link must have no effect.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";

@@ -29,7 +29,7 @@ const stateOf = (...nodes: readonly string[]): ScheduleInput => ({
 const WHOLE = stateOf("n1: vip nginx", "n2:");
 const HALF = stateOf("n1: vip", "n2:");
 
-/** Plans for each state in turn and returns the last plan. */
+/** Computes a plan for each cluster state in turn, and returns the last plan. */
 const planThrough = (
   states: readonly ScheduleInput[],
   planner = new Planner(),

@@ -33,7 +33,10 @@ import type {
 
 /** The number of nodes that may run a resource at the same time. */
 export interface ConcurrentNodeLimit {
-  /** The limit for all roles together. Infinity if every node may run the resource. */
+  /**
+   * The maximum number of nodes that may run the resource in any role. Infinity if every node may
+   * run it.
+   */
   readonly active: number;
   /**
    * The maximum number of nodes on which the resource may be promoted. It is 0 if the resource is
@@ -221,8 +224,8 @@ const optional = <Fields extends object>(fields: Fields) =>
   ) as { [Name in keyof Fields]?: Exclude<Fields[Name], undefined> };
 
 /**
- * The maximum stickiness of a resource that is allowed to move. It exceeds the sum of the
- * configured node preferences, but not the score of an administrator's move.
+ * The cap on a resource's stickiness while hb allows it to move, as during `hb move`. It is higher
+ * than the sum of the configured node preferences, but does not exceed the score of `hb move`.
  */
 const LOW_STICKINESS: Score = 10_000;
 
@@ -268,7 +271,7 @@ export const clusterOptionsOf = (
   symmetric: config.options.symmetric,
   stopAllResources: config.options.stopAllResources,
   maintenanceMode: wishes.maintenance ?? config.options.maintenanceMode,
-  // In a running cluster, each node schedules its own probes.
+  // The scheduler plans no probes, because in a running cluster each node schedules its own.
   enableStartupProbes: false,
   fencingEnabled: isFencingEnabled(config.fencing),
   fencingAction: config.fencing.action,
@@ -286,8 +289,8 @@ export const clusterOptionsOf = (
 });
 
 /**
- * The given resources and units, plus all that are transitively connected to them by groups, clones
- * and colocations.
+ * Returns the given names, plus everything linked to them directly or indirectly by a group, a
+ * clone or a colocation.
  */
 export function colocationClosureOf(
   config: ClusterConfig,

@@ -148,9 +148,9 @@ function roleOf(
 }
 
 /**
- * The response to a reported failure. If the node cannot be fenced, a failed stop blocks the
- * resource, and any other failure with on-fail = fence stops it. Source: Pacemaker Explained,
- * `on-fail` and its defaults.
+ * Returns the on-fail policy for a resource's reported failure, or null if it has not failed. If
+ * the node cannot be fenced, "fence" becomes "block" for a failed stop, and "stop" for other
+ * failures. Source: Pacemaker Explained, `on-fail` and its defaults.
  */
 function reactionTo(
   { state, lastFailure }: ResourceReport,
@@ -240,12 +240,11 @@ export const toSchedulerFailCounts = (node: ClusterNodeState): readonly Schedule
   );
 
 /**
- * Returns the resources that may be active on an unclean node, according to its last report.
- * Fencing will stop them.
+ * Returns the resource states to assume for an unclean node, based on its last report. Fencing will
+ * stop the resources that are active there.
  *
- * A resource is returned as stopped if it may start without waiting for the fencing, or if it is
- * already active on another node. This keeps the scheduler from treating it as active on several
- * nodes.
+ * A resource counts as stopped if it is already active on another node, or may start without
+ * waiting for the fencing. Otherwise the scheduler would treat it as active on several nodes.
  */
 export const resourceStatesOnUncleanNode = (
   node: ClusterNodeState,

@@ -1,6 +1,6 @@
 /**
- * The scheduler's input for a running cluster. It combines the configuration, the runtime settings,
- * the nodes' reports and hb's temporary constraints.
+ * Builds the scheduler's input for a running cluster. It combines the configuration, the runtime
+ * settings, the nodes' reports and the location constraints that hb adds for each plan.
  */
 import {
   type ClusterNodeState,

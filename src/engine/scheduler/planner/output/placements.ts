@@ -62,8 +62,8 @@ const assignedNodeOf = (instance: Resource | undefined): NodeName | null =>
   (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
 
 /**
- * Returns the node on which the unit will run while the partition has no quorum. That is its
- * current node if it may keep running there. Otherwise returns null.
+ * Returns the node that will run a resource or group in a partition without quorum. Returns null if
+ * it would need a start, because starts are blocked without quorum.
  */
 function nodeWithoutQuorum(instance: Resource | undefined): NodeName | null {
   const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>

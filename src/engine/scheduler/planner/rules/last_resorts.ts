@@ -29,23 +29,24 @@ const RANK = {
   checkFailedEarlier: 1,
   retryOverdue: 2,
   /**
-   * The rank of the resource's current node while the health check fails there. It is better than
-   * the rank of another node where the check has just failed, so the resource stays.
+   * The rank of the node that runs the resource while its health check is failing. It beats
+   * `checkFailedRecently`, so the resource does not move to a node where the check has just failed
+   * too.
    */
   checkFailingHere: 3,
   checkFailedRecently: 4,
   retry: 5,
   /**
-   * The node has worse network connectivity than others. This rank is the worst, so that failures
-   * elsewhere never keep a resource on a node that clients cannot reach.
+   * The rank of a node with worse network connectivity than others. It is the worst rank, so hb
+   * prefers even a node with past failures to one that clients may not reach.
    */
   disconnected: 6,
 } as const;
 
 /**
  * Ranks the nodes for each resource, so that a node with a recent failure is used only as a last
- * resort. A resource is left out if a temporary constraint in `locations` keeps it on its current
- * node.
+ * resort. Omits resources that must stay on one node, for example because of a constraint in
+ * `locations`.
  */
 export function rankNodesByRecentFailures(
   input: ScheduleInput,

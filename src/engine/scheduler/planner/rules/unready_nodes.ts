@@ -32,8 +32,9 @@ import { nodesWithActiveUnitMember } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
- * Runs the scheduler, and runs it again with bans if the plan uses a node that failed its readiness
- * verification. Returns the input and the result of the chosen run.
+ * Runs the scheduler. If the plan uses a node that is not ready to start a resource, runs it again
+ * with the resource banned from that node. Returns the input and the result of the run that is
+ * used.
  */
 export function* runSchedulerAvoidingUnreadyNodes(
   live: LiveClusterSchedulerInput,
@@ -130,10 +131,10 @@ const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
   });
 
 /**
- * Returns the resources and groups that would be worse off if the unready nodes were banned. That
- * means one of these:
- * - It would stay on its node although a move was requested.
- * - It would go to a node with worse connectivity.
+ * Returns the resources and groups that would be harmed by bans from the nodes that are not ready
+ * to start them. There are two kinds of harm:
+ * - The resource would stay on its node although a move was requested.
+ * - The resource would go to a node with worse connectivity.
  */
 function stranded(
   plain: WorkingSet,
