@@ -1,7 +1,7 @@
 /**
- * `deno task bench baseline EXECUTABLE [ROUNDS]` compares a client's downtime between two builds of
- * hb. It uses the README's two-node nginx cluster on booted hosts. The builds take turns, so that
- * the machine's load affects both equally.
+ * `deno task bench baseline EXECUTABLE [ROUNDS]` compares the downtime that a client sees with two
+ * builds of hb. It runs the README's two-node nginx cluster on test hosts. The builds run
+ * alternately, so that load on the machine affects both equally.
  */
 import type { HbExecutableArgv } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";

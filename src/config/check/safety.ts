@@ -23,8 +23,8 @@ type SafetyCheck = (
 ) => void;
 
 /**
- * Warns of unsafe settings, and states the possible consequence of each. `guaranteesOf` lists the
- * guarantees that still hold.
+ * Warns about each unsafe setting and its possible consequence. See `guaranteesOf` for the safety
+ * guarantees that a configuration does provide.
  */
 export function warnOfUnsafeClusterConfig(
   checking: ConfigValidationContext,

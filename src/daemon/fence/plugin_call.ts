@@ -18,7 +18,10 @@ import {
 
 const EXTERNAL = "external/";
 
-/** Builds the call of a STONITH plugin, or returns why the plugin cannot perform the action. */
+/**
+ * Builds the command line and environment for a STONITH plugin. Returns an error message if the
+ * plugin cannot perform the action.
+ */
 export function buildStonithPluginCall(
   name: string,
   operation: FenceAgentOperation,

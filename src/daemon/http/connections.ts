@@ -1,9 +1,9 @@
 /**
- * Limits a server's connections, in total and per peer, so that the cluster always has file
- * descriptors for itself.
+ * Limits an HTTP server's connections, in total and per client, so that the daemon does not run out
+ * of file descriptors.
  *
- * At a limit, the connection that has been idle longest is evicted. So a client that sends its
- * request gets a response, however many idle clients are connected.
+ * At a limit, the connection that has been idle longest is closed. Idle clients therefore cannot
+ * lock out a client that sends a request.
  */
 
 export interface OpenConnection {

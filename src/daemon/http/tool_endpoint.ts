@@ -95,8 +95,8 @@ async function answerTool(
       errors,
     });
   }
-  // If the tool is implemented by an hb CLI command, respond with 404, so that the client script
-  // runs hb itself (`agent/tools.ts`).
+  // Respond with 404 if the tool needs the hb CLI and cannot run inside the daemon. The client
+  // script (`agent/tools.ts`) then runs the hb executable instead.
   return typeof outcome === "number"
     ? new Response(`${outcome}\n${outputLines.join("")}`)
     : new Response(`the daemon does not implement the command ${escapeUnprintable(name)}\n`, {

@@ -78,7 +78,7 @@ export class LinkManager {
     for (const link of this.#links.values()) link.send(bytes, to, kind);
   }
 
-  /** Datagrams that have arrived on any link and were not delivered yet. */
+  /** Returns the datagrams that have arrived on any link but have not been delivered yet. */
   waiting(): readonly ReceivedLinkDatagram[] {
     return [...this.#links.values()].flatMap((link) =>
       link.waiting().map((bytes) => ({ link: link.config.name, bytes }))

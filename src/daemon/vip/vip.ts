@@ -83,8 +83,9 @@ type Exited = Extract<RawAgentRunResult, { kind: "exited" }>;
 const announcer = new GratuitousArpSender();
 
 /**
- * The delays for setting routes again after a repair. A network manager adds its default route some
- * time after it has removed the addresses.
+ * The delays after which hb sets a virtual IP's routes again, once it has restored the missing
+ * address. One attempt is not enough: a network manager adds its default route some time after it
+ * removes the addresses.
  */
 const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
@@ -212,8 +213,8 @@ function removeObsoleteRoutes(
 }
 
 /**
- * Combines the outcomes of a resource's addresses. Any failure fails the resource, and so does a
- * mix of present and missing addresses.
+ * Combines the results for a resource's addresses into one result. The resource has failed if any
+ * address failed, or if only some of its addresses are present.
  */
 function combineOutcomes(outcomes: readonly RawAgentRunResult[]): RawAgentRunResult {
   const exits = outcomes.filter((outcome) => outcome.kind === "exited");
@@ -384,8 +385,8 @@ function deferStart(
 }
 
 /**
- * Announces the address, and checks in the background whether another host also has it. Such a
- * conflict does not fail the start; the next monitor reports it.
+ * Sends gratuitous ARP for the address. With `conflict = "warn"`, also checks in the background
+ * whether another host has it. A conflict does not fail the start, but the next monitor reports it.
  */
 function announceAndProbe(context: ActionContext): Exited {
   const announced = announceHeld(context);

@@ -128,8 +128,8 @@ const LACKING = `no file descriptors are available for the agent's input and out
 const DEATH_WITHIN: Millis = 1000;
 
 /**
- * Resets what agents and services must not inherit from the daemon, such as its protection from the
- * OOM killer. It has no line break, so a script after it keeps its line numbers.
+ * Shell commands that reset the settings that agents must not inherit from the daemon, such as OOM
+ * killer protection. They are on one line, so that an appended script keeps its line numbers.
  */
 const PREAMBLE = "umask 022; cd /; read -r score </proc/self/oom_score_adj; " +
   "case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac; unset score; ";

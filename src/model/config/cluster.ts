@@ -29,7 +29,7 @@ export interface ClusterConfig {
    */
   readonly initdead: Millis;
   readonly udpport: number;
-  /** If true, a unit moves back to its preferred node when that node returns. */
+  /** If true, a resource moves back to its preferred node when that node returns. */
   readonly autoFailback: boolean;
   /**
    * How long the nodes must have been stable before resources move back to their preferred node. If

@@ -10,8 +10,8 @@ export const isTwoNodeCluster = (
 ): boolean => arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 /**
- * The smallest `deadtime` with which a two-node cluster uses ping nodes to detect isolation. With
- * less, a healthy ping node could have under 100 ms to reply.
+ * A two-node cluster uses ping nodes to detect isolation only if `deadtime` is at least this long.
+ * A shorter `deadtime` could leave a healthy ping node less than 100 ms to reply.
  */
 export const MIN_DEADTIME_FOR_PING_ISOLATION: Millis = 500;
 

@@ -14,8 +14,8 @@ const REASONS = nameKeyedRecordSchema(LENGTH_LIMITED_TEXT_SCHEMA, brandedNameSch
 
 export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
   /**
-   * The state of the verification: `starting` if the daemon has no result yet, and `outdated` if
-   * the result predates the active configuration.
+   * The state of this node's check of whether it could start the resources. It is `starting` until
+   * the first result, and `outdated` if the configuration has changed since the check.
    */
   state: v.picklist(["starting", "outdated", "current"]),
   failed: REASONS,

@@ -1,6 +1,6 @@
 /**
- * The back-off before hb retries a resource on a node where it has failed. That node runs the
- * back-off timer, and the DC decides whether to retry.
+ * Describes the back-off before hb retries a resource on a node where it has failed. That node runs
+ * the back-off timer, but the DC decides whether to retry.
  */
 import * as v from "valibot";
 import { type Infer, WALL_CLOCK_TIMESTAMP_SCHEMA } from "../schema.ts";

@@ -189,8 +189,8 @@ function remediesForScore(
 }
 
 /**
- * Adds one entry to a score's breakdown, so that the entries sum to the total score. The added
- * entry is the contribution of colocations and groups.
+ * Completes the breakdown of a node's score, so that its parts add up to the total. Any remainder
+ * becomes one entry, attributed to grouped or colocated resources.
  */
 function withRemainder(
   parts: readonly NodeScoreComponent[],

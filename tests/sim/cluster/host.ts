@@ -145,8 +145,8 @@ export class SimulatedHost {
   /** If true, agent faults and random start failures are disabled. */
   reliable = false;
   /**
-   * The seed from which a failing agent's exit status is chosen. It is derived from the agents'
-   * durations, so choosing a status does not advance the host's random number generator.
+   * The seed that selects a failing agent's exit status. It is computed from the agents' run times,
+   * so that selecting a status consumes no random number.
    */
   #statusSeed = 0;
 

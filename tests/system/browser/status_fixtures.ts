@@ -1,6 +1,6 @@
 /**
- * Status documents for the browser tests: a two-node cluster that is healthy, failed or has a
- * broken standby.
+ * Status documents for the browser tests. They show a two-node cluster that is healthy, has failed,
+ * or has a faulty standby node.
  */
 import { asNodeName, asResourceId, asUnitName, type Event } from "../../../src/model/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
@@ -24,8 +24,8 @@ const HOUR = 3_600_000;
 const ago = (hours: number) => FIXTURE_TIME - hours * HOUR;
 
 /**
- * Returns the longest heartbeat gap for each minute of an hour. The gaps are about 1 s, except for
- * the minutes listed in `late`.
+ * Returns 60 values: the longest gap between heartbeats in each minute of an hour. Each is about 1
+ * s, unless `late` gives another value for that minute.
  */
 const heartbeatGaps = (...late: readonly (readonly [minute: number, silent: number])[]) =>
   Array.from(

@@ -1,6 +1,6 @@
 /**
- * Shared helpers of the end-to-end tests: they create a lab with the built executable, and check in
- * the kernels which nodes have the virtual IP.
+ * Shared helpers for the end-to-end tests. They create a test cluster that runs the built
+ * executable, and query each node's kernel to find the virtual IP.
  */
 import { assertEquals } from "@std/assert";
 import {
@@ -114,7 +114,10 @@ export function scenario(
   });
 }
 
-/** Registers a `scenario` that begins once all nodes have started and n1 serves the client. */
+/**
+ * Registers an end-to-end test. Its body runs after all nodes have started and node n1 serves the
+ * test client.
+ */
 export function scenarioServedByN1(
   name: string,
   wanted: ScenarioOptions,

@@ -1,4 +1,6 @@
-/** Gives booted hosts SSH access to each other, with keys and accounts that exist only on them. */
+/**
+ * Gives the test hosts SSH access to each other. The keys and accounts exist only on those hosts.
+ */
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 

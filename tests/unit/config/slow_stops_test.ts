@@ -1,4 +1,7 @@
-/** Warnings about storage and databases that may stop too slowly for a takeover without fencing. */
+/**
+ * Tests the warning about storage and databases that stop slowly. Without fencing, another node may
+ * take over before they have stopped.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";

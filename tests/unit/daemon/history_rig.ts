@@ -3,7 +3,8 @@ import { libc } from "../../../src/host/system/libc.ts";
 import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
 import { asNodeName, type ConfigRevision } from "../../../src/model/mod.ts";
 
-// Load libc outside the tests. It stays open, so a test would report it as a leak.
+// Load libc before any test starts. The library stays open, so Deno would report a leak in the test
+// that first loaded it.
 libc();
 
 export const revisionOf = (

@@ -110,7 +110,8 @@ Deno.test("an HTTP health check times out even if the server keeps sending a slo
   };
   await using server = Deno.serve({ ...LOOPBACK, onListen() {} }, () => new Response(body()));
   const check = { http: `http://127.0.0.1:${server.addr.port}/`, body: "up", timeout: 200 };
-  // Retry, because a stall of the test process would report a different cause.
+  // Retry until the check reports a timeout. If the test process stalls, the check reports a
+  // different cause.
   await eventually(async () => (await runHealthCheckOnce(check)).cause === "timeout");
 });
 

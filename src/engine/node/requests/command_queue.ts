@@ -86,9 +86,9 @@ const REQUIRED: RequiredCommandConfirmations = { quorum: true, save: "required" 
 const ADVISED: RequiredCommandConfirmations = { quorum: true, save: "advised" };
 
 /**
- * Returns what other nodes must confirm for this request, such as quorum or a save to disk. Returns
- * null if the request need not wait. Such a request either must work on an isolated node, or has
- * its own confirmation protocol.
+ * Returns the confirmations that a request needs from other nodes, such as quorum or a save to
+ * disk. Returns null for requests that must work on an isolated node, or that have their own
+ * confirmation protocol.
  */
 function requirementsOf(
   request: AdminOrAgentRequest,
@@ -109,8 +109,8 @@ function requirementsOf(
       return leadership.coordinator === null ? null : { dc: true };
     case "fenceConfirm":
     case "overrideQuorum":
-      // A confirmation that a node is off must name that node's last generation. This node may not
-      // know that generation, so wait for the peers' reports.
+      // These commands confirm that a node is off, and must identify the last run (generation) of
+      // its daemon. Wait for the peers' reports, because only a peer may know that generation.
       return { reports: true, ...leadership.quorum.held && { save: "advised" } };
     case "standby":
       if (request.node !== self) return ADVISED;

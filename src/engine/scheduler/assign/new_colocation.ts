@@ -41,7 +41,10 @@ export function addColocationToResources(working: WorkingSet, wanted: Colocation
   if (colocation.score <= -INFINITY) keepApart(working, colocation);
 }
 
-/** Normalizes the role `started` to null (any role), because every active resource is started. */
+/**
+ * Converts the roles `started` and `unknown` to null, which means "any role". `started` is no
+ * restriction, because every active resource is started.
+ */
 const roleOf = (role: ResourceRole | null): ResourceRole | null =>
   role === "started" || role === "unknown" ? null : role;
 
@@ -94,7 +97,8 @@ function levelOf(resource: Resource): number {
 }
 
 /**
- * Adds anti-colocation orderings: neither resource starts on a node before the other has left it.
+ * Orders the actions of two resources that must not share a node. Each may start on a node only
+ * after the other has stopped there.
  */
 function keepApart(working: WorkingSet, colocation: Colocation): void {
   const { dependent, dependentRole, primary, primaryRole } = colocation;

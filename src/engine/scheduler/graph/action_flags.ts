@@ -30,8 +30,8 @@ export function clearActionFlag(
 }
 
 /**
- * Clears a flag of `action`, and records why. The parameter `because` is the action that caused the
- * change. No reason is recorded if both actions belong to the same resource.
+ * Clears a flag of `action`, and records the action `because` as the cause. No cause is recorded if
+ * both actions belong to the same resource.
  */
 export function clearActionFlagWithReason(
   action: GraphAction,

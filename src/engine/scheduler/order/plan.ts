@@ -115,8 +115,8 @@ function isAwaited(action: GraphAction, edge: IncomingEdge): boolean {
 }
 
 /**
- * Whether `action` must wait for a `load_stopped` action, which marks that a node's capacity has
- * been freed. A live migration waits for the one on its target node.
+ * Returns true if `action` must wait for the given `load_stopped` pseudo action, which signals that
+ * stops have freed a node's capacity. A live migration waits for `load_stopped` on its target node.
  */
 function loadOrderingApplies(action: GraphAction, { node, optional }: GraphAction): boolean {
   if (action.resource !== null && action.task === "migrate_to") {

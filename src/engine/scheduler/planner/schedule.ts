@@ -39,8 +39,8 @@ import { type ScheduleInput, unitsByResourceId } from "./input/schedule_input.ts
 import { runSchedulerAvoidingUnreadyNodes } from "./rules/unready_nodes.ts";
 
 /**
- * Plans the actions that bring the cluster to its wanted state. The plan is empty if it is already
- * there.
+ * Plans the actions that bring the cluster to its desired state. The plan is empty if the cluster
+ * is already in that state.
  */
 export const computePlan = (input: ScheduleInput): TransitionPlan =>
   runGeneratorToCompletion(computePlanInStages(input));
@@ -65,8 +65,8 @@ interface Plan extends TransitionPlan {
  */
 export function* computeSafetyCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* stablePlan(input);
-  // The plan is empty, so the moves that earlier plans began are complete. Forget their
-  // destinations and plan again, because better nodes may exist now.
+  // `targets` has the destination nodes that earlier plans chose. An empty plan means that those
+  // moves are complete. Plan again without `targets`, because better nodes may be available now.
   if (input.targets.length > 0 && planChangesNothing(plan)) {
     return yield* computeSafetyCheckedPlan({ ...input, targets: [] });
   }

@@ -1,13 +1,13 @@
 /**
- * The data structures of one scheduler run, and queries on them.
+ * The data structures of one scheduler run, and queries on them. A `WorkingSet` contains:
+ * - The nodes (`SchedulerNode`).
+ * - The resources (`Primitive`, `Group`, `Clone`). Each refers to its current and assigned nodes,
+ *   and to its location, colocation and ticket constraints.
+ * - The candidate actions (`GraphAction`), connected by ordering edges.
+ * - The orderings that have not been converted to edges yet.
  *
- *     WorkingSet ─┬─ SchedulerNode ◄────────┐ runs on, is assigned to
- *                 ├─ Resource: Primitive · Group · Clone ─► Location · Colocation · Ticket
- *                 ├─ GraphAction ◄──Edge──► GraphAction      candidate actions
- *                 └─ Ordering                                orders that are not edges yet
- *
- * `unpack/` builds the working set from a `SchedulerInput`. After the last stage it contains the
- * plan. This directory creates no actions and makes no decisions.
+ * `unpack/` builds the working set from a `SchedulerInput`. After the scheduler's last stage, the
+ * working set contains the plan. This directory creates no actions and makes no decisions.
  */
 export { GraphAction, type IncomingEdge, OCF_EXIT_STATUS, type OutgoingEdge } from "./action.ts";
 export { effectiveFailcount, findConfiguredOperation, totalFailcount } from "./failures.ts";

@@ -76,9 +76,10 @@ const isProbeResult = (entry: OperationHistoryEntry): boolean =>
   isProbe(entry) && PROBE_RESULTS.includes(entry.exit);
 
 /**
- * True if the history has a failure of an operation with `on-fail=block`, which must never expire.
+ * Returns true if an operation with `on-fail=block` has failed in the resource's history. Such a
+ * failure must never expire.
  *
- * @param entry the only entry to check, or null to check the whole history.
+ * @param entry the only history entry to check, or null to check all entries.
  */
 export function hasBlockingFailure(
   { blocking }: CibPrimitive,

@@ -6,8 +6,8 @@ import { type CrmCommand, CrmSyntaxError, splitCrmCommands } from "../pacemaker/
 import type { CibChange, NameValuePairUpdates } from "./cib_change.ts";
 
 /**
- * The crm commands that define objects. `crm configure load update` applies them in this order, so
- * a file may refer to an object that it defines later.
+ * The crm commands that define objects. `crm configure load update` applies them in this order, not
+ * in file order. A file may therefore use an object before its definition.
  */
 const CRM_DEFINITIONS: readonly string[] = [
   "primitive",

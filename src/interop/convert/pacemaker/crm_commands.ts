@@ -193,7 +193,10 @@ function monitor(words: CrmWordCursor): XmlElement {
   ]);
 }
 
-/** The name of the placeholder element for a member that a separate crm command defines. */
+/**
+ * The name of a placeholder XML element for a member of a group or clone. A separate crm command
+ * defines the member itself.
+ */
 export const CRM_CHILD_PLACEHOLDER_TAG = "crm-member";
 
 function collective(words: CrmWordCursor, kind: string): XmlElement {

@@ -9,7 +9,10 @@ import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import type { LinuxNamespaceSet } from "../../../../src/cli/demo/lab/namespace.ts";
 
 export const POWER_SCRIPT = new URL("power.sh", import.meta.url).pathname;
-/** The deadline for anything that must happen eventually. Emulated guests are slow. */
+/**
+ * How long a test waits for an expected condition. It is long because emulated virtual machines are
+ * slow.
+ */
 export const VM_EVENTUAL_TIMEOUT_MS = 420_000;
 
 export interface VmHost {

@@ -62,7 +62,10 @@ const keepalives = messages.keepalive.map((message) => ({
   release: RELEASE,
 }));
 
-/** The next heartbeat of an idle node, in which only the counters differ. */
+/**
+ * Returns the heartbeat that an idle node would send after `message`. Only the counters and timers
+ * differ.
+ */
 const next = (message: FullHeartbeatMessage, by: number): FullHeartbeatMessage => ({
   ...message,
   listening: Math.floor(message.listening) + by,

@@ -1,4 +1,7 @@
-/** Golden files: one per case, with a comment on top. `deno test -A -- --rewrite` updates them. */
+/**
+ * Compares status output with golden files. Each test case has one file, which begins with a
+ * description. `deno test -A -- --rewrite` updates the files.
+ */
 import { assertEquals } from "@std/assert";
 
 const FOLDER = new URL("../../../golden/status/", import.meta.url);

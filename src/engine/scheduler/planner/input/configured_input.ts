@@ -46,7 +46,8 @@ export interface ConcurrentNodeLimit {
 }
 
 /**
- * A resource or unique clone instance, under the id that nodes use for it, such as `db` or `db:0`.
+ * A resource, or one instance of a globally unique clone. `resource.id` is the ID that the nodes
+ * use, such as `db` or `db:0`.
  */
 export interface ConfiguredResourceInstance {
   readonly resource: ResourceConfig;
@@ -124,8 +125,8 @@ export function schedulerResourceInputsOf(
   ): SchedulerGroupInput => ({
     kind: "group",
     id: name,
-    // Set `ordered` explicitly, so that a cloned group does not inherit it from its clone. On a
-    // clone it orders the instances, but on a group it orders the members.
+    // Default `ordered` to true, so that a cloned group does not inherit its clone's value. The
+    // attribute has two meanings: it orders a clone's instances, but a group's members.
     meta: { ordered: true, ...applyRuntimeMetaOverrides(meta, [name, ...around], overrides) },
     defaults: config.defaults,
     members: members.map((id) => primitive(id, [name, ...around])),

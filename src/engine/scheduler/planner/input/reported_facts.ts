@@ -273,7 +273,8 @@ export const resourceStatesOnUncleanNode = (
   });
 
 /**
- * The role in the node's last report. Null if the resource was inactive or its state is unknown.
+ * Returns the resource's role according to the node's last report. Returns null if the resource was
+ * inactive or its state is unknown.
  */
 function lastRole(
   { resources }: ClusterNodeState,

@@ -156,13 +156,13 @@ const monitorsOf = (
     }));
 
 /**
- * Returns a predicate for the resources that may leave their node despite stickiness. A resource
- * may leave if it, or a resource colocated with it:
- * - is being moved by an administrator;
- * - is active on several nodes;
- * - is on a node with worse ping or interface connectivity than another.
+ * Returns a function that tests whether a resource may leave its node despite stickiness. It may
+ * leave if one of these is true for it, or for a resource colocated with it:
+ * - An administrator is moving it.
+ * - It is active on several nodes.
+ * - Its node has worse ping or interface connectivity than another node.
  *
- * With auto_failback, only the first case overrides the configured stickiness.
+ * While automatic failback is allowed, only the first case overrides the configured stickiness.
  */
 function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;

@@ -39,8 +39,8 @@ export const unitPlacementsWithScores = (
   });
 
 /**
- * The unit's primitives in the working set. A clone is represented by one instance, preferably a
- * promoted one.
+ * Returns the scheduler's primitives for a resource, group or clone. For a clone, it uses only one
+ * instance, preferably a promoted one.
  */
 export function unitPrimitivesIn(working: WorkingSet, unit: Unit): readonly Primitive[] {
   const instance = firstInstance(working, unit);

@@ -1,11 +1,11 @@
 /**
- * Keeps resources off unready nodes, unless no other node remains. A node is unready if it failed
- * the check of whether it could start the resource.
+ * Keeps resources off unready nodes, unless no other node remains. A node is unready if its own
+ * check shows that it could not start the resource.
  *
- * A score cannot express this. A negative score forbids a node, and a bonus for the other nodes
- * would move running resources and override opt-in constraints. So if a plan uses an unready node,
- * the scheduler runs again with that node banned. A ban is dropped if it would stop or displace any
- * resource.
+ * Scores cannot express this rule. A negative score would forbid the node completely. A bonus for
+ * the other nodes would move running resources and override opt-in constraints. Instead, if a plan
+ * uses an unready node, the scheduler runs again with that node banned. A ban is dropped if it
+ * would stop or displace any resource.
  *
  * This rule does not apply to clones. Their instances already run, and only the agent knows which
  * one is safe to promote.
@@ -42,8 +42,8 @@ export function* runSchedulerAvoidingUnreadyNodes(
 ): Generator<void, readonly [LiveClusterSchedulerInput, WorkingSet]> {
   const plain = yield* runSchedulerInStages(live, true);
   if (input.nodes.every((node) => nodeReadinessComparisonKey(node) === "")) return [live, plain];
-  // Skip resources that an administrator has moved to a specific node. hb accepted that move
-  // because the node was ready, or because the administrator forced it.
+  // Add no bans for resources that an administrator has moved to a specific node. Either that node
+  // was ready when hb accepted the move, or the administrator forced the move.
   const directed = colocationClosureOf(
     input.config,
     Object.entries(input.moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
