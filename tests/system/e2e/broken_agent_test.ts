@@ -113,7 +113,7 @@ esac
 `;
 
 scenario(
-  "an init script whose status returns 1 when stopped runs on one node and can move",
+  "hb can start and move a service whose init script reports the stopped state with exit status 1 instead of 3",
   {},
   async (
     lab,
@@ -141,7 +141,7 @@ case "$*" in
 esac
 `;
 
-scenario("a systemd unit does not fail if systemd is briefly unresponsive", {}, async (lab) => {
+scenario("hb records no resource failure if systemd is briefly unresponsive", {}, async (lab) => {
   for (const node of lab.nodes) {
     await Deno.writeTextFile(`${node.directory}/systemctl`, SYSTEMCTL, { mode: 0o755 });
     await node.shell(

@@ -31,7 +31,7 @@ hostScenario(
 );
 
 hostScenario(
-  "hb reload reloads nginx, which keeps running if its new configuration is invalid",
+  "hb reload applies a valid nginx configuration, and leaves nginx running if the configuration is invalid",
   {},
   async ({ n1 }) => {
     const page = "/etc/nginx/sites-available/default";

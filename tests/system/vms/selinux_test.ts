@@ -24,7 +24,7 @@ nodes = [node["readiness"] for node in json.load(sys.stdin)["snapshot"]["nodes"]
 assert all(node["verified"] and not node["failed"] for node in nodes), nodes`;
 
 scenario(
-  "with cluster.toml and SELinux enforcing, the service fails over and a mail alert is sent",
+  "with SELinux in enforcing mode, the example web cluster fails over and sends a mail alert",
   {
     kernelOptions: "security=selinux noautorelabel",
   },

@@ -211,7 +211,7 @@ Deno.test("hb clone add transfers a resource's constraints and preferred nodes t
   assertEquals(await after(cloned, "clone remove all"), plain);
 });
 
-Deno.test("a new parameter that the agent does not know causes a warning", async () => {
+Deno.test("hb fence add warns about a parameter that the fence agent does not support", async () => {
   const { output } = await hb(EMPTY, [
     "fence",
     "add",

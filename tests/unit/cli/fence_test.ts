@@ -175,7 +175,7 @@ Deno.test("hb fence confirm fails if the node sends heartbeats again before the 
   assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
 });
 
-Deno.test("if the daemon's status omits whether a node was fenced, hb fence confirm succeeds as soon as that node is offline", async () => {
+Deno.test("if the status has no record of fencing, hb fence confirm succeeds as soon as the target node is shown as offline", async () => {
   const { code } = await type("fence confirm n2 --yes", { documents: [unclean(), offline()] });
   assertEquals(code, 0);
 });
@@ -245,7 +245,7 @@ Deno.test("hb fence test monitors the device and queries the power state of each
   ]]);
 });
 
-Deno.test("hb fence test reports a failed step and exits with 1", async () => {
+Deno.test("if a query of the fence device fails, hb fence test prints the reason and exits with 1", async () => {
   const { code, said, complaints } = await tryOut("ipmi", {
     "status of n1": { kind: "failed", why: "no route" },
   });

@@ -79,7 +79,7 @@ class Hosts {
   }
 }
 
-Deno.test("hb key rotate resumes after an interruption at any step, and every node accepts every signing key throughout", async () => {
+Deno.test("if hb key rotate is interrupted at any step, running it again completes the rotation", async () => {
   const rig = cluster();
   const steps = 3 * 2 * NAMES.length;
   const lastWrite = steps - NAMES.length;

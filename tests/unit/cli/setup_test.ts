@@ -60,7 +60,7 @@ const PACKAGED: ShellReplies = {
   "hb version": `hb ${BUILD.version} (commit 1234567, deno)`,
 };
 
-Deno.test("the README's hb setup command prints its planned steps and changes nothing without confirmation", async () => {
+Deno.test("without --yes, the hb setup command from the README prints its planned steps and changes nothing", async () => {
   const [command = ""] = codeBlocks(
     sectionText(readPage("README.md"), "## Set up two nodes"),
     "sh",

@@ -111,7 +111,7 @@ Deno.test("without fencing, the no_quorum policies freeze and ignore can cause a
   assertEquals(safe, [true, true, true, true, true]);
 });
 
-Deno.test("if a stop fails, hb guarantees a failover with fencing, but only the absence of split brain without fencing", () => {
+Deno.test("after a failed stop, hb guarantees no split brain, but guarantees a failover only if fencing is configured", () => {
   assertEquals(summaryOf(cluster({ nodes: 3 }), "stopFails"), "at most one");
   assertEquals(summaryOf(cluster({ nodes: 3, more: [IPMI] }), "stopFails"), "exactly one");
 });
@@ -126,7 +126,7 @@ Deno.test("a resource with requires = quorum does not wait for fencing, so fenci
   assertEquals(guaranteeFor(hasty, "cut").strengthen[0], 'requires = "fencing" for vip');
 });
 
-Deno.test("adding a fence device to a configuration never makes a split brain possible for any fault", () => {
+Deno.test("adding a fence device never weakens a configuration's guarantees against split brain", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     const without = { ...config, fencing: { ...config.fencing, devices: [] } };
     for (const { fault, atMostOne } of guaranteesOf(without)) {

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { parseVipRoutes } from "../../../src/config/mod.ts";
 
-Deno.test("a virtual IP's route may list its destination after its options, and a default route via an IPv6 gateway means ::/0", () => {
+Deno.test("parseVipRoutes accepts a destination after the options, and reads a default route with an IPv6 gateway as ::/0", () => {
   const routes = parseVipRoutes(
     "src 10.0.0.9 to 10.1.0.0/16 dev eth1,\n default via fd00::1 table 7,",
   );

@@ -76,7 +76,7 @@ Deno.test("one warning is logged when agent output exceeds its rate limit, and m
   assertEquals(run("stop", 0, "done", 5), ["info: done"]);
 });
 
-Deno.test("the output of a built-in agent is not logged for a probe, but is logged as a warning for a successful start", () => {
+Deno.test("hb logs a built-in agent's output as a warning after a successful start, but not after a probe", () => {
   assertEquals(logOf("systemd:db")("probe", 0, "ActiveState=active"), []);
   assertEquals(logOf("hb:vip")("probe", 7, "not assigned"), []);
   assertEquals(logOf("hb:vip")("start", 0, "no route"), ["warning: no route"]);

@@ -27,7 +27,7 @@ Deno.test("a standard error pipe that is never read blocks neither reopening the
   assertEquals(status?.code, 70);
 });
 
-Deno.test("a daemon restart does not wait for a stalled write of the generation file", async () => {
+Deno.test("the daemon starts even if the write of its generation file hangs", async () => {
   const directory = await Deno.makeTempDir();
   const [fifo, copies] = [`${directory}/generation.new`, `${directory}/copies`];
   await Deno.mkdir(copies);

@@ -141,7 +141,7 @@ Deno.test("effects are executed in the order that the engine returns them", () =
     assertEquals(fixture.log, ["0 wake", "report leaving", "cancel 3", "send 2 to n2"]);
   }));
 
-Deno.test("if a datagram arrives before the driver starts, the engine receives it after startup, following the first timer event", () => {
+Deno.test("if a datagram arrives before the driver starts, the driver queues it until after the engine's first timer event", () => {
   const { driver, log } = new DriverFixture();
   driver.turn(datagram);
   assertEquals(log, []);
@@ -210,7 +210,7 @@ const stallBeforeEffects = (
 
 const operation = (id: number) => ({ id }) as ResourceAgentOperation & FenceAgentOperation;
 
-Deno.test("if the daemon stalls before it runs an agent operation and then cancels that operation, the agent never runs", () =>
+Deno.test("if an agent operation is delayed by a daemon stall and then cancelled, the agent never runs", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "runAgent", operation: operation(1) },

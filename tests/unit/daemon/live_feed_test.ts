@@ -93,7 +93,7 @@ Deno.test("the status stream sends each status change once, and only keep-alive 
     listener.close();
   }));
 
-Deno.test("if only the elapsed times in the status change, the status stream delays the update until its next keep-alive event", () =>
+Deno.test("if only time counters in the status change, the status stream sends no update before its next keep-alive event", () =>
   withFeed(async (fixture) => {
     const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("status") === 1, "the status");

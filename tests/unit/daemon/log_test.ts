@@ -69,7 +69,7 @@ Deno.test("under the journal, lines have a priority prefix and no timestamp", as
   assertEquals(await logging.end(), "<4>one\n<3>the last word\n");
 });
 
-Deno.test("reopen creates a new log file after logrotate has moved the old one", async () => {
+Deno.test("after logrotate has moved the log file, reopening the logger creates a new file", async () => {
   const directory = await Deno.makeTempDir();
   const file = `${directory}/hb.log`;
   await using logging = new Logging({ level: "info", file });

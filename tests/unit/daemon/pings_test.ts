@@ -42,7 +42,7 @@ async function answers(child: NamespaceChild, name: string, more = 3): Promise<v
 }
 
 namespaceTest(
-  "IPv4 and IPv6 ping nodes reply repeatedly, and an unreachable one never does",
+  "hb reports replies from reachable IPv4 and IPv6 ping nodes, and no replies from an unreachable address",
   async () => {
     await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
     await using one = new NamespaceChild(spaces, "one");
@@ -103,7 +103,7 @@ namespaceTest("replies to another process's pings are ignored", async () => {
 });
 
 namespaceTest(
-  "an address that cannot be pinged is reported once, and the others are still pinged",
+  "if an address cannot be pinged, hb reports the error once and keeps pinging the remaining addresses",
   async () => {
     await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
     await using one = new NamespaceChild(spaces, "one");
@@ -136,7 +136,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "without CAP_NET_RAW, pings use a ping socket, or report an error if none is allowed",
+  "without CAP_NET_RAW, hb pings through an unprivileged ICMP socket, or reports an error if ping_group_range forbids that",
   async () => {
     await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
     await using bare = new NamespaceChild(spaces, "one", ["setpriv", "--bounding-set=-net_raw"]);

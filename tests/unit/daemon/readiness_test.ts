@@ -92,12 +92,12 @@ const CASES: readonly (readonly [string, RegExp, string, ...string[]])[] = [
 ];
 
 for (const [name, expected, properties, ...lines] of CASES) {
-  Deno.test(`the check whether a standby node could start a resource: ${name}`, async () => {
+  Deno.test(`checking whether a standby node could start a resource: ${name}`, async () => {
     assertMatch(await verdict(properties, ...lines), expected);
   });
 }
 
-Deno.test("a standby node counts as able to start a virtual IP only if an interface in that subnet is up", () => {
+Deno.test("a standby node is reported as able to start a virtual IP only if an interface in the address's subnet is up", () => {
   const { resources } = clusterConfig({ nodes: 2, alone: ["vip"], resource: { vip: VIP } });
   const reason = (up: boolean, address: string): string =>
     verifyVipInterfaces(resources, asNodeName("n1"), [{

@@ -117,7 +117,8 @@ Deno.test({
 });
 
 Deno.test({
-  name: "an OCF agent validates its parameters",
+  name:
+    "if a parameter is invalid, running an OCF agent's validate-all returns the agent's exit status and error message",
   ignore: !HAS_AGENTS,
   fn: () =>
     onHost(async (host) => {
@@ -138,7 +139,7 @@ Deno.test("an agent whose script is missing is reported as not installed", () =>
 
 testInOwnProcess(
   import.meta,
-  "an init script gets a clean environment, its own session and no OOM protection",
+  "an init script runs in its own session, and inherits neither the daemon's environment nor its protection from the OOM killer",
   () =>
     onHost(async (host, dir) => {
       await script(
@@ -326,7 +327,7 @@ async function runWithoutDescriptors(
   return JSON.parse(said);
 }
 
-Deno.test("without a free file descriptor, an operation waits for one, and fails with a transient error if it times out first", () =>
+Deno.test("if the daemon runs out of file descriptors, an agent operation waits for a free descriptor until the operation times out", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/well`, "echo it is well");
     const monitor = (agent: string, timeout: number): ResourceAgentOperation => ({
@@ -361,7 +362,7 @@ const strayOf = (dir: string): number => {
   }
 };
 
-Deno.test("a child in another session is killed when its agent times out", () =>
+Deno.test("if an agent's monitor times out, hb also kills a child process that has called setsid", () =>
   onHost(async (host, dir) => {
     await writeEscapingScript(dir, "status");
     const outcome = await runAgentOperation(

@@ -59,7 +59,7 @@ Deno.test("every field of a format 1 state file is read", () => {
   assertEquals(stateFormatVersionIfNewer(FORMAT_1), null);
 });
 
-Deno.test("fields that an early format 1 file lacks get their defaults", () => {
+Deno.test("if a state file from an older hb lacks some fields, those fields get their default values", () => {
   const { fencing, attributes, resources } = read(EARLY);
   assertEquals([fencing, attributes], [[], {}]);
   for (const { failures, promoted, migration, running, meta } of Object.values(resources)) {
@@ -170,7 +170,7 @@ Deno.test("if counters reach or exceed their maximum, the daemon still writes a 
   assertEquals([again.epoch, again.settings, again.cleaned], [MAX_SAVED_EPOCH, settings, {}]);
 });
 
-Deno.test("the daemon increments a saved generation even if a wrong clock has put it far in the future", async () => {
+Deno.test("at startup, the daemon increments the saved generation even if that number is far ahead of the clock", async () => {
   for (const stored of [4 * WALL, 2 ** 47, MAX_GENERATION - 1]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, problems], [stored + 1, []]);

@@ -194,7 +194,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "a virtual IP's monitor reports when another host answers for the address, and again when that host stops answering",
+  "the monitor of a virtual IP reports when an address conflict with another host begins and when it ends",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using one = new NamespaceChild(spaces, "host1");
@@ -299,16 +299,19 @@ async function waitForLaterArp(spaces: TestNamespaces, host: NamespaceChild): Pr
   }
 }
 
-namespaceTest("a stop cancels the remaining gratuitous ARP repeats of a start", async () => {
-  await using spaces = await TestNamespaces.open(HOSTS, LAN);
-  await using host = new NamespaceChild(spaces, "host1");
-  await acceptGratuitousArp(spaces);
-  await ask(host, "start", { address: "10.9.0.100" });
-  await ask(host, "stop", { address: "10.9.0.100" });
-  await deleteNeighbor(spaces, "10.9.0.100");
-  await waitForLaterArp(spaces, host);
-  assertEquals(await neighborMac(spaces, "10.9.0.100"), undefined);
-});
+namespaceTest(
+  "stopping a virtual IP cancels the gratuitous ARP packets that are still scheduled",
+  async () => {
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
+    await acceptGratuitousArp(spaces);
+    await ask(host, "start", { address: "10.9.0.100" });
+    await ask(host, "stop", { address: "10.9.0.100" });
+    await deleteNeighbor(spaces, "10.9.0.100");
+    await waitForLaterArp(spaces, host);
+    assertEquals(await neighborMac(spaces, "10.9.0.100"), undefined);
+  },
+);
 
 namespaceTest(
   "if the daemon resumes after SIGSTOP, it does not send the gratuitous ARP that became due during the pause",

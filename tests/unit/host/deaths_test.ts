@@ -19,7 +19,7 @@ const watched = (): readonly number[] =>
 
 testInOwnProcess(
   import.meta,
-  "while a forked child shares the pidfd, a process exit is reported only once, and the watcher does not close a file that reuses the pidfd's number",
+  "a process exit is reported, and its pidfd closed, only once even if a forked child shares the pidfd",
   async () => {
     const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
     const deaths = new ProcessExitWatcher();

@@ -80,7 +80,7 @@ Deno.test("all threads get real-time priority if /proc belongs to another PID na
   assertEquals(threads, [wasRefused ? "0" : "2"]);
 });
 
-Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async () => {
+Deno.test("agents run at normal priority even if the real-time daemon lacks CAP_SYS_NICE", async () => {
   // chrt sets the real-time priority before CAP_SYS_NICE is dropped, because a process may keep
   // that priority without the capability.
   const prefix = ["chrt", "--rr", "2", "setpriv", "--bounding-set=-sys_nice"];

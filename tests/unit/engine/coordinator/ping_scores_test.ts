@@ -46,7 +46,7 @@ Deno.test("a node's count of reachable ping targets is unknown until every targe
   assertEquals(reach.deadline(), Infinity);
 });
 
-Deno.test("if two nodes lose the same ping target at slightly different times, their counts of reachable targets drop together", () => {
+Deno.test("if two nodes lose a ping target at slightly different times, both nodes' ping scores drop at the same time", () => {
   const reach = settled();
   const dead = { [GATE]: false, [DNS]: true };
   reach.note(N1, dead, asInstant(3000));

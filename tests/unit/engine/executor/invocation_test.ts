@@ -79,7 +79,7 @@ Deno.test("an agent's environment has the clone notification variables for notif
   assertEquals(env["OCF_RESKEY_CRM_meta_op_target_rc"], "8");
 });
 
-Deno.test("a reload uses the action name that the agent declares", () => {
+Deno.test("hb reloads a resource with the reload or reload-agent action, whichever its agent declares", () => {
   const reload = (reloadAs: "reload" | "reload-agent") =>
     agentInvocationOf(operation("ocf:x:y", "reload", { reloadAs }), HOST)!.args;
   assertEquals([...reload("reload"), ...reload("reload-agent")], ["reload", "reload-agent"]);

@@ -102,7 +102,7 @@ Deno.test("when a node stops resources without a DC, it first waits for the prob
   assertEquals(found, ["probe b", "stop b", "stop a"]);
 });
 
-Deno.test("when a node stops resources without a DC and a running probe finds an instance promoted, it demotes that instance first", () => {
+Deno.test("if a probe finds a promoted instance while a node stops resources without a DC, the node demotes it before stopping it", () => {
   const found = rounds({ alone: ["drbd"], more: [DISK], probing: "drbd", probes: { drbd: 8 } });
   assertEquals(found, ["probe drbd", "demote drbd", "stop drbd"]);
 });

@@ -85,7 +85,7 @@ Deno.test("parseAgentMetadataXml reads an agent's name, descriptions and paramet
   assertMatch(longdesc, /clone-node-max >= 2 && more\.$/);
 });
 
-Deno.test("hb reads the timeouts in an agent's meta-data in any time unit, and uses the monitor with the lowest depth", () => {
+Deno.test("hb converts the timeouts in an agent's meta-data to milliseconds, and takes the monitor timeout from the lowest check depth", () => {
   assertEquals(agentTraitsFromMetadata(metadata(NGINX)).timeouts, {
     start: 40_000,
     stop: 60_000,
@@ -104,7 +104,7 @@ Deno.test("a timeout comes from cluster.toml, else from the agent, else defaults
   assertEquals(actionTimeoutOf(nginx, "stop", agents), 20_000);
 });
 
-Deno.test("hb searches for a PID file at the configured or agent's default path first, then at the usual paths in /run", () => {
+Deno.test("hb searches for a PID file first at the path in the agent's parameters, then at the usual paths in /run", () => {
   const parameter = (name: string, usual: string) =>
     `<parameter name="${name}"><content type="string" default="${usual}"/></parameter>`;
   const traits = agentTraitsFromMetadata(metadata(

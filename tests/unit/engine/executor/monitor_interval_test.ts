@@ -5,7 +5,7 @@ import { resourceInstancesOf } from "../../../../src/engine/executor/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { ExecutorRig, OK } from "./executor_rig.ts";
 
-Deno.test("on an unpromoted instance, a recurring monitor without a role waits for its interval before it runs", () => {
+Deno.test("a monitor operation without a role runs at its configured interval on an unpromoted instance", () => {
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
   const [db, clone] = resourceInstancesOf(clusterConfig({ nodes: 2, alone: ["db"], more }))[0]!;
   const rig = new ExecutorRig([db], {}, clone).tick().end(OK).tick().end(OK).clear();

@@ -73,7 +73,7 @@ Deno.test("a peer becomes late exactly at warntime and dead exactly at deadtime"
   });
 });
 
-Deno.test("if a peer's heartbeat arrives late, the peer counts as recovered and the gap between its heartbeats is recorded", () => {
+Deno.test("if a heartbeat arrives from an overdue peer, the node reports the peer as recovered and records the heartbeat gap", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.tick(1500);
@@ -82,7 +82,7 @@ Deno.test("if a peer's heartbeat arrives late, the peer counts as recovered and 
   assertEquals(node.membership.longestGap(N2, asInstant(1700)), 1600);
 });
 
-Deno.test("the longest heartbeat gap includes a period in which the peer sent nothing, but not one in which heartbeats were lost", () => {
+Deno.test("a peer's longest heartbeat gap counts stalls of that peer, but not packet loss", () => {
   const worstOf = (seq: number) => {
     const node = new MembershipHarness();
     node.receive(0, 1);
@@ -128,7 +128,7 @@ Deno.test("a connection counts as two-way only if the peer acknowledges a recent
   assertEquals(node.membership.isMutual(N2), false, "that was too long ago");
 });
 
-Deno.test("with three nodes, one peer's acknowledgement renews the lease, counted from when the acknowledged message was sent", () => {
+Deno.test("with three nodes, one peer's acknowledgement renews the lease from the time at which the acknowledged message was sent", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, asInstant(1000));
   node.receive(2000, 1, echo(10));
@@ -136,7 +136,7 @@ Deno.test("with three nodes, one peer's acknowledgement renews the lease, counte
   assertEquals(node.membership.hasQuorumLease(asInstant(1001 + LEASE)), false);
 });
 
-Deno.test("a node keeps its lease after a peer restarts, until that peer reports a whole lease duration without acknowledging the node", () => {
+Deno.test("a node's lease ends early if a restarted peer has run for a whole lease duration without acknowledging the node", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, asInstant(1000));
   node.receive(1001, 1, echo(10));
@@ -192,7 +192,7 @@ Deno.test("a pause of this node does not count towards its peers' timeouts", () 
   );
 });
 
-Deno.test("the time for which a node is paused counts towards the expiry of its own lease", () => {
+Deno.test("a node's lease expires even while the node is paused", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, asInstant(0));
   node.receive(1, 1, echo(10));
@@ -200,7 +200,7 @@ Deno.test("the time for which a node is paused counts towards the expiry of its 
   assertEquals(node.membership.hasQuorumLease(asInstant(5001)), false);
 });
 
-Deno.test("after a long pause, a node treats its peers as never seen, and declares them dead only after initdead", () => {
+Deno.test("after a node resumes from a long pause, it waits for initdead before it declares its peers dead", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.membership.resetAfterPause(asInstant(9000));
@@ -228,7 +228,7 @@ Deno.test("if one link carries no heartbeats for deadtime, only that link is mar
   assertEquals(node.membership.links.of(N2, asInstant(2000)).map(({ up }) => up), [false, true]);
 });
 
-Deno.test("a node allows extra time for a peer's messages only if all working links to that peer are serial", () => {
+Deno.test("a node allows for a serial link's transmission delay only if no network link to the peer is up", () => {
   const node = new MembershipHarness();
   const line = asLinkName("serial:ttyS0");
   const devices = { [N1]: "/dev/ttyS0", [N2]: "/dev/ttyS0" };
@@ -268,7 +268,7 @@ Deno.test("if deadtime changes, the recorded longest gap between a peer's heartb
   assertEquals(node.membership.longestGap(N2, asInstant(900)), 0);
 });
 
-Deno.test("after the membership timers run, their next deadline is always later, so they cannot cause a busy loop", () => {
+Deno.test("the membership timer always advances its deadline when it fires, so it cannot cause a busy loop", () => {
   const heard = fc.double({ min: 0, max: 5000, noNaN: true });
   fc.assert(fc.property(fc.array(heard, { minLength: 1, maxLength: 8 }), (moments) => {
     const node = new MembershipHarness();
@@ -286,7 +286,7 @@ Deno.test("after the membership timers run, their next deadline is always later,
   }));
 });
 
-Deno.test("a restarted daemon keeps the previous daemon's lease, but never for longer than one lease duration", () => {
+Deno.test("a restarted daemon inherits the remaining lease time, limited to one lease duration", () => {
   const leases = [
     [asInstant(300), 300],
     [asInstant(1500), 1500],

@@ -53,7 +53,7 @@ Deno.test("a delayed message's estimated age matches its delay, within the clock
   }));
 });
 
-Deno.test("if several consecutive messages are replayed 2 s late, estimateMessageAge still estimates each of them as old", () => {
+Deno.test("estimateMessageAge keeps detecting a 2 s delay if several consecutive messages have that delay", () => {
   const late = ages(Array(60).fill(100), 1, 1, (at) => at < 10 ? 0 : 2000);
   assertEquals(late.slice(10, 15).every((age) => age > 1500), true);
 });

@@ -11,7 +11,7 @@ const mayClaim = (rig: Rig, node = n1, delay = 0): boolean =>
     instantAfter(rig.host(node).clock.at(rig.now), delay),
   );
 
-Deno.test("only the active node may re-add a virtual IP or send gratuitous ARP, and may do so again after a daemon restart", () => {
+Deno.test("only the active node may re-add a virtual IP or send gratuitous ARP, even after its daemon restarts", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals([mayClaim(rig), mayClaim(rig, n2)], [true, false]);
   rig.kill(n1);

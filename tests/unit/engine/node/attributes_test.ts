@@ -27,7 +27,7 @@ function set(
   return rig.sendRequest(observer, { kind: "attribute", node, name: "master-db", value, scope });
 }
 
-Deno.test("a node's own attribute is immediately visible locally, and soon on the other nodes", () => {
+Deno.test("if a node sets its own attribute, the value is visible locally immediately and is then replicated to its peers", () => {
   const rig = settled();
   assertEquals(set(rig, N1, N1, "100"), null);
   assertEquals(known(rig, N1, N1).transient, { "master-db": "100" });
@@ -94,7 +94,7 @@ Deno.test("a clean shutdown clears the node's transient attributes", () => {
   assertEquals(known(rig, N2, N1).transient, {});
 });
 
-Deno.test("a transient attribute is dropped for an offline node, and refused for an unknown node", () => {
+Deno.test("setting a transient attribute has no effect for an offline node, and fails for an unknown node", () => {
   const rig = settled();
   rig.crash(N2);
   rig.run(5000);

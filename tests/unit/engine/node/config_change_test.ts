@@ -72,7 +72,7 @@ for (const [what, shape, change] of CHANGES) {
   }
 }
 
-Deno.test("reloading a shorter keepalive and deadtime at any moment causes no late peer, dead peer, quorum change or DC election", () => {
+Deno.test("reloading a shorter keepalive and deadtime causes no false alarm, such as a dead peer or a DC election", () => {
   const slow = { keepalive: 1000, ...SLOW };
   const quick = { keepalive: 200, ...QUICK, initdead: 12_000 };
   for (let phase = 0; phase < 1000; phase += 90) {
@@ -154,7 +154,7 @@ Deno.test("if three nodes are added to two, the new majority starts no resource 
   assert([...cluster.others, ...added].some((name) => cluster.rig.runsOn(name).length > 0));
 });
 
-Deno.test("adding a node that has not started yet neither waits for it nor causes downtime", () => {
+Deno.test("a node can be added to the cluster without downtime before its daemon has started", () => {
   const shape = { nodes: 3, ...WEB, alone: ["db"] };
   const cluster = new ReconfigurationRig(shape, 2, (three) => without(three, three.nodes[2]!.name));
   const three = cluster.config;
@@ -305,7 +305,7 @@ Deno.test("if a node reverts new quorum settings after all nodes have loaded the
   assert(cluster.isActiveOn(config, ...rig.names));
 });
 
-Deno.test("two nodes can add an arbiter and change its key, and then survive a partition safely", () => {
+Deno.test("after two nodes add an arbiter and change its etcd key, a network partition causes no split brain", () => {
   const cluster = new ReconfigurationRig({ nodes: 2, ...WEB });
   for (const key of ["/hb/one", "/hb/two"]) {
     const file = { ...cluster.config, arbiter: { ...ARBITER, key } };
@@ -333,7 +333,7 @@ Deno.test("two nodes that start with different deadtimes run no resources and lo
   assertEquals([n1, n2].flatMap((name) => rig.runsOn(name)), ["vip"]);
 });
 
-Deno.test("while new quorum settings are reloaded node by node, the DC lists the remaining node and no node logs a configuration mismatch", () => {
+Deno.test("during a rolling reload of quorum settings, the DC's status names the node that has not reloaded yet", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig } = cluster;
   const file = { ...cluster.config, ...SLOW, initdead: 30_000 };

@@ -15,7 +15,7 @@ function stopDc(rig: Rig, members: readonly NodeName[]): readonly NodeName[] {
   return members.filter((name) => name !== dc);
 }
 
-Deno.test("if the DC shuts down cleanly, the other nodes log a loss of quorum only if too few nodes remain", () => {
+Deno.test("if the DC shuts down cleanly, the remaining nodes log a loss of quorum only if they are no longer a majority", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const two = stopDc(rig, rig.names);
   rig.run(5000);

@@ -57,7 +57,7 @@ Deno.test("after its keys file is replaced, a node signs with the old key until 
   }
 });
 
-Deno.test("a key with the same id and a different secret is rotated like a new key", () => {
+Deno.test("a key rotation causes no rejected datagrams if the new key has the same id as the old key", () => {
   const rig = Rig.settled(SHAPE);
   const other = { id: OLD.id, secret: new Uint8Array(32).fill(3) };
   for (const name of rig.names) {
@@ -82,7 +82,7 @@ Deno.test("a key rotation does not wait for an offline node", () => {
   assertEquals(rig.reports(first).some(({ kind }) => kind === "keysDropped"), true);
 });
 
-Deno.test("a changed resource definition is still detected after a key rotation", () => {
+Deno.test("after a key rotation, changing a resource's parameters still restarts the resource", () => {
   const rig = Rig.settled(SHAPE);
   for (const keys of STEPS) for (const name of rig.names) loadKeys(rig, name, keys);
   rig.run(1000);

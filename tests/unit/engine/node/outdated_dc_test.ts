@@ -49,7 +49,7 @@ Deno.test("a node with an outdated cluster.toml loses the DC election", () => {
   assertEquals(rig.reports(n1).some((one) => one.kind === "coordinator" && one.node === n1), false);
 });
 
-Deno.test("if a node cannot install the latest cluster.toml, another node becomes the DC, and the outdated node starts nothing", () => {
+Deno.test("a node that cannot install the latest cluster.toml neither becomes DC nor starts resources", () => {
   const rig = withOutdatedN1(3);
   rig.steps.length = 0;
   rig.powerCycle(n1, n2, n3);

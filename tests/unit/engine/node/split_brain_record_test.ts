@@ -126,7 +126,7 @@ Deno.test("the split brain warning counts repeated occurrences", () => {
   assertMatch(warningOn(rig, n1) ?? "", /the last of 2 times/);
 });
 
-Deno.test("two promoted instances are recorded as a split brain", () => {
+Deno.test("if too many instances of a clone are promoted during a network partition, hb records a split brain", () => {
   const rig = partition(promoted(database(1)));
   assertMatch(warningOn(rig, n1) ?? "", /db was promoted on n1 and n2/);
   assertNear(recordsOn(rig, n1)[0]?.duration ?? 0, 13_000, 1500);

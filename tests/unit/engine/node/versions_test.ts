@@ -78,7 +78,7 @@ for (
   });
 }
 
-Deno.test("if a peer's messages are both unparsable and increasingly late, the peer is declared dead", () => {
+Deno.test("unparsable messages do not keep a peer from being declared dead if their delay keeps growing", () => {
   const fakePeer = new FakePeer();
   for (let time = 0; time < 2 * DEADTIME; time += 200) {
     fakePeer.rig.run(200);

@@ -48,7 +48,7 @@ const describeAction = ({ task, interval, node, pseudo, runnable, expects }: Gra
 const needed = (working: WorkingSet): readonly string[] =>
   working.actions.filter((a) => !a.optional).map(describeAction);
 
-Deno.test("a stopped resource is probed on unprobed nodes, then started and monitored", () => {
+Deno.test("the scheduler probes a stopped resource on nodes where its state is unknown, then starts and monitors it", () => {
   const input = aCluster(TWO, [aPrimitive("r", {}, [MONITOR])], [
     aFact("r", "n1", { role: "stopped" }),
   ]);
@@ -69,7 +69,7 @@ Deno.test("if a resource already runs on its assigned node, the scheduler adds n
   assertEquals(plan({}), ["monitor=10000 n1"]);
 });
 
-Deno.test("a removed monitor is cancelled, and a changed monitor is rescheduled", () => {
+Deno.test("the scheduler cancels a recurring monitor that was removed from the configuration, and reschedules a changed monitor", () => {
   const recurring = [{ name: "monitor", interval: 10_000, same: false, expects: 0 }];
   const facts = [aFact("r", "n1", { recurring }), aFact("r", "n2", { role: "stopped" })];
   assertEquals(needed(act(aCluster(TWO, [aPrimitive("r")], facts), "n1")), ["cancel=10000 n1"]);
@@ -77,7 +77,7 @@ Deno.test("a removed monitor is cancelled, and a changed monitor is rescheduled"
   assertEquals(needed(act(changed, "n1")), ["monitor=10000 n1"]);
 });
 
-Deno.test("a move is a stop and a start, or a live migration with allow-migrate", () => {
+Deno.test("the scheduler moves a resource by stopping and starting it, or by live migration if allow-migrate is set", () => {
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const plan = (meta: Parameters<typeof aPrimitive>[1]) =>
     act(aCluster(TWO, [aPrimitive("r", meta)], facts), "n2");
@@ -88,7 +88,7 @@ Deno.test("a move is a stop and a start, or a live migration with allow-migrate"
   assertEquals(moving.map(({ task }) => task), ["stop", "start", "migrate_to", "migrate_from"]);
 });
 
-Deno.test("if a resource runs on two nodes, the plan stops both copies; with stop_unexpected, it stops only the extra copy", () => {
+Deno.test("a resource that runs on two nodes is stopped on both, or only on the extra node if stop_unexpected is set", () => {
   const facts = [aFact("r", "n1"), aFact("r", "n2")];
   const plan = (meta: Parameters<typeof aPrimitive>[1]) =>
     needed(act(aCluster(TWO, [aPrimitive("r", meta)], facts), "n1"));
@@ -128,7 +128,7 @@ Deno.test("a partition without quorum starts no resource and fences no node outs
   assertEquals(needed(act(input, "n2")), []);
 });
 
-Deno.test("if a node is shutting down, one plan contains both the move of its resources and the shutdown", () => {
+Deno.test("if a node is shutting down, the scheduler moves its resources and shuts it down in the same plan", () => {
   const nodes = [aNode("n1", { shutdown: true }), aNode("n2")];
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const working = act(aCluster(nodes, [aPrimitive("r")], facts), "n2");

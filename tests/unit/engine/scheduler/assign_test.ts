@@ -63,7 +63,7 @@ Deno.test("in a chain of colocations, the last resource's node preferences affec
   assertEquals(scores(working, "c"), ["n1: 0", "n2: 1000", "n3: 100000"]);
 });
 
-Deno.test("colocating a group with a resource applies to the group's first member, but colocating a resource with a group applies to its last member", () => {
+Deno.test("a colocation constraint uses a group's first member if the group is the dependent resource, and its last member otherwise", () => {
   const input = withConstraints(
     aCluster(
       THREE,

@@ -40,7 +40,7 @@ const planThrough = (
   )
     .at(-1) as TransitionPlan;
 
-Deno.test("if the plans form a loop, the planner pauses when the most resources are running, and suggests hb cleanup", () => {
+Deno.test("the planner pauses a scheduling loop in the state with the most running resources, and suggests hb cleanup", () => {
   assert(planThrough([HALF, WHOLE, HALF]).actions.length > 0);
   const { actions, blocked } = planThrough([WHOLE, HALF, WHOLE]);
   assertEquals(actions, []);
@@ -55,7 +55,7 @@ Deno.test("a loop of repeating plans is detected even if a node's report is brie
   assert(isPausedByPlanLoop(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
-Deno.test("if a node loss, a failure or an unplanned stop brings back an earlier cluster state, the planner reports no scheduling loop", () => {
+Deno.test("the planner reports no scheduling loop if a cluster state repeats because of a lost node, a failure or an unplanned stop", () => {
   const gone = stateOf("n1: vip", "n2 offline");
   const pending = stateOf("n1: vip", "n2 pending");
   const failed = stateOf("n1: vip nginx=failed 1", "n2:");

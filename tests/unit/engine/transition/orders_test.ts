@@ -45,7 +45,7 @@ const report = (serial: number, finished: boolean, counter = 3) => ({
 const unacknowledgedSerials = (orders: InFlightActions, node = N1) =>
   orders.unacknowledged(node).map(({ serial }) => serial);
 
-Deno.test("only actions without pending prerequisites are dispatched", () => {
+Deno.test("the DC sends an action only after the actions that it depends on have finished", () => {
   const orders = new InFlightActions(EPOCH);
   assertEquals(begun(orders, "stop vip on n2", "start vip on n1 after stop vip on n2"), [
     "stop vip on n2",
@@ -71,7 +71,7 @@ Deno.test("the DC sends a node no second action for a resource until the first a
   assertEquals([...orders.underWay(N1).keys()], ["vip", "db"]);
 });
 
-Deno.test("the DC tracks an action as unacknowledged until the node reports it, and as running until the node reports it finished", () => {
+Deno.test("the DC tracks an action as unacknowledged, then running, then finished, according to the node's reports", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, {});

@@ -39,7 +39,7 @@ for (const [kind, arbitrary] of Object.entries(sentMessages)) {
 const onWire = (message: DecodedPeerMessage): Record<string, unknown> =>
   JSON.parse(new TextDecoder().decode(encodeMessage({ to: null, at: 5, message }, 1)));
 
-Deno.test("unknown fields are ignored at every depth, so that a newer hb can add some", () => {
+Deno.test("the decoder ignores unknown fields anywhere in a message, so that a newer hb can add fields", () => {
   fc.assert(fc.property(anyMessage, (message) => {
     const more = decoded(JSON.stringify(withUnknownFields(onWire(message))));
     assertEquals(more, { ok: true, value: { to: null, at: 5, message } });
@@ -115,7 +115,7 @@ Deno.test("a message is decoded only if the receiver supports its protocol versi
   assertEquals(refusal(JSON.stringify({ ...HEADER, kind: "want", level: 0 })), "malformed");
 });
 
-Deno.test("a decoding error includes the timestamp and the sender's release if they are readable", () => {
+Deno.test("if a message cannot be decoded, the error still includes any readable timestamp and sender version", () => {
   fc.assert(fc.property(messages.keepalive, (message) => {
     assert(message.kind === "keepalive");
     // At an unknown protocol level, only the header and the `release` field have a known format.

@@ -159,7 +159,7 @@ Deno.test("hb convert keeps keepalived's preferred_lft, its garp_master_refresh 
   assertEquals([params?.["preferred_lft"], params?.["garp_refresh"]], ["forever", "off"]);
 });
 
-Deno.test("notify scripts keep their order, arguments, user and hosts", () => {
+Deno.test("hb convert keeps the order, arguments, user and hosts of keepalived's notify scripts", () => {
   const shared = { global_defs: "script_user nobody", vrrp_sync_group: "notify /g" };
   const { notifyScripts } = complete(
     { ...shared, vrrp_instance: `notify "/any x"\nnotify_master "/m 'a  b'" daemon adm` },

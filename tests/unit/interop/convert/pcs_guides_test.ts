@@ -102,7 +102,7 @@ Deno.test("an external/libvirt device with hostlist=NODE:DOMAIN fences only NODE
   assertMatch(refusal("stonith create a external/libvirt hostlist=n3:c", EMPTY), /no node n3/);
 });
 
-Deno.test("cloning a resource twice fails with the message that Ansible expects", () => {
+Deno.test("pcs resource clone rejects an already cloned resource with the error message that Ansible checks for", () => {
   const { text } = run(...RESOURCES);
   assertMatch(refusal("resource clone store", text), /store is already a clone resource/);
 });

@@ -147,7 +147,7 @@ Deno.test("crm configure show prints crm's syntax and redacts secrets", async ()
   assertEquals(await summarize("crm configure show none"), "[1]");
 });
 
-Deno.test("crm_attribute maps the standby and maintenance attributes to runtime settings", async () => {
+Deno.test("crm_attribute turns standby and maintenance mode on or off through hb's runtime settings", async () => {
   await check([
     ["crm_attribute -N n2 -n standby -v on", '/control/standby {"node":"n2"} | [0]'],
     ["crm_attribute -N n2 -n standby -D", '/control/online {"node":"n2"} | [0]'],
@@ -225,7 +225,7 @@ Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a
   );
 });
 
-Deno.test("no imitated Pacemaker or Heartbeat tool fails without a message if its arguments are unknown or missing", async () => {
+Deno.test("if an imitated Pacemaker or Heartbeat tool rejects its arguments, it always prints a message", async () => {
   for (const name of IMITATED_TOOL_NAMES) {
     for (const args of ["", " --zork", " -x", " --help", " status"]) {
       const { status, hb, said, complaints } = await callTool(`${name}${args}`);

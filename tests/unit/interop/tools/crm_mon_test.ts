@@ -124,7 +124,7 @@ Deno.test("crm_mon shows a resource as Unknown rather than Stopped while an uncl
   assertEquals([status, said], [1, ["CLUSTER WARN: offline node: n2"]]);
 });
 
-Deno.test("a fence device is shown as failed only if it fails on every node", async () => {
+Deno.test("pcs stonith status shows a fence device as FAILED only if the device fails on every node", async () => {
   const stateWith = async (first: "works" | "failed", second: "works" | "failed") => {
     const on = [{ node: n1, state: first, why: "" }, { node: n2, state: second, why: "" }];
     const fencing = { ...FENCING, devices: [{ ...FENCING.devices[0]!, on }] };

@@ -236,7 +236,7 @@ Deno.test("pcs -f FILE never contacts the cluster, and cib-push applies all its 
   assertEquals(cluster.config.locations, []);
 });
 
-Deno.test("pcs cluster cib-push refuses to undo a concurrent change", async () => {
+Deno.test("pcs cluster cib-push fails if the configuration has changed since the CIB file was saved", async () => {
   const cluster = new Cluster();
   const saved = `${await cluster.pcs("cluster cib")}\n`;
   cluster.files.set("old", saved).set("new", saved);
@@ -473,7 +473,7 @@ Deno.test("pcs stonith create with port=NODE creates a device that fences only N
   await cluster.refuses("stonith delete b", /Cannot fence n2/);
 });
 
-Deno.test("if a fence device maps both nodes to one plug, pcs stonith update port=NODE makes it fence only that node", async () => {
+Deno.test("pcs stonith update port=NODE restricts a fence device to NODE if the device had one plug for both nodes", async () => {
   const cluster = new Cluster();
   cluster.text += ["n1", "n2"].map((plug, at) =>
     `\n[[fence]]\nname = "p${plug}"\nagent = "fence_x"\nlevel = ${at + 1}\n` +

@@ -47,7 +47,7 @@ const SERVES = { kind: "serves", unit: "web", node: "n1", promoted: false, resou
 const STANDBY = { kind: "setting", what: "n2 is in standby", by: "n1", user: "alice" };
 const DEAD = { kind: "peerDead", node: "n2", silent: 3000 };
 
-Deno.test("after a node is lost, the incident summary gives the downtime as an upper bound and notes the node's missing events", async () => {
+Deno.test("if a node is declared dead, the incident summary gives the maximum downtime and notes that the node's events are missing", async () => {
   assertEquals(await incidentOf([[5000, DEAD], [5100, operation("start")], [5200, SERVES]]), {
     from: 2000,
     cause: "n2 was declared dead after 3s without heartbeats",
@@ -57,7 +57,7 @@ Deno.test("after a node is lost, the incident summary gives the downtime as an u
   });
 });
 
-Deno.test("if a resource fails after an administrator's command, the incident summary names the failure as the cause and gives a minimum downtime", async () => {
+Deno.test("the incident summary names a resource failure as the cause, rather than an earlier command by an administrator", async () => {
   const incident = await incidentOf(
     [[900, STANDBY], [1100, operation("start")], [1200, SERVES]],
     [[1000, operation("monitor", false)], [1050, operation("stop")]],

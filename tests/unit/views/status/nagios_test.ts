@@ -44,7 +44,7 @@ Deno.test("Nagios reports a warning for an unreachable peer while the service ru
   );
 });
 
-Deno.test("if a resource has failed on two nodes, the Nagios check reports split brain only if both nodes ran its start action", () => {
+Deno.test("the Nagios check reports split brain for a resource that failed on two nodes only if both nodes tried to start it", () => {
   const says = (...actions: readonly ("start" | "probe" | "stop")[]) => {
     const history = actions.map((action) =>
       operationEntry({ action, status: 1, meaning: "error" })

@@ -298,7 +298,7 @@ Deno.test("a failed resource with on_fail = block is shown and counted as blocke
   assertStringIncludes(text, `Resource blocked: web: ${why}`);
 });
 
-Deno.test("a resource that a node left running at shutdown is shown as started", () => {
+Deno.test("if a node shuts down and leaves a resource running, the status shows that resource as started on the node", () => {
   const gone = peerView({ standing: "offline", because: "left" });
   const vip = (state: "started" | "stopped") =>
     resourceViewOf("vip", "hb:vip", [

@@ -49,7 +49,7 @@ const critical = (document: StatusDocument): readonly string[] => texts(document
 const texts = (document: StatusDocument, wanted: StatusWarning["severity"]): readonly string[] =>
   statusWarningsOf(document).filter(({ severity }) => severity === wanted).map(({ text }) => text);
 
-Deno.test("an unclean node causes a critical warning with the reason, the last failure and the remedy", () => {
+Deno.test("the critical warning for an unclean node shows why it must be fenced, the last fencing error and hb fence confirm", () => {
   const nodes = [localNodeView(), unclean];
   assertEquals(critical(statusDocumentOf({ nodes, fencing: waiting })), [
     "Node UNCLEAN: n2 must be fenced because it stopped sending heartbeats. If you are " +
@@ -206,7 +206,7 @@ Deno.test("the status warns 'Connectivity lost' if a node reaches no ping node, 
   ]);
 });
 
-Deno.test("a cluster whose safeguards all work has no warnings", () => {
+Deno.test("the status has no warnings if all protections against split brain are working", () => {
   assertEquals(statusWarningsOf(STATUS_WITH_HEALTHY_SAFEGUARDS), []);
   assertEquals(nagiosResultOf(STATUS_WITH_HEALTHY_SAFEGUARDS).code, 0);
 });
