@@ -30,7 +30,7 @@ function withBrokenAgents(spec: RunSpec): RunSpec {
   return { ...spec, faults };
 }
 
-Deno.test("simulator: no safety or liveness rule is violated, whichever exit status a stop fails with", () => {
+Deno.test("simulator: failed stops violate no safety or liveness rule, regardless of their exit status", () => {
   const blocks = SEEDS.flatMap((seed) => {
     const { violation, summary, log } = executeRun(withBrokenAgents(generateWorldRun(seed)), {
       logging: true,

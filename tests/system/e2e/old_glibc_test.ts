@@ -41,28 +41,32 @@ PATH=$PATH:/usr/sbin exec chroot . "$@" run --config /cluster.toml --state /stat
 
 const micromamba = (await runLabCommand(["sh", "-c", "command -v micromamba"])).output.trim();
 
-scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
-  needs: { [micromamba || "micromamba"]: "micromamba" },
-  cluster: {
-    deadtime: "10s",
-    initdead: "60s",
-    groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
+scenario(
+  "with glibc 2.28, the daemon starts a virtual IP, which moves to the peer when the daemon stops",
+  {
+    needs: { [micromamba || "micromamba"]: "micromamba" },
+    cluster: {
+      deadtime: "10s",
+      initdead: "60s",
+      groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
+    },
   },
-}, async (lab) => {
-  await runOrThrow(["sh", "-ec", DOWNLOAD, CACHE]);
-  const [n1, holding] = [lab.node(1), monitorAddresses(lab)];
-  const [files, command] = HB === COMPILED_HB
-    ? [HB[0], HB]
-    : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];
-  const args = [CACHE, files, lab.directory, n1.directory, n1.logFile, ...command];
-  const daemon = runLabCommand(
-    n1.space.enter(["unshare", "--mount", "sh", "-ec", DAEMON, ...args]),
-  );
-  lab.node(2).start();
-  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-  await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
-  assertMatch(await n1.shell("cat /proc/$(cat /run/daemon.pid)/maps"), /libc-2\.28\.so/);
-  await n1.shell("kill $(cat /run/daemon.pid)");
-  assertEquals(await daemon, { code: 0, output: "" });
-  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
-});
+  async (lab) => {
+    await runOrThrow(["sh", "-ec", DOWNLOAD, CACHE]);
+    const [n1, holding] = [lab.node(1), monitorAddresses(lab)];
+    const [files, command] = HB === COMPILED_HB
+      ? [HB[0], HB]
+      : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];
+    const args = [CACHE, files, lab.directory, n1.directory, n1.logFile, ...command];
+    const daemon = runLabCommand(
+      n1.space.enter(["unshare", "--mount", "sh", "-ec", DAEMON, ...args]),
+    );
+    lab.node(2).start();
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    assertMatch(await n1.shell("cat /proc/$(cat /run/daemon.pid)/maps"), /libc-2\.28\.so/);
+    await n1.shell("kill $(cat /run/daemon.pid)");
+    assertEquals(await daemon, { code: 0, output: "" });
+    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+  },
+);

@@ -94,7 +94,7 @@ scenarioServedByN1(
 const BLOCK = 'monitor = "500ms"\n[defaults.operation]\non_fail = "block"';
 
 scenarioServedByN1(
-  "with on_fail = block, a failed resource is shown as blocked and is not restarted, and hb simulate predicts this",
+  "with on_fail = block, hb shows a failed resource as blocked and does not restart it until hb cleanup",
   {
     cluster: { defaults: BLOCK },
   },

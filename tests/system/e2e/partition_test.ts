@@ -72,7 +72,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "if a node's interface loses carrier, hb reports the link as down, and ends the split brain once carrier returns",
+  "hb reports a link as down after carrier loss, and ends the resulting split brain when the carrier returns",
   {},
   async (stage) => {
     const { lab, n1, probe, holding } = stage;

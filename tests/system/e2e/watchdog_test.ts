@@ -73,7 +73,7 @@ watched(
 );
 
 watched(
-  "a clean stop of the daemon disarms the watchdog, but a kill does not",
+  "the watchdog is disarmed if the daemon stops cleanly, but stays armed if the daemon is killed",
   async (lab, softdog) => {
     const n1 = lab.node(1);
     await n1.killDaemon();

@@ -42,7 +42,7 @@ hostScenario("systemctl restart of hb does not move the service", SETUP_TIMERS, 
 });
 
 hostScenario(
-  "if hb is stopped on the peer, restarting or killing the active node's daemon does not interrupt the service",
+  "if only one node is online, restarting or killing its daemon does not interrupt the service",
   {},
   async (hosts) => {
     const { n1, n2, probe } = hosts;

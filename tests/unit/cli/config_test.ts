@@ -73,7 +73,7 @@ Deno.test("hb config --secrets prints a file that is equivalent to the active co
   assertEquals(io.printed.join("\n"), text);
 });
 
-Deno.test("hb config prints nothing if the active configuration has an unknown key", async () => {
+Deno.test("hb config fails and prints no configuration if the active configuration has a key that this version does not support", async () => {
   const io = fakeIo({
     documents: [statusDocumentOf()],
     inForce: `${IN_FORCE}tomorrow = 1\n`,

@@ -19,7 +19,7 @@ async function run(
   return { io, status: await main(`convert ${typed}`.split(" "), io) };
 }
 
-Deno.test("hb convert prints only the cluster.toml for a Heartbeat directory", async () => {
+Deno.test("hb convert converts a Heartbeat directory and prints a valid cluster.toml without warnings", async () => {
   const { io, status } = await run("/etc/ha.d/", FILES);
   assertEquals([status, io.complaints.join("")], [0, ""]);
   const { config } = parseConfig(io.printed.join("\n"), "cluster.toml");

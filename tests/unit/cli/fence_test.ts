@@ -76,13 +76,13 @@ Deno.test("hb fence reports why the fence device failed", async () => {
   ]]);
 });
 
-Deno.test("hb fence fails if the request ends without any device being called", async () => {
+Deno.test("hb fence fails if the cluster could not call any fence device", async () => {
   const { code, complaints } = await type("fence n2", { documents: [before, fencing({}, 5000)] });
   const why = "Cannot fence n2: no fence device could be called; check hb fence list n2";
   assertEquals([code, complaints], [1, [why]]);
 });
 
-Deno.test("hb fence explains the fix if the node's fence plug would also power off another node", async () => {
+Deno.test("if a fence plug refers to two nodes, hb fence fails and asks the administrator to correct the plug", async () => {
   const devices = FENCING.devices.map((device) => ({
     ...device,
     conflicts: [{ device: device.name, target: n2, plug: "7", victim: n1 }],
@@ -175,7 +175,7 @@ Deno.test("hb fence confirm fails if the node sends heartbeats again before the 
   assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
 });
 
-Deno.test("if the status has no record of fencing, hb fence confirm succeeds as soon as the target node is shown as offline", async () => {
+Deno.test("if the daemon does not report whether nodes are fenced, hb fence confirm succeeds once the target is shown as offline", async () => {
   const { code } = await type("fence confirm n2 --yes", { documents: [unclean(), offline()] });
   assertEquals(code, 0);
 });
@@ -253,7 +253,7 @@ Deno.test("if a query of the fence device fails, hb fence test prints the reason
   assertStringIncludes(said.join(), "failed: no route");
 });
 
-Deno.test("hb fence test does not query the power state through a STONITH plugin", async () => {
+Deno.test("if a fence device uses a STONITH plugin, hb fence test runs only the monitor action", async () => {
   assertEquals((await tryOut("plugin", {})).asked, ["monitor"]);
 });
 

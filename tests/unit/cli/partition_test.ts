@@ -33,7 +33,7 @@ function heal(rig: Rig): void {
   rig.run(3000);
 }
 
-Deno.test("an isolated node refuses commands before and after it detects the partition", async () => {
+Deno.test("an isolated node refuses cluster-wide commands, even before it has detected the network partition", async () => {
   for (const line of COMMANDS) {
     const rig = Rig.settled({ nodes: 3, ...WEB });
     isolateNode(rig, N1);

@@ -204,7 +204,7 @@ Deno.test("an order constraint that refers to a tag becomes an order constraint 
   );
 });
 
-Deno.test("each generated constraint name is unique, and avoids the names that cluster.toml sets", () => {
+Deno.test("a generated constraint name never collides with another generated name or with a name in cluster.toml", () => {
   const order = '[[order]]\nfirst = "a"\nthen = "b"\n';
   const { orders } = read(`${order}kind = "optional"\n${order}name = "order-a-then-b"\n${order}`);
   assertEquals(orders.map(({ id }) => id), [

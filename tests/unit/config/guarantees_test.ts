@@ -93,7 +93,7 @@ Deno.test("a partition into two equal halves can cause an outage, unless an extr
   assertEquals(summaryOf({ ...four, nodes: heavy }, "crash"), "exactly one");
 });
 
-Deno.test("a cluster with one node and a witness has neither split brain nor failover", () => {
+Deno.test("with one resource node and a witness, hb guarantees no split brain but cannot guarantee a failover", () => {
   const one = cluster({ nodes: 2, witness: true });
   assertEquals(summaryOf(one, "crash"), "at most one");
   assertEquals(summaryOf(one, "cut"), "exactly one");
@@ -135,7 +135,7 @@ Deno.test("adding a fence device never weakens a configuration's guarantees agai
   }));
 });
 
-Deno.test("every guarantee has a reason, and one that permits a split brain suggests a remedy", () => {
+Deno.test("the guarantee table gives a reason for every fault, and a remedy if that fault can cause a split brain", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     for (const { fault, atMostOne, because, strengthen } of guaranteesOf(config)) {
       assert(because !== "", fault);

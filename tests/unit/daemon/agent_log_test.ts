@@ -67,7 +67,7 @@ Deno.test("an agent's warning is logged once an hour while its monitor succeeds,
   ]);
 });
 
-Deno.test("one warning is logged when agent output exceeds its rate limit, and monitor output has a separate limit", () => {
+Deno.test("hb logs one warning if agent output exceeds the rate limit, and limits monitor output separately", () => {
   const run = logOf();
   const flood = Array.from({ length: 300 }, (_, n) => `ERROR: x${"y".repeat(n)}`).join("\n");
   assertEquals(run("monitor", 0, flood).length, 21);

@@ -18,7 +18,7 @@ logger.close();
 openLogger({ level: "debug" }, "n1").error("last line");
 Deno.exit(70);`;
 
-Deno.test("a standard error pipe that is never read blocks neither reopening the logger nor exiting", async () => {
+Deno.test("the daemon can reopen its log and exit even if its standard error pipe is full", async () => {
   const args = ["eval", FLOOD_AND_REOPEN];
   const child = new Deno.Command(Deno.execPath(), { args, stderr: "piped" }).spawn();
   const status = await awaitWithTimeout(PATIENCE, child.status);

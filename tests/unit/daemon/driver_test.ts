@@ -159,7 +159,7 @@ Deno.test("if a datagram arrives while the engine's timer is overdue, the engine
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "60000 datagram", "60000 datagram"]);
   }));
 
-Deno.test("if the engine's timer fires late, the driver also delivers the datagrams that are queued in the kernel", () =>
+Deno.test("if the engine's timer fires late, the driver passes the unread datagrams to the engine together with the timer event", () =>
   withDriver((fixture) => {
     const heard: unknown[] = [];
     fixture.answers = (input) => {
@@ -226,7 +226,7 @@ Deno.test("if an agent operation is delayed by a daemon stall and then cancelled
     ]);
   }));
 
-Deno.test("if the daemon stalls, it discards the fence operations and watchdog feeds that it had queued before the stall", () =>
+Deno.test("after a stall, the daemon discards queued requests to fence a node or to feed the watchdog", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "feedWatchdog" },
@@ -253,7 +253,7 @@ Deno.test("if the daemon stalls just before it monitors a fence device, it still
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "fence 1"]);
   }));
 
-Deno.test("if the daemon stalls midway through a list of engine effects, it does not send the datagram that follows", () =>
+Deno.test("if the daemon stalls between two engine effects, the driver drops a datagram that it has not sent yet", () =>
   withDriver((fixture) => {
     fixture.answers = (input) =>
       input.kind === "datagram"
@@ -350,7 +350,7 @@ Deno.test("the timer wakes the engine at each successive deadline", () =>
     assert(fixture.log.length >= 4);
   }));
 
-Deno.test("if the daemon stalls, it still runs its queued pings and its checks that this node could start resources", () =>
+Deno.test("after a stall, the daemon still runs queued pings and queued checks of whether resources could start", () =>
   withDriver((fixture) => {
     stallBeforeEffects(fixture, [{ kind: "ping" }, { kind: "verifyReadiness", resources: [] }], []);
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);

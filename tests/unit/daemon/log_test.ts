@@ -52,7 +52,7 @@ class Logging implements AsyncDisposable {
   }
 }
 
-Deno.test("each message is logged as one escaped line, including the last one before the exit", async () => {
+Deno.test("the logger writes each message as one line with control characters escaped, and loses no message at exit", async () => {
   await using logging = new Logging({ level: "info" });
   await logging.feed(JSON.stringify("agent said {a}\nnode1 error: forged \x1b[31m"));
   const [first, last, ...rest] = (await logging.end()).split("\n");
@@ -62,7 +62,7 @@ Deno.test("each message is logged as one escaped line, including the last one be
   assertEquals(rest, [""]);
 });
 
-Deno.test("under the journal, lines have a priority prefix and no timestamp", async () => {
+Deno.test("if standard error goes to the systemd journal, log lines have a priority prefix and no timestamp", async () => {
   const whatItSet = "$(stat -Lc %d:%i /proc/self/fd/2)";
   await using logging = new Logging({ level: "info" }, whatItSet);
   await logging.feed(`"one"`);

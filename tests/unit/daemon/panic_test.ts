@@ -22,7 +22,7 @@ function fakeHost(problem: string | null) {
   return { power, tried };
 }
 
-Deno.test("a self-fencing reboot tries SysRq and then reboot(2), whatever the result of SysRq", () => {
+Deno.test("to reboot its own host, self-fencing tries SysRq and then reboot(2), even if SysRq reported no error", () => {
   for (const problem of [null, "Cannot"]) {
     const { power, tried } = fakeHost(problem);
     const complaints: string[] = [];
@@ -32,7 +32,7 @@ Deno.test("a self-fencing reboot tries SysRq and then reboot(2), whatever the re
   }
 });
 
-Deno.test("a self-fencing power-off tries SysRq and then reboot(2)", () => {
+Deno.test("to power off its own host, self-fencing tries SysRq and then reboot(2)", () => {
   const { power, tried } = fakeHost(null);
   selfFenceHost("off", power, () => {});
   assertEquals(tried, ["sysrq o", "reboot 4321fedc"]);

@@ -112,7 +112,7 @@ Deno.test("a standby node is reported as able to start a virtual IP only if an i
   assertMatch(reason(true, "192.0.2.10/24"), /no interface on this host is in the subnet/);
 });
 
-Deno.test("the daemon schedules the check whether its node could start each resource at startup and then every minute", () => {
+Deno.test("at startup and then every minute, the daemon schedules a check of whether its node could start each resource", () => {
   const timers = new Map<number, () => void>();
   using _set = stubProperty(globalThis, "setInterval", (callback: () => void, interval: number) => {
     timers.set(interval, callback);

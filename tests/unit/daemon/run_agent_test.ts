@@ -196,7 +196,7 @@ Deno.test("a Heartbeat script runs with its arguments from resource.d, or else f
     assertEquals(await run(operation("heartbeat:both::a", "probe"), host), "running (ok)");
   }));
 
-Deno.test("a service that an agent starts keeps running, and its open output does not block the operation", () =>
+Deno.test("an agent's start finishes even if the started service keeps the agent's standard output open", () =>
   onHost(async (host, dir) => {
     await script(
       `${dir}/svc`,
@@ -226,7 +226,7 @@ Deno.test("an agent and all its children are killed when it times out", () =>
     await eventually(() => !alive(pid), "the child is gone");
   }));
 
-Deno.test("a cancelled operation is reported once, even if it is cancelled twice", () =>
+Deno.test("if an agent operation is cancelled twice, AgentRunner reports its result only once", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/hang`, `sleep 60`);
     const { promise, resolve } = Promise.withResolvers<[number, RawAgentRunResult]>();
@@ -374,7 +374,7 @@ Deno.test("if an agent's monitor times out, hb also kills a child process that h
     await eventually(() => !alive(strayOf(dir)), "it is dead");
   }));
 
-Deno.test("if a start times out, a process that it left behind may be the service, so it is killed only after the stop action", () =>
+Deno.test("if an agent's start times out, hb kills the agent's detached processes only after the stop action has run", () =>
   onHost(async (host, dir) => {
     await writeEscapingScript(dir, "start");
     const ended: RawAgentRunResult[] = [];

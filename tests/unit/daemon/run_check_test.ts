@@ -42,7 +42,7 @@ function* endless(first: string, repeated: string): Iterable<string> {
   for (;;) yield repeated.repeat(1000);
 }
 
-Deno.test("an HTTP check evaluates the status and the body", async () => {
+Deno.test("an HTTP health check passes only if the response has an accepted status code and the required body text", async () => {
   const cases: readonly [Iterable<string>, Partial<SingleHealthCheckRunSettings>, string | null][] =
     [
       [["HTTP/1.0 302 Found\nLocation: /b\n\n"], {}, null],
@@ -160,7 +160,7 @@ Deno.test("an HTTPS check explains why it rejects a certificate that lacks subje
   }
 });
 
-Deno.test("a command check distinguishes a failure from a command that cannot run", async () => {
+Deno.test("a command health check reports different causes for a nonzero exit status, a timeout and a command that cannot start", async () => {
   const run = (command: string[], more: Partial<SingleHealthCheckRunSettings> = {}) =>
     runHealthCheckOnce({ command, timeout, ...more });
   assertEquals((await run(["true"])).verdict, "passed");

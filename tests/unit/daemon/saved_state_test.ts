@@ -178,7 +178,7 @@ Deno.test("at startup, the daemon increments the saved generation even if that n
   }
 });
 
-Deno.test("if the saved generation is impossibly large, its file is renamed and a new generation is taken from the clock", async () => {
+Deno.test("if the saved generation is too large, the daemon renames the generation file and derives a new generation from the clock", async () => {
   for (const stored of [MAX_GENERATION, Number.MAX_SAFE_INTEGER, 2 ** 60, "9".repeat(400)]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, found["generation.bad"]], [WALL, `${stored}\n`]);

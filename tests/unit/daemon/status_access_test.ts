@@ -109,7 +109,7 @@ const sockets = (): number =>
 
 testInOwnProcess(
   import.meta,
-  "the status port closes excess connections with unfinished TLS handshakes, so they leak no file descriptors and block no client",
+  "the status port keeps serving requests and leaks no sockets if many clients never finish the TLS handshake",
   () =>
     withPort(async (port) => {
       const before = sockets();

@@ -154,7 +154,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "a reload adds new addresses, removes old ones and leaves the others untouched",
+  "reloading a virtual IP resource adds new addresses and deletes removed addresses, without touching unchanged addresses",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");
@@ -365,7 +365,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "a duplicate IPv6 address fails the start with conflict = refuse, and is only reported by default",
+  "if another host has an IPv6 virtual IP, hb reports the conflict, and fails the start only with conflict = refuse",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, IPV6);
     await using one = new NamespaceChild(spaces, "host1");

@@ -74,7 +74,7 @@ Deno.test("all threads get real-time priority, and agents do not", async () => {
   assertEquals([threads, agents], [[wasRefused ? "0" : "2"], "0\n0\n"]);
 });
 
-Deno.test("all threads get real-time priority if /proc belongs to another PID namespace", async () => {
+Deno.test("all of the daemon's threads get real-time priority even if /proc belongs to another PID namespace", async () => {
   const { wasRefused } = await policies();
   const { threads } = await policies(wasRefused ? [] : ["unshare", "--pid", "--fork"]);
   assertEquals(threads, [wasRefused ? "0" : "2"]);

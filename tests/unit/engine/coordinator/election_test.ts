@@ -118,7 +118,7 @@ Deno.test("a node follows the DC with the highest epoch, and breaks a tie in fav
   assertEquals(decided({ peers: tied }), "follow n2 in 3");
 });
 
-Deno.test("a node keeps its current DC, and never accepts a DC whose epoch is older than the last accepted epoch", () => {
+Deno.test("a node follows a DC only if that DC's epoch is not older than the node's last accepted epoch", () => {
   const peers = [peer(N2, leads(epoch(3)))];
   assertEquals(decided({ accepted: epoch(3), peers }), "follow n2 in 3");
   assertEquals(

@@ -32,7 +32,7 @@ function settled(): DampenedPingCounts {
 
 const numbers = (reach: DampenedPingCounts) => [reach.of(N1), reach.of(N2)];
 
-Deno.test("a node's count of reachable ping targets is unknown until every target has a result that is stable for deadtime", () => {
+Deno.test("a node's ping score is unknown until the results for all ping targets have been stable for deadtime", () => {
   const reach = new DampenedPingCounts(CONFIG);
   reach.note(N1, { [GATE]: true }, asInstant(0));
   reach.tick(asInstant(2000));

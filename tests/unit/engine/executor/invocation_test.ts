@@ -48,7 +48,7 @@ Deno.test("an OCF agent gets the full OCF environment and none of the daemon's v
   });
 });
 
-Deno.test("OCF_CHECK_LEVEL is unset by default, and a monitor's depth overrides the resource parameter", () => {
+Deno.test("an agent's OCF_CHECK_LEVEL comes from the monitor's depth, or else from the resource parameter, and is otherwise unset", () => {
   const level = (depth: number, params = {}) =>
     agentInvocationOf(
       operation(resource("ocf:heartbeat:Dummy", params), "monitor", { depth }),

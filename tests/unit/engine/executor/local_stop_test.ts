@@ -84,7 +84,7 @@ Deno.test("when a node stops resources without a DC, it stops all instances of a
   assertEquals(rounds({ alone: ["a", "b"], more }), ["stop b:0, stop b:1", "stop a"]);
 });
 
-Deno.test("when a node stops resources without a DC, it obeys an asymmetrical order constraint between stops, but ignores one between starts", () => {
+Deno.test("when a node stops resources without a DC, it obeys an asymmetrical order constraint only if the constraint orders stop actions", () => {
   const by = (first: string, then: string): readonly string[] =>
     rounds({ alone: ["a", "b"], more: [order(first, then, "symmetrical = false")] });
   assertEquals(by("a", "b"), ["stop a, stop b"]);
@@ -97,7 +97,7 @@ Deno.test("when a node stops resources without a DC, it obeys an optional order 
   assertEquals(rounds({ alone, more: [optional, order("a", "b")] }), ["stop b", "stop a"]);
 });
 
-Deno.test("when a node stops resources without a DC, it first waits for the probe and the stop of a dependent resource", () => {
+Deno.test("when a node stops resources without a DC, it waits for a dependent resource's running probe, then stops that resource first", () => {
   const found = rounds({ alone: ["a", "b"], more: [order("a", "b")], probing: "b" });
   assertEquals(found, ["probe b", "stop b", "stop a"]);
 });

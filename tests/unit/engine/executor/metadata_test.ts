@@ -93,7 +93,7 @@ Deno.test("hb converts the timeouts in an agent's meta-data to milliseconds, and
   });
 });
 
-Deno.test("a timeout comes from cluster.toml, else from the agent, else defaults to 20 seconds", () => {
+Deno.test("an action uses the timeout from cluster.toml, or else from the agent's meta-data, or else 20 seconds", () => {
   const nginx = { ...resource("ocf:heartbeat:nginx"), timeouts: { start: 5_000 } };
   const agents = new Map([
     ["ocf:heartbeat:nginx", { timeouts: { start: 40_000, monitor: 30_000 }, reload: null }],

@@ -112,7 +112,7 @@ Deno.test("a peer that announces its shutdown is offline immediately, and stays 
   assertEquals(node.membership.off(N2), false);
 });
 
-Deno.test("a connection counts as two-way only if the peer acknowledges a recent message from this run of the daemon", () => {
+Deno.test("a connection counts as two-way only if the peer acknowledges a recent message from the daemon's current generation", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, asInstant(1000));
   node.receive(1001, 1, keepalive([]));
@@ -177,7 +177,7 @@ Deno.test("a late duplicate datagram on another link marks that link as up, but 
   assertEquals(node.membership.off(N2), true, "a replay does not revive a dead peer");
 });
 
-Deno.test("a pause of this node does not count towards its peers' timeouts", () => {
+Deno.test("if a node is paused, it does not count the pause as time without heartbeats from its peers", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.membership.discountPause(3000, asInstant(3100));

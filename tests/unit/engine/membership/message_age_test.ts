@@ -35,7 +35,7 @@ function ages(
   });
 }
 
-Deno.test("if all messages have the same delay, their estimated age is zero, even with a 5% clock rate error", () => {
+Deno.test("a constant network delay adds nothing to a message's estimated age, even with a 5% clock rate error", () => {
   fc.assert(fc.property(gaps, rate, rate, (gaps, sender, receiver) => {
     const most = Math.max(...ages(gaps, sender, receiver, () => 5));
     assert(most < 0.001, `${most}`);

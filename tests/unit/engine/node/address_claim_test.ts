@@ -43,7 +43,7 @@ Deno.test("a node without quorum may not re-add a virtual IP or send gratuitous 
   assertEquals([n1, n2, n3].map((node) => rig.runsOn(node).includes(VIP)), [true, false, false]);
 });
 
-Deno.test("a daemon that resumes from a long pause may not re-add a virtual IP or send gratuitous ARP, even before processing input", () => {
+Deno.test("immediately after a long pause, a daemon may not re-add a virtual IP or send gratuitous ARP", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals(mayClaim(rig, n1, rig.config.deadtime), false);
   rig.crash(n2);

@@ -38,7 +38,7 @@ Deno.test("if a node sets its own attribute, the value is visible locally immedi
   assertEquals(known(rig, N3, N1).transient, {});
 });
 
-Deno.test("an attribute that is set for another node is visible at once on the sender, and is resent until the other node has it", () => {
+Deno.test("if a node sets a peer's attribute, it shows the value immediately and resends the update until the peer has it", () => {
   const rig = settled();
   rig.network.cut(N1, N2);
   assertEquals(set(rig, N1, N2, "5"), null);

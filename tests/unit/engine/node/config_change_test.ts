@@ -94,7 +94,7 @@ Deno.test("reloading a shorter keepalive and deadtime causes no false alarm, suc
   }
 });
 
-Deno.test("removing the active node from the configuration waits until hb has stopped on it", () => {
+Deno.test("a configuration that removes the active node takes effect only after that node's daemon has stopped", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, activeNode, others } = cluster;
   const file = without(cluster.config, activeNode);
@@ -181,7 +181,7 @@ Deno.test("a daemon that restarts with new quorum settings keeps using the old s
   assertEquals([cluster.wasStopped, cluster.splitBrains], [false, []]);
 });
 
-Deno.test("a proposed quorum change is withdrawn if cluster.toml is reverted before all nodes have loaded it", () => {
+Deno.test("a node cancels a pending change of quorum settings if cluster.toml is reverted before all nodes have loaded the change", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const [one] = cluster.others;
   cluster.reload({ ...cluster.config, ...SLOW }, one!);
@@ -283,7 +283,7 @@ Deno.test("if a node missed a change of the quorum settings, it starts no resour
   assertEquals(rig.runsOn(off!), []);
 });
 
-Deno.test("if a node reverts new quorum settings after all nodes have loaded them, its peers still activate the new settings", () => {
+Deno.test("once all nodes have loaded new quorum settings, reverting the file on one node does not cancel the change", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, config, activeNode, others } = cluster;
   // The node `one` will miss messages, and must not be the DC. The DC has to stay connected, so

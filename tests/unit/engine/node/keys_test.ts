@@ -95,7 +95,7 @@ Deno.test("after a key rotation, changing a resource's parameters still restarts
   assertEquals(begun, ["stop db", "start db"]);
 });
 
-Deno.test("the status warns of a wrong key while an offline peer sends datagrams signed with it", () => {
+Deno.test("the status warns if a peer that appears offline is sending datagrams signed with a wrong key", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const [n1, n2] = rig.names as [NodeName, NodeName];
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings.join();

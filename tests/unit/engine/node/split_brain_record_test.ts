@@ -132,7 +132,7 @@ Deno.test("if too many instances of a clone are promoted during a network partit
   assertNear(recordsOn(rig, n1)[0]?.duration ?? 0, 13_000, 1500);
 });
 
-Deno.test("if 30 resources had a split brain, hb stores only 17 split brain records, and hb acknowledge clears them all", async () => {
+Deno.test("hb limits the number of split brain records if many resources are affected, and hb acknowledge clears all records", async () => {
   const alone = Array.from({ length: 30 }, (_, at) => `r${at}`);
   const rig = partition(settled({ nodes: 2, alone }));
   const units = recordsOn(rig, n2).map(({ unit }) => unit);

@@ -54,7 +54,7 @@ Deno.test("a rebooted node forms a quorum with a running peer without waiting fo
   assertEquals(waitsFor(rig, N1), []);
 });
 
-Deno.test("the survivor of two nodes keeps its resources after a daemon restart", () => {
+Deno.test("with wait_for_all, the last surviving node keeps its quorum and resources after its daemon restarts", () => {
   const rig = rigOf(2);
   for (const name of rig.names) rig.start(name);
   rig.run(3000);

@@ -102,7 +102,7 @@ Deno.test("a failed resource is restarted", () => {
   assertEquals(needed(act(input, "n1")), ["stop n1", "start n1"]);
 });
 
-Deno.test("a changed definition causes a restart, or a reload if the agent supports it", () => {
+Deno.test("if a resource's definition changes, the scheduler restarts the resource, or reloads it if the agent supports that", () => {
   const plan = (definition: "reload" | "restart") =>
     needed(
       act(aCluster([aNode("n1")], [aPrimitive("r")], [aFact("r", "n1", { definition })]), "n1"),

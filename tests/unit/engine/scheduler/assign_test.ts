@@ -49,7 +49,7 @@ Deno.test("resources without preferences are spread evenly, with node names brea
   ]);
 });
 
-Deno.test("in a chain of colocations, the last resource's node preferences affect the first resource, scaled only by the last colocation's score", () => {
+Deno.test("if C is colocated with B and B with A, C's location scores affect A, scaled only by the C-with-B score", () => {
   const input = withConstraints(
     aCluster(THREE, ["a", "b", "c"].map((id) => aPrimitive(id)), []),
     {

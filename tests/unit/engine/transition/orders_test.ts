@@ -85,7 +85,7 @@ Deno.test("the DC tracks an action as unacknowledged, then running, then finishe
   assertEquals(unacknowledgedSerials(orders), [2], "the next has a serial of its own");
 });
 
-Deno.test("the DC keeps an action unacknowledged if a reported result belongs to a different action, epoch or node", () => {
+Deno.test("the DC does not accept a result from a different action, epoch or node as an action's acknowledgement", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, report(1, true));

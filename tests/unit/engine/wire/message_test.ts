@@ -24,7 +24,7 @@ const readMessage = (text: string) => {
 };
 
 for (const [kind, arbitrary] of Object.entries(sentMessages)) {
-  Deno.test(`a ${kind} message survives a round trip at every protocol level`, () => {
+  Deno.test(`a ${kind} message is unchanged after encoding and decoding in every protocol version`, () => {
     const level = fc.integer({ min: PROTOCOL_LEVELS.lowest, max: PROTOCOL_LEVELS.highest });
     fc.assert(fc.property(addressedMessageOf(arbitrary), level, (addressed, written) => {
       assertEquals(decodeMessage(encodeMessage(addressed, written), PROTOCOL_LEVELS), {

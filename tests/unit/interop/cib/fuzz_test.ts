@@ -69,7 +69,7 @@ const CIBS: readonly string[] = [
   }),
 ];
 
-Deno.test("readCib either rejects a mutated CIB with reasons or returns input that can be simulated", () => {
+Deno.test("if a CIB is randomly mutated, readCib either reports errors or returns a cluster that hb can simulate", () => {
   let good = 0;
   const texts = fc.oneof(
     ...CIBS.map(mutatedText),

@@ -124,7 +124,7 @@ Deno.test("hb convert reports misplaced keepalived directives, extra arguments a
   });
 });
 
-Deno.test("unicast peers may have a prefix length or be IPv6", () => {
+Deno.test("hb convert accepts keepalived unicast addresses that have a prefix length or are IPv6", () => {
   const addresses = (one: string, other: string) => {
     const peer = (own: string, remote: string) => ({
       vrrp_instance: `unicast_src_ip ${own}\nunicast_peer { ${remote.toUpperCase()} }`,
@@ -177,7 +177,7 @@ Deno.test("hb convert keeps the order, arguments, user and hosts of keepalived's
   assertEquals(notifyScripts.map(({ appendState }) => appendState), [false, true, true]);
 });
 
-Deno.test("hb convert copies virtual_server blocks unchanged into a file for keepalived --check, which runs as a clone", () => {
+Deno.test("hb convert preserves virtual_server blocks by running keepalived --check as a clone with a copy of those blocks", () => {
   const server = (port: number): string =>
     `virtual_server 192.0.2.80 80 {\n real_server 192.0.2.3 ${port} {\n  regex "a{2} #"\n }\n}`;
   const { attachments: [file, unit], clones, colocations } = complete({

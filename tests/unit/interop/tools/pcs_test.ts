@@ -194,7 +194,7 @@ Deno.test("pcs resource create stores each parameter value as a literal string, 
   }
 });
 
-Deno.test("pcs resource meta target-role=Started also undoes an earlier hb stop, which would override it", async () => {
+Deno.test("pcs resource meta target-role=Started also clears the runtime setting from an earlier hb stop", async () => {
   const cluster = new Cluster();
   cluster.scene = {
     ...TOOL_SNAPSHOT,
@@ -277,7 +277,7 @@ Deno.test("pcs listings show the ids that other pcs commands accept, and no secr
   assertNotMatch(await cluster.pcs("config"), /Level 2|interval=7s|g with/);
 });
 
-Deno.test("pcs -f accepts a temporarily invalid configuration in its file, but pcs refuses to make the live configuration invalid", async () => {
+Deno.test("pcs allows an invalid intermediate configuration in a -f file, but not in the live cluster", async () => {
   const cluster = new Cluster();
   const create = (node: string): string =>
     `stonith create ipmi-${node} fence_x ip=${node} pcmk_host_list=${node}`;
@@ -487,7 +487,7 @@ Deno.test("pcs stonith update port=NODE restricts a fence device to NODE if the 
   ]);
 });
 
-Deno.test("pcs constraint location DEVICE avoids NODE keeps that node from using the fence device, and can be listed and removed", async () => {
+Deno.test("pcs constraint location DEVICE avoids NODE prevents that node from using the fence device until the constraint is removed", async () => {
   const cluster = new Cluster();
   await cluster.pcs("cluster cib f");
   for (const node of ["n1", "n2"]) {

@@ -160,7 +160,7 @@ Deno.test("crm_resource shows where a resource runs, reads its parameters, and s
   ]);
 });
 
-Deno.test("crm_failcount reports the failures of one operation or of all, and crm_standby reads and sets standby", async () => {
+Deno.test("crm_failcount prints the fail count of a resource or operation, and crm_standby reads and sets standby", async () => {
   assertEquals(
     await outputOf("crm_failcount -G -r pg"),
     "scope=status  name=fail-count-pg value=0 [0]",

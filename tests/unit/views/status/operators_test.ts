@@ -99,7 +99,7 @@ Deno.test("Nagios lists disabled and unmanaged resources and maintenance, and st
   });
 });
 
-Deno.test("if a group's last member is disabled, Nagios reports OK only while the member before it runs", () => {
+Deno.test("if a group's last member is disabled, the Nagios check reports OK only if the rest of the group is running", () => {
   const vip = (state: "started" | "stopped") =>
     resourceViewOf("vip", "hb:vip", [reportOnNode(n1, state)]);
   const nginx = {

@@ -211,7 +211,7 @@ Deno.test("the status has no warnings if all protections against split brain are
   assertEquals(nagiosResultOf(STATUS_WITH_HEALTHY_SAFEGUARDS).code, 0);
 });
 
-Deno.test("/metrics has a metric for each safeguard", async () => {
+Deno.test("/metrics exports the state of votes, fencing, the arbiter, watchdogs and ping nodes", async () => {
   const text =
     await (await createStatusHttpApp(() => STATUS_WITH_FAILING_SAFEGUARDS).request("/metrics"))
       .text();
