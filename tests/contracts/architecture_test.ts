@@ -163,7 +163,7 @@ Deno.test("golden files are short enough to review", () => {
   assertEquals(goldens.map((file) => `${file.path}: ${lines(file)} lines`), []);
 });
 
-Deno.test("hb run can send its first heartbeats before it loads the large modules", () => {
+Deno.test("hb run initially imports only the modules that it needs to send its first heartbeat", () => {
   const early = ["base", "base/std", "model", "engine/wire", "cli", "host", "daemon"];
   const now = reach(["main.ts", "src/cli/run.ts"], ({ eagerImports }) => eagerImports);
   const heavy = [...now].filter((path) =>

@@ -8,7 +8,7 @@ import { replaySequence } from "./enumeration/explore.ts";
 for (const shape of ["three", "witness-fenced"]) {
   for (const steps of ["restart:n1,start:n2", "start:n2,partition:n1,start:n3"]) {
     const sequence = `${shape}/crash:n2,crash:n3,override,${steps}`;
-    Deno.test(`simulator: no rule is violated after the quorum override in ${sequence}`, () =>
+    Deno.test(`simulator: faults after hb fence confirm --override-quorum violate no invariant: ${sequence}`, () =>
       assertEquals(replaySequence(sequence, false).violation, null));
   }
 }

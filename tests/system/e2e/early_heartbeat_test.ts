@@ -24,7 +24,7 @@ import { DatagramRecorder } from "../../support/lab/datagrams.ts";
 const PORT = 694;
 
 scenarioServedByN1(
-  "a restarted daemon sends a heartbeat before it loads its configuration, and uses the same generation in later heartbeats",
+  "a restarted daemon sends its first heartbeat before loading cluster.toml, and later heartbeats have the same generation",
   {
     nodes: 3,
   },

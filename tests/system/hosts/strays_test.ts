@@ -10,7 +10,7 @@ import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 const SOCKET = "[Socket]\nListenStream=127.0.0.1:7000\n[Install]\nWantedBy=sockets.target\n";
 
 hostScenario(
-  "if a service is started manually on the standby, hb warns, and restarts the service when its group moves to that node",
+  "hb warns about a service that was started manually on the standby, and restarts the service when its group moves there",
   {},
   async (hosts) => {
     const { n1, n2, probe } = hosts;

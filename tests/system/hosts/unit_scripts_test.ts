@@ -73,14 +73,17 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
       assert(!await isRunning());
     });
   }
-  await t.step("a probe detects a process that survived a manual stop", async () => {
-    await expect("alias", "start", "done");
-    await host.shell("systemctl stop alias");
-    assertMatch(await expect("alias", "probe", "failed"), /process \d+ still runs/);
-    await expect("alias", "stop", "done");
-    assert(!await isRunning());
-    await expect("alias", "probe", "stopped");
-  });
+  await t.step(
+    "if a service's process survives systemctl stop, a probe reports the resource as failed",
+    async () => {
+      await expect("alias", "start", "done");
+      await host.shell("systemctl stop alias");
+      assertMatch(await expect("alias", "probe", "failed"), /process \d+ still runs/);
+      await expect("alias", "stop", "done");
+      assert(!await isRunning());
+      await expect("alias", "probe", "stopped");
+    },
+  );
   await t.step("a start succeeds only if the unit is active afterwards", async () => {
     assertMatch(await expect("missing", "start", "failed"), /exit-code, status 203/);
     assertMatch(await expect("skipped", "start", "failed"), /condition/);
@@ -125,7 +128,7 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
 }
 
 Deno.test(
-  "hb's start, stop and probe of systemd units report results that match the processes on a real host",
+  "on a real host, hb's start, stop and probe results for systemd units match the process table",
   {
     ignore: await bootProblem() !== null,
   },

@@ -80,7 +80,7 @@ Deno.test("hb check and the failover readiness check warn if DRBD's fencing poli
   }
 });
 
-Deno.test("hb check suggests a fix if a node with outdated DRBD data could gain quorum without knowing that it is banned", async () => {
+Deno.test("if the quorum settings could let an outdated DRBD replica miss its ban, hb check suggests a fix", async () => {
   const drbd = '[[resource]]\nname = "drbd"\nagent = "ocf:linbit:drbd"\n' +
     'params = { drbd_resource = "r0", drbdconf = "/dev/null" }\n';
   const fence = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/bin/false"]\n';

@@ -20,7 +20,7 @@ async function historyLines(...args: readonly string[]): Promise<readonly string
   return io.printed.join("\n").split("\n").map((one) => one.replace(/^\S+ \S+ {2}/, ""));
 }
 
-Deno.test("hb history prints the rotated and the current history file, oldest first, and skips a truncated last line", async () => {
+Deno.test("hb history prints events from the rotated and current files, oldest first, and skips a truncated last line", async () => {
   assertEquals(await historyLines(), ["one", "error: two", "three"]);
 });
 

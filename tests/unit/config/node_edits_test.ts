@@ -90,7 +90,7 @@ Deno.test("removeNodeFromConfig refuses to remove the only node that may use a f
   assertStringIncludes(result.problem, "fence device pdu");
 });
 
-Deno.test("if all nodes except its target may use a fence device, addNodeToConfig also allows the new node to use it", () => {
+Deno.test("addNodeToConfig adds the new node to a fence device's `from` list if that list contains every node except the device's target", () => {
   const text = `${PAIR}
 [[fence]]
 name = "own"

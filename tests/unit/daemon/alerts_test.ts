@@ -114,7 +114,7 @@ Deno.test("a webhook receives all events in order with its headers, and is retri
   });
 });
 
-Deno.test("a webhook request times out without a response, and is not retried after status 404", async () => {
+Deno.test("hb retries a webhook request after a timeout, but not after HTTP status 404", async () => {
   let asked = 0;
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen }, (request) => {
     asked += 1;

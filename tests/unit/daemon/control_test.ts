@@ -233,7 +233,7 @@ Deno.test("if the status port is already in use, hb reports the error once, and 
   assertEquals(endpoint.address(), null);
 });
 
-Deno.test("the status port serves a local client that is not in the allow list, but rejects an unknown Host header", async () => {
+Deno.test("the status port accepts a local client regardless of the allow list, unless its Host header is unknown", async () => {
   const endpoint = new StatusHttpServer(app.fetch, (problem) => assertEquals(problem, ""));
   const listen = { hostname: "0.0.0.0", port: 0 };
   await endpoint.configure({ listen, hosts: ["Status.Example.org"], allow: ["192.0.2.0/24"] }, [

@@ -84,7 +84,7 @@ Deno.test("a report that is older than the stored one is ignored", () => {
   assertEquals(known(reports), { a: 5 });
 });
 
-Deno.test("an incremental report is applied even if it builds on an earlier version than the receiver has stored", () => {
+Deno.test("a receiver that has report version 5 applies an incremental report that covers versions 2 to 6", () => {
   const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);

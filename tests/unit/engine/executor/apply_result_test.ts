@@ -14,7 +14,7 @@ import {
 const A = dummyResource("a");
 const stateAndFailcount = (rig: ExecutorRig) => [rig.state("a"), rig.of("a").failcount];
 
-Deno.test("a probe adopts a running resource, and does not count a stopped one as a failure", () => {
+Deno.test("a probe marks a resource as started or stopped, and neither result increases the fail count", () => {
   assertEquals(stateAndFailcount(new ExecutorRig([A]).tick().end(NOT_RUNNING)), ["stopped", 0]);
   const rig = new ExecutorRig([A]).tick().end(OK);
   assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "adopted"]);

@@ -184,7 +184,7 @@ Deno.test("a probe that temporarily cannot be spawned is a soft failure, not a s
   assertEquals([verdict, severity], ["failed", "soft"]);
 });
 
-Deno.test("any agent exit status and output produce a result that is valid for the action, with a short one-line reason", () => {
+Deno.test("for any agent exit status and output, interpretAgentOutcome returns a valid result and a one-line reason", () => {
   const agents = ["hb:vip", OCF, "lsb:a", "systemd:a", "heartbeat:a"].map((a) => resource(a).agent);
   const actions: AgentAction[] = ["probe", "start", "stop", "monitor", "announce"];
   fc.assert(fc.property(

@@ -74,7 +74,7 @@ Deno.test("a resource whose stop failed stays blocked after its monitors are pau
   assertEquals(rig.state("a"), "stopFailed");
 });
 
-Deno.test("stopLocally stops the resources except those that its filter excludes", () => {
+Deno.test("stopLocally stops a running resource unless the caller asks to keep that resource", () => {
   const rig = ExecutorRig.busy(A, B);
   assertEquals(rig.executor.stopLocally(reverseOrderStopSteps([A.id, B.id]), only(B.id)), false);
   rig.tick(1).end(OK);

@@ -128,7 +128,7 @@ Deno.test("with an arbiter, the survivor of two nodes has quorum only while it h
   assertEquals(one.membership.hasQuorumLease(asInstant(4000)), false);
 });
 
-Deno.test("a node schedules a membership check for the moment when the arbiter's vote expires", () => {
+Deno.test("a node sets its membership timer to fire as soon as the arbiter's vote expires", () => {
   const one = new Voter(configWithVotes([1, 1], true));
   one.membership.setArbiter(asInstant(700));
   one.membership.tick(asInstant(600));
@@ -175,7 +175,7 @@ Deno.test("with wait_for_all, a node stops waiting for missing nodes once it rec
   assertEquals(one.membership.waitsFor, []);
 });
 
-Deno.test("with wait_for_all, a restarted daemon waits for its peer unless the previous daemon's lease is still valid", () => {
+Deno.test("with wait_for_all, a restarted daemon waits for its peer only if the lease from before the restart has expired", () => {
   const config = configWithVotes([1, 1], false, WAIT_FOR_ALL);
   const left = (until: number) => ({
     generation: 6,
@@ -208,7 +208,7 @@ Deno.test("with wait_for_all, a node whose daemon was paused for a long time wai
   assertEquals(one.membership.waitsFor, [N2]);
 });
 
-Deno.test("disabling wait_for_all in the configuration ends the wait", () => {
+Deno.test("if wait_for_all is turned off in the configuration, a node stops waiting for its missing peer", () => {
   const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
   one.membership.configure(configWithVotes([1, 1]));
   assertEquals(one.membership.waitsFor, []);

@@ -183,7 +183,7 @@ Deno.test("if two nodes boot one after the other and cannot exchange heartbeats,
   assertEquals([running(rig, N1), running(rig, N2)], [ALL, []]);
 });
 
-Deno.test("if two nodes boot simultaneously and cannot exchange heartbeats, they do not both stay idle (split brain is possible)", () => {
+Deno.test("if two nodes boot simultaneously and cannot exchange heartbeats, one or both start the resources (split brain possible)", () => {
   const rig = new Rig(clusterConfig(SHAPE));
   rig.external.virtualIpsAnswer = true;
   blockHeartbeats(rig);

@@ -88,7 +88,7 @@ function afterEchoOf(seq: number) {
   };
 }
 
-Deno.test("after the daemon sends its first heartbeat at startup, later messages use the same generation and sequence numbers from 2", () => {
+Deno.test("the engine continues the generation and sequence numbers of the heartbeat that the daemon sent at startup", () => {
   const { said: sent } = afterEchoOf(1);
   assertEquals(sent.map(({ seq }) => seq), sent.map((_, index) => index + 2));
   assertEquals(new Set(sent.map(({ generation }) => generation)), new Set([GENERATION]));

@@ -7,7 +7,7 @@ import { Rig, WEB } from "./rig.ts";
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
-Deno.test("an event log chunk is sent as one encrypted datagram, and the receiver passes it to its daemon without logging it", () => {
+Deno.test("a node sends a chunk of its event log to a peer in one encrypted datagram, and the peer logs nothing", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const message: EventChunk = {
     kind: "events",

@@ -67,7 +67,7 @@ Deno.test("an unreachable node is fenced before its resources are taken over", (
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("if a fenced node reboots and reaches another node before it reaches the DC, it is not fenced again", () => {
+Deno.test("a fenced node is not fenced again if, after its reboot, a peer can reach it but the DC cannot yet", () => {
   const rig = Rig.settled({
     nodes: 3,
     ...WEB,
@@ -203,7 +203,7 @@ Deno.test("if an administrator powers off a node by fencing, resources fail over
   ]);
 });
 
-Deno.test("if an administrator's request to power off a node times out, hb does not reboot that node instead", () => {
+Deno.test("if a manual request to power off a node times out, hb does not fall back to rebooting the node", () => {
   const more = [
     '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]',
     "retries = 0\nverify = true",

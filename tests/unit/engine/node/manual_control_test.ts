@@ -67,7 +67,7 @@ for (const [dependency, shape, expected] of DEPENDENCIES) {
   }
 }
 
-Deno.test("if a group member fails to stop, the members before it keep running even after the node loses quorum", () => {
+Deno.test("if a group member fails to stop, the earlier members keep running, even after the node loses quorum", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   rig.host(n1).agentFaults.set("stop db", "fails");
   command(rig, { kind: "standby", node: n1, on: true }, 1000);

@@ -66,7 +66,7 @@ Deno.test("if one node's cluster.toml was edited manually, configuration changes
   assertEquals(install?.backup, ".before-3");
 });
 
-Deno.test("if an offline node's cluster.toml was edited manually, the node installs the cluster's newer version only after the edit is undone", () => {
+Deno.test("if cluster.toml was edited on an offline node, the rejoining node installs the cluster's version only after the edit is undone", () => {
   const cluster = new TransactionRig();
   cluster.stop(n3);
   cluster.change(n1, 1);

@@ -52,7 +52,7 @@ Deno.test("a node counts as a group's active node only if it runs every member a
   assertEquals(activeNodesFor([], { n2: { vip: {}, nginx: { busy: "stop" } } }), "");
 });
 
-Deno.test("a node counts as active for a cloned group if it runs every member, with matching instance numbers in a unique clone", () => {
+Deno.test("a node is active for a cloned group only if it runs all members of the same clone instance", () => {
   const both = { vip: {}, nginx: {} };
   assertEquals(activeNodesFor(cloned(), { n1: both, n3: both }), "n1 n3");
   const numbered = { n1: { "vip:0": {}, "nginx:1": {} }, n2: { "vip:2": {}, "nginx:2": {} } };

@@ -65,7 +65,7 @@ Deno.test("a resource colocated with a group does not start while that group is 
   assertEquals(planOf(tied("n1", "n2 standby: vip=busy stop")).starts, []);
 });
 
-Deno.test("if a group failed to stop on another node, a resource colocated with that group is blocked permanently", () => {
+Deno.test("if a group fails to stop, the plan does not start a colocated resource and does not call the block temporary", () => {
   const { starts, blocked } = planOf(tied("n1", "n2 standby: vip=stopFailed INFINITY"));
   assertEquals(starts, []);
   assertEquals(blocked.every((one) => !one.endsWith("…")), true);

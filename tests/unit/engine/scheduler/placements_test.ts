@@ -4,7 +4,7 @@ import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
 
-Deno.test('if a [[location]] constraint is named "move", the node scores do not show it as the result of hb move', () => {
+Deno.test('the score breakdown does not mistake a location constraint named "move" for the result of hb move', () => {
   const story = parseScheduleScenario(["resource web", "n1: web", "n2:"]);
   const { placements } = computePlan({
     ...story,
@@ -27,7 +27,7 @@ Deno.test('if a [[location]] constraint is named "move", the node scores do not 
   }]);
 });
 
-Deno.test("a virtual IP moves to a node with carrier, and stays if no node has carrier", () => {
+Deno.test("if the active node's interface loses carrier, the virtual IP moves only if another node has carrier", () => {
   const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWithout = (...withoutCarrier: readonly string[]) =>
     computePlan({

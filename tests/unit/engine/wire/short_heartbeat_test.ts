@@ -102,7 +102,7 @@ Deno.test("a heartbeat includes all fields if its content changed, if the period
   assertLess(full / 2, lengthOf(unreferred ?? []));
 });
 
-Deno.test("if a full heartbeat is lost, the next abbreviated heartbeat makes the receiver request the missing datagram", () => {
+Deno.test("if part of a full heartbeat is lost, the receiver requests that part when the next abbreviated heartbeat arrives", () => {
   fc.assert(fc.property(keepalives, fc.nat(), (message, lost) => {
     const pair = new Pair();
     const full = pair.send(message);
@@ -117,7 +117,7 @@ Deno.test("if a full heartbeat is lost, the next abbreviated heartbeat makes the
   }));
 });
 
-Deno.test("an outdated short heartbeat that arrives after a newer full heartbeat causes no retransmission request", () => {
+Deno.test("if an abbreviated heartbeat arrives after a newer full heartbeat, the receiver drops it and requests no retransmission", () => {
   const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
   const pair = new Pair();
   pair.receive(pair.send(message));

@@ -43,7 +43,7 @@ Deno.test("a document without <cib> or <configuration> is rejected", () => {
   assertEquals(texts("<cib/>"), ["Cannot read the CIB: it has no <configuration>"]);
 });
 
-Deno.test("elements with unknown references are ignored with a warning, as in Pacemaker", () => {
+Deno.test("if a CIB element refers to a missing template or resource, hb ignores the element and warns", () => {
   const { resources, warnings } = readSmallCib({
     resources: '<primitive id="t" template="none"/>' + dummyPrimitiveXml("a"),
     constraints: '<rsc_location id="l" rsc="ghost" node="node1" score="1"/>',

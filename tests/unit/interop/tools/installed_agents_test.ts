@@ -79,7 +79,7 @@ Deno.test("extractToolCalls finds calls through variables, in substitutions and 
 
 Deno.test({
   name:
-    "the manual's table of unsupported calls lists exactly those tool calls of the installed agents that hb refuses",
+    "hb refuses an installed agent's call to a Pacemaker tool if and only if the manual lists the call as unsupported",
   ignore: statOrNull(`${ROOT}/resource.d/heartbeat`) === null,
   fn: async () => {
     const [calls, documented] = [callsIn(ROOT), documentedCalls()];

@@ -50,7 +50,7 @@ Deno.test("shutdown-lock keeps a resource stopped until shutdown-lock-limit expi
   assertEquals(simulatedLines({ resources, status })[1], "Start a ( node2 )");
 });
 
-Deno.test("with an optional order constraint, recovering the first resource restarts the second if restart-type is restart, but not if it is ignore", () => {
+Deno.test("with restart-type=restart, a resource restarts when its predecessor in an optional order constraint is recovered", () => {
   const runs = historyXml("b", { task: "start" });
   const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const parts = (type: string): CibParts => ({
