@@ -32,7 +32,7 @@ const [N1, N2, N3] = settled().names as [
   SimulatedCluster["names"][number],
 ];
 
-Deno.test("simulator: the simulated network identifies each datagram's message kind, and can replay a daemon's shutdown message", () => {
+Deno.test("simulator: the network labels each datagram with its message kind, and can replay a shutdown message", () => {
   const cluster = settled();
   const kinds = new Set<string>();
   cluster.transport.onArrival = ({ kind }) => kinds.add(kind);

@@ -121,7 +121,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "the service fails over if the active node's interface is removed, and stays when it is recreated",
+  "if the active node's interface is removed, the service fails over, and does not move back when the interface returns",
   {},
   async (stage) => {
     const { lab, n1, probe, holding } = stage;
@@ -175,7 +175,7 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
 });
 
 scenarioServedByN1(
-  "a full state disk is reported, and does not prevent a move",
+  "if the disk with a node's state directory is full, hb warns, and resources can still move to that node",
   {},
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;

@@ -30,7 +30,7 @@ Deno.test("pcs cluster start needs no SSH for nodes that are online", async () =
   assertMatch(await pcs(rig, "cluster start n9"), /^\[1\].*'n9' does not exist/s);
 });
 
-Deno.test("pcs cluster stop refuses to stop nodes if quorum would be lost, or if a host's name differs from its node name", async () => {
+Deno.test("pcs cluster stop refuses to cause a loss of quorum, or to stop a host whose name differs from the node name", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   const stopped: string[] = [];
   const host = (name: string): ShellReplies => ({

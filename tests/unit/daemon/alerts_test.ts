@@ -83,7 +83,7 @@ Deno.test("a mail alert with several recipients is passed to sendmail as one mes
   }
 });
 
-Deno.test("a webhook receives all events in order with its headers, and is retried after status 503", async () => {
+Deno.test("hb sends alerts to a webhook in order with the configured headers, and retries after HTTP status 503", async () => {
   await withCertificate(async ({ cert, key, certificate }) => {
     const got: string[] = [];
     let refusals = 2;

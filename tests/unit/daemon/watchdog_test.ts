@@ -108,7 +108,7 @@ Deno.test("if the watchdog device rejects the configured timeout, hb disarms the
   assertEquals(fixture.takeLog(), ["open /dev/watchdog", "disarmed", expectedState]);
 });
 
-Deno.test("a device with a fixed timeout is used if that timeout equals the configured one", () => {
+Deno.test("if a watchdog's timeout cannot be changed but already equals the configured timeout, hb arms the watchdog", () => {
   const fixture = new WatchdogFixture().configure(60_000);
   fixture.limit = 0;
   fixture.watchdog.feed();
@@ -237,7 +237,7 @@ softdogTest("a softdog resets the host if it is no longer fed", async (softdog) 
 });
 
 softdogTest(
-  "a softdog stays armed when its process dies, and the next process can take it over",
+  "if the process that feeds a softdog is killed, the softdog stays armed and a new process can feed it",
   async (softdog) => {
     await using first = new Feeder(softdog);
     await first.send(`configure ${softdog.path} 20000`);
@@ -274,7 +274,7 @@ softdogTest(
   },
 );
 
-Deno.test("if a watchdog driver lacks magic close, hb reports the watchdog as armed only if nowayout is set", () => {
+Deno.test("if closing the watchdog device would disarm it, hb feeds the watchdog but does not report it as armed", () => {
   for (const nowayout of [false, true]) {
     const fixture = new WatchdogFixture().configure();
     Object.assign(fixture.traits, { survivesClose: false, nowayout });

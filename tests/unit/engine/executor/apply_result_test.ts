@@ -86,7 +86,7 @@ Deno.test("if a node cannot execute an agent, the resource is banned from that n
   ]);
 });
 
-Deno.test("if a running resource's agent is no longer executable, the resource stays started and is reported as 'cannot be monitored'", () => {
+Deno.test("if a running resource's agent is no longer executable, the resource stays started and shows 'cannot be monitored'", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(BROKEN).tick(20_000).end(BROKEN);
   assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
   assertEquals(rig.of("a").remark, "cannot be monitored: /a is not executable");

@@ -178,7 +178,7 @@ Deno.test("if an agent is not installed, a probe reports the resource as stopped
   assertEquals([status, verdict, text], [4, "stopped", "insufficient privileges"]);
 });
 
-Deno.test("a probe that temporarily cannot be spawned is a soft failure, not a stopped resource", () => {
+Deno.test('if a temporary error prevents hb from spawning a probe, the result is a soft failure, not "stopped"', () => {
   const outcome = { kind: "notSpawned", why: "out of memory", transient: true } as const;
   const { verdict, severity } = interpretAgentOutcome(resource(OCF).agent, "probe", outcome);
   assertEquals([verdict, severity], ["failed", "soft"]);

@@ -201,7 +201,7 @@ Deno.test("a node counts as fenced only after every device of one fencing level 
   assert(proofs > 20, `${proofs} proofs`);
 });
 
-Deno.test("calls to one fence device never overlap, come only from allowed nodes, and never fence the caller", () => {
+Deno.test("a fence device runs one operation at a time, only allowed nodes use it, and no node fences itself", () => {
   fc.assert(fc.property(
     devices,
     behaviours,

@@ -41,7 +41,7 @@ Deno.test("a command succeeds if one of three nodes has a full disk, even if it 
   assertEquals([problem, warning], [null, undefined]);
 });
 
-Deno.test("a successful ban still applies after all nodes lose power, even if the node that received the command never returns", () => {
+Deno.test("a ban survives a power loss on all nodes, even if the node that accepted the ban never returns", () => {
   const rig = RecordRig.of({ ...WITNESS, more: FENCING });
   rig.shutDown(n2);
   assertEquals(rig.command(n1, BAN).problem, null);

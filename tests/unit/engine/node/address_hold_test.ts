@@ -91,7 +91,7 @@ Deno.test("after hb fence confirm, a node that booted alone takes over even if t
   assertEquals([rig.effects(N2, "pingVirtualIps"), warnings(rig)], [[], ""]);
 });
 
-Deno.test("a node does not take over while the virtual IP answers pings, despite two lost replies or a daemon pause or restart", () => {
+Deno.test("a node that is waiting because the virtual IP answers pings keeps waiting after a brief ping loss, pause or daemon restart", () => {
   const rig = held();
   rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
   rig.external.virtualIpsAnswer = false;

@@ -94,7 +94,7 @@ Deno.test("the engine continues the generation and sequence numbers of the heart
   assertEquals(new Set(sent.map(({ generation }) => generation)), new Set([GENERATION]));
 });
 
-Deno.test("a peer counts as alive if it acknowledges the heartbeat that the daemon sent at startup", () => {
+Deno.test("if a peer acknowledges the daemon's first heartbeat after startup, the peer counts as alive", () => {
   const { node, events } = afterEchoOf(1);
   assert(events.includes("peerAlive"), events.join());
   assert(!events.includes("putBack"));

@@ -80,7 +80,7 @@ Deno.test("if a resource is removed and added again under the same name, its ear
   }
 });
 
-Deno.test("a resource that an administrator stopped stays stopped if one node temporarily loads a cluster.toml without it", () => {
+Deno.test("hb stop remains in effect if one node temporarily loads a cluster.toml that lacks the stopped resource", () => {
   for (const node of [N1, N2]) {
     const rig = Rig.settled(DB);
     rig.sendRequest(N1, { kind: "target", name: "db", role: "stopped" });

@@ -245,7 +245,7 @@ Deno.test("a node that shuts down cleanly is not fenced", () => {
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("a node that boots alone waits for its peer or for a manual confirmation", () => {
+Deno.test("with fencing, a node that boots without its peer starts no resources until an administrator runs hb fence confirm", () => {
   const rig = new Rig(fenced(2).config);
   rig.start(N1);
   rig.run(20_000);

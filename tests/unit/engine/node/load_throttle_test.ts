@@ -20,7 +20,7 @@ Deno.test("the concurrency limit is twice the number of processors, unless node_
   assertEquals(throttle.agentsAtOnce("ready", { ...CONFIG, options }, asInstant(0)), 3);
 });
 
-Deno.test("if a node must stop its resources without a DC, it does not limit the number of concurrent agents", () => {
+Deno.test("while a node stops all its resources without a DC, any number of agents may run concurrently", () => {
   assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, asInstant(0)), Infinity);
 });
 
@@ -49,7 +49,7 @@ Deno.test("if timers fire late enough for peers to notice, hb logs the longest d
   assertEquals(note(throttle, 120, 62_000), [400]);
 });
 
-Deno.test("a node remembers its longest timer delay for one to two days", () => {
+Deno.test("the load throttle reports the longest timer delay, and resets that value after one to two days", () => {
   const throttle = new LoadThrottle(2);
   note(throttle, 300, 0);
   note(throttle, 40, 1000);

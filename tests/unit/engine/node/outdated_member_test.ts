@@ -27,7 +27,7 @@ function missedChange(): TransactionRig {
   return cluster;
 }
 
-Deno.test("a returning member installs the latest cluster.toml before it starts a resource", () => {
+Deno.test("if a node missed a configuration change, it starts no resource until it has installed the latest cluster.toml", () => {
   const cluster = missedChange();
   const { rig } = cluster;
   rig.host(n1).isConfigReadOnly = true;

@@ -41,7 +41,7 @@ function duplicateStartsDuring(rig: Rig, play: () => void): readonly string[] {
   return found;
 }
 
-Deno.test("in a two-node cluster with slow stops, a node that resumes after a long pause starts no resource that its peer runs", () => {
+Deno.test("after a long pause in a two-node cluster, a node starts no resource that its peer runs, even if stops are slow", () => {
   for (let seed = 1; seed <= 10; seed += 1) {
     const rig = settled(2, seed, SLOW);
     const pausedNode = activeNodeOf(rig);
@@ -59,7 +59,7 @@ Deno.test("in a two-node cluster with slow stops, a node that resumes after a lo
   }
 });
 
-Deno.test("in a two-node cluster, a node that resumes after almost initdead stops its resources, because its peer may have booted meanwhile", () => {
+Deno.test("if a daemon is paused for almost initdead while its only peer is offline, it stops its resources when it resumes", () => {
   const rig = settled(2, 1);
   const pausedNode = activeNodeOf(rig);
   const other = rig.names.find((name) => name !== pausedNode)!;

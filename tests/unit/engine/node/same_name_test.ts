@@ -120,7 +120,7 @@ Deno.test("a virtual machine detects a snapshot rollback, stops its resources an
   assertEquals([phase, coordinator !== null, rig.activeNodesOf("vip").length], ["joined", true, 1]);
 });
 
-Deno.test("if a running virtual machine is copied with its memory, only one copy keeps the resource", () => {
+Deno.test("if the active node's virtual machine is copied with its memory, only one of the two machines keeps the resource", () => {
   const rig = started();
   const [activeNode] = rig.activeNodesOf("vip") as [NodeName];
   const copy = createNode(rig, activeNode, 1, rig.host(activeNode).boot);

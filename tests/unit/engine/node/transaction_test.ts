@@ -50,7 +50,7 @@ Deno.test("a refused configuration change is discarded, and a node that was offl
   assertEquals(cluster.versions, [2, 2, 2]);
 });
 
-Deno.test("if one node's cluster.toml was edited manually, configuration changes are refused unless forced, even after that node reloads the file", () => {
+Deno.test("if cluster.toml was edited manually on one node, hb refuses cluster-wide configuration changes unless they are forced", () => {
   const cluster = new TransactionRig();
   cluster.rig.host(n3).file = cluster.file(7);
   assertEquals(cluster.change(n1, 1), "refused");
@@ -79,7 +79,7 @@ Deno.test("if cluster.toml was edited on an offline node, the rejoining node ins
   assertEquals(cluster.versions, [1, 1, 1]);
 });
 
-Deno.test("a reinstalled node receives the latest cluster.toml, even if that version was edited and reloaded manually on every node", () => {
+Deno.test("a reinstalled node receives the latest cluster.toml, whether that file was committed through hb or reloaded manually", () => {
   const cluster = new TransactionRig();
   cluster.change(n1, 1);
   cluster.reinstall(n3, 0);
@@ -125,7 +125,7 @@ Deno.test("a client that validates a file and never applies it does not block ot
   );
 });
 
-Deno.test("if two partitioned nodes commit different configuration changes, one change wins afterwards, and the losing node backs up its cluster.toml", () => {
+Deno.test("if both sides of a partition change cluster.toml, one version wins after the partition ends, and the other is backed up", () => {
   const cluster = new TransactionRig(2);
   cluster.isolate(n1);
   cluster.rig.run(6000);

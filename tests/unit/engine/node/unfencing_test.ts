@@ -78,7 +78,7 @@ function failStops(rig: Rig, name: NodeName): void {
 }
 
 for (const nodes of [2, 3]) {
-  Deno.test(`in a cluster of ${nodes} nodes, a node that was cut off from storage regains access only after the partition ends`, () => {
+  Deno.test(`in a ${nodes}-node cluster, a node that is fenced from storage is unfenced only after the network partition ends`, () => {
     const rig = settled(nodes, [N2_WINS]);
     isolate(rig, N1);
     rig.run(15_000);
@@ -155,7 +155,7 @@ Deno.test("a restarted daemon keeps its storage access and its resources", () =>
   assertEquals([writers(rig), stops(rig, N1), warnings(rig, N1)], [[N1], 0, "[]"]);
 });
 
-Deno.test("if the shared disk has lost all SCSI keys, a node's missing key does not count as proof that it is fenced", () => {
+Deno.test("if the shared disk has lost all SCSI keys, hb does not assume that an unreachable node is already fenced", () => {
   const rig = settled(2);
   rig.external.disk.keys.clear();
   rig.pause(N1);

@@ -38,7 +38,7 @@ Deno.test("if every plan is executed completely, the planner eventually produces
   fc.assert(fc.property(cluster, (seed) => assertConverges(seed, [])), fuzzRuns(100));
 });
 
-Deno.test("plans converge if the DC replans after every action", () => {
+Deno.test("if the DC computes a new plan after every action, it eventually reaches a plan with no actions", () => {
   fc.assert(fc.property(cluster, picks, assertConverges), fuzzRuns(100));
 });
 

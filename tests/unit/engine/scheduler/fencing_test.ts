@@ -89,7 +89,7 @@ Deno.test("a clone with max = 1 starts only after every node has reported that i
   assertEquals(plan(told), ["start db on n2"]);
 });
 
-Deno.test("while a clone's new instance waits for a node to be fenced, resources that depend on the clone keep running", () => {
+Deno.test("while fencing delays the start of a clone instance, resources that depend on the clone keep running", () => {
   const config = clusterConfig({
     nodes: 3,
     alone: ["lock", "disk"],

@@ -35,7 +35,7 @@ Deno.test("a live migration in a CIB counts as partial if migrate_to succeeded a
   assertEquals(migrating([]), ["started", undefined]);
 });
 
-Deno.test("a live migration in a CIB counts as dangling if migrate_from succeeded but the source node has not stopped the resource", () => {
+Deno.test("if a CIB shows a successful migrate_from but no stop on the source node, hb marks the migration as dangling", () => {
   assertEquals(migrating([{ task: "migrate_from", more: ENDS }]), ["stopped", { dangling: true }]);
 });
 

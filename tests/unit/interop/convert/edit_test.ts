@@ -189,7 +189,7 @@ const levelsOf = (text: string, node: string): string | undefined =>
     )
   ).sort().join(" ");
 
-Deno.test("each fence device gets its own fencing level unless fencing_topology puts devices on one level", () => {
+Deno.test("crm configure puts each fence device on a separate fencing level unless fencing_topology groups the devices", () => {
   assertEquals(levelsOf(after(PDUS), "n1"), "1:a:1 2:b:n1 3:c:n1");
   const steps = [PDUS, "fencing_topology n1: c a,b"];
   const text = after(...steps, set("params", "a", { ip: "A" }));
@@ -293,7 +293,7 @@ Deno.test("converted storage fence devices keep their unfencing setting and each
   assertEquals(resources[0]?.meta.requires, "fencing");
 });
 
-Deno.test("converting a cluster-glue fence device keeps `port` as a plugin parameter and does not treat it as a node's plug", () => {
+Deno.test("for a cluster-glue fence device, `port` is converted to a plugin parameter, not to a node's plug", () => {
   const text = after("primitive pdu stonith:apcmastersnmp ipaddr=a port=161");
   assertEquals([at(text, "fence/pdu/params/port"), at(text, "fence/pdu/nodes")], [
     "161",

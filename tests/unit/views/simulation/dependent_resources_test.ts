@@ -70,7 +70,7 @@ Deno.test("with restart-type=restart, a resource restarts when its predecessor i
   assertEquals(restarted("ignore"), []);
 });
 
-Deno.test("if a resource with the container meta attribute fails, its container restarts too, unless on-fail is restart", () => {
+Deno.test("if a resource fails, the resource named in its container meta attribute restarts too, unless on-fail is restart", () => {
   const runs = historyXml("vm", { task: "start" });
   const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const changes = (more: string) =>

@@ -389,7 +389,7 @@ Deno.test("hb status -A lists node attributes, and transient values override per
   ]);
 });
 
-Deno.test("an unmonitored resource is marked as not monitored only while it runs", () => {
+Deno.test('if a resource has no monitor, the status shows "(not monitored)" only while the resource runs', () => {
   const shown = (place: ReturnType<typeof reportOnNode>) => {
     const resources = webResourcesOn(place).map((one) => ({ ...one, unmonitored: true } as const));
     return statusTextOf(statusDocumentOf({ units: [unitViewOf(resources)] }), ALL);
