@@ -113,7 +113,7 @@ withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", 
 });
 
 withPacemaker(
-  "Pacemaker and hb compute the same plan for a clone with min = 0 in an order constraint with require_all = false",
+  "for a clone with min = 0, hb plans an order constraint with require_all = false as Pacemaker does",
   async () => {
     const config = parsed(`${read("minimal.toml")}
 [[resource]]

@@ -60,7 +60,7 @@ async function metrics(query: string) {
   });
 }
 
-Deno.test("no public command, option, key, route, metric or JSON field is removed, and new ones are in public_surface.txt", async () => {
+Deno.test("public_surface.txt lists exactly hb's current commands, options, keys, routes, metrics and JSON fields", async () => {
   const current = new Set([
     ...await commands(),
     ...Object.entries(ExitCode).map(([name, code]) => `exit ${code} ${name}`),

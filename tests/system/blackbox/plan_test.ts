@@ -10,7 +10,7 @@ function nameOf(step: NemesisStep): string {
   return step.kind === "partition" ? `drop-${step.drops}` : step.kind;
 }
 
-Deno.test("CI's fixed random seed generates a daemon stop during probes, a partition, and a partition in maintenance mode", () => {
+Deno.test("the fault plan for CI's fixed seed includes a daemon stop during probes, and partitions with and without maintenance mode", () => {
   const { shape, rounds } = generatePlan(FIXED_SEED);
   assertEquals([shape.nodes, shape.fencing, shape.monitorSeconds], [3, false, 1]);
   const text = rounds
@@ -20,7 +20,7 @@ Deno.test("CI's fixed random seed generates a daemon stop during probes, a parti
   assertMatch(text, /^suspend@\d drop-all@0 resume@[12]$/m);
 });
 
-Deno.test("CI's fixed random seed generates concurrent configuration changes, write failures and a reinstalled node", () => {
+Deno.test("the fault plan for CI's fixed seed includes concurrent configuration changes, write failures and a node reinstallation", () => {
   const kinds: readonly string[] = generatePlan(FIXED_SEED).rounds.flat().map(({ kind }) => kind);
   const wanted = ["concurrentSet", "writeFailure", "copyFile", "reinstall"];
   assertEquals(wanted.filter((kind) => !kinds.includes(kind)), []);

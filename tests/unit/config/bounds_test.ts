@@ -23,7 +23,7 @@ Deno.test("parseConfig reports the first 100 similar problems and only counts th
   assertEquals(problems.reduce((sum, { count = 1 }) => sum + count, 0), 299_999);
 });
 
-Deno.test("a problem that occurs once is still reported among hundreds of problems of another kind", () => {
+Deno.test("hundreds of configuration errors of one kind do not hide a single error of another kind", () => {
   const all = messagesOf(`${repeat(500, (at) => `k${at} = 1\n`)}[cluster]\n`);
   assertEquals(all.filter((one) => one.startsWith("Cannot define [cluster] again")).length, 1);
   assertEquals(all.filter((one) => one === "and 400 more of this kind").length, 1);

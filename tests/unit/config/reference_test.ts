@@ -25,7 +25,7 @@ for (const table of tables) {
   });
 }
 
-Deno.test("this test's list of prerequisite keys names only tables that exist in the configuration reference", () => {
+Deno.test("every TOML table in the test's BESIDE constant exists in the configuration reference", () => {
   const headers = tables.map(({ header }) => header);
   assertEquals(Object.keys(BESIDE).filter((header) => !headers.includes(header)), []);
 });

@@ -19,7 +19,7 @@ Deno.test("with storage fencing alone, a hung node may cause a split brain, and 
   assertEquals(guarantees(3, DISK), [ONE, SPLIT, ONE, BLOCKED]);
 });
 
-Deno.test("storage fencing plus power fencing prevents every split brain only if both devices are on the same fencing level", () => {
+Deno.test("with storage and power fence devices on different levels, the guarantee table shows that split brain is possible", () => {
   assertEquals(guarantees(2, DISK, POWER), [ONE, ONE, ONE, ONE]);
   assertEquals(guarantees(2, DISK, `${POWER}\nlevel = 2`), [ONE, SPLIT, SPLIT, ONE]);
 });

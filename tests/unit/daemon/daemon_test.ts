@@ -12,7 +12,7 @@ import {
 } from "./daemon_sandbox.ts";
 
 daemonTest(
-  "the daemon starts its resource, logs which user sent a command, and stops the resource on SIGTERM",
+  "the daemon starts its resource, logs each command's user, and stops the resource on SIGTERM",
   async (sandbox) => {
     const child = sandbox.start();
     await sandbox.until("the resource runs", isDummyActive);

@@ -53,7 +53,7 @@ Deno.test("if an event cannot be written to disk, EventLog.tail still returns it
 });
 
 Deno.test(
-  "EventLog.tail returns each line of the rotated and current files once, and indicates if it omitted older lines",
+  "EventLog.tail returns lines from the rotated and current files, and sets `truncated` if it omits older lines",
   OPEN,
   async () => {
     const directory = await Deno.makeTempDir();

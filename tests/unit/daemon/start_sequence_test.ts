@@ -39,7 +39,7 @@ Deno.test("if one resource's start also starts a second systemd service, hb's su
   assertEquals(run(9000, "db", "start", "done"), 5000);
 });
 
-Deno.test("if a start follows a stop or a long idle period, hb restarts a systemd service that is already running outside its control", () => {
+Deno.test("if hb was idle or last ran a stop, its next start restarts a systemd service that is running as a stray", () => {
   const run = probedSequence();
   run(5000, "app", "start", "done");
   assertEquals(run(60_000, "db", "start", "done"), 60_000);

@@ -79,7 +79,7 @@ Deno.test("no watchdog device is opened without a configuration", () => {
   assertEquals(fixture.takeLog(), []);
 });
 
-Deno.test("a device that cannot be opened is reported once and retried every ten seconds", () => {
+Deno.test("if the watchdog device cannot be opened, hb reports the error once and retries every ten seconds", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.problem = "it is busy";
   fixture.watchdog.feed();
@@ -98,7 +98,7 @@ Deno.test("a device that cannot be opened is reported once and retried every ten
   assertEquals(fixture.takeLog(), ["open /dev/watchdog", "fed", ARMED]);
 });
 
-Deno.test("if the watchdog device rejects the configured timeout, hb disarms the device and reports the device's current timeout", () => {
+Deno.test("if the watchdog rejects the configured timeout, hb disarms the watchdog and reports its current timeout", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.limit = 5;
   fixture.watchdog.feed();
@@ -252,7 +252,7 @@ softdogTest(
 );
 
 softdogTest(
-  "a busy, missing or non-watchdog device and an invalid timeout are each reported",
+  "hb reports an error if the watchdog device is busy, is missing, is not a watchdog or rejects the timeout",
   async (softdog) => {
     await using first = new Feeder(softdog);
     await using second = new Feeder(softdog);

@@ -24,7 +24,7 @@ Deno.test("writeFilesAtomically creates the directory and writes all files with 
   Deno.removeSync(directory, { recursive: true });
 });
 
-Deno.test("writeFilesAtomically writes no file if one exists, unless it may overwrite", async () => {
+Deno.test("if a target file exists and overwriting is off, writeFilesAtomically fails and writes none of the files", async () => {
   const directory = Deno.makeTempDirSync();
   Deno.writeTextFileSync(`${directory}/b`, "old b");
   const failed = await writeFilesAtomically(directory, FILES, false).catch(({ code }) => code);

@@ -43,7 +43,7 @@ Deno.test('while a group is being restarted, its members have the target role "s
   });
 });
 
-Deno.test("members of an unmanaged group are unmanaged, and a member configured as unmanaged stays unmanaged if its group is managed", () => {
+Deno.test("a group member is unmanaged if either the member or its group is unmanaged", () => {
   assertEquals(withOverrides({ managed: true }, ["nginx", "web"], { managed: { web: false } }), {
     managed: false,
   });

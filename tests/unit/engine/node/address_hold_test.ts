@@ -115,7 +115,7 @@ Deno.test("a node that boots alone takes over after initdead if no virtual IP an
   assertEquals(holds(rig), []);
 });
 
-Deno.test("if a node reaches its peer soon after booting, a later failover starts without first pinging the virtual IP", () => {
+Deno.test("once a booted node has reached its peer, it takes over after deadtime without checking if the virtual IP answers pings", () => {
   const rig = pair();
   rig.crash(N2);
   blockHeartbeats(rig);

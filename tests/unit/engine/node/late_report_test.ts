@@ -22,7 +22,7 @@ const CASES: Readonly<Record<string, Omit<ClusterShape, "nodes">>> = {
 };
 
 for (const [what, shape] of Object.entries(CASES)) {
-  Deno.test(`if one report from a healthy node to the DC is lost, no agent action runs for ${what}`, () => {
+  Deno.test(`if the DC misses one report from a healthy node, no agent action runs (${what})`, () => {
     const config = clusterConfig({ nodes: 3, defaults: ['monitor = "off"'], ...shape });
     const rig = LossyRig.started(config, 6000);
     const coordinator = rig.leader;

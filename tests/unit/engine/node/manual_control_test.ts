@@ -76,7 +76,7 @@ Deno.test("if a group member fails to stop, the earlier members keep running, ev
   assertEquals(rig.names.map((name) => rig.runsOn(name)), [["fs", "db"], [], []]);
 });
 
-Deno.test("when hb stops the resources that a crashed daemon left running, it skips unmanaged resources and their dependencies", () => {
+Deno.test("when hb stops resources after a daemon crash, unmanaged resources and the resources they depend on keep running", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   command(rig, { kind: "manage", name: "db", on: false });
   rig.kill(n1);
@@ -143,7 +143,7 @@ for (const event of ["shuts down", "crashes", "reboots"]) {
   });
 }
 
-Deno.test("a node that loses quorum stops a resource that was moved to it manually", () => {
+Deno.test("if a resource is moved manually during maintenance, its new node still stops it after losing quorum", () => {
   const rig = movedManually([n1, n3]);
   isolate(rig, n3);
   rig.run(LONG);
@@ -161,7 +161,7 @@ Deno.test("if a node in maintenance runs no resources, it does not block a failo
 
 for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
   for (const end of [[to], [to, from]]) {
-    Deno.test(`if a resource was moved manually off ${from} during maintenance, ending maintenance on ${end} records no split brain`, () => {
+    Deno.test(`if a resource is moved manually off ${from} during maintenance, hb records no split brain when maintenance ends on ${end}`, () => {
       const rig = Rig.settled({ nodes: 3, groups: [`data: db prefer ${from}`] });
       for (const node of rig.names) command(rig, maintenance(node, true));
       rig.host(from).running.delete(DB);

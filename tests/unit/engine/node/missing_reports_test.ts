@@ -49,7 +49,7 @@ Deno.test("if a node's reports do not reach the DC, every node shows a warning u
   assertEquals(instances(rig), [1, 1, 1, 1, 1, 1]);
 });
 
-Deno.test("if the DC receives no reports, a node that receives all reports becomes the DC and starts the resources", () => {
+Deno.test("if the DC does not receive its peers' reports, a node that does receive them becomes the DC and starts the resources", () => {
   // Elect the DC while the third node is off. Maintenance mode keeps the DC from starting any
   // resources.
   const rig = new LossyRig(clusterConfig({ nodes: 3, alone: RESOURCES }));

@@ -58,7 +58,7 @@ function load(rig: Rig, shape: ClusterShape): void {
   rig.run(1500);
 }
 
-Deno.test("if a DRBD secondary was banned while offline and then boots alone, wait_for_all prevents its promotion", async () => {
+Deno.test("with wait_for_all, a DRBD secondary that was banned while offline is not promoted if it boots alone", async () => {
   for (const more of [[FENCING], [FENCING, ARBITER]]) {
     for (const waits of [false, true]) {
       const cluster = [`wait_for_all = ${waits}`];

@@ -111,7 +111,7 @@ function randomPausesAndLinkFailures(seed: number): readonly string[] {
   });
 }
 
-Deno.test("under random daemon pauses and link failures in three or more nodes, no node starts a resource that an unpaused node runs", () => {
+Deno.test("with three or more nodes, random pauses and link failures never start a resource that an unpaused node already runs", () => {
   for (let seed = 1; seed <= 60; seed += 1) {
     assertEquals(randomPausesAndLinkFailures(seed), [], `seed ${seed}`);
   }

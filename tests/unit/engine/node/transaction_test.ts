@@ -113,7 +113,7 @@ Deno.test("a configuration change that an isolated node proposes is refused and 
   assertEquals([cluster.versions, cluster.change(n2, 2)], [[0, 0, 0], "committed"]);
 });
 
-Deno.test("a client that validates a file and never applies it does not block other changes", () => {
+Deno.test("if a client validates a new cluster.toml but does not apply it, another client can still change the configuration", () => {
   const cluster = new TransactionRig();
   const text = configTextOf(cluster.file(1));
   cluster.rig.sendRequest(n1, { kind: "giveFile", text });
@@ -158,7 +158,7 @@ Deno.test("after a key rotation, the replicated copy of cluster.toml can be decr
   assertEquals([decryptConfigText(entry.sealed, keys).ok, cluster.numbers], [true, [2, 2]]);
 });
 
-Deno.test("a cluster.toml of the maximum request size can be committed twice in a row", () => {
+Deno.test("two consecutive configuration changes succeed even if each cluster.toml is as large as the request size limit", () => {
   const cluster = new TransactionRig(2);
   for (const version of [1, 2]) {
     const noise = Array.from(

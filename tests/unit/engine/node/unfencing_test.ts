@@ -174,7 +174,7 @@ Deno.test("with storage fencing, a resource that fails to stop is recovered else
   }
 });
 
-Deno.test("rebooting a node with both a storage and a power fence device does not restore its SCSI reservation key", () => {
+Deno.test("if a node is fenced by both a storage device and a power device, its SCSI key stays removed", () => {
   const rig = settled(2, [DISK, POWER]);
   isolate(rig, N2);
   rig.pause(N2);
@@ -182,7 +182,7 @@ Deno.test("rebooting a node with both a storage and a power fence device does no
   assertEquals(keys(rig), [N1]);
 });
 
-Deno.test("if hb fence revokes a reachable node's storage access, the node detects the loss, stops its resources and then regains access", () => {
+Deno.test("if an administrator fences an online node from storage, the node stops its resources and is then unfenced", () => {
   const rig = settled(2);
   assertEquals(rig.sendRequest(N2, { kind: "fence", node: N1, action: "reboot" }), null);
   rig.run(8000);

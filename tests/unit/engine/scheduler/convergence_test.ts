@@ -110,7 +110,7 @@ function chainOfPromotions(): ScheduleInput {
   };
 }
 
-Deno.test("if the next plan would stop a resource again, the planner does not start it and reports it as blocked", () => {
+Deno.test("if a resource would have to stop right after starting, the plan reports it as blocked instead of starting it", () => {
   const input = chainOfPromotions();
   const { actions, blocked } = computePlan(input);
   assertEquals(actions.map(({ id }) => id), []);

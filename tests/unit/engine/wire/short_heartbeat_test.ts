@@ -76,7 +76,7 @@ const next = (message: FullHeartbeatMessage, by: number): FullHeartbeatMessage =
 const lengthOf = (datagrams: readonly Uint8Array[]): number =>
   datagrams.reduce((sum, { length }) => sum + length, 0);
 
-Deno.test("an unchanged heartbeat is sent in short form and decoded as a full one", () => {
+Deno.test("if a heartbeat is unchanged, the sender omits the repeated fields and the receiver restores them", () => {
   fc.assert(fc.property(keepalives, fc.nat({ max: 500 }), (first, by) => {
     const pair = new Pair();
     const full = pair.send(first);

@@ -39,7 +39,7 @@ Deno.test("if a CIB shows a successful migrate_from but no stop on the source no
   assertEquals(migrating([{ task: "migrate_from", more: ENDS }]), ["stopped", { dangling: true }]);
 });
 
-Deno.test("a resource may be active on both nodes if migrate_from failed", () => {
+Deno.test("if a CIB shows a failed migrate_from, hb treats the resource as active on both the source and the target node", () => {
   assertEquals(migrating([{ task: "migrate_from", exit: 1, more: ENDS }]), ["started", {
     alsoOn: "node2",
   }]);

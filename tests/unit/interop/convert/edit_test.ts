@@ -170,7 +170,7 @@ Deno.test("deleting a location constraint with crm removes all of its rules from
   assertEquals(after(location, "delete l"), BASE);
 });
 
-Deno.test("setting a monitor operation writes an operation table, and removing it turns the resource's monitor off", () => {
+Deno.test('setting a monitor operation adds a [[resource.operation]] table, and removing the operation sets monitor = "off"', () => {
   const op = xmlElement("op", { name: "monitor", interval: "60", timeout: "30" });
   const update: Step = { kind: "op-set", id: "web", op };
   assertEquals(at(after(update), "resource/web/operation"), [{

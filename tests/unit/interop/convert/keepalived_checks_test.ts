@@ -91,7 +91,7 @@ Deno.test("if two hosts' keepalived checks differ in weight or command, hb conve
   }]);
 });
 
-Deno.test("after conversion, a track_file's value changes the node's priority, and a missing or very low value bans the node", () => {
+Deno.test("a converted keepalived track_file adds its value to the node's priority, and bans the node if the value is missing or very low", () => {
   const { activeAfter, params } = converted("file", "track_file c { file /f, init_file 2 }");
   assertEquals(params, [{ file: "/f", init_file: "2", weight: "1" }]);
   assertEquals(activeAfter("a", { a: 0, b: 100 }), "a");

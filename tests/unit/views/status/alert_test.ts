@@ -20,7 +20,7 @@ const second = {
   nodes: [peerView({ name: n1 }), localNodeView({ name: n2 })],
 };
 
-Deno.test("if a node is lost or joins, only the first of the remaining online nodes sends the alert", () => {
+Deno.test("if a node fails or joins, only one of its online peers sends the alert", () => {
   const gone = asNodeName("n3");
   const died: Event = { kind: "peerDead", node: gone, silent: 1000 };
   assertEquals(alertForEvent(died, snapshot), {

@@ -143,7 +143,7 @@ function withValidSignature(text: string, keys: ParsedAuthkeysFile): Uint8Array 
   return Buffer.from(`${text.slice(0, cut)}${signature.length}:${signature},`, "latin1");
 }
 
-Deno.test("a corrupted or oversized datagram never throws, and is rejected with a known reason", () => {
+Deno.test("decodeHeartbeat3Datagram never throws on a corrupted or oversized datagram, and gives a known reason for each rejection", () => {
   const keys = keysOf({ method: "crc" });
   const edit = fc.record({ at: fc.nat(300), byte: fc.nat(255), length: fc.nat(30) });
   const texts = [...CAPTURES.values()].map((bytes) => latin1(bytes));

@@ -98,7 +98,7 @@ Deno.test("messages from an earlier generation, an unknown node or the node itse
   });
 });
 
-Deno.test("in Heartbeat's protocol, a node acknowledges every tenth message, and refuses to retransmit a message that it no longer stores", () => {
+Deno.test("a Heartbeat 3 node acknowledges every tenth message, and refuses to retransmit a message that it has discarded", () => {
   const [one, other] = [newExchange(N1), newExchange(N2)];
   const now = asInstant(0);
   const answers = Array.from(
