@@ -118,7 +118,7 @@ Deno.test("tests that use process-wide state run in their own process", () => {
   assertEquals(paths(unprotected), []);
 });
 
-Deno.test("output to the terminal, the log and HTTP clients is written only by files that escape untrusted text", () => {
+Deno.test("only the source files that escape untrusted text write to the terminal, the log or HTTP clients", () => {
   const borders: readonly (readonly [RegExp, RegExp])[] = [
     // The files of `hb demo` are allowed here because they only forward output that hb has already
     // escaped.

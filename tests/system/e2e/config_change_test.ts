@@ -203,7 +203,7 @@ scenario("deadtime can be changed by sending SIGHUP to each node in turn", WANTE
 });
 
 scenario(
-  "if only one node has loaded a configuration change, the change stays pending when that node's daemon restarts",
+  "a configuration change that only one node has loaded stays pending after that node's daemon restarts",
   WANTED,
   async (lab) => {
     const service = await Service.up(lab);

@@ -90,7 +90,7 @@ async function runHandler(
 }
 
 scenario(
-  "DRBD's fence handler bans the outdated replica, even if both nodes race to fence, and its unfence handler removes the ban",
+  "DRBD's fence handler bans the outdated replica, and DRBD's unfence handler removes the ban",
   { nodes: 3, needs: { [`${HANDLERS}/crm-fence-peer.9.sh`]: "drbd-utils" }, rootOnly: true },
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];

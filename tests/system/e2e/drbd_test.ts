@@ -84,7 +84,7 @@ initdead = "5s"\nkeys = "${lab.directory}/keys"`,
 }
 
 scenario(
-  "config/mariadb-drbd.toml mounts the disk on the promoted node, and keeps the data across failovers",
+  "with config/mariadb-drbd.toml, the promoted node mounts the DRBD disk, and the data survives failovers",
   {
     nodes: 3,
     needs: { [AGENT]: "drbd-utils", [FILESYSTEM]: "resource-agents", modprobe: "kmod" },

@@ -71,7 +71,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "a restarted daemon sends no heartbeat before reading its files if cluster.toml has changed",
+  "if cluster.toml changed while the daemon was down, the restarted daemon sends no heartbeat before loading the file",
   { nodes: 3 },
   async ({ lab, n1 }) => {
     const recorder = await recorderFor(lab, lab.node(3));

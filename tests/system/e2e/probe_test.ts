@@ -7,7 +7,7 @@ import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, scenarioServedByN1 } from "./
 const OUTAGE = 700;
 
 scenarioServedByN1(
-  "the test HTTP client counts a stall of the service as downtime, but not a stall of the client itself",
+  "the downtime measurement counts a paused service, but not a paused test client",
   {},
   async ({
     lab,

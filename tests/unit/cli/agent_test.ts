@@ -38,7 +38,7 @@ Deno.test("hb agent test only probes unless --cycle is given", async () => {
   assertEquals(steps, ["probe"]);
 });
 
-Deno.test("hb agent test --cycle starts and stops twice, and checks the state after each step", async () => {
+Deno.test("hb agent test --cycle runs start twice and then stop twice, and checks the resource's state after each action", async () => {
   const { steps, runOperation } = service();
   const { code, text } = await tryOut("lsb:x --cycle", { runOperation });
   assertEquals(code, 0);

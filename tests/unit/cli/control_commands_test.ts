@@ -95,7 +95,7 @@ Deno.test("hb move of a resource moves its group and prints the new node", async
   assertEquals(requests, [{ kind: "move", unit: web, to: n2 }]);
 });
 
-Deno.test("hb move fails immediately if a stop fails and no fencing can follow", async () => {
+Deno.test("if a resource fails to stop and fencing is unavailable, hb move fails immediately", async () => {
   const stuck = statusDocumentOf({
     units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopFailed")), { holder: null })],
   });

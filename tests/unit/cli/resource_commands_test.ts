@@ -186,7 +186,7 @@ Deno.test("hb unmanage waits for running operations to finish, but hb manage ret
   assertEquals([again.code, again.said], [0, ["web is managed again after 50 ms"]]);
 });
 
-Deno.test("hb maintenance on puts the whole cluster in maintenance, and hb maintenance off waits until the probes finish", async () => {
+Deno.test("hb maintenance on applies to the whole cluster, and hb maintenance off waits until the resources have been probed", async () => {
   const all = statusDocumentOf({ maintenance: true });
   const start = await order("maintenance on", { documents: [running, all] });
   assertEquals(start.said, [

@@ -28,7 +28,7 @@ const refused = (...devices: readonly string[]): string =>
   )
     .join(" ");
 
-Deno.test("if two nodes share a fence plug, hb refuses the plug for both, except for a node that the plug is named after", () => {
+Deno.test("if two nodes have the same fence plug, hb refuses to use it, except to fence a node with the plug's name", () => {
   assertEquals(refused('fence_apc nodes = { n1 = "1,3", n2 = "2, 3" }'), "d1:n1 d1:n2");
   assertEquals(refused('fence_gce nodes = { n1 = "n1", n2 = "n1" }'), "d1:n2");
   assertEquals(refused('fence_gce nodes = { n1 = "n2", n2 = "n1" }'), "d1:n1 d1:n2");

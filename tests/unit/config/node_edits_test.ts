@@ -75,7 +75,7 @@ Deno.test("addNodeToConfig adds the new node to network links but not to a seria
   ]);
 });
 
-Deno.test("removing a node removes all references to it, and does not change the name of the remaining link", () => {
+Deno.test("removeNodeFromConfig deletes every reference to the node, and the remaining link keeps its name", () => {
   const text = edited(removeNodeFromConfig("old.example"), trio());
   assert(!text.includes("old.example"), text);
   const { links, fencing } = parseConfig(text, "").config!;

@@ -111,7 +111,7 @@ promotable = true
 `;
 
 daemonTest(
-  "agents set promotion scores and query attributes with Pacemaker's tools",
+  "resource agents can set promotion scores and query node attributes through hb's imitations of Pacemaker's tools",
   async (sandbox) => {
     await sandbox.write(PROMOTABLE);
     const child = sandbox.start();

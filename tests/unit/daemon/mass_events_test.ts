@@ -21,7 +21,7 @@ Deno.test("1,000 starts are logged as ten lines and a summary", () => {
   ]);
 });
 
-Deno.test("if the same ten resources start repeatedly, the log lists every start instead of a summary", () => {
+Deno.test("the log does not summarize repeated starts if they involve only ten different resources", () => {
   const ids = Array.from({ length: 100 }, (_, at) => `v${at % 10}`);
   assertEquals(logStarts(ids), ids);
 });

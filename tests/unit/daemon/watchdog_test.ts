@@ -130,7 +130,7 @@ Deno.test("if feeding the watchdog fails, hb reports the error and keeps feeding
   assertEquals(fixture.takeLog(), ["fed", ARMED]);
 });
 
-Deno.test("a watchdog driver with nowayout causes one warning when hb arms it, and another when hb tries to disarm it", () => {
+Deno.test("if the watchdog driver has nowayout set, hb warns both when arming it and when trying to disarm it", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.traits.nowayout = true;
   fixture.watchdog.feed();

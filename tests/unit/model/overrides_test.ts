@@ -27,7 +27,7 @@ Deno.test("stopping a group stops its members, regardless of their own target ro
   assertEquals(withOverrides({}, ["db"], stopped), {});
 });
 
-Deno.test("starting a group overrides the group's configured target role, but not its members' target roles", () => {
+Deno.test('hb start on a group does not start a member whose own configured target role is "stopped"', () => {
   const started = { targetRoles: { web: "started" } } as const;
   assertEquals(withOverrides({ targetRole: "stopped" }, ["web"], started), {
     targetRole: "started",

@@ -46,7 +46,7 @@ Deno.test("after a split brain, a node in standby does not keep the resources, e
   assertEquals([kept.node, kept.rule], ["n2", "n1 is in standby"]);
 });
 
-Deno.test("after a split brain, the node that runs more of a group's resources keeps the group, even if that node was disconnected", () => {
+Deno.test("after a split brain, the node that runs more group members keeps the group, even if it was the disconnected node", () => {
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 9000 }),
     copyOn("n2", { vip: 100, nginx: 100 }, 50),
@@ -63,7 +63,7 @@ Deno.test("if both nodes run the whole group after a split brain, the node that 
   assertEquals([kept.node, kept.rule], ["n2", "n1 was disconnected"]);
 });
 
-Deno.test("if a node's disconnection preceded the split brain, it does not affect which node keeps the resources", () => {
+Deno.test("a disconnection from before a split brain began does not affect which node keeps the resources", () => {
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 90_000, nginx: 90_000 }, 5001),
     copyOn("n2", { vip: 5000, nginx: 5000 }),

@@ -22,7 +22,7 @@ Deno.test("hb records the longest gap between heartbeats for each minute, and ke
   assertEquals(new Set(gaps.list(at(70))), new Set([0]));
 });
 
-Deno.test("if heartbeats stop for several minutes, each minute's record contains the length of the gap up to that minute", () => {
+Deno.test("if a heartbeat gap spans several minutes, each minute records how long the gap has lasted so far", () => {
   const gaps = new RecentHeartbeatGaps();
   gaps.note(at(10.5), at(12.25));
   assertEquals(last(gaps, 4, 12.25), [0, 30_000, 90_000, 105_000]);

@@ -188,7 +188,7 @@ Deno.test("with wait_for_all, a restarted daemon waits for its peer only if the 
   assertEquals(new Voter(config, left(-1)).membership.waitsFor, [N2]);
 });
 
-Deno.test("while wait_for_all is waiting for a node, the daemon saves no lease that a restarted daemon could use", () => {
+Deno.test("with wait_for_all, a daemon that is still waiting for a node saves no lease for use after a restart", () => {
   const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100);
   assertEquals(one.membership.inheritableLease, {

@@ -75,7 +75,7 @@ Deno.test("if a quorum cannot save the setting, putting the local node in standb
   assertEquals([problem, warning?.includes(`n1: ${FULL}`), rig.active], [null, true, [n2]]);
 });
 
-Deno.test("if no peer has saved the maintenance setting, an isolated node stops its resources despite maintenance mode", () => {
+Deno.test("if maintenance mode was not saved on any peer, a node that becomes isolated still stops its resources", () => {
   const rig = RecordRig.of({ nodes: 3 });
   for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
   rig.command(n1, MAINTENANCE);

@@ -128,7 +128,7 @@ Deno.test("once a booted node has reached its peer, it takes over after deadtime
   assertEquals(holds(rig), []);
 });
 
-Deno.test("after a daemon restart, the surviving node keeps and can restart its resources, even if a virtual IP answers pings", () => {
+Deno.test("if the only surviving node's daemon restarts, it keeps managing its resources, even if a virtual IP answers pings", () => {
   const rig = pair();
   rig.crash(N1);
   takesOver(rig, LONG);
@@ -201,7 +201,7 @@ const WITHOUT_PINGS: Readonly<Record<string, Partial<ClusterShape>>> = {
 };
 
 for (const [setup, shape] of Object.entries(WITHOUT_PINGS)) {
-  Deno.test(`with ${setup}, a node that boots alone does not ping virtual IPs to detect an active peer`, () => {
+  Deno.test(`a node that boots alone does not ping the virtual IPs before taking over (case: ${setup})`, () => {
     const rig = new Rig(clusterConfig({ ...SHAPE, ...shape }));
     rig.start(N2);
     rig.run(LONG);

@@ -70,7 +70,7 @@ Deno.test("if the DC does not receive its peers' reports, a node that does recei
   assertEquals(epoch(rig), settled);
 });
 
-Deno.test("if no node receives the reports of all its peers, the DC does not change and starts no resources", () => {
+Deno.test("if every node is missing some peer's reports, no new DC is elected and no resource starts", () => {
   const rig = started(1000, [N1, N3], [N2, N3], [N3, N1], [N3, N2]);
   rig.run(3000);
   const before = epoch(rig);

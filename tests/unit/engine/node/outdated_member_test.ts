@@ -48,7 +48,7 @@ Deno.test("a resource starts elsewhere if its preferred node cannot install the 
   assertEquals([rig.runsOn(n1), rig.runsOn(n3)], [[], ["vip", "nginx"]]);
 });
 
-Deno.test("if a node missed a configuration change, no node logs a mismatch while it rejoins and installs the latest cluster.toml", () => {
+Deno.test("no configuration mismatch is logged when a node rejoins after missing a configuration change", () => {
   const cluster = missedChange();
   cluster.start(n1);
   const events = cluster.rig.names.flatMap((name) => cluster.rig.reports(name));

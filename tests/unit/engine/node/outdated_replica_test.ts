@@ -79,7 +79,7 @@ Deno.test("with wait_for_all, a DRBD secondary that was banned while offline is 
   }
 });
 
-Deno.test("if a DRBD resource's clone is renamed, the ban from DRBD's fence-peer handler still prevents promotion of the outdated secondary", async () => {
+Deno.test("the ban on an outdated DRBD secondary still prevents its promotion after the clone is renamed", async () => {
   const rig = Rig.settled(shapeOf("disk"));
   assertEquals(await fencePeer(rig), "[0] ");
   load(rig, shapeOf("store"));
@@ -124,7 +124,7 @@ Deno.test("if an isolated node removes an old ban from DRBD's fence-peer handler
   }
 });
 
-Deno.test("if the DRBD primary is unreachable, DRBD's unfence handler cannot remove the secondary's ban, but hb clear can", async () => {
+Deno.test("while the DRBD primary is unreachable, only hb clear can remove the secondary's ban, not DRBD's unfence handler", async () => {
   const rig = Rig.settled(shapeOf("disk"));
   assertEquals(await fencePeer(rig), "[0] ");
   isolateNode(rig, PRIMARY);

@@ -30,7 +30,7 @@ const orderedStops = (rig: LossyRig): readonly string[] =>
     event.kind === "action" && event.action === "stop" ? `${event.resource} on ${event.node}` : []
   );
 
-Deno.test("a group runs again after a network partition that is longer than the lease but shorter than deadtime", () => {
+Deno.test("if a network partition outlasts the lease but ends before deadtime, every group member runs again afterwards", () => {
   for (const active of NODES) {
     for (const fraction of [0.72, 0.8, 0.88]) {
       const rig = cluster(active, 2);

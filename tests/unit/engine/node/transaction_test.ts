@@ -172,7 +172,7 @@ Deno.test("two consecutive configuration changes succeed even if each cluster.to
 });
 
 for (const [nodes, left] of [[3, 1], [5, 2]] as const) {
-  Deno.test(`if only ${left} of ${nodes} nodes remain, removing the lost nodes with --without-quorum restores quorum, but requires hb fence confirm first`, () => {
+  Deno.test(`if ${left} of ${nodes} nodes remain, --without-quorum can remove the lost nodes, but only after hb fence confirm`, () => {
     const cluster = new TransactionRig(nodes);
     const { rig } = cluster;
     const lost = rig.names.slice(left);

@@ -3,7 +3,7 @@ import { describeEvent } from "../../../../src/views/status/events/describe.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
-Deno.test("when a clone becomes an ordinary resource, its extra instance is stopped and no split brain is logged", () => {
+Deno.test("if a resource is no longer cloned, hb stops the extra instance and does not log a split brain", () => {
   const plain = { nodes: 2, alone: ["app"] };
   const rig = Rig.settled({ ...plain, more: ['[[clone]]\nname = "apps"\nof = "app"'] });
   rig.steps.length = 0;

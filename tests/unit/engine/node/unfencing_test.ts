@@ -190,7 +190,7 @@ Deno.test("if an administrator fences an online node from storage, the node stop
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
 });
 
-Deno.test("if a storage fence device is added, hb unfences the nodes and restarts the resources once", () => {
+Deno.test("if a reload adds a storage fence device, hb unfences every node and restarts each resource once", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
   const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
   for (const name of rig.names) rig.reload(name, config);

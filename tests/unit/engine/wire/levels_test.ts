@@ -139,7 +139,7 @@ Deno.test("every node can decode every heartbeat, regardless of the order in whi
   }));
 });
 
-Deno.test("a heartbeat that may be a replay can lower the negotiated protocol level, but cannot raise it", () => {
+Deno.test("a possibly replayed heartbeat can lower the protocol level in use, but cannot raise it", () => {
   const own = { version: null, ...NEW };
   const common = new ProtocolLevelNegotiation(own, new Set([N2]));
   common.note(N2, NEW, false);

@@ -76,7 +76,7 @@ Deno.test("with weight … reverse, the virtual IP moves off a node whose check 
   }
 });
 
-Deno.test("if converted check weights push both nodes' VRRP priorities past the same limit (1 or 254), the virtual IP does not move", () => {
+Deno.test("if converted keepalived weights clamp both nodes' priorities to 1, or both to 254, the virtual IP does not move", () => {
   assertEquals(converted("script", script("weight -200")).activeAfter("b", { a: 0, b: 0 }), "b");
   assertEquals(converted("script", script("weight 200")).activeAfter("b", { a: 1, b: 1 }), "b");
 });
@@ -129,7 +129,7 @@ Deno.test("hb convert skips a sync group member's track_file unless its weight i
   }
 });
 
-Deno.test("a converted vrrp_track_process without a weight moves the virtual IP on failure, and its terminate_delay determines `fall`", () => {
+Deno.test("if a converted vrrp_track_process has no weight, a failed check moves the virtual IP", () => {
   const { activeAfter, params } = converted(
     "process",
     "vrrp_track_process c { process x, terminate_delay 2 }",

@@ -49,7 +49,7 @@ Deno.test("the history of active nodes starts a new time span, without a gap, wh
   assertEquals(spans(seen), [[0, 20, ["n1"]], [20, 30, []], [30, 40, ["n2"]]]);
 });
 
-Deno.test('the history of active nodes leaves a gap between samples that are minutes apart, and records "unknown" without quorum', () => {
+Deno.test('the history of active nodes has a gap if samples are minutes apart, and records "unknown" if quorum is lost', () => {
   let seen = record([], runsOn(n1), 0);
   seen = record(seen, runsOn(n1), 300);
   assertEquals(spans(seen), [[0, 0, ["n1"]], [300, 300, ["n1"]]]);

@@ -54,7 +54,7 @@ Deno.test("if a configuration change is pending because there is no DC, the warn
   ]);
 });
 
-Deno.test("if a pending configuration change waits for no known node, the DC's status shows that the change is about to take effect", () => {
+Deno.test('if a configuration change is pending but no node still has to load it, the DC\'s status shows "about to take effect"', () => {
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
     "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
     "nodes have not, run hb status on the DC, n2",
