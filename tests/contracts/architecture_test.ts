@@ -69,7 +69,7 @@ Deno.test("modules import only from lower modules, and only through mod.ts", () 
   assertEquals(wrong, []);
 });
 
-Deno.test("the folders of host and daemon have no import cycle", () => {
+Deno.test("the subdirectories of src/host and src/daemon have no import cycle", () => {
   const folderOf = (path: string) => /^src\/((?:host|daemon)\/(?:checks\/)?\w+)\//.exec(path)?.[1];
   let links = sources.flatMap(({ path, imports }) =>
     imports.map((to) => [folderOf(path), folderOf(to)])

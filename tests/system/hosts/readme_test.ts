@@ -42,7 +42,7 @@ function outputOf(
 }
 
 bareHostScenario(
-  "a cluster built with the manual's commands serves a client, and detects a blocked port, a broken nginx.conf and hung services",
+  "a cluster that is set up as the manual describes serves a client and detects injected faults",
   async (lab) => {
     const steps = manualSetupSteps();
     const [, install, createKey, start, request] = codeBlocks(steps, "sh");

@@ -52,7 +52,7 @@ async function edit(
   return { result: { code, kept, sent }, output };
 }
 
-Deno.test("hb config edit opens a private file in $VISUAL, and removes it if unchanged", async () => {
+Deno.test("hb config edit opens a temporary file with mode 600 in $VISUAL, and deletes the file if the user changes nothing", async () => {
   const VISUAL = `sh -c 'test $(stat -c %a "$0")$(stat -c %a "\${0%/*}") = 600700'`;
   assertEquals((await edit({ VISUAL, EDITOR })).result, { code: 0, kept: null, sent: [] });
 });
@@ -77,7 +77,7 @@ Deno.test("hb config edit prints the line and column of an error, and lets the u
   assertEquals((await edit(environment, [true, true])).result.sent, [AFTER]);
 });
 
-Deno.test("an edit does not overwrite a concurrent change", async () => {
+Deno.test("if cluster.toml changes while the editor is open, hb config edit fails and does not overwrite the change", async () => {
   const { result, output } = await edit({ EDITOR }, [], `${BEFORE}# Another change\n`);
   assertEquals(result, { code: 1, kept: AFTER, sent: [] });
   assertStringIncludes(output, "changed while you were editing");

@@ -122,7 +122,7 @@ Deno.test("if a resource fails on the target node and moves back, hb move fails 
   ]);
 });
 
-Deno.test("hb move does not fail because a stop from an earlier move is still in progress", async () => {
+Deno.test("hb move succeeds even if a stop from an earlier move is still in progress", async () => {
   const late = statusDocumentOf({
     units: [
       unitViewOf(

@@ -79,7 +79,7 @@ Deno.test("different cluster keys give different digests for the same configurat
   assert(!digestListsOverlap(others.ofResource(vip(BASE)), resourceDigest(vip(BASE))));
 });
 
-Deno.test("configuration digests from two nodes match if the nodes have the same configuration and share a signing key", () => {
+Deno.test("during a key rotation, nodes with the same configuration still have matching configuration digests", () => {
   const steps = [[one], [one, two], [two, one], [two]] as const;
   const other = read(BASE.replace("10.1.0.100", "10.1.0.101"));
   for (const [at, mine] of steps.entries()) {

@@ -56,7 +56,7 @@ Deno.test("one BMC, such as an IPMI device, cannot fence two nodes, even if they
   assertEquals(refused('external/ipmi params = { hostname = "n1", ipaddr = "a" }'), "d1:n2");
 });
 
-Deno.test("a fence plug's name matches a node name regardless of case and domain, unless several nodes would match", () => {
+Deno.test("findNodeMatchingPlugName ignores case and domain, and returns null if several nodes match the plug name", () => {
   const nodes = ["n1.example.org", "n10", "db.north", "db.south", "7"];
   assertEquals(
     ["N1", "n10.example.org", "db.south", "db", "n", "7"].map((plug) =>

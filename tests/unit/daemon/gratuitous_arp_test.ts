@@ -30,7 +30,7 @@ function addressOf(onSend: () => void): VipOnInterface {
   };
 }
 
-Deno.test("periodic gratuitous ARP is sent only while the node is allowed to announce the address", async () => {
+Deno.test("GratuitousArpSender sends periodic gratuitous ARP only while its isAllowed callback returns true", async () => {
   const announcer = new GratuitousArpSender();
   let sentCount = 0;
   const address = addressOf(() => sentCount += 1);

@@ -33,7 +33,7 @@ function probedSequence() {
   return run;
 }
 
-Deno.test("if one resource's start also starts a second systemd service, hb's subsequent start of the second service does not restart it", () => {
+Deno.test("if starting one systemd service also starts a second service, hb adopts the second service without restarting it", () => {
   const run = probedSequence();
   assertEquals(run(5000, "app", "start", "done"), 5000);
   assertEquals(run(9000, "db", "start", "done"), 5000);

@@ -106,7 +106,7 @@ Deno.test("a report is ignored if the node name or generation in it does not mat
   assertEquals(reports.of(N1), null);
 });
 
-Deno.test("a peer's stored report counts as outdated if it has a different generation or a lower version than required", () => {
+Deno.test("PeerReportStore.current returns null if the stored report is from another generation or is older than the requested version", () => {
   const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 5));
   assertEquals(reports.current(N1, 1, 5)?.version, 5);

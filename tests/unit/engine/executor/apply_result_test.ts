@@ -36,7 +36,7 @@ Deno.test("if hb repeatedly cannot spawn a monitor, the resource stays started, 
   assertEquals(stateAndFailcount(rig.tick(60_000).end(NOT_RUNNING)), ["failed", 1]);
 });
 
-Deno.test("if a monitor fails, cannot be spawned and then fails again, hb does not log the second failure", () => {
+Deno.test("hb does not log a repeated monitor failure again, even if one monitor in between could not be spawned", () => {
   const rig = ExecutorRig.busy(dummyResource("a", { onFail: { monitor: "ignore" } }));
   rig.tick(10_000).end(ERROR).tick(20_000).end(EXHAUSTED).clear().tick(30_000).end(ERROR);
   assertEquals([rig.begun, rig.kinds()], [["monitor a"], []]);
@@ -214,7 +214,7 @@ Deno.test("the executor records a resource as running in its saved state before 
   assertEquals(rig.executor.saved()[A.id]?.running, A);
 });
 
-Deno.test("a node reports a duplicate IP address for a resource until the address conflict ends or the resource stops", () => {
+Deno.test('a resource shows "duplicate IP address" until no other host replies for its address or the resource stops', () => {
   const answered = { kind: "addressAnswered", address: "10.0.0.1", mac: "aa:bb" } as const;
   const taken = { kind: "exited", status: 0, output: "", notes: [answered] } as const;
   const rig = ExecutorRig.idle(A).order("a", "start").end(taken);

@@ -69,7 +69,7 @@ Deno.test("a node with more than half of all votes has quorum alone", () => {
   assertEquals(one.membership.hasQuorumLease(asInstant(1e9)), true);
 });
 
-Deno.test("a node with zero votes keeps its lease while the peers that acknowledge it have a majority of the votes", () => {
+Deno.test("a node with zero votes keeps its lease as long as peers with a majority of votes acknowledge its heartbeats", () => {
   const one = new Voter(configWithVotes([0, 1, 2]));
   one.echoFrom(N3, 1000);
   one.echoFrom(N2, 2000);
@@ -78,7 +78,7 @@ Deno.test("a node with zero votes keeps its lease while the peers that acknowled
   assertEquals(one.leaseEnd(5000), 1000 + LEASE, "n2 alone has one of three votes");
 });
 
-Deno.test("a node's lease ends when so many acknowledgements have expired that the remaining votes are not a majority", () => {
+Deno.test("a node's lease ends when its unexpired acknowledgements no longer give it a majority of votes", () => {
   const one = new Voter(configWithVotes([1, 1, 1, 2]));
   one.echoFrom(N2, 1000);
   one.echoFrom(asNodeName("n4"), 1200);
@@ -86,7 +86,7 @@ Deno.test("a node's lease ends when so many acknowledgements have expired that t
   assertEquals(one.leaseEnd(5000), 1200 + LEASE);
 });
 
-Deno.test("if a peer has the arbiter's vote, that vote extends this node's lease for the time the peer reports, up to one lease", () => {
+Deno.test("a peer that has the arbiter's vote extends this node's lease until the vote expires, by at most one lease period", () => {
   // Three nodes and the arbiter have four votes, so two nodes are not a majority.
   for (const [lent, until] of [[null, 0], [700, 1700], [9000, 1000 + LEASE]] as const) {
     const one = new Voter(configWithVotes([1, 1, 1], true));
@@ -167,7 +167,7 @@ Deno.test("with wait_for_all, a node that starts without its only peer has no qu
   assertEquals(one.membership.hasQuorumLease(asInstant(6000)), false);
 });
 
-Deno.test("with wait_for_all, a node stops waiting for missing nodes once it receives a heartbeat from a DC that has quorum", () => {
+Deno.test("with wait_for_all, a heartbeat from a DC that has quorum ends the wait for missing nodes", () => {
   const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100, { members: [N2], quorum: false });
   assertEquals(one.membership.waitsFor, [N3]);

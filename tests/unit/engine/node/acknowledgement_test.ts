@@ -67,7 +67,7 @@ Deno.test("a service can be moved off a node whose disk is full", () => {
   }
 });
 
-Deno.test("if a quorum cannot save the setting, putting the local node in standby still succeeds, with a warning", () => {
+Deno.test("if a full disk prevents a quorum from saving the runtime setting, hb standby of the local node succeeds with a warning", () => {
   const rig = RecordRig.of({ nodes: 2 });
   rig.host(n1).disk.writeError = FULL;
   const { problem, warning } = rig.command(n1, { kind: "standby", node: n1, on: true });

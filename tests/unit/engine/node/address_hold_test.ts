@@ -150,7 +150,7 @@ Deno.test("if the only surviving node's daemon restarts, it keeps managing its r
   assertEquals(running(rig, N2), ALL);
 });
 
-Deno.test("if a restarted daemon finds a group's service running without its virtual IP, it stops that service and no other resource", () => {
+Deno.test("if a restarted daemon finds that a group's virtual IP is missing, it stops only the service in that group", () => {
   for (const answers of [false, true]) {
     const rig = pair();
     rig.external.virtualIpsAnswer = answers;

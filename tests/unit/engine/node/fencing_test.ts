@@ -140,7 +140,7 @@ Deno.test("hb fence confirm lets the peer take over if fencing fails, but is ref
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("if hb fence confirm is run without quorum and that node's daemon then restarts, the confirmation is lost", () => {
+Deno.test("if a node without quorum accepts hb fence confirm, the confirmation does not survive a restart of its daemon", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   rig.crash(N1);
@@ -165,7 +165,7 @@ Deno.test("a node is fenced if a stop fails on it", () => {
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("if a node fences the DC after a failed stop and becomes the new DC, it does not fence the old DC again", () => {
+Deno.test("if the DC is fenced because of a failed stop, the new DC does not fence it a second time", () => {
   const rig = fenced(2, "n2");
   const [coordinator] = rig.names.filter((name) => rig.daemons.get(name)?.node.lastPlan);
   assertEquals(coordinator, N2);

@@ -40,7 +40,7 @@ Deno.test("if timers fire late, hb halves the number of concurrent agents, and r
   ], [1, 2, 4]);
 });
 
-Deno.test("if timers fire late enough for peers to notice, hb logs the longest delay at most once a minute", () => {
+Deno.test("if timer delays exceed a threshold, hb logs the longest delay at most once a minute", () => {
   const throttle = new LoadThrottle(2);
   assertEquals(note(throttle, 100, 1000), []);
   assertEquals(note(throttle, 101, 2000), [101]);

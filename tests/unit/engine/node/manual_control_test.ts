@@ -54,7 +54,7 @@ const STOPS: Readonly<Record<string, (rig: Rig) => void>> = {
 
 for (const [dependency, shape, expected] of DEPENDENCIES) {
   for (const [stop, begin] of Object.entries(STOPS)) {
-    Deno.test(`if db is unmanaged and ${dependency} starts it after fs, ${stop} leaves ${expected.join(" and ")} running`, () => {
+    Deno.test(`if unmanaged resource db depends on fs through ${dependency}, ${stop} leaves ${expected.join(" and ")} running`, () => {
       const rig = Rig.settled({ nodes: 3, ...shape });
       command(rig, { kind: "manage", name: "db", on: false });
       rig.afterStep = () => assert(nodesRunning(rig, "fs").length < 2);
@@ -120,7 +120,7 @@ for (
 ) {
   for (const n3IsLate of [false, true]) {
     const delay = n3IsLate ? ", even if n3 learns of it late" : "";
-    Deno.test(`a resource that is moved by hand while ${begin} is in maintenance stays on its new node after maintenance ends on ${end}${delay}`, () => {
+    Deno.test(`a resource moved manually during maintenance of ${begin} stays on its new node after maintenance ends on ${end}${delay}`, () => {
       const rig = movedManually(begin);
       if (n3IsLate) rig.names.forEach((name) => rig.network.cut(name, n3));
       for (const node of end) command(rig, maintenance(node, false), 50);

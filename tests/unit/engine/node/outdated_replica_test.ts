@@ -93,7 +93,7 @@ Deno.test("the ban on an outdated DRBD secondary still prevents its promotion af
   assertEquals([promotesSecondary(rig), banCounts(rig)], [true, [0, 0, 0]]);
 });
 
-Deno.test("if an isolated node removes an old ban from DRBD's fence-peer handler, a newer ban still applies after the partition heals", async () => {
+Deno.test("if an isolated node removes a DRBD ban, the removal does not cancel a newer ban after the partition ends", async () => {
   // Removing the ban takes two replicated updates. `lost` selects the update that is lost: the test
   // isolates the secondary just before it sends that update.
   for (const lost of [1, 2]) {

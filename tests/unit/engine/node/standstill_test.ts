@@ -72,7 +72,7 @@ Deno.test("if a group is only partly running, a cleanup starts the remaining mem
   }
 });
 
-Deno.test("if a cleanup never reaches the node that runs part of a group, the whole group starts on another node", () => {
+Deno.test("if the node that runs part of a failed group never receives the cleanup, the whole group starts on another node", () => {
   const rig = NODES.values().map(failedEverywhere)
     .find((each) => each.activeNodesOf("fs")[0] !== each.leader);
   assert(rig !== undefined, "the DC is always the active node");
@@ -85,7 +85,7 @@ Deno.test("if a cleanup never reaches the node that runs part of a group, the wh
   assert(rig.activeNodesOf("server")[0] !== active);
 });
 
-Deno.test("if a cleanup arrives after the DC has sent a stop action for a failed group, all members still start", () => {
+Deno.test("if a failed group is cleaned up just after the DC has sent a stop action, all its members run afterwards", () => {
   const rig = failedEverywhere(asNodeName("n1"));
   rig.sendRequest(rig.leader, { ...CLEANUP, node: asNodeName("n1") });
   assert(rig.until(() => orderedStops(rig).length > 0, 1000) !== null);

@@ -35,7 +35,7 @@ Deno.test("if two configuration changes are based on the same cluster.toml, one 
   assertEquals(cluster.versions, [2, 2, 2]);
 });
 
-Deno.test("a refused configuration change is discarded, and a node that was offline receives the last committed configuration", () => {
+Deno.test("a refused configuration change is discarded, so a node that rejoins later receives the last committed version", () => {
   const cluster = new TransactionRig();
   cluster.stop(n3);
   assertEquals([cluster.change(n1, 1), cluster.change(n1, 2)], ["committed", "committed"]);

@@ -108,7 +108,7 @@ Deno.test("if a node is fenced from storage and reboots while still partitioned,
   assertEquals(writers(rig), [N1]);
 });
 
-Deno.test("a node that was cut off from storage stops its resources when it rejoins, and the node that took over keeps running them", () => {
+Deno.test("if a node that was fenced from storage rejoins, it stops its resources, and the new active node keeps running them", () => {
   const rig = settled(2, [`${DISK}\ndelay = { n2 = "60s" }`], ["auto_failback = false"]);
   isolate(rig, N1);
   rig.run(6000);
@@ -147,7 +147,7 @@ Deno.test("if a node cannot be unfenced, hb warns, starts the resources on anoth
   assertEquals([keys(rig), warnings(rig, N2)], [[N1, N2], "[]"]);
 });
 
-Deno.test("a restarted daemon keeps its storage access and its resources", () => {
+Deno.test("with storage fencing, a daemon restart does not revoke the node's storage access or stop its resources", () => {
   const rig = settled(2);
   rig.kill(N1);
   rig.start(N1);

@@ -128,7 +128,7 @@ Deno.test("hb simulate shows fencing in a running cluster in crm_simulate's form
   assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");
 });
 
-Deno.test("if a resource fails to stop, its node is fenced, unless the node could not execute the agent at all", () => {
+Deno.test("a failed stop causes fencing, unless the stop failed because the agent could not be executed", () => {
   const failed = (status: number, meaning: string, notExecuted: boolean): ResourceReport => {
     const stop = { action: "stop", interval: 0, role: null, reason: "", wall: 0, took: 1 } as const;
     return {

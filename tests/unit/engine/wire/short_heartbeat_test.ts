@@ -135,7 +135,7 @@ Deno.test("while a peer's protocol version is unknown, heartbeats do not omit th
   assertEquals(lengthOf(first), lengthOf(second));
 });
 
-Deno.test("an abbreviated heartbeat is decoded even if the preceding full heartbeat arrived before the sender's generation was trusted", () => {
+Deno.test("a receiver keeps a full heartbeat from a sender that it does not trust yet, and can decode the next abbreviated heartbeat", () => {
   const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
   const pair = new Pair();
   pair.b.begin(2);

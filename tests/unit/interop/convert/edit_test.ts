@@ -122,7 +122,7 @@ Deno.test("after IPaddr2 is converted to hb:vip, its parameters can still be set
   }
 });
 
-Deno.test("crm configure load update accepts references to objects defined later in the file, and keeps each role's monitor", () => {
+Deno.test("crm configure load update accepts a file that refers to resources before it defines them", () => {
   const text = valid(attempt(
     [`colocation co inf: g ms:Master
     order o Mandatory: ms:promote g:start
@@ -147,7 +147,7 @@ Deno.test("crm configure load update accepts references to objects defined later
   assertEquals(at(text, "colocation/co/with_role"), "promoted");
 });
 
-Deno.test("a resource's constraints move to its new clone, and back when the clone is deleted, as in crmsh", () => {
+Deno.test("as in crmsh, cloning a resource moves its constraints to the clone, and deleting the clone moves them back", () => {
   const steps = [
     VIP,
     "primitive x Dummy",

@@ -69,7 +69,7 @@ Deno.test("after conversion from keepalived, the virtual IP moves back to the pr
   }
 });
 
-Deno.test("with weight … reverse, the virtual IP moves off a node whose check succeeds", () => {
+Deno.test("if a converted keepalived check has the `reverse` option, the virtual IP moves off a node whose check succeeds", () => {
   for (const weight of [0, 20, -20]) {
     const { activeAfter, params } = converted("script", script(`weight ${weight} reverse`));
     assertEquals([activeAfter("a", { a: 1, b: 0 }), params[0]?.["warn"]], ["b", "false"]);
@@ -119,7 +119,7 @@ Deno.test("hb convert warns if a check script stops keepalived, uses shell synta
   assertEquals(remarks(group("sync_group_tracking_weight")), "");
 });
 
-Deno.test("hb convert skips a sync group member's track_file unless its weight is 0 or 1, because keepalived ignores it", () => {
+Deno.test("as keepalived does, hb convert ignores a track_file in a sync group unless the weight is 0 or 1", () => {
   for (const weight of [0, 1, 2, -1]) {
     const text =
       `track_file c { file /run/c, weight ${weight} }, vrrp_sync_group G { group { V } }`;
