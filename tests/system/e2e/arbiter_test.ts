@@ -167,7 +167,7 @@ for (const [how, lose] of LOSSES) {
 }
 
 arbitrated(
-  "if the owner of the arbiter's vote crashes, its peer waits for the etcd lease to expire plus one ttl, then takes over",
+  "if the owner of the arbiter's vote crashes during a network partition, its peer takes over",
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.cables[0]?.cutSilently();

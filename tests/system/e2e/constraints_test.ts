@@ -139,7 +139,7 @@ score = "-INFINITY"
 );
 
 scenario(
-  "with interleaved clones, each instance of a cloned group depends only on the other clone's instance on the same node",
+  "interleaved clones start and stop in order on each node, independently of the other nodes",
   WANTED,
   async (lab) => {
     await lab.configure(fileOf(lab, CLONES));

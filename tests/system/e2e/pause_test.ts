@@ -134,7 +134,7 @@ for (const nodes of [2, 3]) {
 }
 
 scenario(
-  "if the active node's daemon is paused repeatedly, each split brain ends after the daemon resumes",
+  "each time the active node's daemon resumes from a pause, any split brain that the pause caused ends",
   {
     nodes: 3,
     cluster: ALONE,

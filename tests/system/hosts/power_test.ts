@@ -37,7 +37,7 @@ hostScenario(
 );
 
 hostScenario(
-  "the standby takes over after a power loss, and the host rejoins when it boots",
+  "if the active node loses power, the standby takes over, and the failed node rejoins after it boots",
   {},
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;

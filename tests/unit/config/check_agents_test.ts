@@ -111,7 +111,7 @@ const fence = (metadata: ReturnType<typeof FENCE>, params: string) =>
     `[[fence]]\nname = "d"\nagent = "fence_x"\nparams = { ${params} }`,
   );
 
-Deno.test("the configuration check reports a fence agent that gets a deprecated parameter, supports neither off nor reboot, or needs unfencing", () => {
+Deno.test("the configuration check reports fence agent problems: a deprecated parameter, no off or reboot action, or a need for unfencing", () => {
   const good = FENCE('name="off"', 'name="monitor"');
   assertEquals(fence(good, 'ip = "10.0.0.1"'), []);
   assertEquals(fence(good, 'ipaddr = "10.0.0.1"'), [

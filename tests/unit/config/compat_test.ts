@@ -53,7 +53,7 @@ Deno.test("[compat] rejects a third node, clones, encryption, unknown groups and
   assertMatch(errors(`${BASE}\n[compat]\n`), /heartbeat3 is missing/);
 });
 
-Deno.test("Heartbeat 3 mode fails over after a crash, but most other faults can cause a split brain", () => {
+Deno.test("in Heartbeat 3 mode, hb's guarantees rule out split brain after a crash, but not after a hang or network partition", () => {
   const promises = guaranteesOf(read(`${BASE}\n${COMPAT}`));
   const held = Object.fromEntries(promises.map((each) => [each.fault, summarizeGuarantee(each)]));
   assertEquals(held["crash"], "exactly one");

@@ -31,12 +31,12 @@ Deno.test("without fencing, hb warns that a database with a long stop timeout ma
   assertMatch(condition, /stops orders within 5s/);
 });
 
-Deno.test("with fencing, a database that stops slowly causes no warning, and the guarantee for network partitions does not depend on it", () => {
+Deno.test("with fencing, hb does not warn about a database that has a long stop timeout", () => {
   const { warnings, condition } = check(resource("orders", "systemd:mariadb", "5m"), FENCING);
   assertEquals([warnings, condition.includes("orders")], [[], false]);
 });
 
-Deno.test("the warning about slow stops applies to resources whose agent, name or promotable clone suggests storage or a database", () => {
+Deno.test("hb warns about a long stop timeout only if the resource appears to be storage or a database", () => {
   for (const agent of ["ocf:heartbeat:LVM-activate", "systemd:srv.mount", "lsb:postgresql-15"]) {
     assertEquals(count(resource("a", agent)), 1, agent);
   }

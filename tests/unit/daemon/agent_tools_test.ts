@@ -42,7 +42,7 @@ Deno.test("resource agents can run crm_master and crm_node even if hb's runtime 
   assertEquals(output, "called crm_master\ncalled crm_node\n");
 });
 
-Deno.test("if the runtime directory allows execution, hb does not install the Pacemaker tools for agents in the fallback directory", async () => {
+Deno.test("hb does not install Pacemaker's tools in the fallback directory if they can run from the runtime directory", async () => {
   assertEquals(await withMounts("exec", "exec", "run/bin/crm_mon; ls -A usr"), "called crm_mon\n");
 });
 

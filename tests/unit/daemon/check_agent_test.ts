@@ -167,15 +167,19 @@ Deno.test("the check agent converts a number in a file to a score; with weight 0
   });
 });
 
-Deno.test("a check runs as default_user only if that user exists and `user` is not set", {
-  ignore: Deno.uid() !== 0,
-}, async () => {
-  await withCheck(async ({ act, told }) => {
-    const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
-    await act("start", { ...runsAs("daemon"), default_user: "daemon" });
-    await act("monitor", { ...runsAs("daemon"), default_user: "daemon" });
-    await act("monitor", { ...runsAs("root"), default_user: "hb-absent" });
-    await act("monitor", { ...runsAs("root"), default_user: "daemon", user: "root" });
-    assertEquals(told(), "1 1 1 1");
-  });
-});
+Deno.test(
+  "the check agent runs its command as default_user only if that user exists and the `user` parameter is not set",
+  {
+    ignore: Deno.uid() !== 0,
+  },
+  async () => {
+    await withCheck(async ({ act, told }) => {
+      const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
+      await act("start", { ...runsAs("daemon"), default_user: "daemon" });
+      await act("monitor", { ...runsAs("daemon"), default_user: "daemon" });
+      await act("monitor", { ...runsAs("root"), default_user: "hb-absent" });
+      await act("monitor", { ...runsAs("root"), default_user: "daemon", user: "root" });
+      assertEquals(told(), "1 1 1 1");
+    });
+  },
+);

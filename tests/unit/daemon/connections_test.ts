@@ -29,7 +29,7 @@ Deno.test("the oldest idle connection is evicted when the total limit is exceede
   assertEquals(gone, ["a", "b"]);
 });
 
-Deno.test("a connection with a request in progress is not evicted, and a new connection is rejected if all are busy", () => {
+Deno.test("at the connection limit, the server closes only idle connections, and rejects a new client if every connection is busy", () => {
   const { clients, gone, come } = limitedConnections(2, 2);
   const [a, b] = [come("a"), come("b")];
   clients.markBusy(a.client);
@@ -44,7 +44,7 @@ Deno.test("a connection with a request in progress is not evicted, and a new con
   assertEquals(clients.rejected, 3);
 });
 
-Deno.test("a connection's idle time restarts after its response", () => {
+Deno.test("at the connection limit, the server closes the connection that has been idle longest, not the one that was opened first", () => {
   const { clients, gone, come } = limitedConnections(2, 2);
   const a = come("a");
   come("b");

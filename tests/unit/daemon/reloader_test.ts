@@ -8,7 +8,7 @@ const LOGGER: Logger = {
   ...{ reopen: ignore, close: ignore, idle: () => Promise.resolve() },
 };
 
-Deno.test("a reload of the daemon switches to an upgraded hb executable, but hb apply does not", async () => {
+Deno.test("reloading the daemon checks for an upgraded hb executable, but hb apply does not", async () => {
   const directory = await Deno.makeTempDir();
   try {
     let upgrades = 0;

@@ -237,7 +237,7 @@ function watched(host: FenceAgentPathsAndNames) {
   return { runner, next, took };
 }
 
-Deno.test("a fence agent's internal timeouts are disabled unless the device's parameters set a timeout", () =>
+Deno.test("hb passes disable_timeout=true to a fence agent unless the device has its own timeout parameter", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["plug", "disable_timeout"], ALL));
     for (const name of ["ip", "power_timeout", "disable_timeout"]) {

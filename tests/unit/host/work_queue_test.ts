@@ -28,7 +28,7 @@ class Fixture {
   }
 }
 
-Deno.test("the work queue runs for 10 ms per event loop turn, and runs stops before queued starts and monitors", async () => {
+Deno.test("the work queue runs a newly queued stop ahead of waiting starts and monitors", async () => {
   const fixture = new Fixture();
   for (const action of ["monitor", "start"] as const) {
     for (let at = 0; at < 1000; at++) {

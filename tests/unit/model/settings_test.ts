@@ -54,7 +54,7 @@ Deno.test("a node's new value for a runtime setting wins over every value that t
   }));
 });
 
-Deno.test("if a node loses its saved state, its new runtime setting still replaces the old value because its timestamp is later", () => {
+Deno.test("a node that has lost its saved state can still overwrite a runtime setting that it made earlier", () => {
   const before = withRuntimeSetting({}, "move/web", "n1", asNodeName("n1"), 1000);
   const after = withRuntimeSetting({}, "move/web", null, asNodeName("n1"), 2000);
   assertEquals(mergeRuntimeSettings(before, after)["move/web"]?.value, null);

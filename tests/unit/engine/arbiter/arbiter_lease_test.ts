@@ -63,7 +63,7 @@ Deno.test("a node acquires a released arbiter vote immediately, and the previous
   assertEquals([holder, held, leaseFor, problem], ["n2", false, null, null]);
 });
 
-Deno.test("if the node with the arbiter's vote crashes, a peer acquires the vote one ttl after the etcd lease expires", () => {
+Deno.test("if the owner of the arbiter's vote crashes, a peer waits for the etcd lease to expire before it acquires the vote", () => {
   const contest = wonByFirst();
   const [n1, n2] = contest.nodes;
   contest.crash(n1!);

@@ -188,7 +188,7 @@ Deno.test("a resource that is removed before its probe ends is still probed and 
   assertEquals(rig.begun.filter((each) => each.startsWith("stop")).length, 9);
 });
 
-Deno.test("after a configuration change, hb probes new resources, and a changed resource keeps its old parameters until it restarts", () => {
+Deno.test("if a running resource's parameters change, hb stops it with the old parameters and starts it with the new parameters", () => {
   const rig = ExecutorRig.busy(A);
   const changed = dummyResource("a", { params: { x: "1" } });
   rig.configure(changed, B);

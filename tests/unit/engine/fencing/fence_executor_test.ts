@@ -254,7 +254,7 @@ Deno.test("the fence executor returns the same report object until the report's 
   assertStrictEquals(harness.fenceExecutor.report, under);
 });
 
-Deno.test("a fence device is monitored soon after the start and then at its interval", () => {
+Deno.test("hb first monitors a fence device within 10 s of start-up, and then at the configured interval", () => {
   const harness = new ExecutorHarness([{ ...ipmi, monitor: 3_600_000 }, device("never")]);
   harness.wake();
   assert(harness.now <= 10_000);
@@ -297,7 +297,7 @@ Deno.test("a successful fence call marks the fence device as working, but a fail
   assertEquals(harness.fenceExecutor.report.devices[0]?.state, "works");
 });
 
-Deno.test("if a fence device is removed, its running call still finishes; if its parameters change, its state becomes unknown", () => {
+Deno.test("removing a fence device lets its running call finish, and changing a device's parameters resets its state to unknown", () => {
   const harness = new ExecutorHarness([ipmi, device("pdu")]);
   harness.order(1);
   harness.configure([device("pdu")]);

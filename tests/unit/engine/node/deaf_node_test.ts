@@ -91,7 +91,7 @@ Deno.test("if one of two nodes receives no packets, its peer keeps quorum, regar
   }
 });
 
-Deno.test("a disconnected active node stops before the standby takes over", () => {
+Deno.test("if the active node is disconnected from the network, it stops its resources before the standby takes over", () => {
   const rig = pair(PING);
   dropInput(rig, N1);
   rig.network.cut(N1, N2);
@@ -137,7 +137,7 @@ Deno.test("if an isolated node reaches the ping node again but not its peer, it 
   takesOver(rig, N2);
 });
 
-Deno.test("a network outage of less than half of deadtime stops nothing", () => {
+Deno.test("if a network outage lasts less than half of deadtime, the active node keeps its resources", () => {
   const rig = pair(PING);
   for (const name of rig.names) dropInput(rig, name);
   rig.run(DEADTIME * 0.45);
@@ -160,7 +160,7 @@ Deno.test("configured ping nodes do not delay a failover, even if neither cluste
   }
 });
 
-Deno.test("the surviving node keeps its resources if the ping node fails after the failover", () => {
+Deno.test("if a ping node becomes unreachable after a failover, the new active node keeps its resources", () => {
   const rig = pair(PING);
   rig.crash(N1);
   takesOver(rig, N2);

@@ -29,7 +29,7 @@ Deno.test("the DC skips a device that would fence the wrong node, and uses the n
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [["n2"], ["vip", "nginx"]]);
 });
 
-Deno.test("fencing fails and nothing starts if the only device would fence the wrong node", () => {
+Deno.test("if the only fence device would power off the wrong node, fencing fails and no resource fails over", () => {
   const rig = afterCrashOfN2(device("a", "7"));
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [[], []]);
   const failures = rig.reports(n1).flatMap((one) => one.kind === "fencingFailed" ? one.why : []);

@@ -80,7 +80,7 @@ Deno.test("if the active node shuts down cleanly, its peer takes over before dea
   assertEquals(rig.effects(N1, "exit"), [{ kind: "exit", code: 0 }]);
 });
 
-Deno.test("a node that shuts down announces its departure in exactly three final heartbeats", () => {
+Deno.test("when a node shuts down, exactly its last three heartbeats report that it has left the cluster", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.sendInput(N1, { kind: "leave" });
   rig.run(1000);
@@ -260,7 +260,7 @@ Deno.test("an idle cluster saves nothing and sends only heartbeats", () => {
   }
 });
 
-Deno.test("a restarted daemon adopts its running resources, whichever probe finishes first", () => {
+Deno.test("a restarted daemon adopts its running resources without restarting them, in whatever order the probes finish", () => {
   for (let seed = 1; seed <= 12; seed += 1) {
     const rig = Rig.settled({ nodes: 2 + seed % 2, ...WEB }, seed);
     rig.kill(N1);

@@ -146,7 +146,7 @@ Deno.test("if an administrator overrode quorum while the arbiter was down, the o
   assertUndisturbed(rig);
 });
 
-Deno.test("if returning nodes end a quorum override, the active node keeps its resources even if their heartbeats reach it late", () => {
+Deno.test("when returning nodes end a quorum override, the active node keeps its resources even if it receives their heartbeats late", () => {
   const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);
@@ -198,7 +198,7 @@ Deno.test("if the node with a quorum override reboots, shuts down cleanly or sta
   }
 });
 
-Deno.test("if quorum was forced on one node, a second node runs resources only while the first node renews its lease", () => {
+Deno.test("if a node is partitioned from the node that has the quorum override, it loses quorum and its resources fail over", () => {
   for (const isConcurrent of [false, true]) {
     const rig = afterPowerLoss({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
     assertEquals(override(rig), null);

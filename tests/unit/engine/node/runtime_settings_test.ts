@@ -294,7 +294,7 @@ Deno.test("a transient attribute is logged with its user, but only if its value 
   ]);
 });
 
-Deno.test("cluster properties have a size limit, and reaching it does not block other commands", () => {
+Deno.test("if cluster properties reach their size limit, hb refuses new properties but still accepts commands such as hb standby", () => {
   const rig = settled();
   const keep = (at: number, value: string | null) =>
     rig.sendRequest(N1, { kind: "property", name: `p${at}`, value });
@@ -309,7 +309,7 @@ Deno.test("cluster properties have a size limit, and reaching it does not block 
   assertEquals(properties["p1"]?.length, 4000);
 });
 
-Deno.test("if a peer's signed report contains oversized runtime settings, the node rejects them and logs this once", () => {
+Deno.test("a node rejects oversized runtime settings from a peer, and logs the rejection only once", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
   for (const name of [N1, N2]) rig.start(name);
   rig.run(3000);

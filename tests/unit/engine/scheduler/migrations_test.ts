@@ -114,13 +114,13 @@ Deno.test("if the migration target is lost, the resource stops on the source and
   assertEquals(actions[1]?.startsWith("start "), true, actions.join());
 });
 
-Deno.test("if the target of a live migration has already stopped the resource again, the plan still stops it on the source", () => {
+Deno.test("if a resource has migrated and then stopped on the target node, the plan still stops it on the source node", () => {
   const here = { ...LEFT, instruction: instruction(1) };
   const there = { ...STOPPED, instruction: instruction(3) };
   assertEquals(plan(moved(here, there))[0], "stop n1");
 });
 
-Deno.test("if live migration would keep capacity from a resource that must start first, hb stops and starts the migrating resource instead", () => {
+Deno.test("if a migrating resource occupies capacity that its prerequisite needs, hb uses a stop and a start instead of live migration", () => {
   const input = moved(RUNS, STOPPED);
   const story = parseScheduleScenario([
     "resource vm",

@@ -192,7 +192,7 @@ function withFencesDone(input: ScheduleInput): ScheduleInput {
   return fences.length === 0 ? input : withFencesDone(after(input, [], ready));
 }
 
-Deno.test("if only part of each plan is executed, every new plan is valid, and the cluster eventually needs no more actions", () => {
+Deno.test("if each plan is only partly executed, the scheduler still produces valid plans and eventually converges", () => {
   const rounds = fc.array(fc.array(fc.nat(), { minLength: 1, maxLength: 4 }), {
     minLength: 60,
     maxLength: 60,

@@ -200,7 +200,7 @@ Deno.test("a duplicate datagram on a second link is accepted once, but its messa
   assertEquals(problem(receiver, datagram, ETH1), "replayed");
 });
 
-Deno.test("the codec marks a peer's datagrams as possible replays until the peer's current generation is trusted", () => {
+Deno.test("the codec flags a peer's datagrams as possible replays until the receiver has accepted that peer's generation", () => {
   const receiver = codecOf(B);
   const sender = codecOf();
   const first = one(sender);
@@ -285,7 +285,7 @@ Deno.test("if a datagram was relayed through other nodes, the codec returns the 
   assertEquals(problem(receiver, once), "replayed");
 });
 
-Deno.test("a node ignores its own datagrams, and treats datagrams from an earlier run of its daemon as possible replays", () => {
+Deno.test("a node ignores its own datagrams, but flags them as possible replays if they come from an earlier generation", () => {
   const self = codecOf();
   assertEquals(self.read(one(self), ETH0), { ok: true, value: null });
   assertEquals(self.read(wrapForRelay(one(self)), ETH0), { ok: true, value: null });
