@@ -18,7 +18,7 @@ import {
 } from "./scenario.ts";
 
 scenarioServedByN1(
-  "hb drill moves a group to another node and back, and a standby set with hb standby --for expires",
+  "hb drill moves a group to another node and back, and hb standby --for ends after the given time",
   {},
   async ({
     lab,

@@ -21,7 +21,7 @@ const CLUSTER = { deadtime: "3s", initdead: "6s", groups: [GROUP] };
 const mainPid = (host: BootedHost) => host.shell("systemctl show -p MainPID --value nginx");
 
 hostScenario(
-  "nginx needs no hb cleanup to recover from failed health checks, failed starts or a misspelled systemd unit name",
+  "hb recovers nginx without hb cleanup after failed health checks, failed starts or a misspelled systemd unit name",
   CLUSTER,
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;

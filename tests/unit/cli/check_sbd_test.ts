@@ -14,7 +14,7 @@ Deno.test("hb check warns if sbd is stopped, hb also uses the watchdog, or fence
   assertMatch(output, /warning: Unsafe SBD method/);
 });
 
-Deno.test("with SBD and no wait_for_all, only a paused VM risks split brain, and only booting without the peer risks an outage", () => {
+Deno.test("with SBD and wait_for_all = false, hb's guarantees list only two risks: a paused VM, and booting without the peer", () => {
   const text = example.replace("[cluster]", "[cluster]\nwait_for_all = false");
   const promises = guaranteesOf(parseConfig(text, "c.toml").config!);
   assertEquals(promises.filter((row) => !row.atMostOne).map((row) => row.fault), ["vmPause"]);

@@ -123,7 +123,7 @@ Deno.test("a new health check that fails is accepted with a warning if the curre
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*does not pass either/s);
 });
 
-Deno.test("if a changed health check's test run is inconclusive, or the resource is unmanaged, hb accepts the change with a warning", async () => {
+Deno.test("hb accepts a changed health check with a warning if testing it is inconclusive or the resource is unmanaged", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, n2, setPort(83)), /^\[0\].*did not finish.*inconclusive/s);
   await hb(rig, n2, "unmanage web");
@@ -146,7 +146,7 @@ Deno.test("hb tests a changed health check before applying it only if the change
   assertMatch(await hb(rig, n2, "set resource.app.check.timeout 1s"), /passed/);
 });
 
-Deno.test("pcs refuses a shorter monitor interval if the health check then fails, unless forced", async () => {
+Deno.test("if a shorter monitor interval would make the health check fail, pcs resource update requires --force", async () => {
   const resource = { app: [AGENT, 'monitor = "4s"', `check = { http = "${url(81)}" }`] };
   const rig = cluster({ resource });
   for (const key of ["timeout", "interval"]) {

@@ -67,7 +67,7 @@ Deno.test("if one file in the configuration history is corrupt, hb reports the f
   assertEquals((await history.list()).problems, [`${rig.directory}/2.json: the file is corrupt`]);
 });
 
-Deno.test("the configuration history lists the latest revision even if its directory cannot be used", async () => {
+Deno.test("if the configuration history's directory is unusable, hb warns and still lists the latest revision", async () => {
   using rig = new HistoryRig();
   Deno.writeTextFileSync(rig.directory, "");
   const history = rig.open();

@@ -38,7 +38,7 @@ const generations = fc.oneof(
   fc.bigInt({ min: 0n, max: 2n ** 80n }).map((number) => `${number}\n`),
 );
 
-Deno.test("any mutated state file is either loaded, or left on disk and reported as unusable", async () => {
+Deno.test("the daemon either loads a randomly corrupted state file or reports it as unusable, and never deletes it", async () => {
   let used = 0;
   await fc.assert(
     fc.asyncProperty(texts, generations, async (text, stored) => {

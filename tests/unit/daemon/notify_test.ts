@@ -166,7 +166,7 @@ Deno.test("a notify script that hangs or fails is logged, and the next one runs"
     .forEach((text, index) => assertStringIncludes(fixture.log[index] ?? "", text));
 });
 
-Deno.test("hb calls no STOP notify script if it shuts down in maintenance mode and leaves the resource running", async () => {
+Deno.test("if hb shuts down in maintenance mode and leaves a resource running, notify scripts do not receive STOP", async () => {
   for (const maintenance of ["node", "resource"] as const) {
     const fixture = new Fixture();
     fixture.start();

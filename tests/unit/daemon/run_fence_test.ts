@@ -105,7 +105,7 @@ Deno.test("a fence agent's meta-data is cached once it has been read successfull
     assertEquals(await asked(), 3);
   }));
 
-Deno.test("an unsupported reboot falls back to off, and other unsupported actions fail", () =>
+Deno.test("if a fence agent does not support reboot, hb uses off instead; any other unsupported action fails", () =>
   inDirectory(async (dir, host) => {
     const cuts = await agent(dir, metadata(["plug"], ["on", "off", "monitor"]));
     assertEquals(await runFenceOperation(fenceOperationFor(cuts, "reboot"), host), DONE);

@@ -161,7 +161,7 @@ Deno.test("the saved state is loaded at the next start", () =>
     await second.store.close();
   }));
 
-Deno.test("all of many rapid saves complete, and the last state is on the disk", () =>
+Deno.test("if the state is saved 50 times in quick succession, every save succeeds and the file contains the last state", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     const saves = Array.from({ length: 50 }, (_, epoch) => store.save({ ...STATE, epoch }));

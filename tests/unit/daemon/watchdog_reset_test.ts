@@ -3,7 +3,7 @@ import { detectWatchdogResetOncePerBoot } from "../../../src/daemon/fence/watchd
 import { asNodeName, type Event } from "../../../src/model/mod.ts";
 import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 
-Deno.test("if the watchdog rebooted the host, hb reports the reset once per boot, as the first step of the incident's timeline", async () => {
+Deno.test("after a watchdog reset, hb reports the reset only once, and the incident's timeline begins with it", async () => {
   const runtime = await Deno.makeTempDir();
   const sysfs = `${runtime}/sysfs`;
   const bootWith = (status: number): Event | null => {

@@ -50,7 +50,7 @@ Deno.test("the work queue yields to the event loop after 10 ms, even if a promis
 });
 
 for (const stalls of ["a task", "the engine's step"]) {
-  Deno.test(`if the process stalls in ${stalls}, a queued resource start can still be cancelled before it runs`, async () => {
+  Deno.test(`after the daemon stalls in ${stalls}, it can still cancel a queued resource start`, async () => {
     const fixture = new Fixture();
     const lease = new AbortController();
     fixture.queue.beforeSlice = () => {

@@ -35,7 +35,7 @@ Deno.test("if resource A is colocated with resource B, A depends on B but B does
   assertEquals(disabledDependency("web"), null);
 });
 
-Deno.test("a dependency on a group member includes the earlier members, but not the later ones", () => {
+Deno.test("a resource that depends on a group member also depends on the group's earlier members, but not on its later members", () => {
   assertEquals(disabledDependency("app", "vip"), "vip");
   assertEquals(disabledDependency("app", "web"), "web");
   assertEquals(disabledDependency("app", "php"), null);

@@ -91,7 +91,7 @@ Deno.test("dropInvalidOrExcessSettings drops invalid settings, and the oldest on
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);
 });
 
-Deno.test("if a runtime setting has an out-of-range timestamp, overwriting the setting caps the new timestamp at MAX_LOGICAL_TIMESTAMP", () => {
+Deno.test("a runtime setting's new timestamp never exceeds MAX_LOGICAL_TIMESTAMP, even if the previous timestamp did", () => {
   const forged = { "standby/n1": of("on", Number.MAX_SAFE_INTEGER) };
   const { stamp } = withRuntimeSetting(
     forged,

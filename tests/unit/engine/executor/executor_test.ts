@@ -75,7 +75,7 @@ Deno.test("a node ignores a duplicate or outdated action from the DC", () => {
   assertEquals(rig.begun, ["start a", "stop a"], "a later epoch begins its own serials");
 });
 
-Deno.test("a node reports the DC's action as finished when that action ends, not when an earlier monitor ends", () => {
+Deno.test("if a stop cancels a running monitor, the node does not report the monitor's end as the end of the stop", () => {
   const rig = ExecutorRig.idle(A).order("a", "start", 5);
   assertEquals(rig.of("a").instruction?.finished, false);
   rig.end(OK);
@@ -96,7 +96,7 @@ Deno.test("a stop cancels a running monitor and discards its result", () => {
   assertEquals([rig.of("a").failcount, ...rig.begun], [0, "monitor a", "stop a"]);
 });
 
-Deno.test("a stop cancels a running start, and the resource counts as failed until it has stopped", () => {
+Deno.test("if a stop cancels a running start, the resource counts as failed until the stop finishes", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").order("a", "stop");
   assertEquals(rig.cancelled.length, 1);
   rig.end(OK);
@@ -144,7 +144,7 @@ Deno.test("without a DC, a node removes a virtual IP immediately, before the res
   assertEquals([rig.stopLocally(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
 });
 
-Deno.test("if a stop fails while a node stops its resources without a DC, the node stops the remaining resources without retrying", () => {
+Deno.test("if a node without a DC fails to stop a resource, it skips that resource and stops the remaining resources", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.stopLocally([A.id, B.id]);
   rig.end(ERROR);
@@ -201,7 +201,7 @@ Deno.test("if a running resource's parameters change, hb stops it with the old p
   assertEquals(rig.of("a").definition, '["a",{"x":"1"}]');
 });
 
-Deno.test("a monitor that is removed while it runs is not rescheduled", () => {
+Deno.test("if a recurring monitor is removed from the configuration while it runs, hb does not schedule it again", () => {
   const deep = dummyResource("a", { monitors: [{ interval: 1000, depth: 10, role: null }] });
   const rig = ExecutorRig.busy(deep).tick(1000);
   assertEquals(rig.begun, ["monitor10 a"]);

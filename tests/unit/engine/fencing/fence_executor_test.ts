@@ -287,7 +287,7 @@ Deno.test("a failed fence device is monitored every minute, and its failure and 
   ]);
 });
 
-Deno.test("a successful fence call marks the fence device as working, but a failed call leaves the device's state unknown", () => {
+Deno.test("a fence device's state changes from unknown to working after a successful fence call, but not after a failed call", () => {
   const harness = new ExecutorHarness([ipmi]);
   harness.order(1);
   harness.end(BROKEN);

@@ -39,7 +39,7 @@ Deno.test("if a fencing level has only one device, that device's successful off 
   assertEquals(proves([device("power")], { action: "reboot" }), true);
 });
 
-Deno.test("if a fence operation has failed, is still running or powers the node on, it does not prove that the node is off", () => {
+Deno.test("a node does not count as powered off after a failed fence operation, an unfinished operation or a power-on", () => {
   assertEquals(proves([device("power")], { state: "failed" }), false);
   assertEquals(proves([device("power")], { state: "underWay" }), false);
   assertEquals(proves([device("power")], { action: "on" }), false);

@@ -45,7 +45,7 @@ Deno.test("if a ping node sends no reply within deadping after the daemon starts
   assertEquals(gate.reached, false);
 });
 
-Deno.test("a ping node is reported unreachable once, after deadping without a reply", () => {
+Deno.test("if a ping node does not reply within the deadping timeout, hb reports it as unreachable exactly once", () => {
   const gate = new Gate();
   gate.answers(1000);
   assertEquals(gate.tick(10_999), []);
@@ -60,7 +60,7 @@ Deno.test("an unreachable ping node recovers after it has replied for half of de
   assertEquals(gate.answers(25_000), ["gate true 0"]);
 });
 
-Deno.test("sporadic replies do not make an unreachable ping node recover", () => {
+Deno.test("a ping node stays marked as unreachable if it replies only sporadically", () => {
   const gate = new Gate();
   gate.tick(10_000);
   assertEquals(gate.answers(20_000, 25_000, 30_000, 36_000, 41_000, 60_000), []);

@@ -102,7 +102,7 @@ Deno.test("while the arbiter is down, two connected nodes keep quorum but a sing
   assert(rig.until(() => rig.runsOn(N1).length > 0, 2 * TTL) !== null);
 });
 
-Deno.test("the standby takes over if the active node receives no heartbeats from it and cannot reach the arbiter", () => {
+Deno.test("if the active node cannot reach the arbiter and receives no heartbeats from the standby, the standby takes over", () => {
   const rig = settled();
   rig.external.arbiter.unreachableFrom.add(N1);
   rig.network.cut(N2, N1);

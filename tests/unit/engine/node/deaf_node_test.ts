@@ -98,7 +98,7 @@ Deno.test("if the active node is disconnected from the network, it stops its res
   takesOver(rig, N2, DEADTIME + 200);
 });
 
-Deno.test("if the standby first loses the ping node and much later receives no packets at all, the active node keeps its resources", () => {
+Deno.test("the active node keeps its resources if the standby stops receiving packets long after it lost contact with the ping node", () => {
   const rig = pair(PING);
   losePing(rig, N2);
   rig.run(LONG);
@@ -127,7 +127,7 @@ Deno.test("a node that receives no packets after its boot starts no resources, a
   takesOver(rig, N1);
 });
 
-Deno.test("if an isolated node reaches the ping node again but not its peer, it takes over only after the peer has stopped its resources", () => {
+Deno.test("if an isolated standby regains contact with only the ping node, it delays its takeover to avoid a split brain", () => {
   const rig = pair(PING);
   dropInput(rig, N2);
   keepsServing(rig, N1);
@@ -191,7 +191,7 @@ Deno.test("a rebooted standby does not take over while the active node still sen
   assertEquals(warnings(rig, N2), "");
 });
 
-Deno.test("restarting the active node's daemon does not extend its lease if the standby receives no heartbeats", () => {
+Deno.test("if the standby receives no heartbeats, it takes over without split brain even if the active node's daemon restarts meanwhile", () => {
   const rig = pair();
   dropInput(rig, N2);
   rig.run(DEADTIME * 0.4);

@@ -111,7 +111,7 @@ Deno.test("if a hung node feeds its watchdog once more just before the timeout, 
 
 for (const fencing of [[], ['[[fence]]\nname = "operator"\nagent = "manual"']]) {
   const variant = fencing.length === 0 ? "without fencing" : "with fencing";
-  Deno.test(`hb fence confirm succeeds even on a node that booted after the confirmed node had crashed (${variant})`, () => {
+  Deno.test(`if a node boots after a peer has crashed, it still accepts hb fence confirm for that peer (${variant})`, () => {
     const rig = Rig.settled({ nodes: 3, ...WEB, more: fencing });
     for (const name of [N1, N2]) rig.crash(name);
     rig.run(5000);

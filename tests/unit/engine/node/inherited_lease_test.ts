@@ -24,7 +24,7 @@ for (const downtime of [50, 300]) {
   });
 }
 
-Deno.test("after a clean shutdown, the next daemon inherits no lease, so wait_for_all keeps it from starting resources alone", () => {
+Deno.test("with wait_for_all, a node that restarts after a clean shutdown starts no resources while its peer is unreachable", () => {
   const config = clusterConfig({
     nodes: 2,
     groups: ["web: vip"],

@@ -116,7 +116,7 @@ Deno.test("if a node rejoins after a shutdown while its peers' disks are full, i
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("a rejoining node runs no resources until a peer has recorded on disk that the node is back", () => {
+Deno.test("a node that rejoins the cluster starts no resources until a peer has saved the rejoin to disk", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   rig.host(n2).disk.busyUntil = instantAfter(rig.now, 60_000);

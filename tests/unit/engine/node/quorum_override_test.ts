@@ -170,7 +170,7 @@ Deno.test("if a node with a quorum override regains a majority and then loses it
   assertEquals([doubles, rig.runsOn(N1), rig.activeNodesOf("nginx").length], [[], [], 1]);
 });
 
-Deno.test("if one node returns but the majority is still missing, a quorum override continues and no longer lists that node as off", () => {
+Deno.test("if a node returns but the cluster still lacks a majority, the quorum override stays active for the remaining missing nodes", () => {
   const rig = overridden({ nodes: 5 });
   rig.start(N2);
   rig.run(3000);
@@ -243,7 +243,7 @@ Deno.test("if a node with a quorum override reconnects to a majority, it gives u
   assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
 });
 
-Deno.test("with two nodes and wait_for_all, overriding quorum ends the wait for the peer without adding the peer's vote", () => {
+Deno.test("with two nodes and wait_for_all, a quorum override gives one node quorum with only its own vote", () => {
   const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
   assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
 });

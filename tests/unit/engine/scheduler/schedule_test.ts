@@ -144,7 +144,7 @@ Deno.test("a group member stops only after the later members on its node", () =>
   );
 });
 
-Deno.test("once all fencing is done, executing a whole plan leaves no actions for the next plan", () => {
+Deno.test("after a plan is executed completely, the scheduler computes no further actions", () => {
   const picks = fc.array(fc.nat(), { minLength: 60, maxLength: 60 });
   fc.assert(
     fc.property(arbitraryScheduleInput(true), picks, (first, order) => {

@@ -148,7 +148,7 @@ Deno.test("if a runtime setting has a value that only a newer hb version knows, 
   );
 });
 
-Deno.test("the log message describes which target role, managed flag, restart or maintenance setting was set or removed", () => {
+Deno.test("the log describes each change to a target role, managed flag, restart request or maintenance mode", () => {
   const described = (override: RuntimeOverride) =>
     Object.entries(withOverrides({}, override)).map(([key, { value }]) =>
       describeRuntimeSettingChange(key, value)

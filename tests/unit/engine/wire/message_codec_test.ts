@@ -224,7 +224,7 @@ Deno.test("the codec flags a peer's datagrams as possible replays until the rece
   assertEquals(problem(receiver, first), "unproven", "earlier datagrams are rejected");
 });
 
-Deno.test("the codec accepts only the most recently trusted generation of a peer, even if a previously trusted generation had a higher number", () => {
+Deno.test("the codec trusts only the peer generation that was accepted last, even if its number is lower than before", () => {
   const receiver = codecOf(B);
   const [earlier, later] = [codecOf(A, 1), codecOf(A, 2)];
   const isVerified = (sender: MessageCodec) => {

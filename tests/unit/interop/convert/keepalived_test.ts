@@ -93,7 +93,7 @@ Deno.test("host names are taken from the part that differs between the paths of 
   assertEquals(names("keepalived.conf"), ["<this host>", "<other host>"]);
 });
 
-Deno.test("a keepalived.conf is assigned to the local host only if its source address is a local address", () => {
+Deno.test("hb convert uses the local host's name for a keepalived.conf only if the file's source address belongs to this host", () => {
   const here = (address: string): ConverterHostFacts => ({
     hostname: "lb7",
     interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: [`${address}/24`] }],

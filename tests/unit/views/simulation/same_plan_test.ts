@@ -145,7 +145,7 @@ Deno.test("hb simulate matches the daemon's plan if resources have failed, run o
   );
 });
 
-Deno.test("hb simulate matches the daemon's plan if an order constraint refers to an action outside the plan", () => {
+Deno.test("hb simulate shows the daemon's plan even if an order constraint refers to an action that is not planned", () => {
   assert(assertSamePlan(randomCluster(253788772)!) > 0);
 });
 
@@ -158,7 +158,7 @@ const textOf = (...story: readonly string[]): string =>
       " ",
     );
 
-Deno.test("a resource that allows an overlapping move starts on the new node first and stops on the old node last", () => {
+Deno.test("with overlap = true, a moving resource starts on the new node before it stops on the old node", () => {
   assertEquals(
     textOf("overlap nginx", "n1 standby: vip nginx", "n2:").match(/\w+ (start|stop) on n\d/g),
     ["nginx start on n2", "vip stop on n1", "vip start on n2", "nginx stop on n1"],

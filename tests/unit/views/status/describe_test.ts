@@ -498,7 +498,7 @@ const TABLE: EventDescriptionCases = {
 };
 
 for (const [kind, cases] of Object.entries(TABLE)) {
-  Deno.test(`the event "${kind}" is logged as one line, with the level and text that the test's table lists`, () => {
+  Deno.test(`the event "${kind}" has a fixed log level and a one-line log message`, () => {
     for (const [fields, level, text] of cases) {
       assertEquals(describeEvent({ kind, ...fields } as Event), { level, text });
       assertMatch(text, /^[^\n]+[^.\n]$/);
