@@ -64,7 +64,7 @@ scenario(
 );
 
 scenario(
-  "a virtual IP is added only once the interface has a carrier and the host's own address, and it stays a secondary address",
+  "hb adds a virtual IP as a secondary address, after the interface has a carrier and the host's own address",
   {
     nodes: 1,
     cluster: { groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS }] },

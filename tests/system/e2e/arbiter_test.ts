@@ -267,7 +267,7 @@ arbitrated(
 );
 
 arbitrated(
-  "a daemon that was paused for longer than ttl stops its resources as soon as it resumes",
+  "if the standby takes over while the active node's daemon is paused, that daemon stops its resources as soon as it resumes",
   async (stage) => {
     const { n1, n2, holding } = stage;
     n1.signal("SIGSTOP");

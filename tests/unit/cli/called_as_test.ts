@@ -27,7 +27,7 @@ Deno.test("hb acts as crm_mon or cl_status if it is invoked by that name", async
   assertMatch((await called("crm_resource", "--version")).printed.join(), /^Pacemaker 2/);
 });
 
-Deno.test("hb runs its own commands if it is invoked by a name that is not a tool", async () => {
+Deno.test("if hb is invoked by a name that matches no emulated tool, it runs its own commands", async () => {
   for (const name of ["hb", "deno", "hb-0.2", "constructor", ""]) {
     assertMatch((await called(name, "version")).printed.join(), /^hb \d/, name);
   }

@@ -57,7 +57,7 @@ Deno.test("if hb check finds an error about this host, it prints the error befor
   assertMatch(text, /^.*: error: .*\n(.*: warning: .*\n)+\/c\.toml: 1 error, \d warnings?$/);
 });
 
-Deno.test("hb check --verbose shows the split-brain guarantee for a fault, with its reason and remedies", async () => {
+Deno.test("hb check --verbose shows which fault can cause a split brain, why, and how to prevent it", async () => {
   const { text } = await check(toml(["n1", "n2"]), "--verbose");
   assertStringIncludes(
     text,

@@ -74,7 +74,7 @@ Deno.test("a changed health check is applied if it passes on the active node", a
   assertEquals([rig.triedOn, rig.urls], [[n1], [url(8080), url(8080)]]);
 });
 
-Deno.test("a changed health check is refused, with its result, if it fails or cannot run", async () => {
+Deno.test("if a changed health check fails or cannot run, hb refuses the configuration change and prints the reason", async () => {
   const rig = cluster();
   for (const flag of ["", " --dry-run", " --check"]) {
     assertMatch(
@@ -130,14 +130,14 @@ Deno.test("hb accepts a changed health check with a warning if testing it is inc
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*is unmanaged/s);
 });
 
-Deno.test("a changed health check of a stopped resource is applied untested, with a warning", async () => {
+Deno.test("if a resource is stopped, hb accepts a change to its health check and warns that the check was not tested", async () => {
   const rig = cluster();
   await hb(rig, n2, "stop web");
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*app was not tried: .* is not running/s);
   assertEquals(rig.triedOn, []);
 });
 
-Deno.test("hb tests a changed health check before applying it only if the change could make it fail, such as a shorter timeout", async () => {
+Deno.test("hb tests a health check before applying a shorter timeout, but not before changes that cannot make the check fail", async () => {
   const rig = cluster();
   await hb(rig, n2, setPort(8080));
   for (const setting of ["fall 3", "interval 2s", "timeout 1500ms", "timeout --unset"]) {

@@ -75,7 +75,7 @@ Deno.test("missing, unknown and deprecated agent parameters cause warnings", () 
 const monitor = (depth: number, interval: string, more = "") =>
   `[[resource.operation]]\nname = "monitor"\ndepth = ${depth}\ninterval = "${interval}"\n${more}`;
 
-Deno.test("timeouts and intervals below the agent's recommendation cause a warning, for each monitor depth", () => {
+Deno.test("the configuration check warns if a timeout or interval is shorter than the agent recommends for that action and monitor depth", () => {
   const begin =
     "warning: Timeouts or intervals below the agent's recommendation (in parentheses) for disk: ";
   assertEquals(disk(`${GOOD}\nmonitor = "5s"`), [`${begin}interval of monitor 5s (20s)`]);

@@ -85,7 +85,7 @@ Deno.test("a check whose command hangs times out and sets its attribute to 0", a
   });
 });
 
-Deno.test("a check fails to start if its command is missing or a number is invalid", async () => {
+Deno.test("the check agent fails to start if its command parameter is empty or a numeric parameter is invalid", async () => {
   await withCheck(async ({ act }) => {
     assertEquals(await act("start", { command: "" }), "failed command is missing");
     const reason = "fall, rise and timeout must be positive integers, not many";
@@ -139,7 +139,7 @@ Deno.test("after an upgrade, the check agent resumes counting failures from the 
   });
 });
 
-Deno.test("with init_fail, the check agent passes only after `rise` successes; with an unknown user, it fails to start", async () => {
+Deno.test("with init_fail, the check agent reports failure until its command has succeeded `rise` times", async () => {
   await withCheck(async ({ act, told }) => {
     const params = { command: "true", init_fail: "true", rise: "2" };
     await act("start", params);

@@ -12,7 +12,7 @@ async function record(
   return (await history.list()).entries.map(({ revision }) => revision.number);
 }
 
-Deno.test("revisions survive a restart and only their owner can read them", async () => {
+Deno.test("the configuration history survives a restart, and its files are readable only by their owner", async () => {
   using rig = new HistoryRig();
   const text = '\uFEFF# "é"\r\n';
   await record(rig.open(), [1, 2], text);

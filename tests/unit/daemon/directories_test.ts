@@ -8,7 +8,7 @@ const modeOf = async (path: string) => (await Deno.stat(path)).mode! & 0o7777;
 
 testInOwnProcess(
   import.meta,
-  "all users can access the agents' tools and directory even with umask 077",
+  "even with umask 077, hb makes its runtime directories and the tools for resource agents accessible to all users",
   async () => {
     const directory = await Deno.makeTempDir();
     Deno.umask(0o077);

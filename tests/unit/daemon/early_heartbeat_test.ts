@@ -118,13 +118,13 @@ for (const [what, change] of Object.entries(CHANGES)) {
     }));
 }
 
-Deno.test("if its node name, version or configuration path has changed, a restarted daemon sends no heartbeat before it parses cluster.toml", async () => {
+Deno.test("after a change of node name, version or configuration path, a restarted daemon does not send an early heartbeat before parsing cluster.toml", async () => {
   for (const given of [{ node: "n2" }, { version: "2" }, { config: "/dev/null" }]) {
     await afterKill(({ speaks }) => assertEquals(speaks(given), false));
   }
 });
 
-Deno.test("if another daemon has locked the state directory, a restarted daemon sends no heartbeat before it parses cluster.toml", () =>
+Deno.test("if another daemon has locked the state directory, a restarted daemon does not send an early heartbeat before parsing cluster.toml", () =>
   afterKill(({ room, speaks }) => {
     const other = lockStateDirectory(`${room}/state`);
     assert(other.ok);

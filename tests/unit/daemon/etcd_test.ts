@@ -312,25 +312,28 @@ etcdTest(
     }, { config: LONG_TIMEOUTS }),
 );
 
-etcdTest("a full etcd is reported as not writable until its alarm is cleared", async () => {
-  await using etcd = await EtcdMembers.start(1, null, ["--quota-backend-bytes=120000"]);
-  const lines: string[] = [];
-  const checker = new ArbiterWriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
-  try {
-    checker.configure(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
-    await eventually(() => checker.result?.problem === null, "the first check");
-    await administer(etcd, `put /large ${"x".repeat(125_000)}`);
-    await eventually(() => lines.length === 1, "the warning");
-    assertMatch(lines.join(), /^warning: Arbiter not writable: .*database space exceeded/);
-    await administer(etcd, "alarm disarm");
-    await eventually(() => checker.result?.problem === null, "the recovery");
-    await etcd.kill(0);
-    await eventually(() => checker.result === null, "an unknown result");
-    assertEquals(lines.slice(1), ["info: Arbiter writable again"]);
-  } finally {
-    await checker.close();
-  }
-});
+etcdTest(
+  "if etcd exceeds its storage quota, hb reports the arbiter as not writable until the etcd alarm is cleared",
+  async () => {
+    await using etcd = await EtcdMembers.start(1, null, ["--quota-backend-bytes=120000"]);
+    const lines: string[] = [];
+    const checker = new ArbiterWriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
+    try {
+      checker.configure(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
+      await eventually(() => checker.result?.problem === null, "the first check");
+      await administer(etcd, `put /large ${"x".repeat(125_000)}`);
+      await eventually(() => lines.length === 1, "the warning");
+      assertMatch(lines.join(), /^warning: Arbiter not writable: .*database space exceeded/);
+      await administer(etcd, "alarm disarm");
+      await eventually(() => checker.result?.problem === null, "the recovery");
+      await etcd.kill(0);
+      await eventually(() => checker.result === null, "an unknown result");
+      assertEquals(lines.slice(1), ["info: Arbiter writable again"]);
+    } finally {
+      await checker.close();
+    }
+  },
+);
 
 etcdTest(
   "the arbiter's permission check passes only if the etcd user can write both etcd keys: the vote and its /turn key",

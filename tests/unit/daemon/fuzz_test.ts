@@ -95,7 +95,7 @@ Deno.test("if a randomly corrupted state file is accepted, its counters are with
   assert(good > 0);
 });
 
-Deno.test("a mutated lease file is read as null or as a valid lease that survives a round trip", () => {
+Deno.test("a randomly corrupted lease file is either ignored or read as a valid lease", () => {
   const directory = Deno.makeTempDirSync();
   const moment = fc.oneof(fc.constantFrom("never"), fc.nat());
   const left = fc.record({

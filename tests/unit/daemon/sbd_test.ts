@@ -69,7 +69,7 @@ for (const [expected, files, device = DEVICE] of CASES) {
     }));
 }
 
-Deno.test("SbdMonitor reports no problem if sbd's disk watcher exits, but reports a problem if sbd closes the watchdog device", () =>
+Deno.test("SbdMonitor reports a problem if sbd closes the watchdog device, but not if sbd's disk watcher exits", () =>
   onHost({}, async (root) => {
     let next = Promise.withResolvers<string | null>();
     const monitor = new SbdMonitor(N1, ([report]) => next.resolve(report!.problem), root);

@@ -244,7 +244,7 @@ for (
     }));
 }
 
-Deno.test("a corrupt generation file is reported, and the generation comes from the clock", () =>
+Deno.test("if the generation file is corrupt, the daemon reports the problem and derives its generation from the clock", () =>
   inDirectory(async (directory) => {
     await Deno.mkdir(directory);
     await Deno.writeTextFile(`${directory}/generation`, "x");
@@ -285,7 +285,7 @@ async function fullDisk(directory: string): Promise<(() => Promise<void>) | null
   return async () => void await run("umount", "-l", directory);
 }
 
-Deno.test("a full disk is reported without preventing the start, and saves succeed once there is space", () =>
+Deno.test("if the disk is full, the daemon still starts, reports the problem, and saves its state once space is free", () =>
   inDirectory(async (directory) => {
     const unmount = await fullDisk(directory);
     if (unmount === null) {

@@ -35,7 +35,7 @@ Deno.test("if an agent calls a Pacemaker tool as root, the daemon records no use
   assertEquals(await attributedCallers(alice, "db"), [alice]);
 });
 
-Deno.test("the daemon's endpoint for Pacemaker tools returns 404 for calls that it cannot serve itself, such as a full cibadmin -Q", async () => {
+Deno.test("the daemon returns 404 for a Pacemaker tool call that it cannot serve itself, such as a full cibadmin -Q", async () => {
   const handler = withPacemakerToolEndpoint(
     () => Response.error(),
     () => statusDocumentOf(TOOL_SNAPSHOT),

@@ -50,7 +50,7 @@ Deno.test("a node keeps the arbiter's vote for as long as it needs the vote, eve
   assertEquals([gaps, contest.holders()], [0, ["n1"]]);
 });
 
-Deno.test("a node acquires a released arbiter vote immediately, and the previous owner sees the new owner", () => {
+Deno.test("if one node releases the arbiter's vote, another node can acquire the vote immediately", () => {
   const contest = wonByFirst();
   const [n1, n2] = contest.nodes;
   contest.want(n1!, false);

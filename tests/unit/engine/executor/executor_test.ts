@@ -40,7 +40,7 @@ Deno.test("a started resource is monitored at its interval until it is stopped",
   assertEquals([rig.state("a"), rig.of("a").busy], ["stopped", null]);
 });
 
-Deno.test("a monitor is repeated once if the service's process exits while the monitor runs", () => {
+Deno.test("if a service's process exits during a monitor action, hb immediately runs the monitor action once more", () => {
   const rig = ExecutorRig.busy(A).tick(10_000);
   // The monitor that is running now may have checked the service before the process exited. Its
   // result is therefore not enough.
@@ -175,7 +175,7 @@ Deno.test("once a resource that was removed from the configuration has stopped, 
   assertEquals([Object.keys(resources), gone], [["b"], [asResourceId("a")]]);
 });
 
-Deno.test("a resource that is removed before its probe ends is still probed and can be stopped", () => {
+Deno.test("if a resource is removed from the configuration before its probe finishes, hb still probes and stops it", () => {
   const many = Array.from({ length: 9 }, (_, index) => dummyResource(`r${index}`));
   const rig = new ExecutorRig(many).tick();
   rig.configure();
@@ -210,7 +210,7 @@ Deno.test("if a recurring monitor is removed from the configuration while it run
   assertEquals(rig.executor.deadline(), 11_000);
 });
 
-Deno.test("without a DC, a node still demotes a resource that was deleted from the configuration while it was being promoted", () => {
+Deno.test("if a resource is removed from the configuration during its promotion, the node can still demote it without a DC", () => {
   const rig = ExecutorRig.idle(A).order("a", "promote").configure().end(OK).clear();
   assertEquals([rig.stopLocally(), rig.begun], [false, ["demote a"]]);
 });

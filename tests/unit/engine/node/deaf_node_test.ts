@@ -237,7 +237,7 @@ Deno.test("replayed heartbeats from the peer's earlier generation do not delay a
 
 for (const isConfirmed of [false, true]) {
   const end = isConfirmed ? "an operator confirms" : "the recording repeats";
-  Deno.test(`replayed heartbeats delay a rebooted node's takeover only until ${end}`, () => {
+  Deno.test(`replayed heartbeats of a crashed peer keep a rebooted node from taking over only until ${end}`, () => {
     const rig = pair();
     const replay = record(rig);
     rig.crash(N1);

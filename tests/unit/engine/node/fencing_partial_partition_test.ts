@@ -80,7 +80,7 @@ Deno.test("hb fence confirm is refused if any member still receives heartbeats f
   assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
-Deno.test("if hb fence confirm names a live node that the DC cannot reach but other members can, no split brain occurs", () => {
+Deno.test("if an administrator wrongly runs hb fence confirm for a node that some members still reach, no split brain occurs", () => {
   const rig = partlyPartitioned(false);
   // The DC receives the fence confirmation while it is cut off from n3 and n5, the only nodes that
   // still reach n2.

@@ -100,7 +100,7 @@ function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): voi
   assertEquals([doubles, rig.fenced.includes(n1), rig.active.length], [[], true, 1]);
 }
 
-Deno.test("a node that rejoined after a clean shutdown is fenced if it hangs, even if one peer still records it as shut down", () => {
+Deno.test("if a node rejoins and then hangs, hb fences it even if one peer still records its earlier clean shutdown", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1, n2);
   rejoin(rig);

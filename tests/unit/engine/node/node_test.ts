@@ -235,7 +235,7 @@ Deno.test("a reload stops removed resources, starts added ones and leaves the ot
   assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [["vip", "nginx"], ["mail"]]);
 });
 
-Deno.test("if only one node loads an added resource, its peer logs the mismatch; the resource starts after both nodes load it", () => {
+Deno.test("if only one of two nodes loads a configuration with a new resource, the resource does not start until both have loaded it", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.sendInput(N2, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
   rig.run(1000);
@@ -301,7 +301,7 @@ Deno.test("a crash of the DC in a three-node cluster does not stop resources on 
   }
 });
 
-Deno.test("in an idle cluster, a node resends its report only if it has lost its peers", () => {
+Deno.test("in an idle cluster, a node resends its report only while its peers are unreachable", () => {
   const rig = Rig.settled({ nodes: 3, alone: ["vip"], defaults: ['monitor = "1s"'] });
   const reportsIn = (length: number) => {
     rig.steps.length = 0;

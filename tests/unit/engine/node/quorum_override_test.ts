@@ -219,7 +219,7 @@ Deno.test("if a node is partitioned from the node that has the quorum override, 
   }
 });
 
-Deno.test("a node that cannot reach the DC keeps its resources while it reaches the node on which quorum was forced", () => {
+Deno.test("a node keeps its resources without reaching the DC, as long as it reaches the node that has the quorum override", () => {
   const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
   assertEquals(override(rig, absent(rig), N3), null);
   rig.run(3000);

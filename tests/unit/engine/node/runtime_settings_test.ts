@@ -243,7 +243,7 @@ Deno.test("a resource that a shutdown leaves running in maintenance mode is stil
   assertEquals(vip.on.find(({ node }) => node === activeNode)?.state, "started");
 });
 
-Deno.test("every node logs each command once with its user, and does not repeat it after a restart", () => {
+Deno.test("every node logs each command and its user exactly once, even across a daemon restart", () => {
   const rig = settled();
   rig.sendRequest(N1, stop("web"), "alice (uid 1001)");
   rig.sendRequest(N1, stop("web"), "bob (uid 1002)");
@@ -278,7 +278,7 @@ Deno.test("every node logs each command once with its user, and does not repeat 
   assertEquals(logged(N1).map(({ user }) => user), ["carol (uid 1003)"]);
 });
 
-Deno.test("a transient attribute is logged with its user, but only if its value changes", () => {
+Deno.test("hb logs who changed a transient node attribute, and logs nothing if the same value is set again", () => {
   const rig = settled();
   const setAttribute = (value: string | null) =>
     rig.sendRequest(

@@ -42,7 +42,7 @@ class BatchingRig extends Rig {
   }
 }
 
-Deno.test("after a carrier loss, more than MAX_ATTRIBUTES virtual IPs fail over with at most 6 plans and 8 state file writes", () => {
+Deno.test("if a carrier loss moves many virtual IPs, the failover needs at most 6 plans and 8 state file writes", () => {
   const alone = Array.from({ length: MAX_TRANSIENT_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
   const resource = Object.fromEntries(alone.map((id, at) => [id, [
     'agent = "hb:vip"',

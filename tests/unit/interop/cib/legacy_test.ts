@@ -48,7 +48,7 @@ Deno.test("legacy properties are ignored in a CIB with a current schema", () => 
   assertEquals(resources[0]?.defaults, {});
 });
 
-Deno.test("names of Object.prototype members, such as toString, are not treated as settings", () => {
+Deno.test("the CIB reader ignores settings that are named after Object.prototype members, such as toString", () => {
   const words = "toString=default __proto__=default constructor=default";
   const cib = {
     properties: words,
