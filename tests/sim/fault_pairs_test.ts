@@ -10,7 +10,7 @@ import { runFaultPair } from "./run/fault_pair.ts";
 const SAMPLED = 35;
 
 for (const column of GUARANTEE_COLUMNS) {
-  Deno.test(`simulator: hb's failover guarantees hold if a second event follows a permanent network fault (${column})`, () => {
+  Deno.test(`simulator: hb's failover guarantees hold if a permanent network fault is followed by one more event (${column})`, () => {
     const cases = samplePairCases(column, SAMPLED);
     const runs = cases.map((one) => ({ ...runFaultPair(one), what: describePairCase(one) }));
     const wrong = runs.filter(({ violation }) => violation !== null);

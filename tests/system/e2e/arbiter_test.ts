@@ -126,7 +126,7 @@ async function took(stage: Stage, by: string, from: number, bound: number): Prom
 }
 
 arbitrated(
-  "if the active node crashes, the survivor acquires the arbiter's vote immediately, because a healthy cluster leaves the vote free",
+  "if the active node of a healthy cluster crashes, the standby acquires the arbiter's vote without waiting for an etcd lease",
   async (stage) => {
     await until(
       "etcd is reported as writable",

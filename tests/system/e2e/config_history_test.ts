@@ -9,7 +9,7 @@ async function hb(node: LabNode, ...args: readonly string[]): Promise<string> {
 }
 
 scenario(
-  "hb config rollback undoes an edit made on another node, and hb report does not include the edit's text",
+  "hb config rollback undoes a configuration edit that was made on another node",
   { cluster: { nodes: ["n1", "n2"], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
     const nodes = [lab.node(1), lab.node(2)] as const;

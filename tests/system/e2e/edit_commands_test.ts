@@ -15,7 +15,7 @@ import {
 import { monitorAddresses } from "../../support/lab/holding.ts";
 
 scenario(
-  "hb resource commands add a service to an empty cluster, remove it and add its virtual IP again",
+  "hb resource commands can add a service with a virtual IP to an empty cluster and remove it again",
   { cluster: { groups: [], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];

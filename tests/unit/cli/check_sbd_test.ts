@@ -4,7 +4,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
 import { fakeIo } from "./fake_io.ts";
 
-Deno.test("hb check warns if sbd is stopped, hb also uses the watchdog, or fence_sbd has method=onoff", async () => {
+Deno.test("hb check warns about three SBD problems: sbd is not running, hb also uses the watchdog, and fence_sbd has method=onoff", async () => {
   const text = `${example.replace("{ devices", '{ method = "onoff", devices')}[watchdog]\n`;
   const io = fakeIo({ files: { "/c.toml": text } });
   await main(["check", "/c.toml", "--node", "node1"], io);

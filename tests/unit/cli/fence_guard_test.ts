@@ -36,7 +36,7 @@ Deno.test("hb refuses a configuration change that would give two nodes the same 
   }
 });
 
-Deno.test("two nodes may share a fence plug with allow_shared_plug, and an existing shared plug does not block unrelated changes", async () => {
+Deno.test("a shared fence plug does not block a configuration change if allow_shared_plug is set or the plug was already shared", async () => {
   assertNotEquals((await hb(EMPTY, `${ADD} --set allow_shared_plug=true --timeout=1ms`)).sent, []);
   assertNotEquals((await hb(withPlugs(7), "set defaults.stickiness 5 --timeout=1ms")).sent, []);
 });

@@ -62,7 +62,7 @@ Deno.test("in Heartbeat 3 mode, hb's guarantees rule out split brain after a cra
   }
 });
 
-Deno.test("a running cluster can disable Heartbeat 3 mode, but enabling it requires a restart", () => {
+Deno.test("Heartbeat 3 mode can be disabled while hb runs, but enabling it requires a daemon restart", () => {
   const [plain, member] = [read(BASE), read(`${BASE}\n${COMPAT}`)];
   assertEquals(reasonToRefuseLiveConfigChange(member, plain), null);
   assertMatch(reasonToRefuseLiveConfigChange(plain, member) ?? "", /systemctl restart hb/);

@@ -25,7 +25,7 @@ Deno.test("the configuration history survives a restart, and its files are reada
   assertEquals([modes, rig.warnings], [[0o700, 0o600], []]);
 });
 
-Deno.test("if a revision number is saved twice, the configuration history keeps both entries only if the configuration text differs", async () => {
+Deno.test("the configuration history keeps two entries with the same revision number only if their configuration text differs", async () => {
   using rig = new HistoryRig();
   const history = rig.open();
   history.record(revisionOf(1), "a");

@@ -76,7 +76,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   }
 }
 
-Deno.test("if a daemon is killed, the restarted daemon may send exactly one heartbeat before it parses cluster.toml", () =>
+Deno.test("after a daemon is killed, the next daemon may send one early heartbeat before parsing cluster.toml", () =>
   afterKill(({ room, speaks }) => {
     const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
     const paths = daemonPathsOf({

@@ -78,7 +78,7 @@ for (const [fault, text, mode, expected] of BROKEN) {
     }));
 }
 
-Deno.test("if an agent runs and exits with 127, 126 or 2, or is killed, hb does not treat it as not executable", () =>
+Deno.test("hb does not mistake exit status 127, 126 or 2, or death by a signal, for an agent that cannot be executed", () =>
   inFolder(async (dir) => {
     const host = { ...HOST, initDir: dir };
     for (const end of ["exit 127", "exit 126", "exit 2", "kill -USR2 $$"]) {

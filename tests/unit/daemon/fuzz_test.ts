@@ -75,7 +75,7 @@ async function filesIn(directory: string): Promise<readonly (readonly [string, s
   return found;
 }
 
-Deno.test("if a randomly corrupted state file is accepted, its counters are within bounds, and saving and rereading it changes nothing", () => {
+Deno.test("if a randomly corrupted state file is accepted, the resulting state is within bounds and can be saved and reread", () => {
   let good = 0;
   fc.assert(
     fc.property(texts, (text) => {

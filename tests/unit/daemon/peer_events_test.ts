@@ -44,7 +44,7 @@ Deno.test("fetching a peer's events gives up after a few requests if the peer do
   assertEquals([await fetch(), counts.messages], [{ ok: false, problem: "it did not respond" }, 8]);
 });
 
-Deno.test("no events are requested from an offline or older peer, or over a serial link", () => {
+Deno.test("hb does not fetch the event log of a peer that is offline, runs an older hb or has only a serial link", () => {
   const config = (kind: string) =>
     ({ links: [{ name: eth0, kind }], heartbeat: null }) as unknown as ClusterConfig;
   const hb = { ...PROTOCOL_LEVELS, version: null, understood: true };

@@ -118,7 +118,7 @@ Deno.test("every start has a greater generation, even if the clock was set back"
     }
   }));
 
-Deno.test("if a daemon reserves a generation number for its successor, a later daemon that starts normally skips that number", () =>
+Deno.test("a newly started daemon does not reuse a generation number that the previous daemon reserved for a quick restart", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     assertEquals(await store.reserveNextGeneration(), WALL + 1);
@@ -131,7 +131,7 @@ Deno.test("if a daemon reserves a generation number for its successor, a later d
     await next.store.close();
   }));
 
-Deno.test("if a daemon sent a heartbeat before it loaded its saved state, it keeps the generation of that heartbeat", () =>
+Deno.test("if a daemon sends a heartbeat before loading its saved state, it keeps the same generation afterwards", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
     const generation = await first.store.reserveNextGeneration();

@@ -46,7 +46,7 @@ Deno.test("the scan for stray virtual IPs ignores loopback and tunnel interfaces
   ]);
 });
 
-Deno.test("after its first scan for strays, hb queries all systemd services and their sockets in one systemctl call", async () => {
+Deno.test("from the second scan for strays onwards, hb queries all systemd services and sockets in one systemctl call", async () => {
   const queries: (readonly string[])[] = [];
   const scanner = new ActiveOrEnabledSystemdUnitFinder((argv) => {
     const units = argv.slice(argv.indexOf("--") + 1);

@@ -98,7 +98,7 @@ for (const mode of ["handover", "local"]) {
     waitForDaemonExit(room.start(room.socket, `--cleanup=${mode}`));
 
   daemonTest(
-    `--cleanup ${mode} stops the resources of a killed daemon, and does nothing when it is run again`,
+    `hb run --cleanup=${mode} stops the resources that a killed daemon left running, and a second run does nothing`,
     async (room) => {
       await startAndKill(room);
       const { code, said } = await cleanUp(room);

@@ -44,7 +44,7 @@ Deno.test("mergeRuntimeSettings is commutative, associative and idempotent", () 
   }));
 });
 
-Deno.test("a node's new value for a runtime setting wins over every value that the node already had, in any merge order", () => {
+Deno.test("a new value of a runtime setting replaces the value that the writing node had before, regardless of merge order", () => {
   fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
     const key = "standby/n1";
     const mine = withRuntimeSetting(seen, key, "on", asNodeName("n2"), wall);

@@ -81,7 +81,7 @@ Deno.test("if a node crashes while it has the arbiter's vote, it reacquires the 
   assert(untilHeldBy(contest, "n1") <= SOON);
 });
 
-Deno.test("if etcd expires a lease early, the node that has the arbiter's vote keeps the vote without interruption", () => {
+Deno.test("if an etcd lease expires too early, the owner of the arbiter's vote keeps the vote without interruption", () => {
   const contest = wonByFirst();
   const [, n2] = contest.nodes;
   contest.want(n2!, true);

@@ -155,7 +155,7 @@ Deno.test("if a node without a DC fails to stop a resource, it skips that resour
   assertEquals([rig.executor.stuck(), rig.executor.active()], [[B.id], [B.id]]);
 });
 
-Deno.test("when a node stops all its resources without a DC, it cancels monitors and also stops resources removed from the configuration", () => {
+Deno.test("when a node without a DC stops all its resources, it also stops resources that were removed from the configuration", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.configure(A);
   rig.tick(10_000);
@@ -283,7 +283,7 @@ Deno.test("under random input, the executor never runs two operations of one res
   );
 });
 
-Deno.test("an operation carries the names of the parameters that the agent's meta-data marks as private", () => {
+Deno.test("the executor marks a parameter as secret in each operation if the agent's meta-data declares it private", () => {
   const rig = new ExecutorRig([A]).tick();
   assertEquals([...rig.running.values()].map(({ secrets }) => secrets), [["pin"]]);
 });

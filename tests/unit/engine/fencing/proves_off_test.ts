@@ -45,7 +45,7 @@ Deno.test("a node does not count as powered off after a failed fence operation, 
   assertEquals(proves([device("power")], { action: "on" }), false);
 });
 
-Deno.test("if a fencing level has two devices for a node, the success of one device does not prove that the node is off", () => {
+Deno.test("if a fencing level has two devices for a node, the node does not count as off after only one device succeeds", () => {
   assertEquals(proves([device("power"), device("second")]), false);
   assertEquals(proves([device("power"), device("other", { targets: { [N2]: "n2" } })]), true);
 });

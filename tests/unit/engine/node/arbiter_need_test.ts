@@ -110,7 +110,7 @@ Deno.test("if the active node cannot reach the arbiter and receives no heartbeat
   assertEquals([rig.runsOn(N1), voters(rig)], [[], [N2]]);
 });
 
-Deno.test("if two of four nodes survive, the one that reaches the arbiter becomes the DC", () => {
+Deno.test("if two of four nodes crash and only one survivor reaches the arbiter, that survivor becomes the DC", () => {
   const rig = Rig.settled({ nodes: 4, ...WEB, more: ARBITER });
   rig.run(2 * TTL);
   const [, , N3, N4] = rig.names as [NodeName, NodeName, NodeName, NodeName];

@@ -65,7 +65,7 @@ Deno.test("at shutdown, a node waits for a dependent resource on another node to
   assertEquals(rig.effects(n1, "report").filter(({ event }) => event.kind === "releasing"), []);
 });
 
-Deno.test("when the last node shuts down, it stops a resource even if order constraints keep the DC from stopping that resource", () => {
+Deno.test("the last node stops all its resources at shutdown, even if order constraints prevent the DC from stopping them", () => {
   const rig = Rig.settled({
     nodes: 2,
     alone: ["db", "front"],

@@ -129,7 +129,7 @@ Deno.test("a node that rejoins the cluster starts no resources until a peer has 
   assertEquals(rig.active, [n1]);
 });
 
-Deno.test("if the cluster loses quorum by fencing a node, hb does not warn that the node survived the fencing", () => {
+Deno.test("if fencing a node makes the cluster lose quorum, hb does not falsely warn that the fenced node is still running", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n3);
   rig.sendRequest(n1, { kind: "fence", node: n2, action: "off" });

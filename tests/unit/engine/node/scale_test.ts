@@ -107,7 +107,7 @@ Deno.test("a discarded datagram does not make the engine iterate over its resour
   assertEquals(visits, 0);
 });
 
-Deno.test("before the first probe, an incremental report omits the resources that have not changed since the previous report", () => {
+Deno.test("an incremental report omits an unchanged resource even if that resource has not been probed yet", () => {
   const { executor } = new ExecutorRig([dummyResource("a")]);
   assertEquals(Object.keys(executor.changesSince(0, asInstant(0)).resources), ["a"]);
   assertEquals(executor.changesSince(executor.version, asInstant(0)).resources, {});

@@ -63,7 +63,7 @@ Deno.test("if the standby has a stray service or virtual IP, all nodes warn unti
   }
 });
 
-Deno.test("on the active node, a running service or virtual IP is not a stray, but a systemd unit enabled at boot is", () => {
+Deno.test("on the active node, hb reports only a systemd unit that is enabled at boot as a stray, not the running resources", () => {
   const rig = pair();
   scan(rig, n1, [ADDRESS, UNIT, ENABLED, SOCKET]);
   assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);

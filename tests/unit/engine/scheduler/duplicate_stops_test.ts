@@ -35,7 +35,7 @@ function firstActions(duplicates: string): readonly string[] {
     .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
 }
 
-Deno.test("after a split brain, a resource does not stop until the extra copy of a resource that depends on it has stopped", () => {
+Deno.test("after a split brain, hb stops the duplicate of a dependent resource before it stops the resource that the duplicate needs", () => {
   const input = parseScheduleScenario([
     "resource disk",
     "resource db",

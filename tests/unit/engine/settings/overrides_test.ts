@@ -77,7 +77,7 @@ Deno.test("a cleanup of all resources on all nodes is stored as a single runtime
   assertEquals(pendingCleanupsForNode(asked, N2, {}).map(({ resource }) => resource), [null]);
 });
 
-Deno.test("describeRuntimeSettingChange returns a log message for standby, move, cleanup and unknown runtime settings, but none for a finished move", () => {
+Deno.test("the log describes standby, move, cleanup and unknown runtime settings, but not the removal of a move request", () => {
   const described = (settings: ReturnType<typeof setPendingMove>) =>
     Object.entries(settings).map(([key, { value }]) => describeRuntimeSettingChange(key, value));
   assertEquals(described(setNodeStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);

@@ -186,7 +186,7 @@ const SIGN = {
   ReceivedDatagram
 >;
 
-Deno.test("a duplicate datagram on a second link is accepted once, but its message is not delivered again", () => {
+Deno.test("if the same datagram arrives on two links, the codec accepts both copies but delivers the message only once", () => {
   const receiver = receiverTrustingA();
   const datagram = one(codecOf());
   assertEquals(receiver.read(datagram, ETH0), {

@@ -14,7 +14,7 @@ const kinds = MESSAGE_SCHEMA.options.map((schema) => ({
 }));
 
 for (const { kind, schema } of kinds) {
-  Deno.test(`the schema of the ${kind} message has no incompatible change without a new protocol level`, () =>
+  Deno.test(`an incompatible change to the schema of the ${kind} message requires a new protocol level`, () =>
     assertSchema(
       `message_${kind}`,
       `the message "${kind}"`,

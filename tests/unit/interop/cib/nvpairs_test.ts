@@ -29,7 +29,7 @@ Deno.test("#default removes a value, and id-ref copies the value of another nvpa
   assertEquals(paramOf(set(pair("one")) + set('<nvpair id-ref="n-one"/>', 'score="1"')), "one");
 });
 
-Deno.test("a group member inherits the group's meta attributes and the defaults for its own agent", () => {
+Deno.test("a group member inherits its group's meta attributes, and the rsc_defaults whose rule matches the member's agent", () => {
   const [group] = readSmallCib({
     resources: `<group id="g"><meta_attributes id="gm"><nvpair id="gp" name="priority" value="5"/>
       </meta_attributes>${dummyPrimitiveXml("a")}</group>`,

@@ -113,7 +113,7 @@ Deno.test("hb simulate matches the daemon's plan for random clones and constrain
   forDrawnClusters(300, assertSamePlan);
 });
 
-Deno.test("if no node has reported any resource state, hb simulate shows the daemon's plan for stopped resources", () => {
+Deno.test("hb simulate treats a resource as stopped if no node has reported its state", () => {
   forDrawnClusters(100, (input) => {
     const resources = Object.fromEntries(
       configuredInstancesOf(input.config).map(({ resource }) => [resource.id, STOPPED]),

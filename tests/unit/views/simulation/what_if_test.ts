@@ -105,7 +105,7 @@ Deno.test("hb explain shows where a resource runs, why another node was not chos
   );
 });
 
-Deno.test("hb explain gives a failed stop, not scores, as the reason why a blocked resource does not move", async () => {
+Deno.test("if a failed stop blocks a resource, hb explain says that blocked resources do not move, and mentions no scores", async () => {
   const failed = operation("web_last_0", "stop", 0, 1).replaceAll("1:1:1:u", "1:1:0:u");
   const io = fakeIo({
     files: { "/cib.xml": CIB.replace(operation("web_last_0", "start", 0, 0), failed) },
