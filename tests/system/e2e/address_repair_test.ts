@@ -117,27 +117,33 @@ scenario(
   },
 );
 
-scenario("virtual IPs are restored on lo and on an interface that has no host address", {
-  nodes: 1,
-  networks: 2,
-  cluster: { groups: [{ name: "a", address: "10.77.1.200" }, { name: "b", address: "10.9.9.9" }] },
-}, async (lab) => {
-  const n1 = lab.node(1);
-  const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
-  await lab.configure(
-    file.replace('1.200/24", interface = "eth0', '1.200/24", interface = "eth1')
-      .replace('9.9/24", interface = "eth0', '9.9/32", interface = "lo'),
-  );
-  await n1.shell("ip address flush dev eth1");
-  n1.start();
-  for (const [unit, address] of [["a", "10.77.1.200/24 dev eth1"], ["b", "10.9.9.9/32 dev lo"]]) {
-    await n1.sees(unit!, "n1", EVENTUAL_TIMEOUT_MS);
-    await n1.shell(`ip address del ${address}`);
-    await until(
-      `${address} is restored`,
-      EVENTUAL_TIMEOUT_MS,
-      async () => await n1.shell(`ip -o address show to ${address}`) !== "",
+scenario(
+  "hb restores a deleted virtual IP even on lo or on an interface that has no other address",
+  {
+    nodes: 1,
+    networks: 2,
+    cluster: {
+      groups: [{ name: "a", address: "10.77.1.200" }, { name: "b", address: "10.9.9.9" }],
+    },
+  },
+  async (lab) => {
+    const n1 = lab.node(1);
+    const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
+    await lab.configure(
+      file.replace('1.200/24", interface = "eth0', '1.200/24", interface = "eth1')
+        .replace('9.9/24", interface = "eth0', '9.9/32", interface = "lo'),
     );
-  }
-  assertEquals((await n1.status())?.events.filter(({ event }) => event.kind === "failures"), []);
-});
+    await n1.shell("ip address flush dev eth1");
+    n1.start();
+    for (const [unit, address] of [["a", "10.77.1.200/24 dev eth1"], ["b", "10.9.9.9/32 dev lo"]]) {
+      await n1.sees(unit!, "n1", EVENTUAL_TIMEOUT_MS);
+      await n1.shell(`ip address del ${address}`);
+      await until(
+        `${address} is restored`,
+        EVENTUAL_TIMEOUT_MS,
+        async () => await n1.shell(`ip -o address show to ${address}`) !== "",
+      );
+    }
+    assertEquals((await n1.status())?.events.filter(({ event }) => event.kind === "failures"), []);
+  },
+);

@@ -205,7 +205,7 @@ arbitrated(
 );
 
 arbitrated(
-  "the service keeps running if etcd fails, but stops and logs the reason if the standby node fails too",
+  "if etcd fails, the active node keeps its resources, but stops them if the standby also crashes",
   async (stage) => {
     const { n1, n2 } = stage;
     await stage.etcd.kill();

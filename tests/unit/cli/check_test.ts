@@ -52,7 +52,7 @@ Deno.test("hb check prints a short summary of split-brain protection after the w
   assertStringIncludes(fenced.text, "Split-brain protection: covers all 8 types of fault.");
 });
 
-Deno.test("if hb check finds an error about this host, it prints the error before the warnings and omits the split-brain summary", async () => {
+Deno.test("if hb check finds an error on this host, it prints the error first and omits the summary of split-brain protection", async () => {
   const { text } = await check(toml(["a", "b"]), "--node", "n1");
   assertMatch(text, /^.*: error: .*\n(.*: warning: .*\n)+\/c\.toml: 1 error, \d warnings?$/);
 });

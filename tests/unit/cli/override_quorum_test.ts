@@ -15,7 +15,7 @@ function alone(uptime: number, shape: Partial<ClusterShape> = {}): Rig {
   return rig;
 }
 
-Deno.test("if a lone node lacks quorum, hb fence confirm --override-quorum starts its resources, and hb status warns until a peer returns", async () => {
+Deno.test("hb fence confirm --override-quorum starts the resources on a lone node, and hb status warns until a peer returns", async () => {
   for (const cluster of [[], ["wait_for_all = true"]]) {
     const rig = alone(6000, { cluster, more: ['[[fence]]\nname = "admin"\nagent = "manual"'] });
     const status = await hb(rig, n1, "status");

@@ -90,7 +90,7 @@ Deno.test("the configuration check warns if a timeout or interval is shorter tha
   assertEquals(disk(`${GOOD}\n${monitor(10, "30s")}`), []);
 });
 
-Deno.test("the short monitor intervals of postgresql.toml cause no warning", () => {
+Deno.test("the monitor intervals in the postgresql.toml example cause no warning, although they are shorter than pgsql recommends", () => {
   const pgsql = parse(`<actions><action name="promote"/><action name="demote"/>
     <action name="notify"/><action name="monitor" depth="0" timeout="30s" interval="30s"/></actions>`);
   const resources = postgresqlExample.slice(postgresqlExample.indexOf("[[clone]]"));

@@ -149,7 +149,7 @@ Deno.test("with init_fail, the check agent reports failure until its command has
   });
 });
 
-Deno.test("the check agent converts a number in a file to a score; with weight 0, any nonzero number fails the check", async () => {
+Deno.test("with the `file` parameter, the check agent computes its node attribute from the number in the file and the weight", async () => {
   await withCheck(async ({ act, told, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);

@@ -107,7 +107,7 @@ etcdTest(
 );
 
 etcdTest(
-  "the arbiter's vote stays valid while its etcd lease is renewed, and etcd still names the last owner after expiry",
+  "the arbiter's vote expires only after its etcd lease is no longer renewed, and etcd then still records the last owner",
   () =>
     withStore(async (store) => {
       const held = assertHeld(await store.ask(acquire()));

@@ -112,7 +112,7 @@ priority = { n1 = 120 }`,
 
 const UP = { up: "1" };
 
-Deno.test("notify scripts receive keepalived's states and effective priority", async () => {
+Deno.test("notify scripts receive the same state names and effective priority as under keepalived", async () => {
   const fixture = new Fixture();
   fixture.start();
   await fixture.play(

@@ -88,7 +88,7 @@ Deno.test("SbdMonitor reports a problem if sbd closes the watchdog device, but n
     }
   }));
 
-Deno.test("fencing with fence_sbd still waits for the reset if the agent reports that the node is already off", () =>
+Deno.test("if fence_sbd reports that a node is already off, hb still waits for the node to reset", () =>
   onHost({ "bin/fence_sbd": "#!/bin/sh\necho Success: Already OFF\n" }, async (root) => {
     const start = performance.now();
     await runFenceOperation(

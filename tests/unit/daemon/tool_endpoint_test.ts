@@ -27,7 +27,7 @@ async function attributedCallers(
   return askers;
 }
 
-Deno.test("if an agent calls a Pacemaker tool as root, the daemon records no user for the call, but it records any other caller", async () => {
+Deno.test("the daemon records the user who calls a Pacemaker tool, unless the caller is a resource agent running as root", async () => {
   const root = { by: "root (uid 0)", uid: 0 };
   const alice = { by: "alice (uid 1001)", uid: 1001 };
   assertEquals(await attributedCallers(root, "db"), [UNKNOWN_HTTP_CALLER]);

@@ -82,7 +82,7 @@ daemonTest("a daemon that cannot start stops the managed resources in order", as
 });
 
 daemonTest(
-  "hb run --cleanup=local stops resources in maintenance mode if no peer has acknowledged that mode",
+  "hb run --cleanup=local stops resources despite maintenance mode if no peer has acknowledged the maintenance setting",
   async (room) => {
     await startAndKill(room, ["maintenance", { on: true }]);
     const file = `${room.dir}/run/kept/state.json`;
@@ -126,17 +126,20 @@ daemonTest(
   },
 );
 
-daemonTest("SIGTERM during start-up stops the resources", async (room) => {
-  await startAndKill(room);
-  // Detect that start-up has begun: create the file `next-life`, and wait until it is gone. The
-  // daemon deletes that file early, before it loads most of its code.
-  const file = `${room.dir}/run/next-life`;
-  await Deno.writeTextFile(file, "");
-  const daemon = room.start();
-  const isRemoved = () => Deno.stat(file).then(() => false, () => true);
-  await until("start-up has begun", 30_000, isRemoved, () => "", 1);
-  assert(room.hasDummyStateFile);
-  daemon.kill("SIGTERM");
-  const { code, said } = await waitForDaemonExit(daemon);
-  assertEquals([code, running(room)], [0, []], said);
-});
+daemonTest(
+  "if a daemon receives SIGTERM during start-up, it stops the resources that the previous daemon left running",
+  async (room) => {
+    await startAndKill(room);
+    // Detect that start-up has begun: create the file `next-life`, and wait until it is gone. The
+    // daemon deletes that file early, before it loads most of its code.
+    const file = `${room.dir}/run/next-life`;
+    await Deno.writeTextFile(file, "");
+    const daemon = room.start();
+    const isRemoved = () => Deno.stat(file).then(() => false, () => true);
+    await until("start-up has begun", 30_000, isRemoved, () => "", 1);
+    assert(room.hasDummyStateFile);
+    daemon.kill("SIGTERM");
+    const { code, said } = await waitForDaemonExit(daemon);
+    assertEquals([code, running(room)], [0, []], said);
+  },
+);

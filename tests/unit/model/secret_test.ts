@@ -64,7 +64,7 @@ Deno.test("key file paths and very short secrets are not redacted", () => {
   assertEquals(redacted("no /etc/k, ab", { ssh_key: "/etc/k", password: "ab" }), "no /etc/k, ab");
 });
 
-Deno.test("redact removes a secret from any surrounding text, even if the output is truncated", () => {
+Deno.test("a secret is redacted from any text, even if truncation leaves only part of the secret", () => {
   const word = fc.string({ minLength: 6, maxLength: 12, unit: fc.constantFrom(..."abcXYZ019-_") });
   fc.assert(fc.property(word, fc.string(), fc.string(), fc.nat(5), (secret, before, after, cut) => {
     const secrets = findSecretsInParams({ password: secret });

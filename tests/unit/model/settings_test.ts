@@ -65,7 +65,7 @@ const of = (value: string | null, counter = 1, by = "n1") => ({
   stamp: { counter, by: asNodeName(by) },
 });
 
-Deno.test("dropInvalidOrExcessSettings drops invalid settings, and the oldest ones beyond the size limit", () => {
+Deno.test("dropInvalidOrExcessSettings drops invalid runtime settings, and drops the oldest settings if the size limit is exceeded", () => {
   const whole = { "standby/n1": of("on"), "property/x": of(null, 7) };
   assertEquals(dropInvalidOrExcessSettings(whole), whole);
   const odd = {

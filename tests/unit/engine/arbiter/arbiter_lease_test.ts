@@ -130,7 +130,7 @@ function violationOf(seed: number, fault: PlantedArbiterBug | null): string | nu
   return contest.violations[0] ?? null;
 }
 
-Deno.test("under random faults, a quarter of ttl or more passes between two different nodes counting the arbiter's vote", () => {
+Deno.test("under random faults, a node uses the arbiter's vote no sooner than ¼ ttl after the previous owner stopped using it", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
     numRuns: 60,

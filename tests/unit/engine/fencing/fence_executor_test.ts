@@ -325,7 +325,7 @@ Deno.test("a node queues at most 64 calls per fence device, and truncates each r
   assert(attempts.every(({ because }) => because.length === 1000));
 });
 
-Deno.test("a node refuses a fence request if the device's configuration maps the target to a different node", () => {
+Deno.test("a node refuses a fence request if the fence device is configured so that it would power off the wrong node", () => {
   const harness = new ExecutorHarness([device("ipmi", { targets: { [n1]: "n1", [n2]: "n1" } })]);
   harness.order(1);
   const [attempt] = harness.fenceExecutor.report.attempts;

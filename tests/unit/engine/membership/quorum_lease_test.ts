@@ -61,7 +61,7 @@ Deno.test("in a five-node cluster, a node needs acknowledgements from two peers 
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([3, 4, 5], true)), TWO_WAY_EXPIRY);
 });
 
-Deno.test("in a two-node cluster, a node loses its lease if its peer still sends heartbeats but stops acknowledging", () => {
+Deno.test("in a two-node cluster, a node loses its lease if it receives its peer's heartbeats but no acknowledgements", () => {
   const after = leaseLostAfter(2, dropHeartbeatsTo([2]));
   assert(
     after !== null && after >= ONE_WAY_EXPIRY && after <= ONE_WAY_EXPIRY + KEEPALIVE,

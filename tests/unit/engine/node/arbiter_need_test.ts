@@ -42,7 +42,7 @@ function partition(rig: Rig): () => void {
   return () => repairs.forEach((repair) => repair());
 }
 
-Deno.test("nodes of a healthy cluster only poll the arbiter, at a low rate", () => {
+Deno.test("in a healthy cluster, nodes poll the arbiter infrequently and do not acquire its vote", () => {
   const rig = settled();
   rig.run(10 * TTL);
   assertEquals([arbiterRequests(rig, N1), arbiterRequests(rig, N2), voters(rig)], [["look"], [
@@ -73,7 +73,7 @@ Deno.test("the standby gets the arbiter's vote and takes over after deadtime if 
   assertEquals(voters(rig), [N2]);
 });
 
-Deno.test("the active node uses the arbiter's vote to keep running during a network partition, and returns the vote when the partition ends", () => {
+Deno.test("the active node keeps its resources during a network partition by acquiring the arbiter's vote, which it frees after the partition", () => {
   const rig = settled();
   const repair = partition(rig);
   assert(keepsRunning(rig, N1, 5 * TTL));

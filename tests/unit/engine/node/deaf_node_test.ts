@@ -62,7 +62,7 @@ const warnings = (rig: Rig, name: NodeName): string =>
 const SETUPS = { "a ping node": [PING], "rare pings": [RARE_PING], fencing: [PING, FENCE] };
 
 for (const [setup, more] of Object.entries(SETUPS)) {
-  Deno.test(`an isolated standby does not interrupt the service, with ${setup}`, () => {
+  Deno.test(`with ${setup}, the active node keeps its resources if the standby receives no packets`, () => {
     const rig = pair(...more);
     dropInput(rig, N2);
     keepsServing(rig, N1);

@@ -43,7 +43,7 @@ Deno.test("allow_shared_plug lets the DC use a device whose plug is shared by tw
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [["7"], ["vip", "nginx"]]);
 });
 
-Deno.test("the status names a node that has only manual fencing while the others have devices", () => {
+Deno.test("if only some nodes have a fence device, the status warns about each node that must be fenced manually", () => {
   const more = [
     '[[fence]]\nname = "a"\nagent = "fence_gce"\nnodes = ["n1"]',
     '[[fence]]\nname = "operator"\nagent = "manual"\nlevel = 9',

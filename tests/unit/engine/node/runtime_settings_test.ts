@@ -229,7 +229,7 @@ Deno.test("in maintenance mode no monitor runs, and an isolated node keeps its r
   assertEquals(rig.runsOn(N2), []);
 });
 
-Deno.test("a resource that a shutdown leaves running in maintenance mode is still reported as started", () => {
+Deno.test("if the active node shuts down in maintenance mode, its peer still shows the resources as started on that node", () => {
   const rig = settled();
   const [activeNode, other] = rig.runsOn(N1).includes("vip") ? [N1, N2] : [N2, N1];
   rig.sendRequest(N1, maintenance(true));

@@ -116,7 +116,7 @@ function follower(settings: RuntimeSettingsByKey, ahead: number, members: readon
   return new RuntimeSettingExpirer(N2, { settings }, leadership, wall);
 }
 
-Deno.test("clock skew affects when a timed standby expires only if the node that accepted the command is offline", () => {
+Deno.test("a timed standby expires on time despite clock skew, as long as the node that accepted the command is online", () => {
   const key = standbySettingKey(N3);
   const settings = setSettingTimeLimit(
     setNodeStandby({}, N3, true, N1, 1000),

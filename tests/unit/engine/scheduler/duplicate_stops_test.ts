@@ -51,7 +51,7 @@ Deno.test("after a split brain, hb stops the duplicate of a dependent resource b
   assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
 });
 
-Deno.test("after a split brain, a duplicate instance stops only after its dependent resource has stopped", () => {
+Deno.test("after a split brain, hb stops a duplicate instance only after the resource that depends on it has stopped", () => {
   for (const db of ["db", "db=busy stop"]) {
     const input = parseScheduleScenario([
       "resource disk",

@@ -76,7 +76,7 @@ Deno.test("after migrate_to, migrate_from runs before the stop on the source", (
   assertEquals(plan(moved(LEFT, RUNS)), ["stop n1"]);
 });
 
-Deno.test("no action begins while migrate_to or migrate_from is running", () => {
+Deno.test("the scheduler starts no other action while migrate_to or migrate_from is running", () => {
   const begun = (input: ScheduleInput) =>
     computePlan(input).actions.filter(({ after, waits }) => after.length === 0 && !waits);
   const migration: LiveMigrationReport = { kind: "from", node: N1 };

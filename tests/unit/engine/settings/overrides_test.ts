@@ -57,7 +57,7 @@ Deno.test("a move request stays in the runtime settings until it is cleared", ()
   assertEquals(pendingMoves(clearPendingMove(chosen, WEB, N1, 0)), []);
 });
 
-Deno.test("a cleanup request is carried out only once, and only on the node that it names", () => {
+Deno.test("a cleanup request runs only once, and only on the node that the request specifies", () => {
   const asked = setPendingCleanup({}, [VIP], N1, N2, 5);
   assertEquals(pendingCleanupsForNode(asked, N2, {}), []);
   const [due] = pendingCleanupsForNode(asked, N1, {});

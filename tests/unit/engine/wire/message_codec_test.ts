@@ -237,7 +237,7 @@ Deno.test("the codec trusts only the peer generation that was accepted last, eve
   assertEquals([isVerified(earlier), isVerified(later)], [true, false]);
 });
 
-Deno.test("if a message is addressed to another node or generation, the codec returns its timestamp but not its content", () => {
+Deno.test("the codec discards the content of a message addressed to another node or generation, but still returns its timestamp", () => {
   const receiver = receiverTrustingA();
   const sender = codecOf();
   const recipients = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
@@ -382,7 +382,7 @@ Deno.test("the fragments of one message may arrive over different links", () => 
   assertEquals(read.ok && read.value?.message?.kind, "report");
 });
 
-Deno.test("an oversized message is not written and uses no sequence number", () => {
+Deno.test("the codec refuses to encode an oversized message, and does not consume a sequence number for it", () => {
   const sender = codecOf();
   assertEquals(sender.write({ to: null, at: 7, message: long(20_000) }), null);
   assertEquals(sender.lastSeq, 0);

@@ -20,7 +20,7 @@ class NaiveWindow {
 const near = fc.nat({ max: 3 * ReplayWindow.SIZE });
 const seqs = fc.oneof(near, fc.nat({ max: 8 }), near.map((seq) => seq * ReplayWindow.SIZE));
 
-Deno.test("the replay window agrees with a reference implementation on any sequence", () => {
+Deno.test("the replay window accepts the same sequence numbers as a naive reference implementation, for random input", () => {
   fc.assert(fc.property(fc.integer({ min: -1, max: 6 }), fc.array(seqs), (floor, arrivals) => {
     const window = new ReplayWindow(floor);
     const naive = new NaiveWindow(floor);

@@ -14,7 +14,7 @@ Deno.test("in an old CIB, default-resource-stickiness becomes a resource default
   assertEquals(resources[0]?.defaults, { stickiness: 100 });
 });
 
-Deno.test("in an old CIB, resource-failure-stickiness becomes migration-threshold, and an operation's requires attribute moves to its resource", () => {
+Deno.test("in an old CIB, resource-failure-stickiness is read as migration-threshold, and an operation's `requires` as a meta attribute", () => {
   const operation =
     '<operations><op id="o" name="start" interval="0" requires="nothing"/></operations>';
   const [a] = readSmallCib({

@@ -52,7 +52,7 @@ Deno.test("hb convert mentions every line of the sample Heartbeat files, in the 
   assertEquals(sets.flatMap((files) => lost(files, converted(files))), []);
 });
 
-Deno.test("the converter has a rule for every ha.cf directive", () => {
+Deno.test("hb convert recognizes every ha.cf directive, and either converts or reports it", () => {
   for (const name of HA_CF_DIRECTIVES) {
     for (const value of ["1", "on", "eth0 10.0.0.1", "/dev/x", "a b c d e"]) {
       const files = [{ name: "ha.cf", text: `node n1 n2\nbcast eth9\n${name} ${value}\n` }];

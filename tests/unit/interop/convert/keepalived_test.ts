@@ -179,7 +179,7 @@ Deno.test("if a keepalived script has a 60 s interval, the converted monitor get
   assertEquals([check?.monitors[0]?.interval, check?.timeouts.monitor], [60_000, 65_000]);
 });
 
-Deno.test("tracked processes, files and interfaces convert to check resources", () => {
+Deno.test("hb convert turns keepalived's track_process, track_file and track_interface into health check resources", () => {
   const { config } = pair(
     "track_process { web }\ntrack_file { flag }\ntrack_interface { eth1 }",
     `vrrp_track_process web { process /usr/sbin/nginx
@@ -218,7 +218,7 @@ Deno.test("a track_interface entry in one host's keepalived.conf converts to a l
   });
 });
 
-Deno.test("nopreempt disables failback, except with state MASTER, where keepalived ignores it", () => {
+Deno.test("hb convert turns nopreempt into auto_failback = false, except with state MASTER, because keepalived then ignores nopreempt", () => {
   const asMaster = pair("nopreempt");
   assertEquals(asMaster.config?.autoFailback, true);
   assertStringIncludes(remarksWithOutcome(asMaster, "refused").join(), "with state MASTER");

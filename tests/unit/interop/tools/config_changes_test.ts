@@ -79,7 +79,7 @@ Deno.test("a crm configuration edit also removes any runtime setting that would 
   }
 });
 
-Deno.test("crm resource can ban and clear an hb:vip resource, and shows its parameters under IPaddr2's names", async () => {
+Deno.test("crm resource ban, clear and param work on an hb:vip resource, using IPaddr2's parameter names", async () => {
   assertEquals((await callTool("crm resource ban vip n2 PT5M")).hb, ["ban vip n2 --for 5m"]);
   assertEquals((await callTool("crm resource clear vip")).hb, ["clear vip"]);
   assertEquals((await callTool("crm resource param vip show ip")).said, ["10.0.0.100"]);

@@ -144,7 +144,7 @@ async function ownSummary(monitor: string, ...options: readonly string[]): Promi
   return io.printed.join("\n").replaceAll(/[ \t]+/g, " ");
 }
 
-Deno.test("hb simulate --fail honours on_fail for an hb cluster", async () => {
+Deno.test("hb simulate --fail applies the on_fail policy that cluster.toml sets for the failed resource", async () => {
   for (
     const [monitor, expected] of [
       ["", "* Recover nginx ( n1 )"],
