@@ -30,7 +30,7 @@ Deno.test("enumeration: every simulated cluster setup passes all checks in rando
   assertEquals(failuresIn(results), []);
 });
 
-Deno.test("enumeration: sequences of faults and commands that once revealed bugs now pass", () => {
+Deno.test("simulator: sequences of faults and commands that revealed bugs in the past violate no invariant", () => {
   const names = [
     "two/maintenance:all,manual-move:n2,end-maintenance:n2",
     "two/maintenance:n1,move:n2,end-maintenance:n1",

@@ -21,7 +21,7 @@ const CLUSTER = { deadtime: "3s" };
 const NGINX_STOP_LIMIT = 15_000;
 
 hostScenario(
-  "systemctl reload fails if hb refuses the new file or executable, and the daemon can still restart after a kill",
+  "if systemctl reload fails on an invalid cluster.toml or hb executable, a killed daemon can still restart",
   CLUSTER,
   async (hosts) => {
     const { n1, probe, holding } = hosts;

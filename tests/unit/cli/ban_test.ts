@@ -57,7 +57,7 @@ Deno.test("banning a group or one of its members moves the group, and hb move ca
   }
 });
 
-Deno.test("if bans exclude every node, hb warns, and the resource stays stopped across daemon restarts until a ban expires", async () => {
+Deno.test("if a resource is banned from every node, it stays stopped until a ban expires, even across daemon restarts", async () => {
   const rig = web();
   await hb(rig, N1, "ban web n2");
   await hb(rig, N1, "tool crm_resource -B -r web -N n3 --lifetime PT10S");
@@ -141,7 +141,7 @@ Deno.test("if a node runs an hb version that does not support bans, hb refuses n
   assertMatch(warnOfBans(mixed)[0]?.text ?? "", /n3 runs an older hb/);
 });
 
-Deno.test("an invalid ban is refused and stores nothing", async () => {
+Deno.test("hb ban and crm_resource reject invalid arguments and create no ban", async () => {
   const rig = web();
   for (
     const [line, expected] of [

@@ -59,13 +59,13 @@ Deno.test("if another change is committed first, hb set applies its edit again t
   assertEquals(sent[1]?.text, CONCURRENT.replace("10s", "20s"));
 });
 
-Deno.test("hb apply fails after a conflict instead of undoing the concurrent change", async () => {
+Deno.test("if another configuration change is committed first, hb apply fails instead of overwriting that change", async () => {
   const { code, sent, errors } = await run(["apply", "/new.toml"], ["conflict"]);
   assertEquals([code, sent.length], [1, 1]);
   assertMatch(errors, /changed in the meantime.*Nothing was changed/s);
 });
 
-Deno.test('a failed change prints "Nothing was changed" only if the cluster refused it', async () => {
+Deno.test('if hb set fails, it prints "Nothing was changed" only if the cluster refused the change', async () => {
   assertMatch((await run(SET, ["refused"])).errors, /the reason\nNothing was changed/);
   for (const state of ["pending", "unknown", "committed"] as const) {
     const { code, errors } = await run(SET, [state], "failed");

@@ -184,7 +184,7 @@ Deno.test("hb node remove refuses in maintenance mode, because hb would not noti
   }
 });
 
-Deno.test("hb node remove refuses if quorum would be lost; without quorum, hb node add and remove suggest --without-quorum", async () => {
+Deno.test("hb node remove refuses if the cluster has no quorum or would lose quorum", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   crash(rig, n3);
   await expect(rig, "node remove n2 --yes", /^\[1\].*would lose quorum/s);

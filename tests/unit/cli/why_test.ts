@@ -54,7 +54,7 @@ Deno.test("hb why without an argument prints the timeline of the last failure", 
   ]);
 });
 
-Deno.test("hb why selects the incident nearest a time, or the last one of a group or resource", async () => {
+Deno.test("hb why TIME explains the incident nearest that time, and hb why RESOURCE explains that resource's last incident", async () => {
   for (const asked of ["web", "nginx", "2h", new Date(NOW - 91 * MINUTE).toISOString()]) {
     assertMatch((await why(asked)).said, /web runs on n1 again/, asked);
   }

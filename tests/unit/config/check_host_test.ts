@@ -215,7 +215,7 @@ const checkSafe = (facts: Partial<HostFacts>, node = "node1") =>
     !/ (cannot run on this host|Cannot use address)/.test(line)
   );
 
-Deno.test("missing fence agents, panic command, watchdog device and arbiter files are reported", () => {
+Deno.test("checkConfigAgainstHost reports a missing fence agent, panic command, watchdog device or arbiter file", () => {
   assertEquals(checkSafe({ fileExists: () => true }), []);
   assertEquals(checkSafe({ fileExists: () => false, commandPath: () => null }), [
     "26:10: warning: Panic command missing, so this host cannot fence itself: cannot find " +

@@ -43,7 +43,7 @@ Deno.test("wait_for_all defaults to true only for two nodes with fencing and no 
   assertEquals(waits(`${PAIR}${IPMI}[fencing]\nenabled = false\n`), false);
 });
 
-Deno.test("by default, every node may use a fence device, and the device can fence every node under that node's own name", () => {
+Deno.test("by default, every node may use a fence device, and each target's plug name is its node name", () => {
   const device = parseConfig(BASE + IPMI, "").config?.fencing.devices[0];
   assertEquals(device?.targets as unknown, { n1: "n1", n2: "n2", n3: "n3" });
   assertEquals(device?.from as readonly string[], ["n1", "n2", "n3"]);
@@ -231,7 +231,7 @@ Deno.test("error messages redact secrets and escape terminal control characters"
   assert(escapes.includes("\\u009b2J\\u202e"), escapes);
 });
 
-Deno.test("properties of Object.prototype are rejected as names and keys", () => {
+Deno.test("cluster.toml may not use __proto__, constructor or toString as a name or key", () => {
   for (const word of ["__proto__", "constructor", "toString"]) {
     for (
       const lines of [

@@ -20,7 +20,7 @@ const stateOf = (nodes: SavedState["nodes"]): SavedState => ({
   nodes,
 });
 
-Deno.test("if a write of state.json fails, the next daemon ignores the file's outdated records of peer generations", async () => {
+Deno.test("if a daemon fails to write state.json, the next daemon ignores the outdated peer generations in that file", async () => {
   const directory = await Deno.makeTempDir();
   const left = { [N1]: { generation: 5, ending: "left" } } as const;
   const returned = { [N1]: { generation: 6 } };

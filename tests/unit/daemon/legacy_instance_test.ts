@@ -65,7 +65,7 @@ class Host {
   }
 }
 
-Deno.test("if a host has several hb instances, only the instance that wrote the legacy state directory opens it", async () => {
+Deno.test("if a host has several hb instances, an older release's state directory is used only by the instance that wrote it", async () => {
   for (const web of [WEB, EDITED]) {
     for (const db of [WEB.replace("web", "db"), WEB.replace("n2", "n3")]) {
       using host = new Host({ web, db });
@@ -91,7 +91,7 @@ Deno.test("a named hb instance does not use an older release's state directory i
   assertMatch(ambiguous.log.join(), /Ambiguous state directory.*cluster\.toml/);
 });
 
-Deno.test("a named hb instance ignores an older release's state directory if systemd is recent or the instance has its own state", async () => {
+Deno.test("with a recent systemd, a named hb instance creates its own state and never adopts an older release's state directory", async () => {
   using host = new Host({ web: WEB });
   assertEquals([await host.inherits("web", false), await host.inherits("web")], [false, false]);
 });

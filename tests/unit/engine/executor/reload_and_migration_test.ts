@@ -23,7 +23,7 @@ Deno.test("a node offers to reload a changed resource only if the agent can relo
   assertEquals(rig.of("vm").reloadsTo, null);
 });
 
-Deno.test("a reload applies the new parameters without a restart, and a failed reload does not increase the fail count", () => {
+Deno.test("a resource's reload action applies changed parameters without a restart", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   rig.order("vm", "reload");
   const [operation] = rig.running.values();
@@ -37,7 +37,7 @@ Deno.test("a reload applies the new parameters without a restart, and a failed r
   assertEquals([rig.state("vm"), rig.of("vm").failcount], ["failed", 0]);
 });
 
-Deno.test("reload-agent can change only parameters marked `reloadable`; the older reload action can change only parameters not marked `unique`", () => {
+Deno.test("an agent's reloadable parameters are those marked `reloadable` for reload-agent, or those not marked `unique` for reload", () => {
   const agent = (action: string) => {
     const parsed = parseAgentMetadataXml(`<resource-agent name="x"><parameters>
       <parameter name="a" unique="1" reloadable="1"/><parameter name="b" unique="0"/>
@@ -87,7 +87,7 @@ Deno.test("if migrate_from fails, the target node marks the resource as failed b
   assertEquals(rig.order("vm", "stop").end(OK).of("vm").migration, null);
 });
 
-Deno.test("a disabled monitor never runs, and a start delay postpones the first monitor", () => {
+Deno.test("a monitor does not run while it is disabled or before its start delay has passed", () => {
   const monitors = [
     { interval: 1000, depth: 0, role: null, enabled: false },
     { interval: 2000, depth: 10, role: null, startDelay: 5000 },

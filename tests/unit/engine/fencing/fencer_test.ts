@@ -50,7 +50,7 @@ Deno.test("if a node's daemon restarts while the node is being fenced, the new d
   assertEquals(cluster.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
-Deno.test("if a node's daemon restarts between the calls to two fence devices, the new daemon does not count as fenced", () => {
+Deno.test("if a node's daemon restarts between the calls to two fence devices, only the old daemon generation counts as fenced", () => {
   const cluster = new FencingSimulation([pdu1, pdu2]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -93,7 +93,7 @@ Deno.test("a reboot through several fence devices succeeds once every device has
   assertEquals(cluster.results.length, 1);
 });
 
-Deno.test("if a node is rebooted through several fence devices, a device with action = off does not restore the power", () => {
+Deno.test("during a reboot through several fence devices, hb does not switch a device with action = off back on", () => {
   const cluster = new FencingSimulation([pdu1, { ...pdu2, action: "off" }]);
   cluster.needs = [need(n2)];
   cluster.run(9000);
@@ -176,7 +176,7 @@ Deno.test("if a fence device has verify = true, fencing succeeds only after a st
   }
 });
 
-Deno.test("if a status call finds the fenced node still on, the retry repeats the power-off", () => {
+Deno.test("if the fence device reports that the node is still on after a power-off, hb repeats the power-off", () => {
   let checks = 0;
   const cluster = new FencingSimulation(
     [{ ...ipmi, verify: true, retries: 1 }],
@@ -406,7 +406,7 @@ Deno.test("if the node that runs a fence agent never reports a result, the DC tr
   assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
-Deno.test("if the requested fence action changes from reboot to off, fencing starts over once the running fence agent has exited", () => {
+Deno.test("if an administrator requests a power-off while a fencing reboot is being retried, the next fence call uses the action off", () => {
   const cluster = new FencingSimulation([{ ...ipmi, retries: 3 }], () => fails("no route to host"));
   cluster.needs = [need(n2)];
   cluster.run(1500);

@@ -170,7 +170,7 @@ Deno.test("a node does not treat a replay of its own old heartbeat as a second h
   assertEquals(identity.hasDuplicate(2000, asInstant(1100)), false);
 });
 
-Deno.test("after sending 20,000 datagrams in bursts, a node can still look up when it sent an earlier message that a peer acknowledges", () => {
+Deno.test("a node still knows the send times of earlier messages after it has sent 20,000 datagrams in bursts", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 20_010; seq += 1) {
     identity.noteSent(seq, asInstant(1001 + Math.floor((seq - 11) / 500)));

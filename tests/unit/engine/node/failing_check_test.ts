@@ -248,7 +248,7 @@ function waitingOnN1(shape: Partial<ClusterShape> = {}): ServiceRig {
   return rig;
 }
 
-Deno.test("a move, a standby, a ban or a shutdown interrupts a start that waits for its health check", () => {
+Deno.test("if a starting service has not yet passed its health check, a move, standby, ban or shutdown still takes effect immediately", () => {
   const ban = { name: "web", id: null, nodes: [n1], except: false, promoted: false };
   const requests: readonly (AdminOrAgentRequest | null)[] = [
     { kind: "move", unit: asUnitName("web"), to: n2 },

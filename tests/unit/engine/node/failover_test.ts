@@ -318,7 +318,7 @@ const QUIET: readonly (readonly [string, Partial<ClusterShape>, AdminOrAgentRequ
 ];
 
 for (const [name, shape, command] of QUIET) {
-  Deno.test(`the status does not warn that failover is impossible for ${name}`, () => {
+  Deno.test(`for ${name}, the status shows no failover warning`, () => {
     const rig = cluster(shape);
     if (command) request(rig, command);
     const document = status(rig);

@@ -121,7 +121,7 @@ Deno.test("if it is unknown whether the peer could start the resources, hb does 
   }
 });
 
-Deno.test("hb accepts a ban from DRBD's fence-peer handler even if it predicts that the remaining node cannot start the resource", () => {
+Deno.test("hb accepts a ban from DRBD's fence-peer handler even if the only remaining node would fail to start the resource", () => {
   assertEquals(command(cluster({}, n2), { ...BAN, id: "drbd-fence" }), "accepted");
 });
 
@@ -145,7 +145,7 @@ Deno.test("a failover chooses a node that is predicted to fail the start only if
   }
 });
 
-Deno.test("a failover chooses a node that is predicted to fail the start if the only other node has no spare capacity", () => {
+Deno.test("if the only healthy standby has no spare capacity, a resource fails over to a node that is predicted to fail the start", () => {
   const rig = cluster({
     nodes: 3,
     groups: [],
@@ -224,6 +224,6 @@ for (const [name, shape] of Object.entries(NO_ALARM)) {
   });
 }
 
-Deno.test("hb warns of a predicted start failure if it occurs on the node that has the shared storage mounted", () => {
+Deno.test("if the node that has the shared storage mounted would fail to start a resource, the Nagios check warns", () => {
   assertEquals(nagiosResultOf(status(cluster(NO_ALARM["unmounted shared storage"]!, n1))).code, 1);
 });

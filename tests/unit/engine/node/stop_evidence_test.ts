@@ -77,7 +77,7 @@ const MODES = [["maintenance", maintenance(true), maintenance(false)], [
 
 for (const [mode, begin, end] of MODES) {
   for (const [safeguard, more] of [["no fencing", []], ["watchdog fencing", WATCHDOG]] as const) {
-    Deno.test(`with ${safeguard}, if ${mode} ends while the active node is unreachable, its resource does not start elsewhere`, () => {
+    Deno.test(`if ${mode} mode ends while the active node is unreachable, no other node starts the resource (with ${safeguard})`, () => {
       const rig = cluster({ more });
       command(rig, N2, begin);
       isolate(rig, N1);
@@ -245,7 +245,7 @@ Deno.test("in maintenance mode, resources keep running if all daemons stop and o
 });
 
 for (const node of [null, N1]) {
-  Deno.test(`a daemon leaves its resources running if it loads a state file that hb 0.1.0 saved in maintenance mode (nodes: ${node ?? "all"})`, () => {
+  Deno.test(`if hb 0.1.0 saved the state file in maintenance mode, a newer daemon leaves the resources running (maintenance: ${node ?? "all"})`, () => {
     const rig = cluster();
     command(rig, N2, maintenance(true, node));
     stopDaemons(rig, N1);

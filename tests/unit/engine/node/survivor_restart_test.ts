@@ -171,7 +171,7 @@ Deno.test("if the active node's daemon restarts while its heartbeats cannot reac
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("if a two-node cluster grows to three nodes, a node cannot keep its resources with the lease it saved as the sole survivor", () => {
+Deno.test("in a three-node cluster, a restarted daemon cannot use a lease that it saved as the survivor of a two-node cluster", () => {
   const { lease } = survivor({}).host(N1).runtime;
   const rig = new LossyRig(clusterConfig({ nodes: 3, groups: ["web: vip"] }));
   rig.host(N1).runtime.lease = lease;

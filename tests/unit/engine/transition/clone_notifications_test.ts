@@ -80,7 +80,7 @@ class Cluster {
   }
 }
 
-Deno.test("a pre-notification is sent once, and the operation waits for it", () => {
+Deno.test("the DC sends a clone's pre-promote notification once, and waits for the result before it promotes", () => {
   const cluster = new Cluster();
   assertEquals(cluster.next(PROMOTION), ["notify pre-promote db on n1"]);
   assertEquals(cluster.next(PROMOTION), []);

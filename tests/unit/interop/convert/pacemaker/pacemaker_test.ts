@@ -58,7 +58,7 @@ Deno.test("crm commands are converted even after a shell or crm prompt", () => {
   ]);
 });
 
-Deno.test("group members and monitors are attached to their resources regardless of command order", () => {
+Deno.test("hb convert accepts crm commands that add a resource to a group, or give it a monitor, before the resource is defined", () => {
   const { resources, groups } = configOf({
     name: "a.crm",
     text: `${NODES}group g a b\nxml <primitive id="a" class="lsb" type="a"> \\\n</primitive>\n` +

@@ -160,7 +160,7 @@ Deno.test("a restarted daemon keeps its running groups, unless the peer has take
   assertEquals(pair.activeNodes(), ALL("n2"));
 });
 
-Deno.test("a reload adds and removes groups, but refuses a change to the node list", () => {
+Deno.test("in Heartbeat 3 mode, a reload can add and remove groups, but cannot change the node list", () => {
   const pair = started();
   const read = (config: ClusterConfig) => {
     for (const node of [N1, N2]) {
