@@ -77,7 +77,7 @@ const PLANTED: readonly (SourceMutation & { readonly sequence: string; readonly 
   ];
 
 for (const { sequence, finds, ...mutation } of PLANTED) {
-  Deno.test(`enumeration: detects the planted bug that ${mutation.bug}`, async () => {
+  Deno.test(`simulator: a sequence of faults and commands reveals a deliberately inserted bug (${mutation.bug})`, async () => {
     assertMatch(await runMutated(mutation, ["tests/sim/main.ts", "enumerate", sequence]), finds);
     assertEquals(replaySequence(sequence).violation, null);
   });

@@ -19,7 +19,7 @@ const change = (more: Partial<ClusterShape>, base: ClusterShape = BASE): ConfigD
 const ETCD = (more: string) =>
   `[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]\n${more}`;
 
-Deno.test("diffConfigs reports that all nodes must apply a change to votes, witnesses, links, quorum policy or the arbiter together", () => {
+Deno.test("if votes, witnesses, links, the quorum policy or the arbiter change, diffConfigs requires all nodes to apply the change together", () => {
   const both = change({
     node: { n1: ["votes = 3"], n3: ["witness = true"] },
     interfaces: ["eth0", "eth1"],

@@ -83,7 +83,7 @@ Deno.test("the default times of the watchdog, the arbiter and ping nodes derive 
   assertEquals(timesOf(quick.replace('"10s"', '"1s"')), [1000, 5000, 1250, 1000, 3000]);
 });
 
-Deno.test("the arbiter's default etcd key contains the cluster name, and a trailing slash is removed from its endpoints", () => {
+Deno.test("the arbiter's etcd key defaults to /hb/ followed by the cluster name", () => {
   const arbiter = parseConfig(BASE + ETCD, "").config?.arbiter;
   assertEquals([arbiter?.key, arbiter?.endpoints], ["/hb/shop", ["http://10.0.0.1:2379"]]);
 });
@@ -105,7 +105,7 @@ Deno.test("a resource's unset keys come from [defaults], and then from the built
   assertEquals(nginx?.timeouts, { start: 60_000, stop: 30_000 });
 });
 
-Deno.test("a monitor operation without depth configures the default monitor, and a monitor operation with depth adds a second monitor", () => {
+Deno.test("a monitor operation with a depth is added to the default monitor instead of replacing it", () => {
   const text = `${BASE}
 [[resource]]
 name = "db"

@@ -157,7 +157,7 @@ Deno.test("a setting in [defaults.operation] applies to every operation that sup
   assertEquals([promote, notify, migrate_to], [40_000, 40_000, undefined]);
 });
 
-Deno.test("the meta attributes of [defaults] are stored in the configuration's defaults", () => {
+Deno.test("parseConfig reads managed and multiple_active from the [defaults] table", () => {
   const text = BASE.replace("stickiness = 100", 'managed = false\nmultiple_active = "block"');
   assertEquals(read(text).defaults, { managed: false, multipleActive: "block" });
 });

@@ -36,7 +36,7 @@ Deno.test("if the daemon is repeatedly killed just after it starts, its restarts
   assertEquals(waits(8, 300, null), [0, 0, 0, 0, 0, 0, 1, 2]);
 });
 
-Deno.test("if the daemon is killed during its restart backoff, the next delay is longer, but a reboot resets the delay", () => {
+Deno.test("killing the daemon during its restart backoff lengthens the next delay, unless the host has rebooted since", () => {
   const killed = { begun: asInstant(20_000), count: 9, why: null };
   assertEquals(computeCrashLoopStartDelay(killed, asInstant(10_000)), { count: 10, wait: 16_000 });
   assertEquals(

@@ -76,7 +76,7 @@ Deno.test("if a host has several hb instances, an older release's state director
   }
 });
 
-Deno.test("once a named hb instance uses an older release's state directory, it keeps that directory despite an invalid configuration or newer systemd", async () => {
+Deno.test("once a named hb instance has adopted an older release's state directory, a systemd upgrade or invalid configuration does not undo that", async () => {
   using host = new Host({ web: WEB, copy: WEB });
   assert(await host.inherits("web"));
   host.write("etc", "web.toml", "[");

@@ -80,7 +80,7 @@ Deno.test("a resource that is not promotable counts as started if its monitor re
   assertEquals(summary(rig), ["started", false, 0]);
 });
 
-Deno.test("an instance counts as promoted after a failed promotion, and as unpromoted after a failed demotion unless on_fail is block", () => {
+Deno.test("a failed promotion leaves a clone instance recorded as promoted, but a failed demotion does so only with on_fail = block", () => {
   assertEquals(summary(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
   assertEquals(summary(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
   const blocked = dummyResource("db", { monitors: MONITORS, onFail: { demote: "block" } });
@@ -169,7 +169,7 @@ Deno.test("a monitor gets the same clone meta attributes as the preceding start,
   });
 });
 
-Deno.test("if a node stops a promoted instance without the DC, it demotes first, and stops the instance even if the demotion fails", () => {
+Deno.test("if a node stops a promoted instance on its own, it first attempts a demotion, and stops the instance whatever the result", () => {
   const rig = started(DB, true);
   rig.stopLocally([DB.id]);
   rig.end(OK);
@@ -182,7 +182,7 @@ Deno.test("if a node stops a promoted instance without the DC, it demotes first,
   assertEquals(failsToDemote.begun, ["demote db", "stop db"]);
 });
 
-Deno.test("a stop cancels a running promotion, and the instance is reported as failed and promoted until the stop finishes", () => {
+Deno.test("if a stop cancels a promotion, the clone instance counts as failed and promoted until the stop finishes", () => {
   const rig = started().order("db", "promote").order("db", "stop");
   assertEquals(rig.cancelled.length, 1);
   rig.end(OK);
@@ -190,7 +190,7 @@ Deno.test("a stop cancels a running promotion, and the instance is reported as f
   assertEquals(summary(rig.end(OK)), ["stopped", false, 0]);
 });
 
-Deno.test("a promotion waits for a running monitor, but a demotion cancels it", () => {
+Deno.test("a promotion waits for a running monitor to finish, but a demotion cancels the monitor", () => {
   const rig = started().tick(10_000).order("db", "promote");
   assertEquals([rig.cancelled, rig.begun, rig.of("db").busy], [[], ["monitor db"], "promote"]);
   rig.end(OK);

@@ -15,7 +15,7 @@ import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_r
 const VM = dummyResource("vm");
 const changed = (params: Record<string, string>) => dummyResource("vm", { params });
 
-Deno.test("a node offers to reload a changed resource only if the agent can reload every changed parameter", () => {
+Deno.test("a node reports a changed resource as reloadable only if its agent can reload every changed parameter", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   assertEquals(rig.of("vm").definition, '["vm",{}]');
   assertEquals(rig.of("vm").reloadsTo, '["vm",{"reloadable":"1"}]');
@@ -63,7 +63,7 @@ Deno.test("if a resource's agent changes, hb cannot apply the change with a relo
   assertEquals(canReloadDefinition(resource("lsb:y"), resource("lsb:x"), agents), false);
 });
 
-Deno.test("during a live migration, the source and target nodes each include the migration in their report until their part ends", () => {
+Deno.test("during a live migration, the source node reports the migration until its stop, and the target node until migrate_from succeeds", () => {
   const source = ExecutorRig.busy(VM);
   const meta = { migrate_source: "n1", migrate_target: "n2" };
   source.order("vm", "migrate_to", undefined, 1, meta).end(OK).tick(99_999);

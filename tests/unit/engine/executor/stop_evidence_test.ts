@@ -49,7 +49,7 @@ for (const status of [2, 5]) {
   });
 }
 
-Deno.test("if hb cannot spawn the start action of a virtual IP or an already running resource, the resource counts as failed", () => {
+Deno.test("if a start cannot be spawned, a virtual IP or an already running resource counts as failed, not stopped", () => {
   const scarce = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
   assertEquals(ExecutorRig.busy(A).order("a", "start").end(scarce).state("a"), "failed");
   const vip = ExecutorRig.idle(dummyResource("a", { agent: { class: "hb", type: "vip" } }));

@@ -32,7 +32,7 @@ Deno.test("a fencing result records the fence device and the generation of the f
   ]);
 });
 
-Deno.test("a node that still needs fencing after it was fenced successfully is fenced again only after a pause", () => {
+Deno.test("after a node has been fenced successfully, hb waits before it fences that node again", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.needs = [need(n2)];
   cluster.run(9000);
@@ -100,7 +100,7 @@ Deno.test("during a reboot through several fence devices, hb does not switch a d
   assertEquals(cluster.calls.at(-1), "n1: pdu1 on n2");
 });
 
-Deno.test("a failed fence call is retried from another node until the device's retries are used up", () => {
+Deno.test("if a fence call fails, hb retries from alternating nodes up to the device's retry limit", () => {
   const cluster = new FencingSimulation(
     [{ ...ipmi, retries: 2 }, pdu1],
     ({ device }) => device.name === ipmi.name ? fails("timed out") : done(),
@@ -309,7 +309,7 @@ Deno.test("if the previous DC's call to a fence device is still running, a new D
   assertEquals(cluster.calls, ["n3: ipmi off n2", "n1: ipmi reboot n2"]);
 });
 
-Deno.test("while a manual fence device waits for confirmation, hb retries the earlier fencing levels and does not try the later levels", () => {
+Deno.test("while a manual fence device waits for confirmation, hb retries only the earlier fencing levels", () => {
   const hand = device("hand", { level: 2, agent: { kind: "manual" } });
   const last = device("last", { level: 3 });
   const cluster = new FencingSimulation([ipmi, hand, last], () => fails("no route to host"));

@@ -71,7 +71,7 @@ Deno.test("a node accepts a restarted peer's heartbeat only if that heartbeat ac
   assertEquals(isVerified(newCheck(), { at: 1001 + LEASE }), false, "that was too long ago");
 });
 
-Deno.test("a node temporarily acknowledges heartbeats from peer generations that may be replays, and always includes the highest generation", () => {
+Deno.test("if a peer's heartbeats may be replays, a node acknowledges only the highest and most recently received generations, for a limited time", () => {
   const identity = newCheck();
   for (const generation of [5, 9, 4, 3, 2]) {
     isVerified(identity, { generation, fields: { hears: [] } });

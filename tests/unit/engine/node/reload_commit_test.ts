@@ -132,7 +132,7 @@ Deno.test("if an administrator reverts one node's cluster.toml while the cluster
   assertEquals([story.versions, story.committed(), story.installs], [[1, 1, 0], 2, []]);
 });
 
-Deno.test("while the peer is offline, hb does not commit an older cluster.toml found at startup, because it may come from a backup", () => {
+Deno.test("if a node starts with an older cluster.toml, possibly from a backup, hb does not commit that file while the peer is offline", () => {
   const story = new Rollout(2);
   story.reload(1, n1, n2);
   story.stop(n1);
@@ -191,7 +191,7 @@ Deno.test("if cluster.toml is too large to send to other nodes, hb still loads t
   assertMatch(story.warnings(), /not committed.* too large/);
 });
 
-Deno.test("nodes log a configuration mismatch if only one node reloads a changed cluster.toml, but not during a cluster-wide change", () => {
+Deno.test("nodes log a configuration mismatch if only one node reloads a changed cluster.toml", () => {
   const story = new Rollout();
   const { rig } = story;
   const mismatches = () =>

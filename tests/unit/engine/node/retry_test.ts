@@ -67,7 +67,7 @@ Deno.test("if a start failed on one node, hb retries there only when no other no
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("if retrying a failed start would move a running group member, hb waits several minutes before that retry", () => {
+Deno.test("if a group must move to retry a member's failed start, hb waits several minutes before the retry", () => {
   const rig = failing({ nodes: 2, groups: ["web: db nginx prefer n1"] });
   assertEquals(new Set(rig.during(4 * MINUTE)), new Set(["start nginx n2", "stop nginx n2"]));
   failOn(rig, [n2]).during(2 * MINUTE);

@@ -74,7 +74,7 @@ Deno.test("if sbd has stopped on the node to be fenced, hb uses the next fencing
   assertEquals(takenOver(pairAfter([[STOPPED]], [power])), ["vip", "nginx"]);
 });
 
-Deno.test("if a node has never reported a working sbd daemon, its peer does not take over on the basis of SBD fencing", () => {
+Deno.test("SBD fencing allows no takeover from a node that has never reported a working sbd daemon", () => {
   const cluster = ["wait_for_all = false"];
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB, cluster, more: SBD }));
   rig.start(N2);

@@ -94,7 +94,7 @@ Deno.test("if an isolated DC regains contact with a standby node but not with th
   }
 });
 
-Deno.test("if the DC has a peer's outdated report that the active node is dead, it causes no split brain", () => {
+Deno.test("an outdated report from a third node that the active node is dead does not make the DC cause a split brain", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
     assertEquals(memberRegainsActiveNode(silence), [], `after ${silence} ms`);
   }

@@ -111,7 +111,7 @@ for (const [mode, begin, end] of MODES) {
     });
   }
 
-  Deno.test(`if a resource is moved manually to a node that becomes unreachable, ending ${mode} does not start a second instance`, () => {
+  Deno.test(`if an administrator manually moves a resource to a node that becomes unreachable, ending ${mode} mode starts no second copy`, () => {
     const rig = cluster();
     command(rig, N1, begin);
     rig.host(N1).running.delete(DB);
@@ -135,7 +135,7 @@ for (const issuer of [N1, N2]) {
 
 for (const count of [2, 3]) {
   for (const node of [null, N1]) {
-    Deno.test(`if a daemon in maintenance mode exits and leaves resources running, rebooted peers do not start them (${count} nodes, maintenance: ${node ?? "all"})`, () => {
+    Deno.test(`if a daemon exits in maintenance mode, rebooted peers do not start the resources that it left running (${count} nodes, maintenance: ${node ?? "all"})`, () => {
       const rig = cluster({ nodes: count });
       const others = rig.names.slice(1);
       command(rig, N2, maintenance(true, node));
@@ -193,7 +193,7 @@ Deno.test("if a daemon restarts without quorum, it stops its resources even if i
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("if a split brain left a resource on a node whose daemon then restarts, the resource does not start elsewhere during the probe", () => {
+Deno.test("after a split brain, no other node starts a resource while a restarted daemon is still probing its running copy", () => {
   const rig = Rig.settled({ ...SHAPE, nodes: 2 });
   isolate(rig, N1);
   rig.run(5000);

@@ -86,7 +86,7 @@ for (const name of ["no safeguards", "a ping node"]) {
 }
 
 for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fencing"]) {
-  Deno.test(`a node keeps its resources if its daemon restarts at about the time when its crashed peer is declared dead (with ${name})`, () => {
+  Deno.test(`if a daemon restarts just as its crashed peer is declared dead, its resources keep running (with ${name})`, () => {
     for (const delays of [[900], [1400], [1700], [1950], [500, 1000], [1700, 3000]]) {
       const rig = pair(SETUPS[name]!);
       rig.steps.length = 0;

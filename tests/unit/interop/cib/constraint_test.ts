@@ -69,7 +69,7 @@ Deno.test("a colocation constraint with resource sets or tags expands to pairs o
   ]);
 });
 
-Deno.test("an order constraint with score 0 is optional, and an order constraint on a resource template expands to resource sets", () => {
+Deno.test("a CIB's order constraints are read with their kind, and a resource template in them expands to a resource set", () => {
   const { orders, orderSets } = constraintsOf(
     '<rsc_order id="o" first="a" first-action="stop" then="b" score="0"/>' +
       '<rsc_order id="s" first="T" then="c" kind="Serialize"/>',

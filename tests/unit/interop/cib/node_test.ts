@@ -39,7 +39,7 @@ Deno.test("a CIB's transient attributes shutdown, standby and terminate mark a n
   });
 });
 
-Deno.test("a node without node_state is unclean unless startup-fencing is false", () => {
+Deno.test("a node that has no node_state in the CIB is unclean, unless startup-fencing is false", () => {
   const unclean = (properties: string) =>
     readSmallCib({ properties, status: onlineNodeXml(1) }).nodes.map((node) => node.unclean);
   assertEquals(unclean("stonith-enabled=true"), [null, "node is unclean"]);

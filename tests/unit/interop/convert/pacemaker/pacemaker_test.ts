@@ -165,7 +165,7 @@ Deno.test("hb convert converts location rules that use #id or dates, and reports
   assertEquals(unsupported.filter((text) => !text.startsWith("needless")).length, 1);
 });
 
-Deno.test("id-ref is followed, and later attribute sets override earlier ones", () => {
+Deno.test("hb convert resolves a CIB's id-ref attributes, and lets a later attribute set override an earlier set", () => {
   const { resources } = configOf(cib(
     '<resources><primitive id="a" class="lsb" type="x"><meta_attributes id="m"><nvpair id="n" ' +
       'name="priority" value="5"/></meta_attributes><meta_attributes id="m2"><nvpair id="n2" ' +

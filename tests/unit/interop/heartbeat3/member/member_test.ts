@@ -145,7 +145,7 @@ Deno.test("in Heartbeat 3 mode, after a network partition heals, each group runs
   }
 });
 
-Deno.test("a restarted daemon keeps its running groups, unless the peer has taken them over", () => {
+Deno.test("in Heartbeat 3 mode, a restarted daemon keeps its running groups unless the peer has taken them over", () => {
   const pair = started();
   pair.kill(N1);
   pair.run(400);
@@ -222,7 +222,7 @@ function nativeDatagram(from: NodeName, key = NATIVE_KEY): EngineInput {
   return { kind: "datagram", link: asLinkName("bcast:eth0"), bytes };
 }
 
-Deno.test("if its peer already uses hb's native protocol, a node switches protocol as soon as heartbeat3 is removed from its configuration", () => {
+Deno.test("if the peer already uses hb's native protocol, removing heartbeat3 from the configuration switches the local node immediately", () => {
   const pair = started();
   pair.kill(N1);
   pair.run(300);
