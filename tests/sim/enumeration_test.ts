@@ -17,7 +17,7 @@ const SAMPLES = 8;
 const failuresIn = (results: readonly NamedSequenceResult[]): readonly string[] =>
   results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
 
-Deno.test("enumeration: two nodes with fencing pass all checks in half of all possible sequences of two faults or commands", () => {
+Deno.test("simulator: sequences of two faults or commands violate no invariant in a two-node cluster with fencing", () => {
   const results = [...allSequences("two-fenced", 2, { index: 0, count: 2 })];
   assert(results.length > 150, `only ${results.length} sequences`);
   assertEquals(failuresIn(results), []);

@@ -12,7 +12,7 @@ import { NEWER_RELEASE, releaseOf } from "./cluster/versions.ts";
 const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
 const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
-Deno.test("the simulator uses both hb versions, and always picks the same version for a given node and generation", () => {
+Deno.test("the simulator assigns an older or a newer hb version to each daemon run, reproducibly for a given seed", () => {
   const assigned = Array.from(
     { length: 200 },
     (_, at) => releaseOf(7, asNodeName(`n${1 + at % 5}`), 1 + Math.floor(at / 5)),

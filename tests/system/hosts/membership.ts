@@ -63,7 +63,7 @@ const INTERRUPT = `(until grep -qs Continue /tmp/screen; do sleep 0.1; done; pri
   SHELL=/bin/sh timeout 60 script -qfec 'hb node remove n2' /tmp/screen`;
 
 scenario(
-  "hb node shrinks a two-node cluster to one node and grows it again",
+  "hb node remove shrinks a two-node cluster to one node, and hb node add restores the second node",
   async ([n1, n2], serves) => {
     await hb(n1, "move web n1");
     await serves(n1);

@@ -71,7 +71,7 @@ Deno.test("if a resource is banned from every node, it stays stopped until a ban
   assertEquals(activeOn(rig, "nginx"), [N3]);
 });
 
-Deno.test("banning the promoted role demotes the instance, while a crm_resource ban without a role stops it", async () => {
+Deno.test("a ban on the promoted role only demotes a clone instance, but a ban without a role stops the instance", async () => {
   const rig = database();
   assertMatch(await hb(rig, N1, "ban dbs --promoted"), /^\[0\]/);
   assertEquals([promoted(rig), activeOn(rig, "db")], [[N2], [N1, N2, N3]]);

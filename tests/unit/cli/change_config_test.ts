@@ -92,7 +92,7 @@ Deno.test("hb set fails if a node loads a different cluster.toml instead of the 
   assertNotMatch(errors, /keeps trying/);
 });
 
-Deno.test("hb apply --dry-run --without-quorum accepts removing lost nodes, but not renaming the cluster", async () => {
+Deno.test("hb apply --dry-run --without-quorum reports removing lost nodes as safe, but renaming the cluster as unsafe", async () => {
   const preview = async (text: string, ...flags: readonly string[]): Promise<[number, boolean]> => {
     const inForce = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
     const io = fakeIo({

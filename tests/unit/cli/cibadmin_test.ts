@@ -28,7 +28,7 @@ const cibadmin = (rig: Rig, node: NodeName, options: string, xml: string): Promi
 const allowed = (rig: Rig): readonly string[] | undefined =>
   engineOf(rig, N3).snapshot(rig.now).bans?.[0]?.nodes;
 
-Deno.test("cibadmin refuses to create a ban twice or to apply an outdated patch, but allows deleting a ban twice", async () => {
+Deno.test("cibadmin refuses to create a ban that already exists, or to patch a ban that has since changed", async () => {
   const rig = cluster();
   const original = onlyOn(N1, N2, "backup.example.com");
   const patch = (node: NodeName) =>
@@ -61,7 +61,7 @@ Deno.test("if the DC is unreachable, cibadmin retries until a new DC is elected 
   assertEquals(allowed(rig), [member]);
 });
 
-Deno.test("crmadmin -S fails for an unreachable node, and the CIB shows expected=down for it only after fencing", async () => {
+Deno.test("for an unreachable node, crmadmin -S times out, and the CIB shows expected=down only after fencing", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, N2, "tool crmadmin -t 3600ms -S n3"), /^\[0\].*: ok$/);
   isolateNode(rig, N3);

@@ -117,7 +117,7 @@ for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] 
   });
 }
 
-Deno.test("with fencing, hb node add gives the second node a fence device, and starts hb on it only after the configuration is committed", async () => {
+Deno.test("in a cluster with fencing, hb node add configures a fence device for the new node before it starts hb there", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2, more: FENCING, cluster: ["wait_for_all = false"] });
   await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
   rig.host(n1).isConfigReadOnly = true;

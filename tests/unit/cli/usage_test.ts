@@ -59,7 +59,7 @@ Deno.test("hb help names every command, and explains each", async () => {
   }
 });
 
-Deno.test("hb help config explains all keys, the keys of one table, or one key in every table that has it", async () => {
+Deno.test("hb help config explains all configuration keys, or only the table or key given as its argument", async () => {
   const table: readonly (readonly [string, RegExp])[] = [
     [
       "",

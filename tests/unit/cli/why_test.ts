@@ -76,7 +76,7 @@ Deno.test("hb why finds a group's events in the history file of a node that was 
   assertMatch(io.printed.join(), /as recorded on web-1:[^]*nginx started on web-1/);
 });
 
-Deno.test("hb why explains an outage of a node that has had no quorum since its start", async () => {
+Deno.test("if a node has had no quorum since it started, hb why gives that as the reason for the outage", async () => {
   const events = [
     line(NOW - 2 * MINUTE, { kind: "started", generation: 2 }),
     ...["n2", "n3"].map((node) => line(NOW - MINUTE, { kind: "peerDead", node, silent: null })),

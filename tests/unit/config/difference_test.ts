@@ -76,7 +76,7 @@ Deno.test("diffConfigs reports a resource as redefined if its agent or parameter
   assertEquals(change(agent, base).redefined.size, 1);
 });
 
-Deno.test("diffConfigs reports weaker guarantees if fencing is removed, but only new preconditions for guarantees if fencing is added", () => {
+Deno.test("if fencing is removed, diffConfigs reports weaker guarantees for hangs, VM pauses, and failed or slow stops", () => {
   const fenced = { ...BASE, more: ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'] };
   const lost = change({ more: [] }, fenced).weaker.map(({ after }) => after.fault);
   assertEquals(lost, ["hang", "vmPause", "stopFails", "slowStop"]);

@@ -63,7 +63,7 @@ Deno.test("the defaults of a fence device's verify and monitor keys depend on it
   assertEquals(["manual", "watchdog"].map(asked), [[false, 0], [false, 0]]);
 });
 
-Deno.test("a fence delay given as one duration applies to every target node, and a per-node delay of zero is dropped", () => {
+Deno.test("a fence device's delay can be one duration for all target nodes, or a table of durations by node", () => {
   const delay = (text: string) => {
     const device = parseConfig(`${BASE}${IPMI}delay = ${text}\n`, "").config?.fencing.devices[0];
     return device?.delay as unknown;

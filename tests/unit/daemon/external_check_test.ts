@@ -102,7 +102,7 @@ Deno.test("if the standby cannot reach a healthy service's port, every node warn
   assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("if the standby's health check of a service fails briefly, is inconclusive, or also fails on the active node, no alert is sent", async () => {
+Deno.test("hb sends no alert if the standby's health check fails only briefly, is inconclusive, or fails on the active node too", async () => {
   const pair = new Pair();
   await pair.run(8, FAILED, FAILED);
   await pair.run(1, PASSED, FAILED);

@@ -48,7 +48,7 @@ Deno.test("a promotable instance is monitored immediately, then at the interval 
   assertEquals([...rig.running.values()].map(({ role }) => role), ["unpromoted"]);
 });
 
-Deno.test("promotion and demotion are reported, and the promoted role survives a daemon restart", () => {
+Deno.test("a node records a clone instance's role after a promotion, a demotion or a daemon restart", () => {
   const rig = started(DB, true);
   assertEquals(summary(rig), ["started", true, 0]);
   const second = new ExecutorRig([DB], rig.executor.saved(), CLONE).tick();
@@ -148,7 +148,7 @@ Deno.test("a failed notification changes neither the state nor the fail count", 
   assertEquals([...summary(rig), rig.of("db").instruction?.finished], ["started", false, 0, true]);
 });
 
-Deno.test("a monitor gets the same clone meta attributes as the preceding start, but none of its notify_* variables", () => {
+Deno.test("a clone's monitor receives the clone meta attributes, but not the notify_* variables of the preceding start", () => {
   const rig = new ExecutorRig([DB], {}, CLONE).tick().end(NOT_RUNNING);
   const meta = { clone: "1", notify_start_uname: "n1" };
   rig.order("db", "start", 1, 1, meta);

@@ -205,7 +205,7 @@ Deno.test("the back-off between failed fencing rounds doubles up to a minute", (
   assertEquals(failures.length, 1);
 });
 
-Deno.test("if a node no longer needs fencing, hb makes no new fence calls, but still accepts the result of a running call", () => {
+Deno.test("if a node no longer needs fencing, hb lets a running fence call finish but starts no further calls", () => {
   const cluster = new FencingSimulation([device("slow", { delay: { [n2]: 5000 } })]);
   cluster.needs = [need(n2)];
   cluster.run(4000);

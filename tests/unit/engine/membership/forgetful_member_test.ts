@@ -47,7 +47,7 @@ function play(rate: number, sleeps: number, cutBefore: number, offset: number): 
 }
 
 for (const rate of [0.95, 1.05]) {
-  Deno.test(`if a suspended node forgets the leases that it granted, the DC still waits for them to expire (DC clock rate ${rate})`, () => {
+  Deno.test(`if a node loses its lease records during a suspend, the DC still does not take over too early (DC clock rate ${rate})`, () => {
     for (let sleeps = 1400; sleeps <= 1600; sleeps += 20) {
       for (const cutBefore of [400, 1200, 3000]) {
         for (const offset of [0, 100]) {

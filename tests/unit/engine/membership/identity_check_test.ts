@@ -129,7 +129,7 @@ Deno.test("if a peer acknowledges a message that this node never sent, this node
   assertEquals(admission.isRolledBack, false);
 });
 
-Deno.test("if another host sends a heartbeat with this node's name, the node detects a duplicate name until a timeout passes", () => {
+Deno.test("if a node receives another host's heartbeat under its own name, it reports a duplicate name for a limited time", () => {
   const identity = newCheck();
   assertEquals(identity.hasDuplicate(2000, asInstant(1100)), false);
   assertEquals(isVerified(identity, { from: N1, generation: 8 }), false);
@@ -150,7 +150,7 @@ const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> 
   ...known,
 });
 
-Deno.test("if a peer has not acknowledged this node, its latest heartbeat is still accepted when a third node reports that peer alive", () => {
+Deno.test("if a third node confirms that a peer is alive, a node accepts that peer's heartbeat even without an acknowledgement in it", () => {
   const deaf = (other: Peer, rest: Scenario = {}) =>
     isVerified(newCheck(), { others: [other], fields: { hears: [] }, ...rest });
   assertEquals(deaf(vouching()), true);

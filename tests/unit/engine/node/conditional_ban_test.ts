@@ -68,7 +68,7 @@ Deno.test("if an isolated node and the majority create different bans with the s
   for (const node of rig.names) assertEquals(allowed(rig, node), [N2]);
 });
 
-Deno.test("if the creation of a ban still needs the other nodes' agreement, cibadmin -Q does not show the ban", async () => {
+Deno.test("cibadmin -Q does not show a new ban before the other nodes have agreed to it", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const constraints = () => hb(rig, N3, "tool cibadmin -Ql -o constraints");
   const configured = await constraints();

@@ -50,7 +50,7 @@ Deno.test("if several nodes change an attribute with attrd_updater --delay, the 
   assertEquals(scheduled(rig), "0 - 1");
 });
 
-Deno.test("if an attribute keeps changing on one node, another node's change still reaches the scheduler within twice the attrd_updater --delay", () => {
+Deno.test("an attribute change on one node reaches the scheduler within twice the dampening delay, even if another node's value keeps changing", () => {
   const rig = connected();
   set(rig, N1, "0", DELAY);
   for (let second = 0; second < 10; second += 1) {

@@ -61,7 +61,7 @@ Deno.test("if one node rejects a new cluster.toml, no node applies it, and the e
   assertEquals(nodesUsing(cluster, file), []);
 });
 
-Deno.test("a returning node installs the cluster.toml that it missed, but does not reinstall it after an administrator reverts the file", () => {
+Deno.test("if a node was offline when a new cluster.toml was distributed, it installs that file on its return, but only once", () => {
   const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
   const [away, here] = cluster.others;
   cluster.rig.kill(away!);

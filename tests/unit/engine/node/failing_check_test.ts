@@ -151,7 +151,7 @@ Deno.test("with retry_failed, if a health check failed on all nodes, hb moves th
   }
 });
 
-Deno.test("a standby whose start failed earlier gets one more start attempt when the health check fails on the active node", () => {
+Deno.test("if the health check fails on the active node, hb tries a standby once more even though a start failed there earlier", () => {
   for (const isRepaired of [true, false]) {
     const rig = new ServiceRig(SHAPE);
     const isBroken = (node: NodeName, { action, resource }: ResourceAgentOperation) =>
@@ -177,7 +177,7 @@ Deno.test("if a health check fails on all nodes, hb retries the service only rar
   assert(secondsDown <= starts, `the virtual IP was down for ${secondsDown} s`);
 });
 
-Deno.test("dependent resources do not wait for a service whose health check fails on an expired certificate", () => {
+Deno.test("if a service's health check fails because a certificate has expired, its dependent resources start without delay", () => {
   const rig = cluster({ groups: ["web: nginx vip prefer n1"] });
   failOn(rig, rig.names, EXPIRED);
   rig.during(3000);

@@ -253,7 +253,7 @@ Deno.test("the hb_node_ready metric is 0 only for the node on which a resource f
   ]);
 });
 
-Deno.test("if a standby fails the check that it could start a resource, or loses carrier, the status shows it as not ready", () => {
+Deno.test("if a standby would fail to start a resource or has no carrier, the status shows it as not ready to take over", () => {
   const broken = cluster();
   broken.readiness.breakOn(n2, "nginx");
   broken.readiness.enable();

@@ -82,7 +82,7 @@ Deno.test("if a standby would fail to start a resource, the status, the metrics 
   assertEquals(alerts(rig), ["not ready (syntax error)", "ok"]);
 });
 
-Deno.test("if a node rechecks whether it could start its resources and the result is unchanged, it sends no report", () => {
+Deno.test("a node sends no new report if a repeated check of its start prerequisites gives the same result", () => {
   const rig = cluster({}, n2);
   rig.steps.length = 0;
   assertEquals(verify(rig).effects(n2, "verifyReadiness").length, 1);
@@ -218,7 +218,7 @@ const NO_ALARM: Readonly<Record<string, Partial<ClusterShape>>> = {
 };
 
 for (const [name, shape] of Object.entries(NO_ALARM)) {
-  Deno.test(`in the case of ${name}, a predicted start failure on the standby causes no Nagios warning and no alert`, () => {
+  Deno.test(`if a standby would fail a start, hb raises no Nagios warning or alert in this case: ${name}`, () => {
     const rig = cluster(shape, n2);
     assertEquals([nagiosResultOf(status(rig)).code, alerts(rig)], [0, []]);
   });

@@ -132,7 +132,7 @@ Deno.test("after a failed probe, hb retries the probe instead of starting the re
   ]);
 });
 
-Deno.test("after a failed start, hb clears the failure as soon as a check shows that the node could start the resource", () => {
+Deno.test("if a start failed because a prerequisite was missing, hb clears the failure as soon as the prerequisite is met", () => {
   const rig = new ServiceRig(LONE).boot();
   rig.readiness.enable();
   rig.during(1000);

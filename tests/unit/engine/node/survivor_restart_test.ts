@@ -71,7 +71,7 @@ const pair = (setup: Partial<ClusterShape>): LossyRig =>
   );
 
 for (const name of ["no safeguards", "a ping node"]) {
-  Deno.test(`a daemon restart shortly after the peer's crash keeps the resources running, with ${name}`, () => {
+  Deno.test(`if a daemon restarts shortly after its peer crashes, its resources keep running (with ${name})`, () => {
     for (const delay of [0, 500, 1000]) {
       const rig = pair(SETUPS[name]!);
       rig.steps.length = 0;
@@ -157,7 +157,7 @@ for (const after of [0, 300, 3000, 4900]) {
   });
 }
 
-Deno.test("if the active node's daemon restarts while its heartbeats cannot reach a rebooted peer, the peer takes over without a split brain", () => {
+Deno.test("if a restarted active node cannot send heartbeats to its rebooted peer, the peer takes over without a split brain", () => {
   const rig = survivor({}, "power loss");
   const doubles = rig.splitBrainsDuring(() => {
     restart(rig, 500);

@@ -59,7 +59,7 @@ Deno.test("if a CIB's history has a failed start and then a successful stop, the
   assertEquals(factFromHistory(dummyPrimitiveXml("a"), [failure, { task: "stop" }]).reaction, null);
 });
 
-Deno.test("a hard error bans a resource from its node, and a fatal error from all nodes", () => {
+Deno.test("in a CIB's history, the result 'not installed' bans a resource from one node, and 'not configured' from all nodes", () => {
   const bans = (exit: number, execution = 0) =>
     factFromHistory(dummyPrimitiveXml("a"), [{ task: "start", exit, execution }]).bans;
   assertEquals(bans(5), [{ node: "node1", why: "hard-error" }]);

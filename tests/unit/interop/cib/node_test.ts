@@ -25,7 +25,7 @@ Deno.test("a node that left unexpectedly is unclean if fencing is enabled", () =
   assertEquals(node1(dead), { ...UP, unclean: "peer process is no longer available" });
 });
 
-Deno.test("a joining node is pending and in standby", () => {
+Deno.test("a node with join=pending in the CIB is read as pending and in standby", () => {
   const joining = 'in_ccm="true" crmd="online" join="pending" expected="member"';
   assertEquals(node1(joining), { ...UP, pending: true, standby: true });
 });

@@ -50,7 +50,7 @@ Deno.test("a pcs script and a terminal transcript of the same commands convert t
   ) assertEquals(configOf(text), expected, text);
 });
 
-Deno.test("shell features that cannot be evaluated are errors with line and column", () => {
+Deno.test("if a pcs script uses shell syntax that hb convert cannot evaluate, the error gives the line and column", () => {
   for (
     const [line, column] of [
       [`${CREATE} x=$(hostname)`, 29],
@@ -71,7 +71,7 @@ Deno.test("shell features that cannot be evaluated are errors with line and colu
   }
 });
 
-Deno.test("commands that were not converted are reported, without their secrets", () => {
+Deno.test("hb convert lists the script commands that it did not convert, without printing their passwords", () => {
   const script = `pcs host auth a1 a2 -u hacluster -p Secret\n${CREATE}\npcs -f f resource delete a
 pcs alert create path=/x\npcs resource update a password=Top Secret\nmkfs /dev/x`;
   for (
