@@ -23,7 +23,7 @@ Deno.test("simulator: sequences of two faults or commands violate no invariant i
   assertEquals(failuresIn(results), []);
 });
 
-Deno.test("enumeration: every simulated cluster setup passes all checks in random sequences of four faults or commands", () => {
+Deno.test("simulator: random sequences of four faults or commands violate no invariant in any cluster setup", () => {
   const results = Object.keys(INITIAL_CLUSTERS).flatMap((shape) =>
     Array.from({ length: SAMPLES }, (_, seed) => runRandomSequence(shape, 4, seed))
   );

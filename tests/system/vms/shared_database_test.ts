@@ -88,7 +88,7 @@ async function awaitSites(guests: readonly [Guest, ...Guest[]]): Promise<void> {
 }
 
 scenario(
-  "constraints.toml example: after a power failure, the database and web sites recover, and the backup runs apart from the database",
+  "with the example constraints.toml, the database, web sites and backup recover from a power failure and obey their constraints",
   THREE_NODES,
   async (lab) => {
     const survivors = [lab.guest(2), lab.guest(3)] as const;

@@ -40,7 +40,7 @@ function database(): Rig {
   return rig;
 }
 
-Deno.test("banning a group or one of its members moves the group, and hb move cannot bring it back until the ban is cleared", async () => {
+Deno.test("a ban on a group or one of its members moves the group off the node until the ban is cleared", async () => {
   for (const name of ["web", "vip", "nginx"]) {
     const rig = web();
     assertMatch(

@@ -88,7 +88,7 @@ Deno.test("hb check --against reports that a change of keepalive and deadtime ap
   assertEquals(/Resource actions|NOT safe/.test(compared), false, compared);
 });
 
-Deno.test("hb check --against lists under one heading the changes that each node applies as soon as it reloads", async () => {
+Deno.test('hb check --against lists changes to auto_failback or a monitor under "Applied on each node as soon as it reloads"', async () => {
   const after = toml({ cluster: "auto_failback = true", nginx: 'monitor = "3s"' });
   const { code, compared } = await check(toml(), after);
   assertEquals([code, compared], [

@@ -252,7 +252,7 @@ Deno.test("the host check warns if non-root users can read a fence device's or t
   );
 });
 
-Deno.test("the host check warns once for each configuration file, directory or agent that non-root users can modify", () => {
+Deno.test("checkConfigAgainstHost warns once about each configuration file, directory or agent that non-root users can modify", () => {
   const exists = { fileExists: () => true };
   const loose = (...paths: readonly string[]): Partial<HostFacts> => ({
     ...exists,

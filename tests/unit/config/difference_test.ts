@@ -46,7 +46,7 @@ Deno.test("diffConfigs lists added and removed nodes, and reports a changed node
   assertEquals(change({ nodes: 4 }).together, []);
 });
 
-Deno.test("diffConfigs reports that each node can apply changes to options, groups, attributes, monitors and the arbiter's timeout independently", () => {
+Deno.test("if options, groups, attributes, monitors or the arbiter's timeout change, diffConfigs lets each node apply the change independently", () => {
   const { together, atOnce } = change({
     groups: ["web: vip", "db: nginx"],
     cluster: ["batch_limit = 3"],

@@ -169,7 +169,7 @@ Deno.test("a byte order mark and CRLF line endings do not affect parsing", () =>
 const GOOD = ["faults/base", "../../../config/constraints", "../../../config/postgresql", "fenced"];
 
 for (const name of GOOD) {
-  Deno.test(`any mutation of ${name}.toml is either rejected with an error, or unchanged after it is printed and parsed again`, () => {
+  Deno.test(`parseConfig either rejects a randomly damaged ${name}.toml, or returns a configuration that survives printing and parsing`, () => {
     const good = Deno.readTextFileSync(new URL(`${name}.toml`, import.meta.url));
     const lines = good.split("\n");
     const shuffled = fc.shuffledSubarray(lines).map((some) => some.join("\n"));

@@ -17,7 +17,7 @@ Deno.test("a gratuitous ARP frame has the layout of RFC 826", () => {
   );
 });
 
-Deno.test("hb reads an address's MAC address from an ARP reply, but not from an ARP probe or a truncated frame", () => {
+Deno.test("arpSenderMac returns the sender's MAC address for an ARP reply, and null for an ARP probe or a truncated frame", () => {
   const reply = buildArpFrame(2, MAC, address("10.0.0.5"), MAC, address("10.0.0.9"));
   const probe = buildArpFrame(1, MAC, 0, new Uint8Array(6), address("10.0.0.5"));
   assertEquals(arpSenderMac(reply, address("10.0.0.5")), formatMac(MAC));

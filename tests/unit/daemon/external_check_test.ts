@@ -136,7 +136,7 @@ Deno.test("in maintenance mode, no alert is sent if the standby cannot reach a s
   }
 });
 
-Deno.test("the standby also runs a resource's health check, but only if the check connects to a virtual IP", () => {
+Deno.test("the standby runs a resource's health check only if that check connects to a virtual IP", () => {
   const ports = (check: string): readonly number[] =>
     servicesToHealthCheckViaVip(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) =>
       endpoint.port

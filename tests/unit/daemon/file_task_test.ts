@@ -47,7 +47,7 @@ test(
   },
 );
 
-test("a manual edit of cluster.toml before or during the installation of a new version is not overwritten", async (path) => {
+test("if an administrator edits cluster.toml just before or while hb installs a new version, hb does not overwrite the edit", async (path) => {
   const validate = () => Deno.writeTextFile(path, "edited").then(() => null);
   for (const loader of [{ ...LOADER, validate }, LOADER]) {
     assertStringIncludes(

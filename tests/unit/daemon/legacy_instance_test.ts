@@ -83,7 +83,7 @@ Deno.test("once a named hb instance has adopted an older release's state directo
   assertEquals([await host.inherits("web", false), await host.inherits("copy")], [true, false]);
 });
 
-Deno.test("a named hb instance does not use an older release's state directory if it may belong to the default hb.service", async () => {
+Deno.test("if an older release's state directory may belong to the default hb.service, a named hb instance does not use it", async () => {
   using host = new Host({ cluster: WEB, web: EDITED });
   assertEquals([await host.inherits("web"), host.log], [false, []]);
   using ambiguous = new Host({ cluster: EDITED, web: EDITED });

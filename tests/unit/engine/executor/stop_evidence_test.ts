@@ -31,7 +31,7 @@ for (const status of [2, 5]) {
     assertEquals(cleanedUp(rig).end(NOT_RUNNING).state("a"), "stopped");
   });
 
-  Deno.test(`if a resource's stop exits with status ${status} and it is then removed from the configuration, a cleanup unblocks it`, () => {
+  Deno.test(`a cleanup unblocks a resource that was removed from the configuration after its stop exited with status ${status}`, () => {
     assertEquals(cleanedUp(failedStop().configure()).end(unavailable).executor.active(), []);
   });
 

@@ -54,7 +54,7 @@ function isVerified(
 const alive = (generation: number): Peer =>
   newAlivePeer(UNSEEN, generation, asInstant(900), asInstant(900));
 
-Deno.test("a node accepts a restarted peer's heartbeat only if that heartbeat acknowledges a recent message from the node's current daemon", () => {
+Deno.test("a node accepts a restarted peer only if the peer's heartbeat acknowledges a message that the node sent recently", () => {
   assertEquals(isVerified(newCheck()), true);
   assertEquals(isVerified(newCheck(), { fields: { hears: [] } }), false, "no echo");
   assertEquals(
@@ -180,7 +180,7 @@ Deno.test("a node still knows the send times of earlier messages after it has se
   assertEquals(dated, [null, 1000, 1001, 1001, 1002, 1040, null]);
 });
 
-Deno.test("if a peer acknowledges a message older than the last 4,096 sent, the node no longer knows when it sent that message", () => {
+Deno.test("a node remembers the send times of only its last 4,096 messages", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 10_000; seq += 1) identity.noteSent(seq, asInstant(1000 + seq));
   const dated = [10, 5904, 5905, 10_000].map((seq) =>

@@ -187,7 +187,7 @@ function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
   return could;
 }
 
-Deno.test("hb's takeover rule prevents a takeover while a third node renews the active node's lease; a rule using old heartbeats does not", () => {
+Deno.test("the DC cannot take over while a third node still renews the active node's lease", () => {
   const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
   assertEquals(silences.filter((silence) => couldTakeOver(silence, actualRule)), []);
   assert(silences.some((silence) => couldTakeOver(silence, unsafeRule)));

@@ -26,7 +26,7 @@ Deno.test("if a group has a member that is not an OCF resource, its clone is ano
   assertEquals(placement(rig), ["db,app", "db,app", "db,app"]);
 });
 
-Deno.test("a resource's `prefer` setting places its anonymous clone, but has no effect on a unique clone", () => {
+Deno.test("a cloned resource's `prefer` setting selects the node for an anonymous clone, but is ignored for a unique clone", () => {
   const app = service("ocf:heartbeat:Dummy", 'prefer = ["n3"]');
   const placed = (...keys: readonly string[]) =>
     placement(Rig.settled({ nodes: 3, more: [app, clone("app", "max = 1", ...keys)] }));

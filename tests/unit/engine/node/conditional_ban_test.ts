@@ -77,7 +77,7 @@ Deno.test("cibadmin -Q does not show a new ban before the other nodes have agree
   assertEquals(await constraints(), configured);
 });
 
-Deno.test("if a ban must be created only when its id is unused, repeating the request succeeds, but a conflicting request is refused", () => {
+Deno.test("if a ban's id must be unique, hb accepts a repeat of the same request, but refuses a different ban with that id", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   assertEquals([submitRequest(rig, N2, onlyOn(N2)), submitRequest(rig, N2, onlyOn(N2))], [
     null,
@@ -93,7 +93,7 @@ Deno.test("a ban that exceeds the size limit of a runtime setting is refused, an
   assertEquals(submitRequest(rig, N2, onlyOn(N2)), null);
 });
 
-Deno.test("a ban on promoting a DRBD clone survives removing the clone from cluster.toml and adding it again", () => {
+Deno.test("a ban on promoting a DRBD clone remains after the clone is removed from cluster.toml and added again", () => {
   const plain = { nodes: 2, alone: ["drbd"] };
   const cloned = { ...plain, more: ['[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true'] };
   const rig = Rig.settled(cloned);

@@ -184,7 +184,7 @@ Deno.test("if a service's health check fails because a certificate has expired, 
   assertEquals(rig.runsOn(n2), ["nginx", "vip"]);
 });
 
-Deno.test("if no other node is available, hb restarts a frozen service once, but does not restart a service that returns errors", () => {
+Deno.test("if a health check fails and no other node is available, hb restarts the service only if it is frozen, and only once", () => {
   for (const result of [BAD_GATEWAY, FROZEN]) {
     const rig = cluster();
     rig.sendRequest(n1, { kind: "standby", node: n2, on: true });
@@ -232,7 +232,7 @@ Deno.test("if a service that usually starts quickly fails its health check after
   assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
 });
 
-Deno.test("if a service has been slow to pass its health check after a start, hb also waits for it on other nodes", () => {
+Deno.test("if a service was slow to become healthy on one node, hb allows it more time on the next node too", () => {
   const rig = waitingOnN1();
   assertEquals(rig.during(15_000), []);
   failOn(rig, [n2]);
@@ -315,7 +315,7 @@ Deno.test("if an unmanaged service fails its health check, the virtual IP stays 
 
 const CLONE = '[[clone]]\nname = "all"\nof = "nginx"';
 
-Deno.test("a virtual IP moves to the clone instance that passes its check", () => {
+Deno.test("if a clone instance fails its health check, a colocated virtual IP moves to a node with a healthy instance", () => {
   const rig = cluster({
     groups: ["front: vip prefer n1"],
     alone: ["nginx"],

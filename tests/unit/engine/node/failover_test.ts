@@ -328,7 +328,7 @@ for (const [name, shape, command] of QUIET) {
   });
 }
 
-Deno.test("during a planned move, hb keeps its earlier failover prediction, and no node warns that failover is impossible", () => {
+Deno.test("during a planned move, no node warns that failover is impossible", () => {
   const rig = cluster();
   const trackers = rig.names.map((node) => [node, new FailoverPredictionTracker()] as const);
   for (const [node, tracker] of trackers) status(rig, node, tracker);

@@ -194,7 +194,7 @@ function unplug(rig: Rig, node: NodeName): Rig {
   return rig;
 }
 
-Deno.test("if a standby's network interface has no carrier, the Nagios output reports that its ability to take over is unknown", () => {
+Deno.test("if a standby's interface has no carrier, the Nagios check reports that it is unknown whether the standby could take over", () => {
   assertMatch(
     nagiosResultOf(status(unplug(cluster({}), n2))).line,
     /Readiness unknown: n2 .*no carrier/,

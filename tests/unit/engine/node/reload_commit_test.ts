@@ -122,7 +122,7 @@ Deno.test("a returning node keeps a newer cluster.toml that was copied to it whi
   assertEquals([story.versions, story.numbers, story.warnings()], [[2, 2, 2], [3, 3, 3], ""]);
 });
 
-Deno.test("if an administrator reverts one node's cluster.toml while the cluster commits a newer revision, hb does not overwrite the reverted file", () => {
+Deno.test("hb does not overwrite a cluster.toml that an administrator reverts on one node while a newer revision is being committed", () => {
   const story = new Rollout();
   const { rig } = story;
   story.reload(1, n1, n2);

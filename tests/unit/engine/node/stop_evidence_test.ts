@@ -158,7 +158,7 @@ for (const count of [2, 3]) {
 }
 
 for (const outage of [10, 6000]) {
-  Deno.test(`a resource that was moved by hand during maintenance is not started twice if maintenance ends ${outage} ms after a one-way partition begins`, () => {
+  Deno.test(`if maintenance ends ${outage} ms into a one-way network partition, hb starts no second copy of a manually moved resource`, () => {
     const rig = cluster({ more: POWER });
     const dc = snapshot(rig, N1).coordinator;
     const host = dc === N2 ? N3 : N2;

@@ -51,7 +51,7 @@ function assertUndisturbed(rig: LossyRig): void {
 
 for (const [name, setup] of Object.entries(SETUPS)) {
   for (const end of ["shutdown", "power loss"] as const) {
-    Deno.test(`after its peer's ${end}, a node keeps its resources when its own daemon restarts repeatedly (with ${name})`, () => {
+    Deno.test(`after the peer's ${end}, the surviving node keeps its resources through repeated daemon restarts (with ${name})`, () => {
       const rig = survivor(setup, end);
       // The first pause is short, so that the second restart happens before `initdead` (the startup
       // wait for the peer) has passed.

@@ -90,7 +90,7 @@ function arrives(seed: number, which: number, picks: readonly number[]): boolean
 const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
-Deno.test("hb move reaches the same node whether the DC replans after every action or runs each plan to its end", () => {
+Deno.test("hb move puts a resource on the same node, no matter how often the DC computes a new plan", () => {
   let arrived = 0;
   const options = fuzzRuns(100);
   fc.assert(

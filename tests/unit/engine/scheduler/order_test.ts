@@ -145,7 +145,7 @@ Deno.test("restarting a group member stops the later members first and starts th
   assertEquals(steps(working), ["stop c n1", "stop b n1", "start b n1", "start c n1"]);
 });
 
-Deno.test("if a clone instance restarts, a dependent clone restarts on every node, or with interleave only on the same node", () => {
+Deno.test("if a clone instance restarts, interleave limits the restart of a dependent clone to the same node", () => {
   const told = (interleave: boolean): string[] => {
     const clones = [clone("A", a, { interleave }), clone("B", b, { interleave })];
     const facts = ["n1", "n2"].flatMap((node) => [aFact("a", node), aFact("b", node)]);

@@ -129,7 +129,7 @@ Deno.test("the DC sends no clone post-notification if the operation failed, or i
   assertEquals(gone.next(plan()), []);
 });
 
-Deno.test("if nodes become unreachable during a clone's promotion, the DC sends the post-promote notification once their reports arrive again", () => {
+Deno.test("if nodes are briefly unreachable during a clone's promotion, the DC still sends the post-promote notification after they return", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);
@@ -147,7 +147,7 @@ Deno.test("if nodes become unreachable during a clone's promotion, the DC sends 
   assertEquals(cluster.next(plan()), ["notify post-promote db on n1"]);
 });
 
-Deno.test("a pre-notification is sent again if its content changes", () => {
+Deno.test("if a new plan changes the notify_* variables, the DC sends the clone's pre-promote notification again", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);

@@ -49,7 +49,7 @@ Deno.test("submatches of rsc-pattern replace %1 in the attribute names of a rule
   }]);
 });
 
-Deno.test("a colocation constraint with resource sets or tags expands to pairs of resources, according to each set's sequential attribute", () => {
+Deno.test("a CIB's colocation constraint on resource sets or tags expands to colocations between pairs of resources", () => {
   const pairs = (constraints: string) =>
     constraintsOf(constraints).colocations.map((one) => `${one.resource} with ${one.with}`);
   const sets = (score: string, more = "") =>

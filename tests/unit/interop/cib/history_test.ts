@@ -93,7 +93,7 @@ Deno.test("a pending start and an active recurring monitor are read from the ope
   assertEquals(running.recurring, [{ name: "monitor", interval: 10_000, same: true, expects: 0 }]);
 });
 
-Deno.test("if a resource's parameters differ from its CIB history, it is restarted, or reloaded if op-restart-digest still matches", () => {
+Deno.test("if parameters have changed since the start in a CIB's history, the resource restarts, or reloads if op-restart-digest still matches", () => {
   const resources = dummyPrimitiveXml(
     "a",
     '<instance_attributes id="p"><nvpair id="n" name="x" value="1"/>' +

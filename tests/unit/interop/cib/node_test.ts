@@ -12,7 +12,7 @@ const UP = { online: true, unclean: null, pending: false, standby: false, shutdo
 const OFF = { ...UP, online: false };
 const MEMBER = 'in_ccm="true" crmd="online" join="member" expected="member"';
 
-Deno.test("a member is online, and a node that shut down cleanly is offline", () => {
+Deno.test("a CIB's node_state is read as online for a cluster member, and as offline after a clean shutdown", () => {
   assertEquals(node1(MEMBER), UP);
   assertEquals(node1('in_ccm="false" crmd="offline" join="down" expected="down"'), OFF);
 });
