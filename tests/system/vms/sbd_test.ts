@@ -22,7 +22,7 @@ async function links(guest: Guest, state: "up" | "down"): Promise<void> {
 }
 
 scenario(
-  "with the example sbd.toml, a node can be fenced only while sbd runs on it, and a power failure causes a failover",
+  "with the example sbd.toml, SBD fencing requires a running sbd, and resources fail over after a power failure",
   {},
   async (lab) => {
     await writeHostNameWebPages(lab.guests);

@@ -75,7 +75,7 @@ Deno.test('if hb set fails, it prints "Nothing was changed" only if the cluster 
   }
 });
 
-Deno.test("hb set warns that its change may be superseded if the only peer is unreachable, but not if the peer shut down cleanly", async () => {
+Deno.test("if the only peer is unreachable without a clean shutdown, hb set warns that its change may be superseded", async () => {
   for (const because of ["silent", "left"] as const) {
     const { snapshot: before, ...rest } = statusDocumentOf();
     const nodes = [before.nodes[0]!, { ...before.nodes[1]!, because }];
@@ -85,7 +85,7 @@ Deno.test("hb set warns that its change may be superseded if the only peer is un
   }
 });
 
-Deno.test("hb set fails if a node loads a different cluster.toml instead of the revision that hb set committed", async () => {
+Deno.test("hb set fails if its change is committed but a node then loads a different cluster.toml", async () => {
   const { code, errors } = await run(SET, ["committed"], "replaced");
   assertEquals(code, 1);
   assertMatch(errors, /Revision 2 is committed, but.*n1 has loaded a different cluster.toml/);

@@ -87,7 +87,7 @@ Deno.test("hb standby waits for the new promotion even if the agent sets the pro
   assertMatch(await hb(rig, n2, "standby n1", { pause }), /^\[0\].*dbs is now promoted on n2/);
 });
 
-Deno.test("if a service fails its health check after hb start, move, restart or standby, the command prints the failure", async () => {
+Deno.test("hb start, move, restart and standby report it if the service fails its health check afterwards", async () => {
   const check = 'check = { http = "http://127.0.0.1/", interval = "1s" }';
   const nginx = ['agent = "ocf:heartbeat:Dummy"', check];
   const rig = new ServiceRig({

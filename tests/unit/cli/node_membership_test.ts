@@ -142,7 +142,7 @@ Deno.test("in a cluster with fencing, hb node add configures a fence device for 
   assertEquals(activeOn(rig, "vip"), [n1]);
 });
 
-Deno.test("hb node add resets a former member, but refuses a node of another cluster", async () => {
+Deno.test("hb node add deletes a former member's saved state, but refuses a host that belongs to another cluster", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const former = { ...newHost(rig, n2), ...member(rig, n2) };
   await expect(rig, "node remove n2 --yes", DONE, former);
@@ -157,7 +157,7 @@ Deno.test("hb node add resets a former member, but refuses a node of another clu
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
 });
 
-Deno.test("removing one of two nodes warns that failover is impossible, and adding that node again prints no outdated removal warning", async () => {
+Deno.test("if hb node remove leaves only one node, it warns that failover is impossible", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "node remove n2 --yes", /^\[0\].*No failover is possible/s, member(rig, n2));
   await expect(rig, "node add n2 --yes", /^\[0\](?!.*may still be running)/s, newHost(rig, n2));

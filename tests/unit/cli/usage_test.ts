@@ -46,7 +46,7 @@ Deno.test("hb without arguments prints the help on standard error and exits with
   assertMatch(io.complaints.join(), /Usage: hb COMMAND/);
 });
 
-Deno.test("hb help names every command, and explains each", async () => {
+Deno.test("hb help lists every command, and hb help COMMAND prints that command's usage", async () => {
   const io = fakeIo();
   assertEquals(await main(["help"], io), 0);
   for (const { name, summary } of await allCommands()) {

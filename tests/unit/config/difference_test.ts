@@ -95,7 +95,7 @@ Deno.test("adding a third node to a two-node cluster weakens no guarantee", () =
   assertEquals(change({ nodes: 3 }, { ...BASE, nodes: 2 }).weaker, []);
 });
 
-Deno.test("diffConfigs requires all nodes to apply a change together exactly when the change affects quorum settings", () => {
+Deno.test("diffConfigs requires all nodes to apply a change together if, and only if, it affects the quorum configuration", () => {
   const isSilent = ({ problem, added, removed, together }: ConfigDifference) =>
     problem === null && [...added, ...removed, ...together].length === 0;
   fc.assert(

@@ -114,7 +114,7 @@ Deno.test("hb sends no alert if the standby's health check fails only briefly, i
   assertEquals(pair.alerts, []);
 });
 
-Deno.test("if a service is unreachable from the standby, moving the service to the standby clears the warning", async () => {
+Deno.test("the warning that the standby cannot reach a service is cleared when the service moves to that node", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
   assertEquals(pair.rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);
@@ -147,7 +147,7 @@ Deno.test("the standby runs a resource's health check only if that check connect
   assertEquals(ports('command = ["/bin/ping", "10.0.0.9"]'), []);
 });
 
-Deno.test("the firewall advice names the interface's firewalld zone and adds only the missing rules", async () => {
+Deno.test("if firewalld blocks a service's port, hb suggests firewall-cmd commands for the interface's zone that add only the missing rules", async () => {
   const zones =
     "public\n  ports: 25/tcp\ndmz\n  interfaces: eth1\n  services: http\n  ports: 25/udp";
   const firewall = await readFirewalldRules({

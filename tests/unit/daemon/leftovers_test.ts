@@ -49,7 +49,7 @@ for (const action of ["start", "migrate_from"] as const) {
     }));
 }
 
-Deno.test("an orphaned agent is killed when its timeout expires", () =>
+Deno.test("if the previous daemon left an agent running, the new daemon kills the agent when its timeout expires", () =>
   inDirectory(async (dir) => {
     const child = sleeper("600");
     new OrphanedAgentProcessTracker(dir).note(

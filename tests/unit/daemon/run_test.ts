@@ -113,7 +113,7 @@ supervisorTest(
 );
 
 supervisorTest(
-  "a supervised program that exits leaves no listener on the AbortSignal",
+  "after a [[run]] program exits, its supervisor leaks no AbortSignal listener",
   async ({ life }) => {
     const listeners = new Set<unknown>();
     const { prototype } = AbortSignal;

@@ -81,7 +81,7 @@ Deno.test("a stop does not wait for a running health check, and the check's late
   }
 });
 
-Deno.test("isolated health check failures between passing checks cause no new report, disk write or event", () => {
+Deno.test("a single failed health check between passing checks causes no new report, disk write or event", () => {
   const rig = started();
   const { version, savedVersion } = rig.executor;
   answer(rig, PASS, FAIL, PASS, FAIL, PASS);
@@ -133,7 +133,7 @@ Deno.test("if the daemon restarts while a resource is starting, failed health ch
   assertEquals(summary(answer(rig.tick(5000), FAIL)), ["started", 1, "failing"]);
 });
 
-Deno.test("maintenance mode suspends the health check and discards the result of a running one", () => {
+Deno.test("in maintenance mode, hb starts no health checks and discards the result of a check that is already running", () => {
   const rig = answer(started(), FAIL).tick(2000);
   rig.executor.pauseMonitors(() => true);
   assertEquals(summary(rig.end(FAIL).tick(60_000)), ["started", 0, undefined]);

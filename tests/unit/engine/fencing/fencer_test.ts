@@ -371,7 +371,7 @@ Deno.test("fencing reports an error if no device is configured for the target", 
   assertEquals(cluster.fencer.progress[0]?.problem, "no fence device is configured for the node");
 });
 
-Deno.test("a node that failed to monitor a fence device is chosen last to call that device", () => {
+Deno.test("if a node's monitor of a fence device has failed, hb prefers another node to call that device", () => {
   const cluster = new FencingSimulation(
     [{ ...ipmi, monitor: 60_000 }],
     (_, by) => by === n1 ? fails("no route to host") : done(),

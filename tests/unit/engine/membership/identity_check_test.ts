@@ -86,7 +86,7 @@ Deno.test("if a peer's heartbeats may be replays, a node acknowledges only the h
   assertEquals(identity.unverifiedEchoes(), [], "not for ever");
 });
 
-Deno.test("if a peer is still considered alive, its restarted daemon is accepted only if the heartbeat names the previous generation", () => {
+Deno.test("if a peer restarts before it is declared dead, its new heartbeats are accepted only if they name its previous generation", () => {
   assertEquals(isVerified(newCheck(), { known: alive(2) }), false);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 2 } }), true);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 1 } }), false);
@@ -95,7 +95,7 @@ Deno.test("if a peer is still considered alive, its restarted daemon is accepted
   assertEquals(isVerified(newCheck(), { fields: deaf }), false, "the predecessor is unknown");
 });
 
-Deno.test("if a peer restarts twice, its newest daemon must acknowledge a message sent after this node accepted the previous daemon", () => {
+Deno.test("if a peer restarts twice, the acknowledgement that proved its first restart is not accepted for its second restart", () => {
   const identity = newCheck();
   assertEquals(isVerified(identity, { at: 1100 }), true);
   assertEquals(isVerified(identity, { at: 1200, generation: 2 }), false);

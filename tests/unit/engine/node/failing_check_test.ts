@@ -71,7 +71,7 @@ Deno.test("if a health check fails on the active node, hb moves the service with
   }
 });
 
-Deno.test("if a health check fails on the active node, the service moves back to a node on which it failed earlier", () => {
+Deno.test("if a health check fails on the active node, hb moves the service even to a node where the check failed earlier", () => {
   const rig = cluster();
   failOn(rig, [n1]);
   rig.during(5000);
@@ -117,7 +117,7 @@ Deno.test("if a health check failed on the preferred node, hb explain gives that
   ]);
 });
 
-Deno.test("if a health check fails on all nodes and recovers while the standby starts the service, the status returns to OK", () => {
+Deno.test("if a health check fails on all nodes but passes again during the failover, the status returns to OK", () => {
   const rig = cluster();
   failOn(rig, rig.names, WARMING_UP);
   assertEquals(rig.during(15_000), move(n1, n2));
@@ -274,7 +274,7 @@ Deno.test("if a service exits while its start waits for the health check, hb sto
   }
 });
 
-Deno.test("correcting a health check clears the failures that the old check caused", () => {
+Deno.test("if a health check is changed in cluster.toml, hb clears the failures that the old check caused", () => {
   const rig = cluster();
   failOn(rig, rig.names);
   rig.during(MINUTE);

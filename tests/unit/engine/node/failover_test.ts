@@ -374,7 +374,7 @@ Deno.test("if failover stays impossible for more than a few seconds, hb sends on
 });
 
 for (const nodes of [2, 3]) {
-  Deno.test(`in a cluster of ${nodes} nodes, the status is critical if a running resource is missing from a standby's configuration`, () => {
+  Deno.test(`if a standby's configuration lacks a running resource, the status is critical (${nodes} nodes)`, () => {
     const rig = cluster({ nodes, alone: ["db"] });
     const dc = engineOf(rig, n1).snapshot(rig.now).coordinator!;
     const stale = rig.names.find((name) => name !== dc)!;

@@ -104,7 +104,7 @@ Deno.test("if the DC's actions for a node do not fit in one message, it sends se
   assertEquals(said.length > 1, true);
 });
 
-Deno.test("if a report exceeds the message size limit, the node omits the operation history, and logs an event if that is not enough", () => {
+Deno.test("if a report exceeds the message size limit, the node omits the operation history from the report", () => {
   const enough = limitedOutbox(5000);
   enough.made.sendFullReport(OWN_STATE, null, NOW);
   assertEquals(enough.said.length, 1);

@@ -67,7 +67,7 @@ const alerts = (rig: Rig): readonly (string | undefined)[] =>
   rig.reports(n2).filter(({ kind }) => kind === "readiness")
     .map((event) => alertForEvent(event, status(rig).snapshot)?.facts["desc"]);
 
-Deno.test("if a standby would fail to start a resource, the status, the metrics and an alert report this, and later the repair", () => {
+Deno.test("while a standby would fail to start a resource, the status, the metrics and an alert report it as not ready", () => {
   const rig = cluster({});
   const repair = rig.readiness.breakOn(n2, "nginx");
   verify(verify(rig));

@@ -175,7 +175,7 @@ Deno.test("if a node's disk is full, all nodes reload cluster.toml, but the new 
   assertEquals([story.committed(n2), story.warnings()], [2, ""]);
 });
 
-Deno.test("copies of cluster.toml that differ only in a comment are not overwritten, and the status reports the difference", () => {
+Deno.test("if the nodes' copies of cluster.toml differ only in a comment, hb warns but overwrites neither copy", () => {
   const story = new Rollout(2);
   for (const name of [n1, n2]) story.reloadWithComment(name, `# Generated for ${name}.\n`);
   assertEquals([story.committed(), story.installs], [undefined, []]);

@@ -32,7 +32,7 @@ Deno.test("a renamed resource keeps running, whichever node reloads cluster.toml
   }
 });
 
-Deno.test("if a running resource is renamed and the probe under its new name finds nothing, hb stops the old resource before starting the new", () => {
+Deno.test("if the probe does not find a renamed resource running, hb stops it under the old name before starting it under the new name", () => {
   const rig = new ServiceRig(shape("db", n1)).boot();
   rig.agent = (node, { action, resource }) =>
     action === "start" && resource.id === "pg" && rig.runsOn(node).includes("db")

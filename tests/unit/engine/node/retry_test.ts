@@ -103,7 +103,7 @@ Deno.test("a resource whose stop failed stays blocked, even after failure_timeou
   assertMatch(rig.nagios(), /Stop failed: nginx .*the agent does not exist/);
 });
 
-Deno.test("changed resource parameters clear the failures, even if they change while the daemons are stopped", () => {
+Deno.test("if a resource's parameters change, hb clears its failures, even if the daemons were stopped during the change", () => {
   const shape = { ...LONE, cluster: ["retry_failed = false"] };
   for (const restarts of [false, true]) {
     const rig = failOn(failing(shape), []);
@@ -146,7 +146,7 @@ Deno.test("if a start failed because a prerequisite was missing, hb clears the f
   assertMatch(rig.nagios(), /^CLUSTER OK/);
 });
 
-Deno.test("hb clears a failed probe on the standby once a check shows that the standby could start the resource", () => {
+Deno.test("if a probe failed on the standby, hb clears the failure once the standby meets the resource's start prerequisites", () => {
   const shape = { ...LONE, cluster: ["retry_failed = false"] };
   const rig = failOn(new ServiceRig(shape), [n2], "probe", MISSING).boot();
   const repair = rig.readiness.breakOn(n2, "nginx");

@@ -96,7 +96,7 @@ for (const [mode, begin, end] of MODES) {
   }
 
   for (const then of ["nothing", "a kill", "a shutdown"]) {
-    Deno.test(`if an isolated node accepts the ${mode} command, the majority still takes over its resource (after the command: ${then})`, () => {
+    Deno.test(`if only an isolated node receives the ${mode} command, the majority still takes over that node's resource (after the command: ${then})`, () => {
       const rig = cluster();
       isolate(rig, N1);
       command(rig, N1, begin);
@@ -172,7 +172,7 @@ for (const outage of [10, 6000]) {
   });
 }
 
-Deno.test("if the active node enables maintenance mode during a link failure and its peer never acknowledges it, the resource still fails over", () => {
+Deno.test("if the active node enables maintenance mode but its peer never acknowledges the change, the resource still fails over", () => {
   const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   rig.network.cut(N1, N2);
   rig.external.unreachablePings.add("10.0.0.1<n2");
@@ -216,7 +216,7 @@ Deno.test("if the active node is unreachable when maintenance mode ends, power f
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("if the standby node shuts down cleanly in maintenance mode, the active node can still restart its resource after a reboot", () => {
+Deno.test("a standby's clean shutdown during maintenance mode does not prevent the active node from starting its resource after a reboot", () => {
   const rig = cluster({ nodes: 2 });
   command(rig, N1, maintenance(true));
   stopDaemons(rig, N2);

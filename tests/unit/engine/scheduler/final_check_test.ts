@@ -43,7 +43,7 @@ Deno.test("the planner's final safety check returns a safe plan unchanged", () =
   );
 });
 
-Deno.test("if a start does not wait for the resource's stop on its old node, the planner removes that start and its dependent actions", () => {
+Deno.test("if a plan starts a resource without waiting for its stop elsewhere, the final safety check removes the start and dependent actions", () => {
   const actions = computePlan(MOVING).actions
     .map((action) => action.id === "start vip on n2" ? { ...action, after: [] } : action);
   assertEquals(remaining(actions, MOVING), ["stop nginx on n1", "stop vip on n1"]);

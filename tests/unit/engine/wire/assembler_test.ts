@@ -28,7 +28,7 @@ Deno.test("the assembler evicts the oldest message when its fragment limit is re
   assertEquals(assembler.add(piece(200, 6, 7))?.length, 7);
 });
 
-Deno.test("a flood of incomplete messages does not keep a later message from completing", () => {
+Deno.test("the assembler still reassembles a fragmented message after a flood of incomplete messages", () => {
   const assembler = new FragmentAssembler(10);
   for (let seq = 0; seq < 100_000; seq += 10) assembler.add(piece(seq, 0, 9));
   for (let part = 0; part < 8; part++) assertEquals(assembler.add(piece(1e6, part, 9)), null);

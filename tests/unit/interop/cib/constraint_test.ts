@@ -92,7 +92,7 @@ Deno.test("a CIB's order constraints are read with their kind, and a resource te
   );
 });
 
-Deno.test("if a constraint names the primitive inside a clone, it applies to the clone only if the primitive has an operation history", () => {
+Deno.test("a CIB constraint on a cloned primitive applies to the clone if the primitive has an operation history, and is otherwise ignored", () => {
   const location = '<rsc_location id="l" rsc="i" node="node1" score="5"/>';
   const named = (status: string) =>
     constraintsOf(location, status).locations.map(({ resource }) => resource);

@@ -79,7 +79,7 @@ Deno.test("a failure older than failure-timeout is ignored and its fail count is
   assertEquals([fresh.reaction, fresh.clearFailures], ["restart", null]);
 });
 
-Deno.test("a pending start and an active recurring monitor are read from the operation history", () => {
+Deno.test("hb recognizes a pending start and a recurring monitor in a CIB's operation history", () => {
   const pending = factFromHistory(dummyPrimitiveXml("a"), [{
     task: "start",
     execution: -1,
