@@ -91,7 +91,7 @@ Deno.test("if an older release's state directory may belong to the default hb.se
   assertMatch(ambiguous.log.join(), /Ambiguous state directory.*cluster\.toml/);
 });
 
-Deno.test("with a recent systemd, a named hb instance creates its own state and never adopts an older release's state directory", async () => {
+Deno.test("with a recent systemd, a named hb instance creates its own state instead of using an older release's state directory", async () => {
   using host = new Host({ web: WEB });
   assertEquals([await host.inherits("web", false), await host.inherits("web")], [false, false]);
 });

@@ -64,7 +64,7 @@ Deno.test("the file that a daemon leaves for its successor has mode 0600 and is 
     assertEquals([...Deno.readDirSync(directory)], []);
   }));
 
-Deno.test("a restarted daemon ignores and deletes a restart hint file that a different hb version wrote", () =>
+Deno.test("if a different hb version wrote the file that a daemon leaves for its successor, the successor ignores and deletes it", () =>
   inDirectory((directory) => {
     writeEarlyHeartbeatData(directory, LEFT);
     assertEquals(readAndDeleteEarlyHeartbeatData(directory, "1.2.4"), null);
