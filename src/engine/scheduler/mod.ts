@@ -2,34 +2,34 @@
  * The scheduler places resources and plans the actions that move them there. It is pure and follows
  * the rules of Pacemaker 2.1.5.
  *
- *     running cluster ─ planner/ ─┐                                        ┌─ planner/ ─► Transition
- *                                 ├─► SchedulerInput ─► run ─► WorkingSet ─┤
- *     Pacemaker's CIB ─ cib ──────┘                                        └─ simulation ► text, JSON
+ * `runScheduler` turns a `SchedulerInput` into a `WorkingSet`, which contains the plan. For a
+ * running cluster, `planner/` builds the input and extracts a `TransitionPlan`. For a Pacemaker
+ * CIB, `interop/cib` builds the input and `views/simulation` prints the result.
  *
  * `run.ts` runs these steps on one `WorkingSet`:
  *
  *     unpack/  unpackWorkingSet                 build nodes and resources, with state and failures
  *     act/     clearObsoleteFailcounts          clear expired failures
- *     assign/  unpackPlacementConstraints       attach locations, colocations and tickets to resources
+ *     assign/  unpackPlacementConstraints       attach locations, colocations and tickets
  *     order/   unpackOrderConstraints           turn order constraints into orderings
  *     assign/  applyNonColocationNodeScores     score nodes by locations, stickiness and failures
  *     order/   addInternalConstraints           add orderings inside resources, groups and clones
- *     act/     scheduleActionsForConfigChanges  restart or reload resources whose definition changed
- *     assign/  assignAllResources               choose each resource's node and each instance's role
- *     assign/  avoidInstanceSwaps               in a running cluster, keep identical instances in place
+ *     act/     scheduleActionsForConfigChanges  restart or reload changed resources
+ *     assign/  assignAllResources               choose each resource's node and role
+ *     assign/  avoidInstanceSwaps               keep identical instances in place (hb clusters)
  *     act/     scheduleProbes                   probe resources whose state is unknown
  *     act/     clearOrphanFailcounts            clear the fail counts of removed resources
- *     act/     createResourceActions            create the actions from the current role to the next
+ *     act/     createResourceActions            create the actions that lead to the next role
  *     run.ts   applyObstacles                   make actions with an obstacle unrunnable
- *     act/     scheduleFencing…                 fence unclean nodes and shut down leaving nodes
- *     order/   resolveAndPropagateOrderings                   turn orderings into edges and propagate flags
+ *     act/     scheduleFencingAndShutdowns      fence unclean nodes and shut down leaving nodes
+ *     order/   resolveAndPropagateOrderings     turn orderings into edges and propagate flags
  *     order/   selectActionsForPlan             select the required, runnable actions
  *
- * Imports between directories: order ─► assign, act ─► graph ─► state; unpack ─► graph.
+ * `order/` imports `assign/` and `act/`. These two and `unpack/` import `graph/`, which imports
+ * `state/`.
  *
- * A `GraphAction` is any action that the cluster could run, in the plan or not. An `Action` is a
- * planned operation on a node of the running cluster, with its prerequisites; `planner/` extracts
- * it.
+ * A `GraphAction` is any action that the cluster could run, in the plan or not. A `PlannedAction`
+ * is an operation on a node of the running cluster, with its prerequisites; `planner/` extracts it.
  *
  * Invariants, which `tests/unit/engine/scheduler/verify.ts` checks
  * - Each plan is computed from the whole cluster state. `plannerInputForNextPlan` carries over the

@@ -1,8 +1,10 @@
 /**
  * Creates the notifications of clones with `notify = true`. Every instance is notified before and
- * after an action. The pseudo actions in this diagram enforce the order:
+ * after an action. Pseudo actions enforce this order:
  *
- *     pre ─► notify … ─► confirmed-pre ─► ACTION ─► its end ─► post ─► notify … ─► confirmed-post
+ * 1. `pre`, the notifications, then `confirmed-pre`.
+ * 2. The action itself, until it has finished.
+ * 3. `post`, the notifications, then `confirmed-post`.
  */
 import {
   type Clone,

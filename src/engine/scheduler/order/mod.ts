@@ -1,10 +1,11 @@
 /**
  * Orders the actions and decides which of them enter the plan.
  *
- *     unpackOrderConstraints  order constraints ─► orderings
- *     addInternalConstraints  implicit orders of resources, groups and clones ─► orderings
- *     resolveAndPropagateOrderings          orderings ─► edges; propagates flags (`ActionFlagPropagator`)
- *     selectActionsForPlan    selects the required, runnable actions and their prerequisites
+ * 1. `unpackOrderConstraints` turns order constraints into orderings.
+ * 2. `addInternalConstraints` adds the implicit orderings of resources, groups and clones.
+ * 3. `resolveAndPropagateOrderings` turns orderings into edges between actions, and propagates the
+ *    actions' flags (`ActionFlagPropagator`).
+ * 4. `selectActionsForPlan` selects the required, runnable actions and their prerequisites.
  *
  * Input: constraints and the actions from `act/`. Output: `inPlan` of actions and edges.
  *

@@ -2,9 +2,9 @@
  * The first stage of the scheduler. It converts the input to the working set, the model of the
  * cluster that later stages update.
  *
- *     SchedulerNodeInput      ─► SchedulerNode                 with its state and attributes
- *     SchedulerResourceInput  ─► Primitive · Group · Clone     trees, with every instance
- *     ResourceStateOnNode     ─► role, node, flags, bans       of the resource or instance that it names
+ * - Each `SchedulerNodeInput` becomes a `SchedulerNode`, with its state and attributes.
+ * - Each `SchedulerResourceInput` becomes a `Primitive`, `Group` or `Clone`, with every instance.
+ * - Each `ResourceStateOnNode` sets the role, node, flags and bans of its resource or instance.
  *
  * It unpacks the nodes first, then the resources by priority. Last, it unpacks the resource states
  * (`ResourceStateOnNode`, called facts in the code) in recorded order. Each state of an anonymous
