@@ -1,9 +1,8 @@
 /**
  * Acquires and renews the arbiter's vote for this node, and tracks how long it counts for quorum.
  *
- *     acquire or renew sent              ¾ ttl: the vote stops counting here
- *         ├──────── vote counts ─────────────┤
- *            another node sees the expiry ├──────── waits a whole ttl ────────┤ may acquire it
+ * The vote counts for ¾ of `ttl` from the time at which this node sent the successful request.
+ * Another node that sees the lease expire waits a whole `ttl` before it may acquire the vote.
  */
 import { assert } from "../../base/mod.ts";
 import {

@@ -2,7 +2,8 @@
  * Acquires and renews the arbiter's vote, which is comparable to the vote of Corosync's quorum
  * device. The vote is a lease in a consensus store (etcd).
  *
- *     want ─► ArbiterLease ─► ArbiterRequest ─► (daemon: etcd) ─► ArbiterResponse ─► until
+ * While the node wants the vote, `ArbiterLease` produces `ArbiterRequest` values. The daemon sends
+ * each to etcd and returns an `ArbiterResponse`, which determines how long the vote counts.
  *
  * At most one node holds the vote, even if nodes pause or messages are lost, delayed or duplicated.
  * These rules ensure that:

@@ -1,7 +1,12 @@
 /**
  * The DC's logic, which turns the nodes' reports into actions. Each epoch has its own instance.
  *
- *     reports ─► split-brain check ─► moves, restarts ─► fencing ─► plan ─► orders, events
+ * Each call of `Coordinator.decide` runs these steps:
+ * 1. Check the reports for split brain.
+ * 2. Advance the requested moves and restarts.
+ * 3. Record the fencing that has been confirmed.
+ * 4. Compute a plan, and begin the fencing that it requires.
+ * 5. Dispatch the actions that are ready, and return the events to log.
  *
  * Invariant: without quorum, the DC dispatches actions only if `no_quorum` permits it.
  */

@@ -1,8 +1,9 @@
 /**
  * Elects the DC ("coordinator" in the code), and does the DC's work during one epoch.
  *
- *     heartbeats ─► Leadership ─► Coordinator ─► Planner ─► resource actions, fencing
- *     reports, runtime settings ──────┘
+ * `Leadership` elects the DC from the heartbeats. On the DC, `Coordinator` passes the nodes'
+ * reports and the runtime settings to `Planner`, and dispatches the planned resource actions and
+ * fencing.
  *
  * Invariants
  * - Each epoch has one DC, because an epoch belongs to one generation of one node.

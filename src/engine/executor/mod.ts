@@ -1,10 +1,13 @@
 /**
  * Resource agents: calling conventions, exit statuses, and the local executor.
  *
- *     Operation ─► invocationOf ─► (daemon runs it) ─► Outcome ─► interpretAgentOutcome
- *     meta-data ─► parseAgentMetadataXml ─► agentTraitsFromMetadata ─► actionTimeoutOf, canReloadDefinition
+ * 1. `Executor` creates a `ResourceAgentOperation` for an action from the DC or a monitor that is
+ *    due.
+ * 2. The daemon runs the command that `agentInvocationOf` builds for the operation.
+ * 3. `interpretAgentOutcome` interprets the result, and `Executor` updates the `ResourceReport`.
  *
- *     DC action, monitor due ─► Executor ─► Operation …   Outcome ─► Executor ─► ResourceReport
+ * `parseAgentMetadataXml` and `agentTraitsFromMetadata` read an agent's meta-data, which
+ * `actionTimeoutOf` and `canReloadDefinition` use.
  *
  * Layout:
  * - `agent/`: command lines, environments, meta-data, exit statuses and output of agents.

@@ -2,10 +2,7 @@
  * Limits how many resource agents run concurrently (Pacemaker: node-action-limit), because they
  * compete for CPU with the daemon and the services.
  *
- *     submit ─► start, stop, …     ┐
- *               probes, monitors   ┴─► begin, while fewer than the limit are busy ─► end
- *
- * Other actions take priority over probes and monitors. Built-in agents start no process, so they
+ * Probes and monitors wait behind all other actions. Built-in agents start no process, so they
  * never wait. A long-running agent is probably waiting and not using the CPU, so it stops counting
  * toward the limit.
  */

@@ -1,12 +1,11 @@
 /**
  * Executes fencing (STONITH). Other modules decide which nodes to fence.
  *
- *     DC: NodeToFence[] ─► Fencer (levels, delays, retries) ─► FenceOrder ─► FenceExecutor
- *                           ▲                                                    │ runFence
- *                           └──────────── FencingReport of every node ◄──────────┘
- *
- * A `FenceOrder` is the DC's request that a node call a fence agent. Levels are as in Pacemaker's
- * fencing topology.
+ * 1. On the DC, `Fencer` receives the nodes to fence (`NodeToFence`) and applies levels, delays and
+ *    retries. Levels are as in Pacemaker's fencing topology.
+ * 2. It sends a `FenceOrder`, which is a request that a node call a fence agent.
+ * 3. That node's `FenceExecutor` has the daemon run the agent (the `runFence` effect).
+ * 4. The result returns to `Fencer` in the node's `FencingReport`.
  *
  * Invariants
  * - A node counts as fenced only after every device of one level has confirmed it.

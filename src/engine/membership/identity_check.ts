@@ -9,10 +9,10 @@
  *   and therefore cannot acknowledge any.
  * - It names that node's verified daemon as its predecessor in the same boot.
  *
- *     heartbeat from an unverified daemon ─► does it prove that the daemon is running?
- *         no ──► acknowledge it, but do not trust it
- *         yes ─► is another daemon of that node alive?   no ──► verified
- *                                                        yes ─► duplicate name (`sameName`)
+ * This node acknowledges the heartbeats of an unverified daemon, but does not trust them. If the
+ * daemon proves that it is running while another daemon of that node is alive, it stays unverified
+ * and counts as a duplicate name (`sameName`). The exception is a daemon that names the other as
+ * its predecessor.
  */
 import { assert } from "../../base/mod.ts";
 import {

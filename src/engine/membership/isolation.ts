@@ -7,9 +7,9 @@
  * distinguish the two cases, but the normal ping timeout, `deadping`, is too long. The node
  * therefore sends extra pings once a heartbeat is overdue:
  *
- *     last contact    ¼ to 0.4        0.6                     ¾                 1 deadtime
- *          ├─────────────┼─ extra pings ─┼───────────────────────┼─────────────────┤
- *                                   no reply: isolated      leases expire     a reply: takeover
+ *     last contact    ¼ to 0.4            0.6                  ¾               1 deadtime
+ *          ├─────────────┼── extra pings ──┼───────────────────┼───────────────────┤
+ *                                 no reply: isolated     leases expire     a reply: takeover
  *
  * An isolated node sets the `isolated` flag in its heartbeats. The flag guarantees that the node
  * will not claim quorum alone for one deadtime. An acknowledgement gives the same guarantee, so the

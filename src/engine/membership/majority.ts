@@ -1,10 +1,11 @@
 /**
  * Counts the votes for this node, and computes how long they form a majority.
  *
- *     votes of peers that granted a lease (`lease.ts`) ────┐
- *     arbiter's vote, acquired here or shared by a peer ───┼─► more than half? ─► hasQuorumLease
- *     votes from a quorum override (`quorum_override.ts`) ─┤
- *     this node's own votes ───────────────────────────────┘
+ * The node has a majority (`hasQuorumLease`) while these add up to more than half of all votes:
+ * - its own votes;
+ * - the votes of peers that granted it a lease (`lease.ts`);
+ * - the arbiter's vote, acquired here or shared by a peer;
+ * - the votes from a quorum override (`quorum_override.ts`).
  *
  * During a configuration change, the node needs a majority under both the old and the new
  * configuration.

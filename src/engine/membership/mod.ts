@@ -1,8 +1,10 @@
 /**
- * Failure detection, votes and leases. A peer passes through these states:
- *
- *     unseen ──heartbeat──► alive ──warntime──► late ──deadtime──► silent ──heartbeat──► alive
- *        └──initdead──► dead  └──────── clean shutdown ───────────►┘
+ * Failure detection, votes and leases. A peer is in one of three states:
+ * - `unseen`: no heartbeat has arrived since this node started. The peer is declared dead after
+ *   `initdead`.
+ * - `alive`: its heartbeats arrive. It is marked `late` after `warntime` without a heartbeat.
+ * - `silent`: it has sent no heartbeat for `deadtime`, or has shut down cleanly. It becomes `alive`
+ *   again when its heartbeats resume.
  *
  * Each heartbeat acknowledges ("echoes") the last message received from each peer. The
  * acknowledgement grants that peer a lease, measured from when the peer sent the message

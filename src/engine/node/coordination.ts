@@ -2,7 +2,8 @@
  * Builds the cluster state from this node's knowledge, and runs the DC's planning while this node
  * is DC.
  *
- *     reports, heartbeats ─► deriveNodeStates ─► ClusterState ─► Coordinator.decide ─► orders
+ * `deriveNodeStates` turns the reports and heartbeats into the state of each node.
+ * `Coordinator.decide` uses these states to choose the actions to dispatch.
  */
 import {
   buildClusterState,

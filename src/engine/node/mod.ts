@@ -1,20 +1,21 @@
 /**
  * The engine: the state machine of one cluster node.
  *
- *     Input, now ─► inbox ─► membership ─► leadership ─► coordination ─► instructions ─► executor
- *                                                                 Effect[] ◄─ outbox ◄──────┘
+ * `Node.step` (`node.ts`) applies one input and then updates the components (`node_parts.ts`) in
+ * turn. It detects failures, updates the node's role, runs resources, and finally sends messages
+ * and saves the state.
  *
- * `Node` (`node.ts`) passes each input to its components (`node_parts.ts`) in turn. It has no clock
- * or timer and never waits, so a driver supplies the inputs and executes the effects:
+ * `Node` has no clock or timer and never waits, so a driver supplies the inputs and executes the
+ * effects. In this sketch, `execute` and `waitForInput` stand for the driver's own code:
  *
  *     const node = new Node(init);
- *     let input: Input = { kind: "wake" };
+ *     let input: EngineInput = { kind: "wake" };
  *     while (true) {
  *       for (const effect of node.step(input, clock.now())) {
  *         if (effect.kind === "exit") return effect.code;
- *         daemon.carryOut(effect); // A result, such as `agentFinished`, returns as an input.
+ *         execute(effect); // A result, such as `agentFinished`, returns as an input.
  *       }
- *       const next = await daemon.nextInput({ until: node.deadline() }); // Null at the deadline.
+ *       const next = await waitForInput({ until: node.deadline() }); // Null at the deadline.
  *       input = next ?? { kind: "wake" };
  *     }
  *

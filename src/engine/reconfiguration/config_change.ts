@@ -4,9 +4,10 @@
  * each have a majority, so all nodes change it together by joint consensus. A change to any other
  * key takes effect as soon as a node loads it.
  *
- *     active ──reload──► proposed ──all have loaded it──► joint ──all are joint──► active
- *                           │       (the DC decides)        │
- *                           └─► withdrawn if reverted       └─ quorum needs both majorities
+ * 1. A reload proposes the new configuration. Reverting the file withdraws the proposal.
+ * 2. Once all nodes have loaded it, the DC moves the change to the `joint` state. Quorum then needs
+ *    a majority under both configurations.
+ * 3. Once all nodes are joint, the new configuration becomes the active one.
  *
  * Invariants (Raft: joint consensus):
  * - A node's vote counts only under a quorum configuration that it has activated or loaded.

@@ -1,7 +1,8 @@
 /**
  * Changes the configuration and the keys of a running cluster.
  *
- *     hb apply ─► Transactions ─► cluster.toml ─► reload ─► ConfigActivationStateMachine ─► ActiveConfig
+ * For `hb apply`, `ConfigTransactions` distributes the new cluster.toml, and each node installs and
+ * reloads it. `ConfigActivationStateMachine` then decides when it becomes the `ActiveConfig`.
  *
  * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
  */

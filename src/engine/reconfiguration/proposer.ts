@@ -2,7 +2,8 @@
  * Proposes a new revision of cluster.toml in one Paxos round. It also cleans up after proposers
  * that have failed.
  *
- *     proposal ─ all online nodes prepared ─► accepted ─ a quorum has saved it ─► committed
+ * A proposal is "accepted" once all online nodes have prepared it. It is "committed" once a quorum
+ * has saved it.
  *
  * A round that is aborted before the "accepted" step has no effect. If it is aborted after that
  * step, its outcome is unknown until some revision is committed.

@@ -2,7 +2,8 @@
  * Tracks the planned actions that the DC has sent to nodes. The code calls such an action an
  * "order".
  *
- *     plan ─► ready action ─► order ─► sent, retransmitted ─► acknowledged ─► reported complete
+ * A planned action becomes an order once it has no other action to wait for. The DC retransmits the
+ * order until the node acknowledges it, and tracks it until the node reports the result.
  *
  * Invariants
  * - Each resource has at most one order per node at a time.

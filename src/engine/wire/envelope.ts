@@ -1,7 +1,8 @@
 /**
  * The signed datagram format.
  *
- *     "HB" form | key id | HMAC-SHA256 (32) | cluster | sender | generation u64 | seq u64 | part u16 | parts u16 | body
+ *     "HB" form | key id | HMAC-SHA256 (32 bytes) | cluster | sender
+ *               | generation u64 | seq u64 | part u16 | parts u16 | body
  *
  * Strings are prefixed with a length byte. The HMAC (RFC 2104) covers everything but itself. It is
  * verified before any field is trusted; the names are read first only to tell another cluster's

@@ -1,12 +1,17 @@
 /**
- * The wire protocol: messages, signed datagrams, fragmentation and replay protection. The diagram
- * shows the processing steps, with the implementing files below them.
+ * The wire protocol: messages, signed datagrams, fragmentation and replay protection.
  *
- *     out:  Message ─► short form ─► JSON at the common level ─► fragments (MTU 1280) ─► signature
- *           message  short_heartbeat addressed_message, levels   message_codec           envelope
+ * To send a message (`message.ts`), `MessageCodec`:
+ * 1. abbreviates it if it is an unchanged heartbeat (`short_heartbeat.ts`);
+ * 2. encodes it as JSON at a level that all peers read (`addressed_message.ts`, `levels.ts`);
+ * 3. splits it into fragments that fit an MTU of 1280;
+ * 4. signs each fragment (`envelope.ts`).
  *
- *     in:   datagram ─► signature ─► generation ───► replay check ─► reassembly ─► Received
- *           relayed     envelope     message_codec   replay_window   assembler     addressed_message
+ * To turn a datagram into a `ReceivedDatagram`, it:
+ * 1. removes the relay header, if there is one (`relayed.ts`);
+ * 2. verifies the signature (`envelope.ts`);
+ * 3. checks the sender's generation and rejects replays (`replay_window.ts`);
+ * 4. reassembles the fragments (`assembler.ts`) and decodes the message (`addressed_message.ts`).
  *
  * A level is a version of this protocol. A sender is *verified* once its current daemon has proved
  * that its messages are not replays. Rejected datagrams are counted by `DatagramRejectionReason`.

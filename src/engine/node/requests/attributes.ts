@@ -1,8 +1,8 @@
 /**
  * Stores transient node attributes. Agents set them, and they last only while their node is up.
  *
- *     agent on A sets A's attribute ─► A stores it ─► A's report
- *     agent on A sets B's attribute ─► A sends the write to B ─► B stores it ─► B's report
+ * If an agent on node A sets an attribute of A, then A stores it and includes it in its report. If
+ * the attribute belongs to node B, then A sends the write to B, which stores and reports it.
  *
  * Invariants:
  * - Each node stores only its own attributes, so they disappear when it goes down.
