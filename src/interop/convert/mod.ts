@@ -1,8 +1,15 @@
 /**
  * Converts Heartbeat, Pacemaker and keepalived configurations to cluster.toml and a keys file.
  *
- *     files ─ parser ─► statements ─ rules ─► config builder ─► cluster.toml, citing its sources
- *                           └─► outcomes: carried · changed · needless · left · refused
+ * A parser splits the source files into statements, and conversion rules turn the statements into
+ * keys. The generated cluster.toml cites the source of its keys. A statement can have these
+ * outcomes (`StatementConversionOutcome`):
+ *
+ * - `carried`: it was converted to keys in cluster.toml.
+ * - `changed`: it was converted, but with a different value or effect.
+ * - `needless`: hb behaves the same by default, or does not need the setting.
+ * - `left`: hb has no exact equivalent, so the administrator must review the statement.
+ * - `refused`: it is invalid, and the original software would also reject or misread it.
  *
  * `heartbeat/`, `keepalived/` and `pacemaker/` convert one source format each. `pcs/` parses pcs
  * commands, and `edit/` applies the changes of `crm` and `pcs` to an existing cluster.toml.

@@ -3,7 +3,7 @@ import fc from "fast-check";
 
 /**
  * The characters that must never reach a terminal, log or service manager. The pattern shares no
- * code with the escaping function `printable`, so that it can test that function.
+ * code with the escaping function `escapeUnprintable`, so that it can test that function.
  */
 export const CONTROL_CHARACTERS =
   // deno-lint-ignore no-control-regex -- these are what it is there for

@@ -46,7 +46,8 @@ function simplify(rule: Rule, nodes: readonly PacemakerNode[]): Rule | null {
           ...(name === undefined ? {} : { value: name }),
         }, []);
       }
-      // A comparison without a value can never match.
+      // cluster.toml cannot express a comparison without a value. Only `defined` and `not_defined`
+      // need none.
       return rule.value === undefined && !rule.operation.endsWith("defined") ? null : rule;
     case "date": {
       const { operation, start, end } = rule;
