@@ -1,9 +1,9 @@
 /**
  * The `hb` commands. Each command parses its arguments, calls other modules and prints the result.
  *
- *     args ─► mod ─► arguments ─► Command ─► CliIo ─► control socket · files · terminal
- *                └─► help
- *     crm_mon (a symlink to hb) ─► hb tool crm_mon ─► `interop/tools`, which may run a Command
+ * `mod.ts` selects the `Command`, `arguments.ts` parses its arguments, and the command reaches the
+ * control socket, files and terminal through `CliIo`. A call through a symlink such as `crm_mon`
+ * becomes `hb tool crm_mon`. `interop/tools` handles that call, and may run hb commands in turn.
  *
  * The top level has the code that the commands share, and `hb run`, `hb tool` and `hb version`. The
  * other commands are in these directories:

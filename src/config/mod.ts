@@ -1,12 +1,12 @@
 /**
  * Parses and validates cluster.toml and the keys file.
  *
- *     text ─ toml ─► tree ─ schema ─► draft ─ check, build ─► ClusterConfig ─ print ─► text
- *              │ syntax     │ keys, values    │ conflicts            └─► guarantees, host, change
- *              └────────────┴─────────────────┴─► Problem[] (file:line:column)
+ * 1. `toml/` parses the text into a tree.
+ * 2. `schema/` validates each key on its own. The result is the draft (`ParsedConfigTables`).
+ * 3. `check/` finds conflicts between keys, and `build/` derives the `ClusterConfig`.
  *
- * The draft (`ParsedConfigTables`) holds the file's values after each key has been validated on its
- * own.
+ * Each step reports errors as `ConfigProblem` values, with a position in the file. `print.ts`
+ * converts a `ClusterConfig` back to text.
  *
  * - `toml/`: converts between text and a tree with source positions.
  * - `rule/`: the expression language of `rule` in a [[location]].

@@ -1,11 +1,10 @@
 /**
  * The daemon: it drives the engine and executes its effects through `host`.
  *
- *     link/      datagram ──────┐                                       ┌─► link/      send
- *     agent/     agent result ──┤  one at a time, with the time         ├─► agent/     run, cancel
- *     fence/     fence result ──┼─► Driver ─► engine.step(input, now) ─►┼─► fence/     call, feed, panic
- *     ping/, arbiter/  reply ───┤  (core/)         effects, in order    ├─► arbiter/   request
- *     http/      request ───────┘  └ one timer ─► wake                  └─► state/, log/  save, log
+ * The engine's inputs are datagrams, results of resource and fence agents, ping and arbiter
+ * replies, requests on the control socket, and a timer. `Driver` passes each input to `engine.step`
+ * with the current time. It then executes the returned effects in order, such as sending a
+ * datagram, running an agent or saving the state.
  *
  * Inputs enter through `Driver.turn`, and effects leave through the driver's
  * `EngineEffectHandlers`. `core/daemon.ts` connects both to these directories, which have no import

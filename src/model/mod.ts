@@ -1,10 +1,10 @@
 /**
  * The types that all modules share: names, times, scores, epochs, events, reports and the
- * configuration. One schema defines each type that hb sends or stores:
+ * configuration.
  *
- *     schema.ts ─► HISTORY_ENTRY_SCHEMA ─┬─► type FinishedOperationReport
- *                                        ├─► wire: messages
- *                                        └─► node, daemon: the saved state
+ * One schema defines each type that hb sends or stores. For example,
+ * `OPERATION_HISTORY_ENTRY_SCHEMA` defines the type `FinishedOperationReport`, and validates it in
+ * messages and in the saved state.
  *
  * This module has no I/O, clock or unseeded randomness, and imports only `base`.
  */

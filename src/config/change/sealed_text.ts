@@ -2,7 +2,8 @@
  * Encrypts cluster.toml for distribution to the other nodes. The file contains passwords and
  * traffic on the links can be captured, so decryption requires one of the cluster's keys.
  *
- *     text ─ deflate ─ AES-256-GCM (NIST SP 800-38D) ─ base64url ─►
+ * The text is compressed with deflate, encrypted with AES-256-GCM (NIST SP 800-38D) and encoded as
+ * base64url.
  *
  * The nonce is derived from the text (a synthetic IV, as in RFC 5297). Encryption is therefore
  * deterministic, and different texts get different nonces.

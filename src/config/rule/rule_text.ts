@@ -1,12 +1,15 @@
 /**
- * A recursive-descent parser for rules in crmsh's syntax, such as `pingd lt 1 or not_defined
- * pingd`.
+ * A recursive-descent parser for rules in crmsh's syntax, such as
+ * `pingd lt 1 or not_defined pingd`.
  *
- *     any   := all { "or" all }            all := one { "and" one }         one := "(" any ")"
- *      | ("defined" | "not_defined") ATTRIBUTE
- *      | ATTRIBUTE [TYPE ":"] COMPARISON (VALUE | "param:" NAME | "meta:" NAME)
- *      | "date" ("lt" | "gt") DATE  |  "date" "in" DATE "to" DATE
- *      | UNIT RANGE { UNIT RANGE }         e.g. hours 9-16 weekdays 1-5
+ *     any := all { "or" all }
+ *     all := one { "and" one }
+ *     one := "(" any ")"
+ *          | ("defined" | "not_defined") ATTRIBUTE
+ *          | ATTRIBUTE [TYPE ":"] COMPARISON (VALUE | "param:" NAME | "meta:" NAME)
+ *          | "date" ("lt" | "gt") DATE
+ *          | "date" ("in" | "in_range") DATE "to" DATE
+ *          | UNIT RANGE { UNIT RANGE }         e.g. hours 9-16 weekdays 1-5
  *
  * A quoted token is never a keyword. A syntax error is reported with its offset.
  */

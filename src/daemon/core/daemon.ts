@@ -2,8 +2,11 @@
  * The daemon: connects the engine to this host's clocks, links, agents, files and sockets. It
  * starts in this order:
  *
- *     cluster.toml, keys ─► state (lock, generation) ─► engine ─► links
- *       ─► control socket, status port ─► systemd: READY ─► agents' meta-data
+ * 1. The caller loads cluster.toml and the keys, and opens the state directory.
+ * 2. The constructor creates the engine.
+ * 3. `start` opens the control socket and the links, and starts the engine.
+ * 4. It begins to read the agents' meta-data in the background.
+ * 5. It opens the status port and sends `READY` to systemd.
  *
  * A startup error ends the daemon before it has sent anything except its early heartbeat
  * (`early_heartbeat.ts`). After startup, it exits only when the engine decides to, or on a bug.

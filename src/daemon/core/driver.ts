@@ -1,8 +1,7 @@
 /**
  * The main loop: passes inputs to the engine one at a time, and executes the resulting effects.
- *
- *     inputs ─► queue ─► engine.step(input, now) ─► effects, in order ─► EngineEffectHandlers
- *                              deadline() ─► one timer ─► wake
+ * A single timer sends the engine a `wake` input at its `deadline()`. `EngineEffectHandlers`
+ * execute the effects in order.
  *
  * The clock is read before each input. If the engine's deadline has passed, the engine is woken
  * first. So a daemon that was paused (SIGSTOP, a suspended virtual machine) notices the pause

@@ -2,12 +2,12 @@
  * The early heartbeat: a restarted daemon sends one heartbeat before it loads most of its code, its
  * configuration and its state.
  *
- *     previous daemon ─► next-life, lease (/run), generation (disk) ─► lock ─► checks ─► heartbeat
- *
  * Peers declare a killed daemon dead after `deadtime`. A heartbeat needs little data, and the
- * previous daemon left that data in /run. The heartbeat makes no commitment: it
- * acknowledges no peer, follows no DC and has no report. The daemon then continues with the same
- * generation.
+ * previous daemon left that data in the file `next-life` in /run. The new daemon locks the state
+ * directory, and checks the data against the lease file and the generation file.
+ *
+ * The heartbeat makes no commitment: it acknowledges no peer, follows no DC and has no report. The
+ * daemon then continues with the same generation.
  *
  * Nothing is sent if anything has changed since that data was written:
  * - the state directory is locked, or another daemon has used it;

@@ -1,8 +1,8 @@
 /**
  * Sends server-sent events to open status pages. All clients share the same events.
  *
- *     document, at most once a second ─► changed? ─► `status`: the whole update
- *                                           └ no ─► `alive`, every five seconds
+ * The feed renders the status at most once a second. If the status has changed, it sends the whole
+ * update as a `status` event. Otherwise it sends an `alive` event every five seconds.
  *
  * A client pulls the newest event after it has read the previous one, so a slow client has no queue
  * and delays no other. Nothing is rendered while no client is connected. Source: HTML Standard,

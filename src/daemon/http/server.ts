@@ -2,8 +2,9 @@
  * An HTTP server on a Deno listener. It replaces Deno.serve, which limits neither the number of
  * connections nor the time that a request may take to arrive.
  *
- *     listener ─ accept ─► connection limits ─► request ─► handler ─► response, each with a timeout
- *         └ out of descriptors: pause              └──────── keep-alive ◄─────┘
+ * The server checks each new connection against the connection limits. A connection can carry
+ * several requests (keep-alive). Receiving a request and sending a response each have a timeout. If
+ * no file descriptors are left, the server pauses before it accepts again.
  */
 import { escapeUnprintable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";

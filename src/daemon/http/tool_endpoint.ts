@@ -1,9 +1,10 @@
 /**
  * Runs Pacemaker's tools inside the daemon, for requests on the control socket.
  *
- *     POST /tool   NAME \0 HB_NODE \0 OCF_RESOURCE_INSTANCE \0 ARGUMENT \0 …
- *     ◄─           the exit status, then each line of output, prefixed with `1` for standard
- *                  output or `2` for standard error
+ *     request    POST /tool, with the body
+ *                NAME \0 HB_NODE \0 OCF_RESOURCE_INSTANCE \0 ARGUMENT \0 …
+ *     response   the exit status, then each line of output, prefixed with `1` for standard
+ *                output or `2` for standard error
  *
  * The format is simple enough for a few lines of Perl (`agent/tools.ts`).
  */

@@ -1,8 +1,8 @@
 /**
  * Supervises one [[run]] program for as long as it is configured.
  *
- *     start ─► running ─► exit ─► exponential back-off ─► start …
- *       └── stop: SIGTERM to its process group, later SIGKILL to all its descendants
+ * A program that exits is restarted after an exponential back-off. To stop it, the daemon sends
+ * SIGTERM to its process group, and later SIGKILL to all its descendants.
  *
  * The process is recorded in /run, so that a restarted daemon kills it before starting a new one.
  * So two copies never run together.

@@ -4,11 +4,11 @@
  * granted that time. The file changes with every heartbeat, so it is in /run and is overwritten in
  * place.
  *
- *     BOOT {"generation":7,"peers":{"n2":1234.5},"arbiter":null,"lent":null,"heard":{"n2":{"generation":5,"seq":9}}}
+ *     BOOT {"generation":7,"peers":{"n2":1234.5},"arbiter":null,"lent":null,"heard":{…}}
  *
- * The file has one line: the kernel's boot ID, followed by either `none` or JSON. Times are
- * measured since boot, and `"never"` means no expiry. A file that this version cannot parse is
- * ignored.
+ * The file has one line: the kernel's boot ID, followed by either `none` or JSON
+ * (`INHERITED_LEASE_SCHEMA`). Times are measured since boot, and `"never"` means no expiry. A file
+ * that this version cannot parse is ignored.
  */
 import * as v from "valibot";
 import { INHERITED_LEASE_SCHEMA, type InheritedLease, neverReplacer } from "../../model/mod.ts";

@@ -1,13 +1,12 @@
 /**
  * The state directory, which holds this node's generation and the engine's saved state.
  *
- *     /var/lib/hb/generation    the daemon's generation, saved before it sends any message;
- *                               later replaced by the number reserved for the next daemon
- *     /var/lib/hb/state.json    the engine's last saved state, replaced atomically
- *     /var/lib/hb/entries-valid see `entries_marker.ts`
- *
- *     …/state.json.bad          a damaged state file
- *     …/state.json.format2      a newer hb's state file; see `saved_state.ts`
+ *     /var/lib/hb/generation      the daemon's generation, saved before it sends any message;
+ *                                 later replaced by the number reserved for the next daemon
+ *     /var/lib/hb/state.json      the engine's last saved state, replaced atomically
+ *     /var/lib/hb/entries-valid   see `entries_marker.ts`
+ *     …/state.json.bad            a damaged state file
+ *     …/state.json.format2        a newer hb's state file; see `saved_state.ts`
  *
  * The generation has its own file, because it must survive any damage to the state.
  *

@@ -9,9 +9,6 @@
  * This module instead gives the child a real-time priority, below the daemon's, until exec. A start
  * then blocks for about 1 ms. One child is started per turn of the event loop.
  *
- *     daemon's thread   posix_spawn ── blocked ─┐ gives the child its ordinary priority
- *     child             real time, until exec ──┘──► /bin/sh ─► agent
- *
  * After exec, the daemon resets the child's priority. The child's shell waits on a pipe for that
  * reset, so that the agent never starts at real-time priority. Sources: posix_spawn(3), sched(7),
  * vfork(2), wait(2).

@@ -1,8 +1,9 @@
 /**
  * Reads the configuration and status sections of a Pacemaker CIB as Pacemaker's scheduler does.
  *
- *     XML ─► elements ─┬─► options, nodes, resources, constraints ─────┬─► SchedulerInput
- *                      └─► histories ─► each resource's state per node ┘
+ * The result is a `SchedulerInput`. The configuration section supplies the options, nodes,
+ * resources and constraints. The operation histories in the status section supply each resource's
+ * state on each node.
  *
  * Invariants
  * - The module makes no scheduling decisions. The same text and time give the same result.

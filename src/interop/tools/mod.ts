@@ -3,9 +3,12 @@
  * them, for example to set promotion scores, and so do administrators' scripts. The originals work
  * only with their own daemons.
  *
- *     an agent ─► /run/hb/bin/crm_attribute ─► the daemon, else hb tool crm_attribute … ─► runTool
- *     an administrator ─► crm_mon, a symlink to hb ─► hb tool crm_mon … ─► runTool
- *                                             runTool ─► status · control socket · HbCommandsToRun
+ * An agent calls a tool such as /run/hb/bin/crm_attribute, which runs inside the daemon if possible
+ * and otherwise as `hb tool crm_attribute`. An administrator calls a symlink to hb such as
+ * `crm_mon`, which runs as `hb tool crm_mon`.
+ *
+ * Both paths lead to `runImitatedTool`. A tool reads the status, sends requests to the control
+ * socket, or returns work for its caller (`HbCommandsToRun`, `ConfigEditToApply`).
  *
  * Invariants
  * - Options, output and exit statuses match Pacemaker 2.1, Heartbeat 3 and crmsh 4.

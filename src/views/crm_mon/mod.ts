@@ -1,9 +1,9 @@
 /**
  * The output format of Pacemaker's crm_mon: rows as plain data, and their text renderer.
  *
- *     snapshot of a running cluster ──► status/rows.ts ─────┐          ┌─► lines of text
- *                                                           ├─► rows ──┼─► tables of the status page
- *     working set of the scheduler ───► simulation/rows.ts ─┘          └─► XML (crm_mon --as-xml)
+ * `status/text/rows.ts` builds the rows from the snapshot of a running cluster, and
+ * `simulation/rows.ts` builds them from the scheduler's working set. The rows are rendered as text,
+ * as tables on the status page, or as XML (`crm_mon --as-xml`).
  *
  * The wording, its order and the short form of clone sets match Pacemaker 2.1.5. `deno task
  * conformance` compares the lines with those of crm_simulate.

@@ -1,9 +1,9 @@
 /**
  * Predicts a cluster's next actions and the resulting state, without changing the cluster.
  *
- *     SchedulerInput ─► unpack ─────────────────────────────► status before
- *                  └──► runScheduler ─► summary · actions in order
- *                                   └─► schedulerInputAfterPlan ─► unpack ─► status after
+ * 1. Unpack the `SchedulerInput` to show the current status.
+ * 2. Call `runScheduler` to get the summary and the ordered actions.
+ * 3. Apply the plan with `schedulerInputAfterPlan`, and unpack the result to show the new status.
  *
  * For an hb cluster, `simulateHbCluster` replaces `runScheduler` with the daemon's planner
  * (`forecast`).

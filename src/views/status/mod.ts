@@ -1,11 +1,13 @@
 /**
  * Renders one `StatusDocument` as text, HTML, JSON and metrics, and defines the HTTP routes.
  *
- *     Snapshot + events ─► StatusDocument ─► warnings/ ─► text/, page/, metrics/
- *                                        └─► health endpoints
- *     histories of all nodes ─► Timeline ─► the steps and the summary of each incident
- *     successive snapshots ─► the history of active nodes
- *     Request ─► app (Hono, read-only) ◄─ control (adds commands, on the Unix socket only)
+ * A `StatusDocument` combines a `ClusterStatusSnapshot` with recent events. The warnings, text,
+ * page, metrics and health endpoints are derived from it. The event histories of all nodes form a
+ * `ClusterEventTimeline`, which has the steps and the summary of each incident. Successive
+ * snapshots form the history of active nodes.
+ *
+ * `createStatusHttpApp` defines the read-only routes. `createControlApp` adds the commands, and is
+ * served only on the Unix socket.
  *
  * Directories
  * - `events/`: log messages, alerts, merged histories, incidents and the history of active nodes.

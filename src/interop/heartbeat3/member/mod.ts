@@ -1,8 +1,10 @@
 /**
  * Runs this node as a member of a Heartbeat 3 cluster that uses haresources.
  *
- *     datagram ─► HeartbeatReliableChannel ─┬─► Heartbeat3PeerLivenessTracker (alive, dead, left)
- *                                           └─► takeover protocol ─► HaresourcesGroupReconciler ─► Executor
+ * `HeartbeatReliableChannel` turns datagrams into messages. From these,
+ * `Heartbeat3PeerLivenessTracker` determines whether the peer is alive, is dead or has left. The
+ * takeover protocol decides which groups this node must run, and `HaresourcesGroupReconciler`
+ * starts and stops them through the `Executor`.
  *
  * `Heartbeat3MemberEngine` replaces hb's native engine. It has the same inputs, effects and
  * snapshot, so the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only

@@ -1,8 +1,10 @@
 /**
  * The wire protocol of Heartbeat 3.0.6 on UDP port 694. hb's own protocol is in `wire`.
  *
- *     bytes ─► decodeHeartbeat3Datagram (framing, signature) ─► HeartbeatReliableChannel (duplicates) ─► ReceivedHeartbeatMessage
- *     fields ─► HeartbeatReliableChannel.write (sequence number, generation, signature) ─► bytes
+ * `HeartbeatReliableChannel.read` checks a datagram's framing and signature with
+ * `decodeHeartbeat3Datagram`, drops duplicates, and delivers each message as a
+ * `ReceivedHeartbeatMessage`. `HeartbeatReliableChannel.write` adds the sequence number, generation
+ * and signature to an outgoing message.
  *
  * Invariants
  * - The module is pure: no clock, no I/O.

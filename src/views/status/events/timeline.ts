@@ -1,7 +1,8 @@
 /**
  * Turns the events of one or more nodes into a narrative of each incident, for `hb why`.
  *
- *     events ─► drop routine events ─► group into incidents ─► steps, and each unit's downtime
+ * It drops routine events and groups the rest into incidents. For each incident, it lists the steps
+ * and the downtime of each resource, group or clone.
  *
  * Each node records its own operations and its view of its peers. Only the DC records why an action
  * was scheduled and when a unit is active again.
