@@ -29,7 +29,6 @@ const QUIET = 1500;
 export interface BenchmarkCase {
   readonly what: string;
   readonly aim: string;
-  readonly peers: string;
   /** Returns the measured duration in milliseconds. */
   readonly measure: (hb: HbExecutableArgv) => Promise<number>;
 }
@@ -44,9 +43,8 @@ interface Stage {
 
 export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
   {
-    what: "cold start of two: to the first answer",
+    what: "cold start of two nodes: until the first response",
     aim: "≤ 1500 ms",
-    peers: "keepalived 840–3700, Heartbeat 11 700, Pacemaker 24 530",
     measure: (hb) =>
       staged(hb, {}, async ({ lab, probe }) => {
         const began = labNow();
@@ -56,47 +54,39 @@ export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
       }),
   },
   {
-    what: "crash: client's gap",
+    what: "crash: downtime",
     aim: "≤ 1100 ms",
-    peers: "Heartbeat 1757, Pacemaker 2736",
     measure: (hb) => gapOf(hb, {}, "n2", ({ n1 }) => n1.crash()),
   },
   {
-    what: "planned stop (SIGTERM): client's gap",
+    what: "planned stop (SIGTERM): downtime",
     aim: "≤ 100 ms",
-    peers: "keepalived 650 (102 at its fastest), Heartbeat 780",
     measure: (hb) => gapOf(hb, {}, "n2", ({ n1 }) => n1.stop()),
   },
   {
-    what: "planned move (standby): client's gap",
+    what: "planned move (standby): downtime",
     aim: "≤ 100 ms",
-    peers: "Pacemaker 507–2122",
     measure: (hb) => gapOf(hb, {}, "n2", ({ n1 }) => n1.hb("standby", "n1")),
   },
   {
-    what: "nginx killed, restarted in place: client's gap",
+    what: "nginx killed, restarted in place: downtime",
     aim: "",
-    peers: "Pacemaker 1144; the others never restart it",
     measure: (hb) => gapOf(hb, { defaults: MONITOR_EVERY_SECOND }, "n1", killNginx),
   },
   {
-    what: "nginx killed, moved: client's gap",
+    what: "nginx killed, moved: downtime",
     aim: "",
-    peers: "Pacemaker 1339",
     measure: (hb) =>
       gapOf(hb, { defaults: `${MONITOR_EVERY_SECOND}\nmigration_threshold = 1` }, "n2", killNginx),
   },
   {
     what: "daemon killed: from its next start to its first heartbeat",
     aim: "≤ 150 ms",
-    peers: "",
     measure: (hb) => running(hb, {}, timeFirstHeartbeat),
   },
   {
-    what: "partition ends: client's gap",
+    what: "partition ends: downtime",
     aim: "≤ 300 ms",
-    peers:
-      "keepalived 25–35 s in a third of the cases, Heartbeat 16 300, Pacemaker 1842 and it moves",
     measure: (hb) =>
       running(hb, {}, async (stage) => {
         const { healed } = await partitionAndRepair(stage);
@@ -107,7 +97,6 @@ export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
   {
     what: "partition ends: until one node is active",
     aim: "≤ 300 ms",
-    peers: "",
     measure: (hb) =>
       running(hb, {}, async (stage) => {
         const { healed, alone } = await partitionAndRepair(stage);
@@ -117,7 +106,6 @@ export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
   {
     what: "200 resources on two nodes: from the start until all run",
     aim: "",
-    peers: "",
     measure: (hb) => staged(hb, { more: MANY.map(littleResource).join("") }, startMany),
   },
 ];

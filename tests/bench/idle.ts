@@ -58,7 +58,6 @@ async function costs(node: LabNode): Promise<readonly BenchmarkRow[]> {
       what: `${role}: CPU`,
       hb: `${share.toFixed(2)} % of a core`,
       aim: "≤ 0.5 %",
-      peers: "Pacemaker 13 %",
     },
     {
       what: `${role}: memory`,
@@ -66,7 +65,6 @@ async function costs(node: LabNode): Promise<readonly BenchmarkRow[]> {
         megabytes(smaps, "Pss")
       }`,
       aim: "",
-      peers: "Pacemaker PSS 144 MB",
     },
     {
       what: `${role}: sent`,
@@ -74,7 +72,6 @@ async function costs(node: LabNode): Promise<readonly BenchmarkRow[]> {
         Math.round((after.bytes - before.bytes) / seconds)
       } bytes/s`,
       aim: "",
-      peers: "",
     },
   ];
 }

@@ -1,7 +1,6 @@
 /**
  * `deno task bench [ROUNDS]` measures the client's downtime and the cost of an idle daemon, with
- * the built executable at keepalive 200 ms and deadtime 1 s. It prints the results beside those of
- * other cluster managers in the same scenarios, and asserts nothing. Its subcommands are:
+ * the built executable at keepalive 200 ms and deadtime 1 s. It asserts nothing. Its subcommands are:
  * - `side-by-side [ROUNDS]` also runs the other cluster managers.
  * - `overload [MINUTES]` tries short deadtimes on a busy host.
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
@@ -115,7 +114,7 @@ if (!(rounds >= 1)) {
   Deno.exit(2);
 }
 const rows: BenchmarkRow[] = [];
-for (const { what, aim, peers, measure } of BENCHMARK_CASES) {
+for (const { what, aim, measure } of BENCHMARK_CASES) {
   const found: number[] = [];
   for (let round = 1; round <= rounds; round += 1) {
     note(`${what}: ${round} of ${rounds}`);
@@ -125,11 +124,11 @@ for (const { what, aim, peers, measure } of BENCHMARK_CASES) {
       note(`${what}: ${(cause as Error).message}\n`);
     }
   }
-  rows.push({ what, hb: formatMedianAndRange(found, rounds), aim, peers });
+  rows.push({ what, hb: formatMedianAndRange(found, rounds), aim });
 }
 note("idle");
 rows.push(...await measureIdleCost(HB));
-note("agents begun on a busy host");
+note("agent starts on a busy host");
 rows.push(...await measureSpawnDelay(rounds));
 note("the scheduler");
 rows.push(

@@ -7,19 +7,15 @@ import { bigCib } from "./big_cib.ts";
 import { type BigClusterState, bigPlannerInput, bigSchedulerInput } from "./big_cluster.ts";
 import { type BenchmarkRow, formatMedianAndRange } from "./table.ts";
 
-/**
- * The cluster sizes to measure. Each row has a node count, a resource count, and the run times of
- * Pacemaker 2.1.5's `crm_simulate -R` for comparison. There is one run time for each benchmark
- * scenario: "cold", "started" and "failed".
- */
-const SIZES: readonly (readonly [number, number, readonly string[]])[] = [
-  [2, 2, ["30 ms", "51 ms", "42 ms"]],
-  [4, 50, ["55 ms", "75 ms", "105 ms"]],
-  [8, 200, ["249 ms", "498 ms", "425 ms"]],
-  [16, 500, ["2.87 s", "1.61 s", "1.64 s"]],
-  [16, 1000, ["7.05 s", "3.94 s", "4.25 s"]],
-  [32, 2000, ["436 s", "21.6 s", "22.5 s"]],
-  [32, 10_000, ["", "", ""]],
+/** The cluster sizes to measure, as the number of nodes and the number of resources. */
+const SIZES: readonly (readonly [number, number])[] = [
+  [2, 2],
+  [4, 50],
+  [8, 200],
+  [16, 500],
+  [16, 1000],
+  [32, 2000],
+  [32, 10_000],
 ];
 const STATES: readonly BigClusterState[] = ["cold", "started", "failed"];
 /**
@@ -34,7 +30,7 @@ const LARGE = 1000;
 const MAX_CIB_RESOURCES = 2000;
 
 export const measureScheduler = (rounds: number): readonly BenchmarkRow[] =>
-  forEachSize((nodes, resources, state, peer) => {
+  forEachSize((nodes, resources, state) => {
     const input = bigSchedulerInput(nodes, resources, state);
     const found = Array.from({ length: rounds }, () => {
       const begun = performance.now();
@@ -46,7 +42,6 @@ export const measureScheduler = (rounds: number): readonly BenchmarkRow[] =>
       what: `plan ${nodes} × ${resources}, ${state}`,
       hb: formatMedianAndRange(found, rounds),
       aim,
-      peer,
     };
   });
 
@@ -57,7 +52,7 @@ export const measureLongestPlanningStages = (rounds: number): readonly Benchmark
     const input = bigPlannerInput(nodes, resources, state);
     const found = Array.from({ length: rounds }, () => longestOf(computePlanInStages(input)));
     const what = `longest stage in a running cluster, ${nodes} × ${resources}, ${state}`;
-    return { what, hb: formatMedianAndRange(found, rounds), aim: "", peer: "" };
+    return { what, hb: formatMedianAndRange(found, rounds), aim: "" };
   });
 
 function longestOf(stages: Generator<void, unknown>): number {
@@ -75,7 +70,7 @@ export const measureSimulateCommand = (
   hb: HbExecutableArgv,
   rounds: number,
 ): readonly BenchmarkRow[] =>
-  forEachSize((nodes, resources, state, peer) => {
+  forEachSize((nodes, resources, state) => {
     if (resources > MAX_CIB_RESOURCES) return null;
     const file = Deno.makeTempFileSync({ suffix: ".xml" });
     Deno.writeTextFileSync(file, bigCib(nodes, resources, state));
@@ -92,29 +87,12 @@ export const measureSimulateCommand = (
     }
     Deno.removeSync(file);
     const what = `hb simulate ${nodes} × ${resources}, ${state}`;
-    return { what, hb: formatMedianAndRange(found, rounds), aim: "", peer };
+    return { what, hb: formatMedianAndRange(found, rounds), aim: "" };
   });
 
-interface Measured {
-  readonly what: string;
-  readonly hb: string;
-  readonly aim: string;
-  readonly peer: string;
-}
-
 const forEachSize = (
-  measure: (
-    nodes: number,
-    resources: number,
-    state: BigClusterState,
-    peer: string,
-  ) => Measured | null,
+  measure: (nodes: number, resources: number, state: BigClusterState) => BenchmarkRow | null,
 ): readonly BenchmarkRow[] =>
-  SIZES.flatMap(([nodes, resources, peers]) =>
-    STATES.flatMap((state, index) => {
-      const measured = measure(nodes, resources, state, peers[index] ?? "");
-      if (measured === null) return [];
-      const { peer, ...row } = measured;
-      return [{ ...row, peers: peer === "" ? "" : `crm_simulate -R ${peer}` }];
-    })
+  SIZES.flatMap(([nodes, resources]) =>
+    STATES.flatMap((state) => measure(nodes, resources, state) ?? [])
   );

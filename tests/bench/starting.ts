@@ -12,10 +12,9 @@ export async function measureSpawnDelay(rounds: number): Promise<readonly Benchm
     for (let round = 0; round < rounds; round += 1) found.push(await measure());
   });
   return [{
-    what: `worst delay of the loop while 200 agents are begun, ${HOGS} busy processes beside`,
+    what: `longest main loop delay while 200 agents start beside ${HOGS} busy processes`,
     hb: formatMedianAndRange(found, rounds),
     aim: "≤ 20 ms",
-    peers: "",
   }];
 }
 
