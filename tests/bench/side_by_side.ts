@@ -71,7 +71,7 @@ export async function measureTakeover(
   return probe.longestGap(began);
 }
 
-/** Runs the comparison and prints the results in the format of the README's table. */
+/** Measures the downtime of hb and of the other cluster managers, and prints a table. */
 export async function compareSideBySide(
   hb: HbExecutableArgv,
   rounds: number,

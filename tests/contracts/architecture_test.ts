@@ -124,7 +124,7 @@ Deno.test("only the source files that escape untrusted text write to the termina
     // escaped.
     [
       /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
-      /^src\/(cli\/(real_world|demo\/(demo|screen|lab\/\w+))|daemon\/log\/log|host\/system\/libc|(host|daemon)\/\w+\/[a-z_]*file[a-z_]*)\.ts$/,
+      /^src\/(cli\/(production_io|demo\/(demo|screen|lab\/\w+))|daemon\/log\/log|host\/system\/libc|(host|daemon)\/\w+\/[a-z_]*file[a-z_]*)\.ts$/,
     ],
     [/\bsendToUnixSocket\(/, /^src\/(daemon\/log\/(systemd|syslog)|host\/net\/socket)\.ts$/],
     [/\bcontext\.(text|json|html|body)\(/, /^src\/views\/status\/http\/app\.ts$/],

@@ -11,7 +11,7 @@
  *     deno task sim pairs [COLUMN | all] [N]    combines a permanent fault with one further event,
  *                                               in N cases per cluster type
  *     deno task sim pairs COLUMN:M              prints the trace of case M
- *     deno task sim enumerate [...]             runs every short sequence; see enumeration/
+ *     deno task sim enumerate [...]             runs every short sequence of faults (enumeration/)
  *     deno task sim --planted [SEEDS]           tries SEEDS seeds to detect each injected bug
  */
 import { formatConfigAsToml } from "../../src/config/mod.ts";

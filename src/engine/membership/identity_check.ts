@@ -142,8 +142,8 @@ export class PeerGenerationVerifier {
   /**
    * Detects that two hosts use the name `node`, which shows as two daemons with that name being
    * alive at once. Returns a `sameName` event in that case.
-   * @param echoedSentAt the time at which this node sent the message that the peer's trusted daemon
-   * has just acknowledged.
+   * @param echoedSentAt the time at which this node sent the message that the known daemon of
+   * `node` has just acknowledged. That daemon was therefore still alive at that time.
    */
   reportDuplicate(node: NodeName, echoedSentAt: Instant): readonly Event[] {
     const generation = this.#unverified.duplicateOf(node, echoedSentAt);

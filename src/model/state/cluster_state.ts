@@ -16,7 +16,7 @@ export interface ClusterState {
   readonly config: ClusterConfig;
   /** The DC, or null if there is none. If several nodes must be fenced, the DC is fenced last. */
   readonly coordinator: NodeName | null;
-  /** All nodes, in the order of the configuration, which breaks ties. */
+  /** All nodes, in the order of the configuration. That order breaks ties in placement. */
   readonly nodes: readonly ClusterNodeState[];
   readonly quorum: boolean;
   /**

@@ -97,8 +97,8 @@ export class DemoLab {
   }
 
   /**
-   * Kills every process in the lab, including those that the lab did not start, and removes its
-   * files.
+   * Kills every process in the lab's namespaces, including services that agents have started, and
+   * removes the lab's files.
    */
   async close(): Promise<void> {
     await Promise.all(this.#parts.map((part) => part.end()));

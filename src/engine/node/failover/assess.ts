@@ -7,8 +7,8 @@
  *
  * 1. Compute the plan for the loss of that node. Each resource that is started or promoted now must
  *    have the same role afterwards, on any node.
- * 2. If a resource does not, repeat the computation for a cluster with no other faults. If it
- *    cannot fail over there either, the configuration ties it to that node, and hb does not warn.
+ * 2. If a resource would lose its role, repeat the computation as if all other nodes were healthy.
+ *    If it still loses its role, the configuration ties it to that node, and hb does not warn.
  */
 import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
