@@ -43,8 +43,8 @@ export function planOfCib(xml: string): readonly string[] {
       dc: false,
       attributes: new Map([...node.attributes, ["#is_dc", "false"]]),
     })),
-    // Make the scheduler input from the CIB match that from a cluster.toml: remove the fence devices
-    // from the resources, and list the groups first.
+    // Make the scheduler input from the CIB match that from a cluster.toml: remove the fence
+    // devices from the resources, and list the groups first.
     hasFenceDevices: true,
     ensureConvergence: true,
     resources: up.resources.flatMap(withoutFences).toSorted((one, other) =>
