@@ -222,6 +222,16 @@ Deno.test("no file contains a path or registry of the development machine", () =
   assertEquals(paths(offending), []);
 });
 
+Deno.test("the daemon, the CLI and host I/O cancel timers only through timers.ts", () => {
+  const offending = typescript.filter(({ path, text, code }) =>
+    /^src\/(daemon|host|cli(?!\/demo))\//.test(path) && path !== "src/host/system/timers.ts" &&
+    [...code.matchAll(/\bclear(?:Timeout|Interval)\b/g)].some(([name]) =>
+      !new RegExp(`import \\{[^}]*${name}[^}]*\\} from "[^"]*/timers\\.ts"`).test(text)
+    )
+  );
+  assertEquals(paths(offending), []);
+});
+
 Deno.test("tests take their random values from the shared seed", () => {
   const unseeded = typescript.filter(({ path, code }) =>
     path.startsWith("tests/") && !MAY_BE_UNSEEDED.includes(path) &&

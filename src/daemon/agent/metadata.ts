@@ -32,6 +32,7 @@ import { readText } from "../../host/file/text_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { runAgentMetadataOrValidation } from "./run_agent.ts";
 import { areSameAgentTraits, readSavedAgentTraits, saveAgentTraits } from "./saved_traits.ts";
+import { clearInterval, setInterval } from "../../host/system/timers.ts";
 
 /**
  * The maximum number of agent meta-data queries that run concurrently. It is low, because agents

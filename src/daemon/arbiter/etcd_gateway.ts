@@ -6,6 +6,7 @@ import type { Result } from "../../base/mod.ts";
 import { type ArbiterConfig, type Millis, truncateWithEllipsis } from "../../model/mod.ts";
 import { readText, readTextSync } from "../../host/file/text_file.ts";
 import { createHttpClientIgnoringProxyEnv } from "../../host/net/proxy.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 export type UntypedJsonObject = Readonly<Record<string, unknown>>;
 

@@ -5,6 +5,7 @@
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
 import { type ArbiterWriteTestResult, describeUnwritableArbiter } from "../../views/status/mod.ts";
 import { EtcdArbiterVoteClient } from "./etcd.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 const CHECK_EVERY: Millis = 60_000;
 

@@ -42,6 +42,7 @@ import type {
 import type { OperatorRequestReply } from "../../views/status/mod.ts";
 import type { EventHistoryMessage } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 /**
  * The type of the optional `messageKind` field, with which the engine labels an outgoing datagram.

@@ -11,6 +11,7 @@ import {
 } from "../../engine/node/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 const POLL_INTERVAL: Millis = 1000;
 /**

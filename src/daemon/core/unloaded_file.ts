@@ -1,6 +1,7 @@
 /** Detects a cluster.toml that was changed on disk but not loaded. */
 import type { Millis } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 /**
  * How often cluster.toml is compared with the loaded text. A difference must last for two polls, so

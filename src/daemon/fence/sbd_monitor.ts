@@ -18,6 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { checkSbd } from "./sbd_check.ts";
 import type { SbdProcess } from "./sbd_process.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 const INTERVAL: Millis = 1000;
 /**

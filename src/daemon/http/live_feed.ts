@@ -11,6 +11,7 @@
 import type { Instant, Millis } from "../../model/mod.ts";
 import type { StatusPageUpdate } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 const POLL_INTERVAL: Millis = 1000;
 

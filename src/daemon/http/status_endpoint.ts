@@ -11,6 +11,7 @@ import {
 } from "./status_access.ts";
 import { BlockingRateLimiter } from "./throttle.ts";
 import { TlsConnection, TlsListener } from "./tls_listener.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 const RETRY_EVERY: Millis = 5000;
 

@@ -5,6 +5,7 @@
 import { libc, POLLIN } from "../../host/system/libc.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { interfaceCache } from "../../host/net/interfaces.ts";
+import { clearInterval, clearTimeout, setInterval, setTimeout } from "../../host/system/timers.ts";
 
 const EFD_CLOEXEC = 0o2000000;
 

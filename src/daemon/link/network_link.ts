@@ -18,6 +18,7 @@ import { FLOOD_CHECK_INTERVAL, FloodGuard } from "./flood_guard.ts";
 import type { LinkEventHandlers, LinkTransport } from "./transport.ts";
 import { LinkSocket } from "./socket.ts";
 import { broadcastAddressOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 /**
  * The maximum number of datagrams that one call reads directly from the socket's queue. No cluster

@@ -22,6 +22,7 @@ import { LinkCounters } from "./counters.ts";
 import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { encodeSerialFrames, SerialFrameReader } from "./serial_frames.ts";
 import { SerialLine } from "./serial_line.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 /**
  * The maximum backlog of each send queue, in milliseconds of transmission time. Further messages

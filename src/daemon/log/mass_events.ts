@@ -1,6 +1,7 @@
 /** Replaces the log lines of an event that affects many resources with one summary line. */
 import type { Event, Millis } from "../../model/mod.ts";
 import type { LogLevel } from "./line.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 /**
  * The key by which similar log lines are summarized. Lines with the same `topic` describe the same

@@ -24,6 +24,7 @@ import {
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { type NotifyScriptLogger, NotifyScriptQueue } from "./script_queue.ts";
+import { clearInterval, clearTimeout, setInterval, setTimeout } from "../../host/system/timers.ts";
 
 /**
  * The interval at which resource states are polled. Polling is needed because a node attribute can

@@ -15,6 +15,7 @@ import { bootNow } from "../../host/system/clock.ts";
 import type { IpVersion } from "./icmp_echo.ts";
 import { IcmpSocket, parsePingAddress } from "./icmp_socket.ts";
 import type { FfiByteBuffer, SystemError } from "../../host/system/libc.ts";
+import { clearInterval, clearTimeout, setInterval, setTimeout } from "../../host/system/timers.ts";
 
 export interface PingMonitorCallbacks {
   /** Called when one of the ping node's addresses has replied. */

@@ -30,6 +30,7 @@ import { runHostUtility } from "../../host/process/run_tool.ts";
 import { processStartTimeOf } from "../../host/process/start_time.ts";
 import { LinePipe } from "./line_pipe.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
+import { clearInterval, setInterval, setTimeout } from "../../host/system/timers.ts";
 
 /** A program that has run this long counts as healthy, and its back-off is reset. */
 const STEADY_AFTER: Millis = 60_000;

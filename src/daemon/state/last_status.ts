@@ -5,6 +5,7 @@
 import { toEscapedJson } from "../../base/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { replaceFileWithoutFsync } from "../../host/file/durable_file.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 const AFTER = 5000;
 

@@ -29,6 +29,7 @@ import { DefaultRouteMonitor } from "./default_routes.ts";
 import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
 import { matchingInterfaceAddresses, readVipParams, type VipParams } from "./params.ts";
 import type { MissingVipRestorer } from "./repairs.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 export interface VipNetworkInterfaceListener {
   /** Called when the resource's interface is enabled or disabled. */

@@ -7,6 +7,7 @@
 import type { Millis } from "../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { defaultRouteInterface } from "../../host/net/routes.ts";
+import { clearInterval, setInterval } from "../../host/system/timers.ts";
 
 type Version = 4 | 6;
 

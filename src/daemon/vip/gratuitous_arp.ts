@@ -14,6 +14,7 @@ import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfa
 import type { SystemError } from "../../host/system/libc.ts";
 import { formatMac } from "./packet_socket.ts";
 import type { VipOnInterface } from "./address.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 /**
  * The times at which gratuitous ARP packets are sent, counted from the first packet. They extend

@@ -19,6 +19,7 @@ import {
   sendSocketDatagram,
 } from "../../host/net/socket.ts";
 import { attachSocketFilter, type BpfInstruction } from "../../host/net/socket_filter.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 /** The number of duplicate address probes, and how long to wait for a reply to each. */
 export interface DuplicateAddressProbeTiming {

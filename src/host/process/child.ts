@@ -33,6 +33,7 @@ import {
   schedulingParamsForChild,
 } from "../system/realtime.ts";
 import { processStartTimeOf } from "./start_time.ts";
+import { clearInterval, setInterval, setTimeout } from "../system/timers.ts";
 
 export interface ShellSpawnOptions {
   /** The script for `sh -c`. */

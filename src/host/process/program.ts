@@ -15,6 +15,7 @@ import {
 } from "./kill.ts";
 import { diagnoseExecFailure, isFile } from "./exec_problem.ts";
 import { awaitWithTimeout } from "../system/time_limit.ts";
+import { clearInterval, setInterval } from "../system/timers.ts";
 
 export interface RunProgramOptions {
   readonly timeout: Millis;

@@ -1,5 +1,6 @@
 /** A timeout for promises. */
 import type { Millis } from "../../model/mod.ts";
+import { clearTimeout, setTimeout } from "./timers.ts";
 
 /** Resolves to the promise's value, or to null if `limit` passes or `signal` is aborted first. */
 export async function awaitWithTimeout<Value>(

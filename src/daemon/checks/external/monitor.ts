@@ -11,6 +11,7 @@ import { bootNow } from "../../../host/system/clock.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { explainUnreachableTcpPort } from "./firewall_advice.ts";
 import { type ReachabilityCheckEngineCallbacks, ServiceReachabilityCheckRunner } from "./rounds.ts";
+import { clearTimeout, setTimeout } from "../../../host/system/timers.ts";
 
 /**
  * How long the firewall rules are cached while a service stays unreachable from other nodes. They

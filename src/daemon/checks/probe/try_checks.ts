@@ -7,6 +7,7 @@ import type { ChangedHealthCheckToTest } from "../../../engine/node/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { workQueue } from "../../../host/system/work_queue.ts";
 import { runLocalHealthCheck } from "./local_check.ts";
+import { clearTimeout, setTimeout } from "../../../host/system/timers.ts";
 
 /**
  * The time limit for test-running all health checks that a proposed configuration changes. The

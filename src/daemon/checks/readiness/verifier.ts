@@ -7,6 +7,12 @@ import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
 import type { EngineInput, ResourceReadinessProblem } from "../../../engine/node/mod.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 import { verifyAgentsAndRunPreflights, verifyVipInterfaces } from "./verify.ts";
+import {
+  clearInterval,
+  clearTimeout,
+  setInterval,
+  setTimeout,
+} from "../../../host/system/timers.ts";
 
 const INTERVAL: Millis = 60_000;
 /**

@@ -20,6 +20,7 @@ import {
   type ResourcesByVirtualIp,
 } from "./addresses.ts";
 import { ActiveOrEnabledSystemdUnitFinder } from "./units.ts";
+import { clearTimeout, setTimeout } from "../../../host/system/timers.ts";
 
 const INTERVAL: Millis = 10_000;
 /**
