@@ -71,7 +71,8 @@ async function moveTo(node: LabNode): Promise<void> {
   const body = { resource: "web", node: node.name };
   const answer = await sendControlRequest(node.socket, "POST", "/control/move", body);
   if (!answer.ok || answer.value.status >= 300) {
-    throw new Error(`Cannot move web to ${node.name}: ${JSON.stringify(answer)}`);
+    const reason = JSON.stringify(answer);
+    throw new Error(`Cannot move web to ${node.name}: ${reason}\n${await node.diagnostics()}`);
   }
   await node.sees("web", node.name, DEADLINE);
 }
