@@ -27,11 +27,16 @@ scenarioServedByN1("a killed nginx is restarted on the same node", {
   cluster: { defaults: MONITOR_SETTING },
 }, async (stage) => {
   const { lab, n1, probe, holding } = stage;
-  const died = await kill(stage);
+  const killedPids = n1.processes("nginx");
+  const died = kill(stage);
+  let restarted = null as number | null;
   await until(
-    "n1 answers again",
+    "a new nginx responds on n1",
     MONITOR + TIMING_SLACK,
-    () => probe.firstFrom("n1", died + 50) !== null,
+    () => {
+      if (n1.processes("nginx").some((pid) => !killedPids.includes(pid))) restarted ??= labNow();
+      return restarted !== null && probe.firstFrom("n1", restarted) !== null;
+    },
     () => n1.diagnostics(),
   );
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
@@ -45,7 +50,7 @@ scenarioServedByN1("with migration_threshold = 1, nginx moves after its first fa
   cluster: { defaults: `${MONITOR_SETTING}\nmigration_threshold = 1` },
 }, async (stage) => {
   const { lab, n2, probe, holding } = stage;
-  const died = await kill(stage);
+  const died = kill(stage);
   await until(
     "n2 answers",
     MONITOR + TIMING_SLACK,
@@ -70,7 +75,7 @@ scenarioServedByN1("nginx can return to a node after its fail count expires with
   },
 }, async (stage) => {
   const { lab, n1, probe, holding } = stage;
-  const died = await kill(stage);
+  const died = kill(stage);
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   await until("n1 serves again", FAILURE_TIMEOUT + EVENTUAL_TIMEOUT_MS, () => {
     const moved = probe.firstFrom("n2", died);
@@ -88,7 +93,7 @@ scenarioServedByN1("nginx moves if it cannot restart, and the status shows the f
 }, async (stage) => {
   const { lab, n1, n2 } = stage;
   await n1.shell(`echo 'not a directive' > ${n1.directory}/nginx.conf`);
-  await kill(stage);
+  kill(stage);
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   const status = await n2.hb("status", "-1");
   assert(/n1/.test(status.output) && /nginx|service/.test(status.output), status.output);
@@ -97,15 +102,10 @@ scenarioServedByN1("nginx moves if it cannot restart, and the status shows the f
 });
 
 /** Kills all nginx processes on n1 with SIGKILL, and returns the time. */
-async function kill({ n1 }: ServingCluster): Promise<number> {
+/** Kills nginx on n1, and returns the time. */
+function kill({ n1 }: ServingCluster): number {
   assert(n1.killAll("nginx") > 1, "there was no nginx to kill");
-  const died = labNow();
-  await until(
-    "they are gone",
-    TIMING_SLACK,
-    () => n1.processes("nginx").length === 0 || labNow() > died,
-  );
-  return died;
+  return labNow();
 }
 
 async function failures({ n2 }: ServingCluster, node: string): Promise<number | undefined> {

@@ -1,5 +1,5 @@
 /** Tests reboots and power loss of hosts that run systemd. */
-import { assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { labNow } from "../../../src/cli/demo/lab/mod.ts";
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { awaitBothReportActive, hostScenario, printDowntime } from "./host_scenario.ts";
@@ -46,7 +46,9 @@ hostScenario(
     printDowntime(probe, began, "power loss of the active host");
     await n1.powerOn();
     await awaitBothReportActive(hosts, "n2");
-    assertEquals(probe.firstFrom("n1", began + 50), null);
+    const takeover = probe.firstFrom("n2", began);
+    assert(takeover !== null, "n2 never responded");
+    assertEquals(probe.firstFrom("n1", takeover), null, "n1 responded after the takeover");
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },
 );
