@@ -11,11 +11,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
-import {
-  nodesWithAnyResourceActive,
-  type StatusDocument,
-  upNodeNames,
-} from "../../views/status/mod.ts";
+import { possiblyActiveNodesOf, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import {
   type ControlRequestProgress,
   FAILED_BECAUSE_RESOURCE_REMOVED,
@@ -105,7 +101,7 @@ export function formatFenceConfirmWarning(node: NodeName, document: StatusDocume
   const last = heardAgo === null ? "never" : `${formatDurationAsMsOrSeconds(heardAgo)} ago`;
   const had = snapshot.units.filter((unit) =>
     upNodeNames(snapshot).has(node)
-      ? nodesWithAnyResourceActive(unit, snapshot).includes(node)
+      ? possiblyActiveNodesOf(unit, snapshot).includes(node)
       : unit.resources.some(({ id, on }) =>
         view?.mayRun?.includes(id) || on.some((one) => one.node === node && one.state !== "stopped")
       )

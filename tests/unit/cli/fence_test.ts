@@ -143,6 +143,14 @@ Deno.test("hb fence confirm explains the consequences and sends nothing without 
   }
 });
 
+Deno.test("hb fence confirm lists a resource that an online node has not probed yet", async () => {
+  const document = statusDocumentOf({
+    units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "unknown")))],
+  });
+  const { complaints } = await type("fence confirm n2", { documents: [document] });
+  assertStringIncludes(complaints.join(), "Resources: web.");
+});
+
 Deno.test("hb fence confirm returns only when the status shows that the node is no longer unclean", async () => {
   const { code, said, requests } = await type("fence confirm n2 --yes", {
     documents: [unclean(), unclean(), unclean(), clean],
