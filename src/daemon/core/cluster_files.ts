@@ -94,6 +94,7 @@ export async function readConfigAndKeysAtStartup(
 /**
  * Parses `text` as cluster.toml, checks it against this host and reads the keys file.
  * @param mark the metadata of the file that `text` came from, for detecting later changes.
+ * @param label the file name that error messages give for `text`.
  */
 async function clusterFilesOf(
   text: string,
@@ -101,9 +102,10 @@ async function clusterFilesOf(
   path: string,
   node: string | undefined,
   when: "start" | "reload",
+  label: string = path,
 ): Promise<Result<LoadedConfigAndKeys, readonly string[]>> {
   const parsed = parseConfig(text, path);
-  if (parsed.config === null) return refuse(errorsOf(parsed.problems));
+  if (parsed.config === null) return refuse(errorsOf(parsed.problems, label));
   const self = asNodeName(node ?? hostname());
   const found = checkConfigAgainstHost(
     parsed,
@@ -113,10 +115,10 @@ async function clusterFilesOf(
   );
   const fatal = when === "reload" ? found : fatalHostProblems(parsed, parsed.config, self, path);
   const problems = [...parsed.problems, ...found];
-  if (errorsOf(fatal).length > 0) return refuse(errorsOf(problems));
+  if (fatal.some(isError)) return refuse(errorsOf(problems, label));
   const keysMark = fileFingerprintOf(parsed.config.keysFile);
   const keys = await readKeys(parsed.config.keysFile);
-  if (!keys.ok) return refuse([...errorsOf(problems), ...keys.problem]);
+  if (!keys.ok) return refuse([...errorsOf(problems, label), ...keys.problem]);
   const marks = { config: mark, keys: keysMark };
   const { config } = parsed;
   return ok({
@@ -130,9 +132,11 @@ async function clusterFilesOf(
   });
 }
 
+const isError = ({ severity }: ConfigProblem): boolean => severity === "error";
+
 /** Formats only the errors, so that warnings do not obscure why the file was rejected. */
-const errorsOf = (problems: readonly ConfigProblem[]): readonly string[] =>
-  problems.filter(({ severity }) => severity === "error").map(formatConfigProblem);
+const errorsOf = (problems: readonly ConfigProblem[], file: string): readonly string[] =>
+  problems.filter(isError).map((problem) => formatConfigProblem({ ...problem, file }));
 
 /**
  * Checks whether this host would accept `text` as its cluster.toml in a reload. Returns the errors,
@@ -140,9 +144,10 @@ const errorsOf = (problems: readonly ConfigProblem[]): readonly string[] =>
  */
 export async function validateConfigTextForReload(
   text: string,
-  { config: path, node }: DaemonOptions,
+  { config: path, node }: Pick<DaemonOptions, "config" | "node">,
 ): Promise<string | null> {
-  const files = await clusterFilesOf(text, null, path, node, "reload");
+  // The line numbers are those of `text`, so the errors must not name the installed file.
+  const files = await clusterFilesOf(text, null, path, node, "reload", "new cluster.toml");
   return files.ok ? null : files.problem.join("; ");
 }
 

@@ -2,8 +2,11 @@
  * Tests which problems in the configuration and keys files prevent a start, and which only cause a
  * warning.
  */
-import { assert, assertEquals, assertMatch } from "@std/assert";
-import { readConfigAndKeys } from "../../../src/daemon/core/cluster_files.ts";
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import {
+  readConfigAndKeys,
+  validateConfigTextForReload,
+} from "../../../src/daemon/core/cluster_files.ts";
 
 const CONFIG = `
 [cluster]
@@ -56,6 +59,13 @@ inDirectory(
     assertMatch(reload, missing);
   },
 );
+
+Deno.test("an error in a proposed configuration is not attributed to the installed file", async () => {
+  const options = { config: "/etc/hb/cluster.toml", node: "n1" };
+  const errors = await validateConfigTextForReload(CONFIG.replace("KEYS", "/no/keys"), options);
+  assertMatch(errors ?? "", /; new cluster\.toml:11:\d+: error: Cannot use link bcast:nosuch0/);
+  assertNotMatch(errors ?? "", /\/etc\/hb\/cluster\.toml:\d/);
+});
 
 inDirectory("a node cannot start if the configuration does not list it", async (read) => {
   assertMatch(
