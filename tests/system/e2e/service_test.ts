@@ -102,7 +102,6 @@ scenarioServedByN1("nginx moves if it cannot restart, and the status shows the f
 });
 
 /** Kills all nginx processes on n1 with SIGKILL, and returns the time. */
-/** Kills nginx on n1, and returns the time. */
 function kill({ n1 }: ServingCluster): number {
   assert(n1.killAll("nginx") > 1, "there was no nginx to kill");
   return labNow();
