@@ -18,6 +18,7 @@ import type { DemoLabHost, LabInfrastructure } from "../../../src/cli/demo/lab/s
 import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
 import { quoteShellArgument } from "../../../src/base/mod.ts";
 import { HOST_ROOT } from "./debian_13.ts";
+import { enterContainer } from "./enter_container.ts";
 import { PRODUCTION_HOST_SCRIPT } from "./real_host.ts";
 
 /**
@@ -253,7 +254,7 @@ export class BootedHost extends LabClusterNode {
 
   #enter(argv: readonly string[], init: number = this.init): readonly string[] {
     if (init === 0) throw new DemoLabError(`Cannot run ${argv[0]}: ${this.name} is off`);
-    return ["nsenter", "--target", String(init), "--all", "--", ...argv];
+    return enterContainer(init, argv);
   }
 }
 

@@ -7,6 +7,7 @@ import {
   type LabNode,
   runLabCommand,
 } from "../../../src/cli/demo/lab/mod.ts";
+import { enterContainer } from "../../support/lab/enter_container.ts";
 
 /**
  * Gives the processes the highest priority, so that the machine's other load does not distort
@@ -49,15 +50,7 @@ export class PidNamespace {
   async run(...argv: readonly string[]): Promise<LabCommandResult> {
     const pid = this.#firstPid();
     if (pid === null) return { code: 127, output: "nothing runs there" };
-    return await runLabCommand([
-      "nsenter",
-      "-t",
-      String(pid),
-      "-a",
-      "--",
-      ...HIGHEST_PRIORITY,
-      ...argv,
-    ]);
+    return await runLabCommand(enterContainer(pid, [...HIGHEST_PRIORITY, ...argv]));
   }
 
   /** Kills all processes in the namespace. */
