@@ -30,12 +30,13 @@ sleep 1000 & echo $! >/run/sbd.pid
 
 /** Kills the daemon, and waits until systemd has restarted it. */
 async function crashDaemon(host: BootedHost): Promise<void> {
-  const pid = () => host.shell("systemctl show -P MainPID hb");
-  const killed = await pid();
+  const killed = (await host.shell("systemctl show -P MainPID hb")).trim();
   await host.shell(`kill -9 ${killed}`);
-  const isBack = async () =>
-    (await host.run("systemctl", "is-active", "hb")).code === 0 &&
-    ![killed, "0\n"].includes(await pid());
+  const isBack = async () => {
+    // Two queries could combine the old daemon's state with the PID of one that is still starting.
+    const lines = (await host.shell("systemctl show -p ActiveState,MainPID hb")).split("\n");
+    return lines.includes("ActiveState=active") && !lines.includes(`MainPID=${killed}`);
+  };
   await until(
     "the daemon has restarted",
     EVENTUAL_TIMEOUT_MS,
