@@ -13,20 +13,36 @@ export async function readEventHistoryTail(path: string, bytes: number): Promise
   for (const file of [path, `${path}.old`]) {
     let content: Uint8Array;
     try {
-      content = await Deno.readFile(file);
+      content = await readEnd(file, remaining + 1);
     } catch (error) {
       if (error instanceof Deno.errors.NotFound) continue;
       return { lines, truncated: true };
     }
     const truncated = content.length > remaining;
-    const start = truncated
-      ? content.indexOf(NEWLINE, content.length - remaining - 1) + 1 || content.length
-      : 0;
+    const start = truncated ? content.indexOf(NEWLINE) + 1 || content.length : 0;
     lines = [...new TextDecoder().decode(content.subarray(start)).split("\n"), ...lines];
     if (truncated) return { lines, truncated };
     remaining -= content.length;
   }
   return { lines, truncated: false };
+}
+
+/**
+ * Reads at most the last `bytes` of a file. A buffer for the whole file would cost far more memory,
+ * because malloc keeps freed buffers for each thread that has read the file.
+ */
+async function readEnd(path: string, bytes: number): Promise<Uint8Array> {
+  using file = await Deno.open(path);
+  const { size } = await file.stat();
+  const content = new Uint8Array(Math.min(size, bytes));
+  await file.seek(size - content.length, Deno.SeekMode.Start);
+  let length = 0;
+  while (length < content.length) {
+    const read = await file.read(content.subarray(length));
+    if (read === null) break;
+    length += read;
+  }
+  return content.subarray(0, length);
 }
 
 /** Drops the oldest lines until the others fit into `bytes`. */
