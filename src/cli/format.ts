@@ -17,10 +17,10 @@ export function formatDurationAsMsOrSeconds(length: Millis): string {
  * Describes the new location of a resource, group or clone. Examples: `web now runs on n2 (vip,
  * nginx)` and `dbs is now promoted on n2`.
  */
-export const describeNewResourceLocation = (unit: UnitView, holder: NodeName): string =>
+export const describeNewResourceLocation = (unit: UnitView, activeNode: NodeName): string =>
   unit.clone?.promotable
-    ? `${unit.name} is now promoted on ${holder}`
-    : `${unit.name} now runs on ${holder}${formatGroupMembersInParentheses(unit)}`;
+    ? `${unit.name} is now promoted on ${activeNode}`
+    : `${unit.name} now runs on ${activeNode}${formatGroupMembersInParentheses(unit)}`;
 
 /**
  * Formats a group's members as a suffix, such as ` (vip, nginx)`. Returns an empty string for a

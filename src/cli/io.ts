@@ -153,7 +153,7 @@ export interface UnescapedCliIo {
    */
   readonly queryAgent: (
     resource: ResourceConfig,
-    inquiry: AgentQueryAction,
+    query: AgentQueryAction,
     host: AgentExecutionEnvironment,
     timeout: Millis,
   ) => Promise<RawAgentRunResult | null>;

@@ -97,9 +97,9 @@ export function explainWhyUnmanaged(
   { snapshot }: StatusDocument,
 ): string | null {
   const places = possiblyActiveNodesOf(target, snapshot);
-  const upkeep = unmanagedLabelOf(target.resources[0] ?? target.unit, places, snapshot);
-  if (upkeep === null) return null;
-  if (upkeep === "unmanaged") return `it is not managed (hb manage ${target.name})`;
+  const unmanagedLabel = unmanagedLabelOf(target.resources[0] ?? target.unit, places, snapshot);
+  if (unmanagedLabel === null) return null;
+  if (unmanagedLabel === "unmanaged") return `it is not managed (hb manage ${target.name})`;
   if (snapshot.maintenance) return "the cluster is in maintenance (hb maintenance off)";
   const node = snapshot.nodes.find(({ name, maintenance }) => maintenance && places.includes(name));
   return node === undefined

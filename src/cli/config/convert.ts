@@ -103,11 +103,11 @@ async function write(
 
 const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
-const FATE_LABELS = { changed: "changed", left: "to be decided", refused: "error" } as const;
+const OUTCOME_LABELS = { changed: "changed", left: "to be decided", refused: "error" } as const;
 
 function formatRemark({ statement, fate, text }: StatementConversionDiagnostic): string {
   const { file, line, column } = statement;
-  const word = fate === "needless" ? "not needed" : FATE_LABELS[fate];
+  const word = fate === "needless" ? "not needed" : OUTCOME_LABELS[fate];
   return `${file}:${line}:${column}: ${word}: ${statement.text}: ${text}`;
 }
 

@@ -287,10 +287,10 @@ async function isIdle(
   const answer = await fetchPlannerClusterState(given, io);
   // Without quorum, this node's cluster state is stale, so treat it as unknown. A failed fetch also
   // counts as unknown. If the daemon is unreachable, the next status query reports the error.
-  const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
+  const state = answer.ok && describeMissingQuorum(document.snapshot) === null
     ? answer.value
     : null;
-  return watch.isIdle({ document, state: picture }, io.now());
+  return watch.isIdle({ document, state }, io.now());
 }
 
 /**

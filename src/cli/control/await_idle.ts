@@ -19,12 +19,12 @@ export async function waitUntilClusterIsIdle(
   io: CliIo,
 ): Promise<string | null> {
   for (const end = io.now() + timeout;; await io.pause(POLL)) {
-    const picture = await fetchPlannerClusterState(given, io);
-    if (!picture.ok) return picture.problem.text;
+    const state = await fetchPlannerClusterState(given, io);
+    if (!state.ok) return state.problem.text;
     const status = await fetchDaemonStatus(given, io);
     if (!status.ok) return status.problem.text;
     const document = status.value;
-    const pending = describeFirstPendingOperation({ document, state: picture.value });
+    const pending = describeFirstPendingOperation({ document, state: state.value });
     if (pending === null) {
       const target = started === undefined ? null : resolveResourceOperand(started, document);
       const isDown = target !== null &&

@@ -176,8 +176,8 @@ function judgeBan(
   const unknown = progressIfResourceStateUnknown(resources, document, node);
   if (unknown !== null) return unknown;
   if (!moves || describeAllNodesBanned(unit, snapshot) !== null) return done();
-  const holder = firstActiveNodeOf(unit, snapshot);
-  if (holder !== null) return done(describeNewResourceLocation(unit, holder));
+  const activeNode = firstActiveNodeOf(unit, snapshot);
+  if (activeNode !== null) return done(describeNewResourceLocation(unit, activeNode));
   const [busy] = describeOperationsInProgress(unit.resources, document);
   return busy === undefined && unit.blocked !== null
     ? done(`no other node has taken over: ${unit.blocked}`)

@@ -23,7 +23,7 @@ export const cleanupCommand: Command = {
   run: commandRunnerFetchingStatusFirst(({ operands: [resource = null], values }, before) => {
     const node = values.get("node") ?? null;
     const failed = failuresOf(resource, node, before);
-    const forgotten = failed.length === 0
+    const summary = failed.length === 0
       ? "no failures were recorded; cleanup requested anyway"
       : `cleared the failures of ${failed.map(describePlace).join(", ")}`;
     return {
@@ -32,7 +32,7 @@ export const cleanupCommand: Command = {
       body: { resource, node },
       isLocal: node === before.madeBy,
       asked: `cleanup requested for ${resource ?? "all resources"}`,
-      judge: (document) => judgeCleanup(resource, node, forgotten, document),
+      judge: (document) => judgeCleanup(resource, node, summary, document),
     };
   }),
 };
@@ -40,7 +40,7 @@ export const cleanupCommand: Command = {
 function judgeCleanup(
   resource: string | null,
   node: string | null,
-  forgotten: string,
+  summary: string,
   document: StatusDocument,
 ): ControlRequestProgress {
   const up = upNodeNames(document.snapshot);
@@ -50,7 +50,7 @@ function judgeCleanup(
     .map(({ name }) => `${name} is unreachable and clears its failures when it rejoins`);
   const left = failuresOf(resource, node, document);
   return left.length === 0
-    ? { kind: "done", text: forgotten, more }
+    ? { kind: "done", text: summary, more }
     : { kind: "waiting", what: `failures remain for ${left.map(describePlace).join(", ")}` };
 }
 

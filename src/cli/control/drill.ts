@@ -200,7 +200,7 @@ async function rehearse(
   const options = formatForwardedOptions(given, "timeout", "socket");
   const interrupted = Promise.withResolvers<null>();
   let isInterrupted = false;
-  const forget = io.onInterrupt(() => {
+  const removeHandler = io.onInterrupt(() => {
     if (!isInterrupted) io.printError(`Moving ${name} back to ${home} before exiting`);
     isInterrupted = true;
     interrupted.resolve(null);
@@ -221,8 +221,8 @@ async function rehearse(
     );
     const code = await move();
     const moved = io.now();
-    const patience = code === ExitCode.couldNot ? 0 : RESPONSE_TIMEOUT;
-    while (!watch.isServedSince(moved) && io.now() - moved < patience) {
+    const timeout = code === ExitCode.couldNot ? 0 : RESPONSE_TIMEOUT;
+    while (!watch.isServedSince(moved) && io.now() - moved < timeout) {
       await io.pause(PORT_POLL_INTERVAL);
     }
     const isAnswered = watch.isServedSince(moved);
@@ -257,6 +257,6 @@ async function rehearse(
     );
     return ExitCode.done;
   } finally {
-    forget();
+    removeHandler();
   }
 }

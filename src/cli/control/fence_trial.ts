@@ -66,8 +66,8 @@ async function checkMetadata(
   const start = io.now();
   const metadata = await io.queryFenceMetadata(agent.name, timeout);
   if (metadata.ok) return [];
-  const said = `${metadata.problem}; assuming the standard fence agent interface`;
-  return [{ step: "metadata", took: io.now() - start, output: said, wrong: false }];
+  const warning = `${metadata.problem}; assuming the standard fence agent interface`;
+  return [{ step: "metadata", took: io.now() - start, output: warning, wrong: false }];
 }
 
 /**

@@ -89,10 +89,10 @@ function judgeMove(
     const { snapshot } = document;
     const unit = snapshot.units.find((one) => one.name === name);
     if (unit === undefined) return FAILED_BECAUSE_RESOURCE_REMOVED;
-    const holder = firstActiveNodeOf(unit, snapshot);
-    const arrived = to === undefined ? holder !== from : holder === to;
-    if (holder !== null && arrived) {
-      return { kind: "done", text: describeNewResourceLocation(unit, holder) };
+    const activeNode = firstActiveNodeOf(unit, snapshot);
+    const arrived = to === undefined ? activeNode !== from : activeNode === to;
+    if (activeNode !== null && arrived) {
+      return { kind: "done", text: describeNewResourceLocation(unit, activeNode) };
     }
     // Report the move as failed if a stop has failed. Keep waiting if fencing is enabled, because
     // fencing may still recover the resource. Keep waiting for a clone too, because its instance on
@@ -101,19 +101,19 @@ function judgeMove(
     if (stuck !== null) return { kind: "failed", text: stuck };
     const places = nodesRunning(unit, document);
     leftOvers = leftOvers.filter((node) => places.includes(node));
-    hasLeft ||= holder !== from && !places.includes(from as NodeName);
+    hasLeft ||= activeNode !== from && !places.includes(from as NodeName);
     isTried ||= hasLeft || places.some((node) => node !== from && !leftOvers.includes(node)) ||
       lastFailureBeside(unit, from) > failedBefore;
     // A resource that is active on two nodes is still moving. With `overlap = true`, it starts on
     // the new node before it stops on the old node.
-    const isPrepared = places.some((node) => node !== holder);
-    if (isTried && holder !== null && !isPrepared) {
-      const came = holder !== from
-        ? `moved to ${holder} instead`
+    const isPrepared = places.some((node) => node !== activeNode);
+    if (isTried && activeNode !== null && !isPrepared) {
+      const outcome = activeNode !== from
+        ? `moved to ${activeNode} instead`
         : hasLeft
-        ? `moved back to ${holder}`
-        : `stayed on ${holder}`;
-      return { kind: "failed", text: `it ${came}${describeLastFailure(unit, to)}` };
+        ? `moved back to ${activeNode}`
+        : `stayed on ${activeNode}`;
+      return { kind: "failed", text: `it ${outcome}${describeLastFailure(unit, to)}` };
     }
     const where = places.join(", ") || "no node";
     return {

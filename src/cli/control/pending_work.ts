@@ -32,7 +32,7 @@ export interface StatusAndPlannerInput {
  * @param related the resources, groups and clones to consider (default: all).
  */
 export function describeFirstPendingOperation(
-  { document, state: picture }: StatusAndPlannerInput,
+  { document, state }: StatusAndPlannerInput,
   related?: ReadonlySet<string>,
 ): string | null {
   const { units } = document.snapshot;
@@ -40,8 +40,8 @@ export function describeFirstPendingOperation(
   const resources = units.flatMap((unit) => unit.resources).filter(({ id }) => matters(id));
   const [operation] = describeOperationsInProgress(resources, document);
   if (operation !== undefined) return operation;
-  if (picture === null) return "a plan";
-  const { actions, fences, blocked } = computePlan(initialScheduleInput(picture));
+  if (state === null) return "a plan";
+  const { actions, fences, blocked } = computePlan(initialScheduleInput(state));
   // A temporarily blocked resource, group or clone counts as pending work until `hb status` shows
   // it as blocked. That happens after `deadtime`.
   const reported = new Set(units.flatMap(({ name, blocked }) => blocked === null ? [] : name));
@@ -82,11 +82,11 @@ export class ResourceActionsIdleDetector {
   }
 
   isIdle(state: StatusAndPlannerInput, now: Millis): boolean {
-    const { document: { snapshot }, state: picture } = state;
+    const { document: { snapshot }, state: clusterState } = state;
     const wasIdle = this.#busyAt < this.#checkedAt;
     this.#checkedAt = now;
-    if (picture !== null && snapshot.coordinator !== null) {
-      const related = resourcesLinkedByConstraints(picture.config, this.names);
+    if (clusterState !== null && snapshot.coordinator !== null) {
+      const related = resourcesLinkedByConstraints(clusterState.config, this.names);
       if (!isMembershipChanging(state) && describeFirstPendingOperation(state, related) === null) {
         return wasIdle && now - this.#busyAt >= SETTLE_TIME + promotionDelay(state, related);
       }
@@ -108,7 +108,7 @@ const isMembershipChanging = ({ document: { snapshot } }: StatusAndPlannerInput)
  * set a promotion score.
  */
 function promotionDelay(
-  { document: { snapshot }, state: picture }: StatusAndPlannerInput,
+  { document: { snapshot }, state }: StatusAndPlannerInput,
   related: ReadonlySet<string>,
 ): Millis {
   const unpromoted = snapshot.units.filter((unit) =>
@@ -119,7 +119,7 @@ function promotionDelay(
   const ids = new Set(
     unpromoted.flatMap(({ resources }) => resources.map(({ id }) => stripInstanceSuffix(id))),
   );
-  const monitors = picture?.config.resources.flatMap(({ id, monitors }) =>
+  const monitors = state?.config.resources.flatMap(({ id, monitors }) =>
     ids.has(id) ? monitors : []
   );
   return 2 * Math.max(0, ...(monitors ?? []).map(({ interval }) => interval));

@@ -18,8 +18,8 @@ export const takeoverCommand: Command = {
     if (!status.ok) return printCommandFailure(status.problem, io);
     const { madeBy, snapshot } = status.value;
     const elsewhere = snapshot.units.filter((unit) => {
-      const holder = firstActiveNodeOf(unit, snapshot);
-      return unit.clone === null && holder !== null && holder !== madeBy;
+      const activeNode = firstActiveNodeOf(unit, snapshot);
+      return unit.clone === null && activeNode !== null && activeNode !== madeBy;
     });
     const names = given.operands.length > 0 ? given.operands : elsewhere.map(({ name }) => name);
     if (names.length === 0) {

@@ -37,8 +37,8 @@ export interface SimulatedCluster {
   ) => SimulatedTransition;
 }
 
-export function simulatedClusterFromState(picture: ClusterState): SimulatedCluster {
-  const known = initialScheduleInput(picture);
+export function simulatedClusterFromState(state: ClusterState): SimulatedCluster {
+  const known = initialScheduleInput(state);
   return {
     input: schedulerInputOfCurrentState(known),
     simulate: (changes) => simulateHbCluster(withSimulatedEvents(known, changes)),

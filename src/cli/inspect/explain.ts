@@ -48,9 +48,9 @@ export const explainCommand: Command = {
     const source = await prepareSimulation(given, io, { file, running: true });
     if (!source.ok) return printCommandFailure(source.problem, io);
     const { plan } = source.value.simulate(true);
-    const stranger = node === undefined ? null : unknownNodeError(plan.input, node);
+    const nodeError = node === undefined ? null : unknownNodeError(plan.input, node);
     const found = explainResource(plan, resource);
-    const problem = found.length === 0 ? unknownResourceError(plan, resource) : stranger;
+    const problem = found.length === 0 ? unknownResourceError(plan, resource) : nodeError;
     if (problem !== null) {
       io.printError(`Cannot explain ${resource}: ${problem}`);
       return ExitCode.usage;

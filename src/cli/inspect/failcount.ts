@@ -55,13 +55,13 @@ function show(document: StatusDocument, given: ParsedArgs, io: CliIo): number {
     if (node !== null && here.node as string !== node) return [];
     const last = Math.max(...here.failures.map(({ wall }) => wall));
     const { failureTimeout: timeout = 0, migrationThreshold: limit } = resource;
-    const forgottenAt = timeout === 0 ? null : last + timeout;
+    const expiresAt = timeout === 0 ? null : last + timeout;
     return here.failures.map((failures) => ({
       resource: resource.id,
       node: here.node,
       ...failures,
       limit,
-      forgottenAt,
+      forgottenAt: expiresAt,
     }));
   });
   if (given.flags.has("json")) {

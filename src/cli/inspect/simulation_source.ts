@@ -140,9 +140,9 @@ async function fetchCluster(
   given: ParsedArgs,
   io: CliIo,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
-  const picture = await fetchPlannerClusterState(given, io);
-  if (!picture.ok) return picture;
-  if (picture.value !== null) return ok(simulatedClusterFromState(picture.value));
+  const state = await fetchPlannerClusterState(given, io);
+  if (!state.ok) return state;
+  if (state.value !== null) return ok(simulatedClusterFromState(state.value));
   const document = await fetchDaemonStatus(given, io);
   if (!document.ok) return document;
   return await readSimulatedCluster(file, document.value, io);

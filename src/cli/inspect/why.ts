@@ -45,21 +45,21 @@ export const whyCommand: Command = {
     }
     const { self, sources, events } = timeline.value;
     const nodes = sources.map(({ node }) => node).sort();
-    const stories = narrateIncidents(events, self);
+    const narratives = narrateIncidents(events, self);
     const [typed] = given.operands;
-    const story = choose(stories, typed, io.wallClock() * 1000);
+    const narrative = choose(narratives, typed, io.wallClock() * 1000);
     const outage = given.flags.has("json") ? null : startWithoutQuorum(timeline.value);
     if (outage !== null) io.print(outage);
-    if (story === undefined) {
-      const isGroup = typed !== undefined && stories.length > 0;
+    if (narrative === undefined) {
+      const isGroup = typed !== undefined && narratives.length > 0;
       io.printError(
         `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${joinWithAnd(nodes)}`,
       );
     } else {io.print(
-        given.flags.has("json") ? jsonLines(story) : storyLines(story, nodes),
+        given.flags.has("json") ? jsonLines(narrative) : narrativeLines(narrative, nodes),
       );}
-    warnOfTimelineGaps(timeline.value, story?.from ?? 0, io);
-    return story === undefined ? ExitCode.couldNot : ExitCode.done;
+    warnOfTimelineGaps(timeline.value, narrative?.from ?? 0, io);
+    return narrative === undefined ? ExitCode.couldNot : ExitCode.done;
   },
 };
 
@@ -85,20 +85,23 @@ function startWithoutQuorum({ self, events: all }: ClusterEventTimeline): string
 }
 
 function choose(
-  stories: readonly IncidentNarrative[],
+  narratives: readonly IncidentNarrative[],
   typed: string | undefined,
   now: WallTime,
 ): IncidentNarrative | undefined {
-  if (typed === undefined) return stories.at(-1);
-  const ofName = stories.findLast(({ about }) => about.includes(typed));
+  if (typed === undefined) return narratives.at(-1);
+  const ofName = narratives.findLast(({ about }) => about.includes(typed));
   const moment = ofName === undefined ? parseTimestampOrAgeArgument(typed, now) : null;
   if (moment === null) return ofName;
   const distance = ({ from, to }: IncidentNarrative) => Math.max(0, from - moment, moment - to);
-  return stories.toSorted((one, other) => distance(one) - distance(other))[0];
+  return narratives.toSorted((one, other) => distance(one) - distance(other))[0];
 }
 
-function storyLines(story: IncidentNarrative, nodes: readonly NodeName[]): readonly string[] {
-  const { from, steps, coordinator } = story;
+function narrativeLines(
+  narrative: IncidentNarrative,
+  nodes: readonly NodeName[],
+): readonly string[] {
+  const { from, steps, coordinator } = narrative;
   const lines = steps.map(({ at, text }, index) =>
     `${String(index + 1).padStart(2)}. ${formatEventTime(at).slice(11)}  ${text}.`
   );

@@ -75,8 +75,8 @@ export const removeResourcesFromGroup =
     const found = findConfigObject(listConfigObjects(text), group, ["group"]);
     if (!found.ok) return found;
     const present = memberNamesOfGroupOrClone(found.value);
-    const stranger = members.find((name) => !present.includes(name));
-    if (stranger !== undefined) return refuse(`${stranger} is not a member of group ${group}`);
+    const nonMember = members.find((name) => !present.includes(name));
+    if (nonMember !== undefined) return refuse(`${nonMember} is not a member of group ${group}`);
     const isEmptied = present.every((name) => members.includes(name));
     return (isEmptied ? dissolveGroupOrClone(group) : dropMembers(group, members))(text);
   };

@@ -66,14 +66,16 @@ function checkFrom(
   }
   checking.refuseRepeated(here, "fence from node", from);
   if (runsNoAgent(agent) || from.includes(undefined)) return;
-  const lonely = targetNames(checking, device).find((node) => from.every((by) => by === node));
-  if (lonely === undefined) return;
+  const selfFencingOnly = targetNames(checking, device).find((node) =>
+    from.every((by) => by === node)
+  );
+  if (selfFencingOnly === undefined) return;
   checking.error(
     here,
-    `Cannot fence ${lonely} with ${name ?? "this device"}: ` +
+    `Cannot fence ${selfFencingOnly} with ${name ?? "this device"}: ` +
       (from.length === 0
         ? "no node may use the device"
-        : `only ${lonely} itself may use the device`) +
+        : `only ${selfFencingOnly} itself may use the device`) +
       '; add another node to "from", or omit that key',
   );
 }

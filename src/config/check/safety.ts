@@ -19,7 +19,7 @@ import {
 type SafetyCheck = (
   checking: ConfigValidationContext,
   config: ClusterConfig,
-  grounds: ConfigSafetyProperties,
+  properties: ConfigSafetyProperties,
 ) => void;
 
 /**
@@ -30,7 +30,7 @@ export function warnOfUnsafeClusterConfig(
   checking: ConfigValidationContext,
   config: ClusterConfig,
 ): void {
-  const grounds = safetyPropertiesOf(config);
+  const properties = safetyPropertiesOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,
     slowStop,
@@ -44,11 +44,11 @@ export function warnOfUnsafeClusterConfig(
     arbiterOnClusterNode,
     unencryptedArbiter,
   ];
-  for (const check of checks) check(checking, config, grounds);
+  for (const check of checks) check(checking, config, properties);
 }
 
-const splitBrain: SafetyCheck = (checking, { noQuorum }, grounds) => {
-  const { nodes, runners, twoNodes, fencing } = grounds;
+const splitBrain: SafetyCheck = (checking, { noQuorum }, properties) => {
+  const { nodes, runners, twoNodes, fencing } = properties;
   if (fencing.kind === "covers" || nodes < 2 || runners.length < 2) return;
   const path = checking.firstSetPath("cluster", "no_quorum");
   if (twoNodes) {
@@ -74,16 +74,16 @@ const splitBrain: SafetyCheck = (checking, { noQuorum }, grounds) => {
   }
 };
 
-const slowStop: SafetyCheck = (checking, config, grounds) => {
-  if (grounds.fencing.kind === "covers") return;
-  for (const id of resourcesAtRiskFromSlowStop(config, grounds)) {
+const slowStop: SafetyCheck = (checking, config, properties) => {
+  if (properties.fencing.kind === "covers") return;
+  for (const id of resourcesAtRiskFromSlowStop(config, properties)) {
     checking.warning(
       ["resource", config.resources.findIndex((resource) => resource.id === id)],
       `Slow stop without fencing: ${id} has ${
         formatMillis(timeToStopAfterQuorumLoss(config))
       } to stop on a node ` +
         "that loses quorum, including the stops ordered before it. If it takes longer, it is active on " +
-        `two nodes and can corrupt its data. Configure ${grounds.fencing.remedy}`,
+        `two nodes and can corrupt its data. Configure ${properties.fencing.remedy}`,
     );
   }
 };
@@ -103,7 +103,7 @@ const quorumDependsOnOneNode: SafetyCheck = (checking, { nodes }, { indispensabl
   );
 };
 
-const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }, grounds) => {
+const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }, properties) => {
   if (devices.length === 0) return;
   if (!enabled) {
     checking.warning(
@@ -111,8 +111,8 @@ const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }
       "Fencing is disabled: the resources of an unreachable node fail over without " +
         "fencing; only hb fence uses the devices",
     );
-  } else if (grounds.fencing.kind === "none") {
-    checking.warning(["fence", 0], `Fencing is incomplete: ${grounds.fencing.why}`);
+  } else if (properties.fencing.kind === "none") {
+    checking.warning(["fence", 0], `Fencing is incomplete: ${properties.fencing.why}`);
   }
 };
 
@@ -151,8 +151,8 @@ const fenceRace: SafetyCheck = (checking, { fencing: { devices } }, { twoNodes, 
   );
 };
 
-const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, grounds) => {
-  if (watchdog === null || grounds.nodes < 2) return;
+const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, properties) => {
+  if (watchdog === null || properties.nodes < 2) return;
   const path = checking.firstSetPath("watchdog", "timeout", "device");
   const timeout = formatMillis(watchdog.timeout);
   if (fencing.devices.some(({ agent }) => agent.kind === "watchdog")) {
@@ -166,12 +166,12 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, gr
         `is deadtime plus 2.5 times the watchdog timeout (${timeout}); lower the timeout ` +
         "for a faster failover",
     );
-  } else if (!grounds.watchdogInTime && grounds.fencing.kind === "none") {
+  } else if (!properties.watchdogInTime && properties.fencing.kind === "none") {
     checking.warning(
       path,
       `Watchdog timeout too long: a hung node is reset after ${timeout}, when its peers ` +
         `may already have taken over; with deadtime = "${formatMillis(deadtime)}", timeout ` +
-        `must be less than ${formatMillis(grounds.latestWatchdog)}`,
+        `must be less than ${formatMillis(properties.latestWatchdog)}`,
     );
   }
 };

@@ -68,14 +68,17 @@ export type Guarantee = ActiveNodeBounds & { readonly fault: FailureScenarioKind
  * `FAILURE_SCENARIO_KINDS`.
  */
 export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
-  const grounds = safetyPropertiesOf(config);
-  const hasArbiter = grounds.arbiter && config.heartbeat === null;
+  const properties = safetyPropertiesOf(config);
+  const hasArbiter = properties.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && heartbeat3Guarantees(config.deadtime);
   return FAILURE_SCENARIO_KINDS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
-    .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, grounds, config) }))
+    .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, properties, config) }))
     .map((row) =>
       row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
-        ? { ...row, provided: both(row.provided, describeStopDeadlineCondition(config, grounds)) }
+        ? {
+          ...row,
+          provided: both(row.provided, describeStopDeadlineCondition(config, properties)),
+        }
         : row
     );
 }
@@ -87,21 +90,21 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
  */
 function judge(
   fault: FailureScenarioKind,
-  grounds: ConfigSafetyProperties,
+  properties: ConfigSafetyProperties,
   { fencing }: ClusterConfig,
 ): ActiveNodeBounds {
-  const fenced = JUDGES[fault](grounds);
-  const survivors = grounds.runners.filter((node) => hasStorageOnlyFencingLevel(fencing, node));
-  if (grounds.fencing.kind === "none" || survivors.length === 0) return fenced;
+  const fenced = JUDGES[fault](properties);
+  const survivors = properties.runners.filter((node) => hasStorageOnlyFencingLevel(fencing, node));
+  if (properties.fencing.kind === "none" || survivors.length === 0) return fenced;
   const why = "storage fencing leaves the node running";
   const remedy = "a power fence device on each fencing level";
-  const unfenced = JUDGES[fault]({ ...grounds, fencing: { kind: "none", why, remedy } });
+  const unfenced = JUDGES[fault]({ ...properties, fencing: { kind: "none", why, remedy } });
   if (fault === "stopFails") {
     return survivors.every((node) => powerFenceDevicesOf(fencing, node).length > 0)
       ? fenced
       : unfenced;
   }
-  if (fault === "powerUp" && grounds.twoNodes && survivors.length === 2) {
+  if (fault === "powerUp" && properties.twoNodes && survivors.length === 2) {
     return outagePossible(
       "a node does not unfence itself while its peer is unreachable",
       THIRD_VOTE,
@@ -127,13 +130,13 @@ export function summarizeGuarantee({ atMostOne, atLeastOne }: ActiveNodeBounds):
 }
 
 const JUDGES: Readonly<
-  Record<FailureScenarioKind, (grounds: ConfigSafetyProperties) => ActiveNodeBounds>
+  Record<FailureScenarioKind, (properties: ConfigSafetyProperties) => ActiveNodeBounds>
 > = {
   crash,
   hang,
   vmPause,
-  cut,
-  oneWayCut,
+  cut: partition,
+  oneWayCut: oneWayPartition,
   stopFails,
   slowStop,
   arbiterLost,
@@ -148,8 +151,8 @@ const WITHOUT_ARBITER = "an odd number of votes (remove the [arbiter])";
 const DELAY = "delay or random_delay in a [[fence]]";
 const DEVICE = "a fence device instead of watchdog-only fencing";
 
-function crash(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { runners, indispensable, fencing, votes, deadtime } = grounds;
+function crash(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { runners, indispensable, fencing, votes, deadtime } = properties;
   if (runners.length === 1) {
     return outagePossible(`only ${runners[0]} can run resources`, SECOND_NODE);
   }
@@ -160,90 +163,93 @@ function crash(grounds: ConfigSafetyProperties): ActiveNodeBounds {
       THIRD_VOTE,
     );
   }
-  const ping = grounds.detectsIsolation
+  const ping = properties.detectsIsolation
     ? "the survivor reaches a ping node, or both nodes had already lost all ping nodes"
     : null;
   if (fencing.kind === "covers") {
     return exactlyOne(
       "the surviving nodes fence the failed node and then take over",
-      both(confirmed(grounds), ping),
+      both(confirmed(properties), ping),
     );
   }
   const silence = `the surviving nodes take over after ${
     formatMillis(deadtime)
   } without heartbeats`;
-  return exactlyOne(silence, grounds.needsArbiter ? "the arbiter is reachable" : ping);
+  return exactlyOne(silence, properties.needsArbiter ? "the arbiter is reachable" : ping);
 }
 
 /**
  * Returns the split-brain guarantee for a node that hangs. A hang is dangerous because it may
  * affect only the daemon, while the node's resources keep running.
  */
-function hang(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { watchdogInTime, latestWatchdog, fencing } = grounds;
-  if (watchdogInTime && fencing.kind === "none" && grounds.runners.length > 1) {
-    const gone = crash(grounds);
+function hang(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { watchdogInTime, latestWatchdog, fencing } = properties;
+  if (watchdogInTime && fencing.kind === "none" && properties.runners.length > 1) {
+    const crashBounds = crash(properties);
     const because = "the watchdog resets the node before its peers take over";
     const armed = both(
       "the node's watchdog is armed",
-      grounds.watchdogInTimeAfterKill ? null : "the hung daemon is not killed before the reset",
+      properties.watchdogInTimeAfterKill ? null : "the hung daemon is not killed before the reset",
     );
-    return { ...gone, provided: both(gone.provided, armed), because };
+    return { ...crashBounds, provided: both(crashBounds.provided, armed), because };
   }
   const longest = Math.ceil(latestWatchdog / 1000) - 1;
   const watchdog = longest < 1
     ? "a longer deadtime and a [watchdog]"
     : `a [watchdog] with timeout = "${longest}s" or less`;
-  return asleep(grounds, [...fencingFor(grounds), watchdog]);
+  return stalledNodeBounds(properties, [...fencingFor(properties), watchdog]);
 }
 
 /**
  * Returns the split-brain guarantee for a paused virtual machine. This fault is like a hung node,
  * but the node's watchdog and sbd are paused too.
  */
-function vmPause(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { fencing } = grounds;
-  const isAsleep = fencing.kind === "covers" && fencing.proof === "watchdog";
-  if (reliesOnSbd(grounds) && grounds.runners.length > 1) {
+function vmPause(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { fencing } = properties;
+  const reliesOnWatchdog = fencing.kind === "covers" && fencing.proof === "watchdog";
+  if (reliesOnSbd(properties) && properties.runners.length > 1) {
     return {
-      ...crash(grounds),
+      ...crash(properties),
       atMostOne: false,
       because: "sbd pauses with the virtual machine, and reads its poison pill only after the " +
         "resources have resumed",
       strengthen: ["on virtual machines, the hypervisor's fence agent instead of SBD"],
     };
   }
-  const blind: ConfigSafetyProperties = isAsleep
+  const whilePaused: ConfigSafetyProperties = reliesOnWatchdog
     ? {
-      ...grounds,
+      ...properties,
       fencing: {
         kind: "none",
         why: "the watchdog pauses with the virtual machine",
         remedy: DEVICE,
       },
     }
-    : grounds;
-  return asleep(blind, fencingFor(blind));
+    : properties;
+  return stalledNodeBounds(whilePaused, fencingFor(whilePaused));
 }
 
 const reliesOnSbd = ({ fencing }: ConfigSafetyProperties): boolean =>
   fencing.kind === "covers" && fencing.proof === "sbd";
 
-function asleep(grounds: ConfigSafetyProperties, strengthen: readonly string[]): ActiveNodeBounds {
-  const gone = crash(grounds);
-  const { runners, fencing, deadtime } = grounds;
-  if (runners.length === 1 || fencing.kind === "covers") return gone;
+function stalledNodeBounds(
+  properties: ConfigSafetyProperties,
+  strengthen: readonly string[],
+): ActiveNodeBounds {
+  const crashBounds = crash(properties);
+  const { runners, fencing, deadtime } = properties;
+  if (runners.length === 1 || fencing.kind === "covers") return crashBounds;
   return {
-    ...gone,
+    ...crashBounds,
     atMostOne: false,
     because: `${fencing.why}: the peers take over after ${formatMillis(deadtime)}, but the node ` +
       "keeps its resources until its daemon resumes",
-    strengthen: [...strengthen, ...gone.strengthen],
+    strengthen: [...strengthen, ...crashBounds.strengthen],
   };
 }
 
-function stopFails(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { ignoresStop, fencing, runners } = grounds;
+function stopFails(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { ignoresStop, fencing, runners } = properties;
   if (ignoresStop !== null && runners.length > 1) {
     return splitBrainPossible(
       `the stop operation of ${ignoresStop} has on_fail = "ignore"`,
@@ -251,11 +257,11 @@ function stopFails(grounds: ConfigSafetyProperties): ActiveNodeBounds {
     );
   }
   if (fencing.kind === "covers" && runners.length > 1) {
-    return { ...crash(grounds), because: 'the node is fenced, unless on_fail is "block"' };
+    return { ...crash(properties), because: 'the node is fenced, unless on_fail is "block"' };
   }
   return outagePossible(
     "the resource is blocked and does not start on another node until you run hb cleanup",
-    ...fencingFor(grounds),
+    ...fencingFor(properties),
   );
 }
 
@@ -263,12 +269,12 @@ function stopFails(grounds: ConfigSafetyProperties): ActiveNodeBounds {
  * The guarantee for a full network partition, in which neither side receives the other's
  * heartbeats.
  */
-function cut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { nodes, runners, fencing, releases, ignoresQuorum, twoNodes } = grounds;
+function partition(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { nodes, runners, fencing, releases, ignoresQuorum, twoNodes } = properties;
   if (nodes === 1) return exactlyOne("the cluster has only one node", null);
-  if (runners.length === 1) return singleRunner(grounds);
-  if (fencing.kind === "covers") return fenceRace(grounds);
-  const fence = fencingFor(grounds);
+  if (runners.length === 1) return singleRunner(properties);
+  if (fencing.kind === "covers") return fenceRace(properties);
+  const fence = fencingFor(properties);
   if (ignoresQuorum) {
     return splitBrainPossible(
       'with no_quorum = "ignore", every partition runs all resources',
@@ -277,12 +283,12 @@ function cut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
     );
   }
   if (twoNodes) {
-    const because = grounds.detectsIsolation
+    const because = properties.detectsIsolation
       ? "two nodes that both reach a ping node cannot decide which one has failed"
       : "each of the two nodes assumes that its peer has failed";
     return {
       ...splitBrainPossible(because, ...fence, THIRD_VOTE),
-      provided: pingCondition(grounds),
+      provided: pingCondition(properties),
     };
   }
   if (!releases) {
@@ -293,16 +299,16 @@ function cut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
       STOP,
     );
   }
-  return majority(grounds);
+  return majority(properties);
 }
 
 /**
  * Returns the guarantee for a cluster in which only one node can run resources. A split brain is
  * impossible, but an outage is possible if that node can lose quorum.
  */
-function singleRunner(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const because = `only ${grounds.runners[0]} can run resources`;
-  return grounds.halvable && grounds.releases
+function singleRunner(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const because = `only ${properties.runners[0]} can run resources`;
+  return properties.halvable && properties.releases
     ? outagePossible(`${because}, and it may lose quorum`, ODD_VOTES)
     : exactlyOne(because, null);
 }
@@ -311,31 +317,31 @@ function singleRunner(grounds: ConfigSafetyProperties): ActiveNodeBounds {
  * Returns the split-brain guarantee for a network partition in a cluster with fencing. The
  * partition that fences the other one first survives.
  */
-function fenceRace(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  if (grounds.halvable) return noMajority(grounds);
-  if (!grounds.twoNodes && !grounds.ignoresQuorum) {
+function fenceRace(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  if (properties.halvable) return noMajority(properties);
+  if (!properties.twoNodes && !properties.ignoresQuorum) {
     return exactlyOne(
       "the majority partition fences the other nodes and then takes over",
-      both(quorumCondition(grounds), confirmed(grounds)),
+      both(quorumCondition(properties), confirmed(properties)),
     );
   }
-  const isFair = grounds.fencing.kind === "covers" && grounds.fencing.delayed;
+  const isFair = properties.fencing.kind === "covers" && properties.fencing.delayed;
   const race = isFair ? null : "the nodes do not fence each other simultaneously";
   return {
     ...exactlyOne(
       "the node that wins the fence race takes over",
-      both(both(confirmed(grounds), race), pingCondition(grounds)),
+      both(both(confirmed(properties), race), pingCondition(properties)),
     ),
     strengthen: isFair ? [] : [DELAY],
   };
 }
 
-function majority(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  if (grounds.halvable) return noMajority(grounds);
+function majority(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  if (properties.halvable) return noMajority(properties);
   return exactlyOne(
     "a node without quorum stops all resources at ¾ deadtime, before the majority " +
       "partition takes over",
-    quorumCondition(grounds),
+    quorumCondition(properties),
   );
 }
 
@@ -356,19 +362,21 @@ const quorumCondition = ({ votes, nodes, arbiter }: ConfigSafetyProperties): str
  * Returns the split-brain guarantee for links that work in only one direction. A node detects that
  * its own heartbeats are lost because its peers stop acknowledging them.
  */
-function oneWayCut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { nodes, runners, fencing, releases, twoNodes, ignoresQuorum } = grounds;
-  if (nodes === 1 || runners.length === 1 || fencing.kind === "covers") return cut(grounds);
+function oneWayPartition(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { nodes, runners, fencing, releases, twoNodes, ignoresQuorum } = properties;
+  if (nodes === 1 || runners.length === 1 || fencing.kind === "covers") {
+    return partition(properties);
+  }
   if (!releases) {
     const policy = ignoresQuorum ? "ignore" : "freeze";
     return splitBrainPossible(
       `with no_quorum = "${policy}", a node whose heartbeats are lost keeps its resources`,
-      ...fencingFor(grounds),
+      ...fencingFor(properties),
       STOP,
     );
   }
-  if (!twoNodes) return majority(grounds);
-  return oneWayPair(grounds);
+  if (!twoNodes) return majority(properties);
+  return oneWayPair(properties);
 }
 
 /**
@@ -376,8 +384,8 @@ function oneWayCut(grounds: ConfigSafetyProperties): ActiveNodeBounds {
  * Without ping nodes, the node that receives no heartbeats cannot distinguish this fault from a
  * crash of its peer.
  */
-function oneWayPair(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { detectsIsolation, waitForAll } = grounds;
+function oneWayPair(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { detectsIsolation, waitForAll } = properties;
   const because = detectsIsolation
     ? "a node that receives neither heartbeats nor ping replies gives up quorum; if it loses only " +
       "heartbeats, its peer stops all resources before it takes over"
@@ -408,9 +416,9 @@ const pingCondition = ({ detectsIsolation }: ConfigSafetyProperties): string | n
  * Returns the split-brain guarantee for resources that stop slowly. In this fault, a node has lost
  * quorum and is still stopping its resources when its peers take over.
  */
-function slowStop(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const apart = cut(grounds);
-  const { fencing, panics, runners } = grounds;
+function slowStop(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const apart = partition(properties);
+  const { fencing, panics, runners } = properties;
   if (!apart.atMostOne || fencing.kind === "covers" || runners.length === 1) return apart;
   if (panics) {
     return {
@@ -424,7 +432,7 @@ function slowStop(grounds: ConfigSafetyProperties): ActiveNodeBounds {
     because:
       `${fencing.why}: the peers take over at deadtime, even if resources are still stopping`,
     strengthen: [
-      ...fencingFor(grounds),
+      ...fencingFor(properties),
       'no_quorum = "fence"',
       "a longer deadtime",
       ...apart.strengthen,
@@ -449,20 +457,20 @@ function arbiterLost({ votes }: ConfigSafetyProperties): ActiveNodeBounds {
  * Returns the split-brain guarantee for nodes that boot during a network partition. Such nodes do
  * not know which resources their peers run.
  */
-function powerUp(grounds: ConfigSafetyProperties): ActiveNodeBounds {
-  const { nodes, runners, fencing, waitForAll, twoNodes, ignoresQuorum } = grounds;
-  if (nodes === 1) return cut(grounds);
+function powerUp(properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { nodes, runners, fencing, waitForAll, twoNodes, ignoresQuorum } = properties;
+  if (nodes === 1) return partition(properties);
   if (waitForAll) {
     return outagePossible(
       "no resource starts until all nodes have been online at the same time (wait_for_all)",
       ...twoNodes ? [`${THIRD_VOTE} instead of wait_for_all`] : [],
     );
   }
-  if (runners.length === 1) return singleRunner(grounds);
+  if (runners.length === 1) return singleRunner(properties);
   if (fencing.kind === "covers" && fencing.startup) {
-    return reliesOnSbd(grounds)
+    return reliesOnSbd(properties)
       ? outagePossible("SBD cannot fence a node that has not reported the state of its sbd daemon")
-      : fenceRace(grounds);
+      : fenceRace(properties);
   }
   if (twoNodes || ignoresQuorum) {
     const apart = splitBrainPossible(
@@ -471,10 +479,10 @@ function powerUp(grounds: ConfigSafetyProperties): ActiveNodeBounds {
       "wait_for_all = true",
       twoNodes ? THIRD_VOTE : STOP,
     );
-    return { ...apart, provided: pingCondition(grounds) };
+    return { ...apart, provided: pingCondition(properties) };
   }
-  if (grounds.halvable) return noMajority(grounds);
-  return exactlyOne("no resource starts without quorum", quorumCondition(grounds));
+  if (properties.halvable) return noMajority(properties);
+  return exactlyOne("no resource starts without quorum", quorumCondition(properties));
 }
 
 /**
@@ -485,7 +493,7 @@ function heartbeat3Guarantees(
   deadtime: Millis,
 ): Readonly<Partial<Record<FailureScenarioKind, ActiveNodeBounds>>> {
   const silence = formatMillis(deadtime);
-  const asleep = splitBrainPossible(
+  const stalledNodeBounds = splitBrainPossible(
     `the peer takes over after ${silence} while the stalled node keeps its resources: ` +
       "Heartbeat has no lease",
     HB,
@@ -496,8 +504,8 @@ function heartbeat3Guarantees(
   );
   return {
     crash: exactlyOne(`the peer takes over after ${silence} without heartbeats`, null),
-    hang: asleep,
-    vmPause: asleep,
+    hang: stalledNodeBounds,
+    vmPause: stalledNodeBounds,
     cut: apart,
     oneWayCut: apart,
     stopFails: outagePossible(

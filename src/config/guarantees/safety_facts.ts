@@ -144,14 +144,14 @@ function indispensableOf(
  */
 function isHalvable({ nodes, arbiter }: ClusterConfig, votes: number): boolean {
   if (nodes.length < 2) return false;
-  const lent = arbiter === null ? 0 : 1;
+  const arbiterVotes = arbiter === null ? 0 : 1;
   let sums = new Set([0]);
   for (const node of nodes) sums = new Set([...sums].flatMap((sum) => [sum, sum + node.votes]));
-  const own = votes - lent;
-  const isTie = (part: number) => part * 2 <= votes && (own - part + lent) * 2 <= votes;
+  const own = votes - arbiterVotes;
+  const isTie = (part: number) => part * 2 <= votes && (own - part + arbiterVotes) * 2 <= votes;
   const witnesses = nodes.filter(({ witness }) => witness);
-  const theirs = witnesses.reduce((sum, node) => sum + node.votes, 0);
-  return [...sums].some(isTie) || (own - theirs) * 2 <= votes - 2 * lent;
+  const witnessVotes = witnesses.reduce((sum, node) => sum + node.votes, 0);
+  return [...sums].some(isTie) || (own - witnessVotes) * 2 <= votes - 2 * arbiterVotes;
 }
 
 function fencingOf(config: ClusterConfig): FencingEffectiveness {
@@ -166,17 +166,25 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
     return none("fencing is not configured", "a [[fence]] device for every node");
   }
   if (!enabled) return none("fencing is disabled", "enabled = true in [fencing]");
-  const naked = runners.find((node) => devices.every(({ targets }) => !(node in targets)));
-  if (naked !== undefined) {
-    return none(`no device can fence ${naked}`, `a [[fence]] device for ${naked}`);
+  const nodeWithoutDevice = runners.find((node) =>
+    devices.every(({ targets }) => !(node in targets))
+  );
+  if (nodeWithoutDevice !== undefined) {
+    return none(
+      `no device can fence ${nodeWithoutDevice}`,
+      `a [[fence]] device for ${nodeWithoutDevice}`,
+    );
   }
-  const hasty = startedUnfenced(config);
-  if (hasty !== null) {
-    return none(`${hasty} does not wait for fencing`, `requires = "fencing" for ${hasty}`);
+  const unfencedResource = startedUnfenced(config);
+  if (unfencedResource !== null) {
+    return none(
+      `${unfencedResource} does not wait for fencing`,
+      `requires = "fencing" for ${unfencedResource}`,
+    );
   }
   const isDelayed = ({ delay, randomDelay }: FenceDeviceConfig) =>
     randomDelay > 0 || Object.values(delay).some((millis) => millis > 0);
-  const proof = weakest(runners.flatMap((node) => proofsOf(node, devices)));
+  const proof = weakest(runners.flatMap((node) => confirmationMethodsOf(node, devices)));
   if (proof === "watchdog" && !losesQuorumIfIsolated(config)) {
     return none(
       "the watchdog does not reset a node that is only partitioned",
@@ -198,10 +206,10 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
 const losesQuorumIfIsolated = (config: ClusterConfig): boolean =>
   !isTwoNodeCluster(config) && mustStopWithoutQuorum(config);
 
-function weakest(proofs: readonly FenceConfirmationMethod[]): FenceConfirmationMethod {
-  if (proofs.includes("watchdog")) return "watchdog";
-  if (proofs.includes("sbd")) return "sbd";
-  return proofs.includes("operator") ? "operator" : "device";
+function weakest(methods: readonly FenceConfirmationMethod[]): FenceConfirmationMethod {
+  if (methods.includes("watchdog")) return "watchdog";
+  if (methods.includes("sbd")) return "sbd";
+  return methods.includes("operator") ? "operator" : "device";
 }
 
 /**
@@ -210,20 +218,20 @@ function weakest(proofs: readonly FenceConfirmationMethod[]): FenceConfirmationM
  */
 function startedUnfenced(config: ClusterConfig): string | null {
   const parts = resourceHierarchyByName(config);
-  const hasty = config.resources.find(({ id }) => {
+  const unfencedResource = config.resources.find(({ id }) => {
     const part = parts.get(id);
     const requires = part &&
       effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).requires;
     return requires === "nothing" || requires === "quorum";
   });
-  return hasty?.id ?? null;
+  return unfencedResource?.id ?? null;
 }
 
 /**
  * Returns how fencing is confirmed at each of the node's fencing levels. A level succeeds only if
  * all its devices succeed, so one reliable device is enough to make the level reliable.
  */
-function proofsOf(
+function confirmationMethodsOf(
   node: NodeName,
   devices: readonly FenceDeviceConfig[],
 ): readonly FenceConfirmationMethod[] {

@@ -45,9 +45,9 @@ export const timeToStopAfterQuorumLoss = ({ deadtime }: ClusterConfig): Millis =
  */
 export function resourcesAtRiskFromSlowStop(
   config: ClusterConfig,
-  grounds: ConfigSafetyProperties,
+  properties: ConfigSafetyProperties,
 ): readonly ResourceId[] {
-  const { fencing, panics, releases, runners } = grounds;
+  const { fencing, panics, releases, runners } = properties;
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
   if (config.heartbeat !== null) return [];
   const units = unitsOf(config);
@@ -66,9 +66,9 @@ export function resourcesAtRiskFromSlowStop(
  */
 export function describeStopDeadlineCondition(
   config: ClusterConfig,
-  grounds: ConfigSafetyProperties,
+  properties: ConfigSafetyProperties,
 ): string | null {
-  const slow = resourcesAtRiskFromSlowStop(config, grounds);
+  const slow = resourcesAtRiskFromSlowStop(config, properties);
   if (slow.length === 0) return null;
   const time = formatMillis(timeToStopAfterQuorumLoss(config));
   return `the isolated node stops ${slow.join(", ")} within ${time} (otherwise split brain)`;

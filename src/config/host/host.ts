@@ -194,15 +194,15 @@ export function explainMissingVipInterface(
   const networks = interfaces.flatMap((found) =>
     found.addresses.flatMap((held) => parseIpv4Cidr(held) ?? [])
   );
-  const homeless = splitSpaceSeparatedParam(text).find((word) => {
+  const outsideSubnets = splitSpaceSeparatedParam(text).find((word) => {
     const vip = parseIpv4Cidr(word);
     return vip !== null &&
       !networks.some(({ address, prefix }) =>
         haveSameNetworkPrefix(vip.address, address, prefix ?? 32)
       );
   });
-  if (homeless === undefined) return null;
+  if (outsideSubnets === undefined) return null;
   const reason =
-    `no interface on this host is in the subnet of ${homeless}; add interface = "…" to params`;
+    `no interface on this host is in the subnet of ${outsideSubnets}; add interface = "…" to params`;
   return { param: "address", reason };
 }

@@ -268,18 +268,18 @@ async function runOnce(
  */
 export async function runAgentMetadataOrValidation(
   resource: ResourceConfig,
-  inquiry: AgentQueryAction,
+  query: AgentQueryAction,
   host: AgentExecutionEnvironment,
   timeout: Millis,
 ): Promise<RawAgentRunResult | null> {
   if (isCheckAgent(resource.agent)) {
-    return inquiry === "meta-data"
+    return query === "meta-data"
       ? { kind: "exited", status: 0, output: CHECK_AGENT_METADATA_XML, notes: [] }
       : await validateAttributeCheck(resource);
   }
-  const invocation = agentQueryInvocationOf(resource, inquiry, host);
+  const invocation = agentQueryInvocationOf(resource, query, host);
   if (invocation === null) return null;
-  if (inquiry !== "meta-data") {
+  if (query !== "meta-data") {
     return await runProgram(invocation, { timeout, secrets: secretsOf(resource) });
   }
   return await runProgram(invocation, { timeout, keep: "stdout", keptBytes: 1024 * 1024 });

@@ -100,19 +100,19 @@ export class AlertDispatcher {
     const queue: Queue = this.#queues.get(key) ??
       { waiting: [], last: Promise.resolve(), output: new Set<string>() };
     this.#queues.set(key, queue);
-    const complain = (why: string) => {
+    const logProblem = (why: string) => {
       if (queue.output.has(why)) return;
       queue.output.add(why);
       this.logError(`Cannot deliver alert ${alert.name}: ${why}`);
     };
     if (queue.waiting.filter((kind) => kind === queued.kind).length >= MAX_WAITING) {
-      return complain(`its queue is full (${MAX_WAITING} ${queued.kind} events)`);
+      return logProblem(`its queue is full (${MAX_WAITING} ${queued.kind} events)`);
     }
     queue.waiting.push(queued.kind);
     queue.last = queue.last.then(async () => {
       const why = await this.#deliver(alert, queued);
       if (why === null) queue.output.clear();
-      else complain(why);
+      else logProblem(why);
       queue.waiting.shift();
     });
     await queue.last;

@@ -241,7 +241,7 @@ export class Daemon {
     this.#driver = new Driver(engine, {
       now: bootNow,
       wall: wallNow,
-      send: (datagram, to, says) => this.#links.send(datagram, to, says),
+      send: (datagram, to, messageKind) => this.#links.send(datagram, to, messageKind),
       waiting: () => this.#links.waiting(),
       runAgent: (operation) => this.#runner.run(operation),
       cancelAgent: (operation) => this.#runner.cancel(operation),
@@ -274,7 +274,7 @@ export class Daemon {
         this.#driver.turn({ kind: "datagram", link, bytes });
         return engine.accepted > accepted;
       },
-      onFlood: (says) => this.#logger.warning(says),
+      onFlood: (warning) => this.#logger.warning(warning),
       onState: (link, state, why) => this.#driver.turn({ kind: "linkState", link, state, why }),
     });
     const incidents = new IncidentCache(() => this.#clusterHistory.recent());
@@ -322,9 +322,9 @@ export class Daemon {
     addConfigRevisionRoutes(app, this.#history, Deno.uid());
     addEventRoutes(app, this.#clusterHistory);
     const handler = withPacemakerToolEndpoint(
-      (request, asker) => {
+      (request, caller) => {
         if (request.url.endsWith(RECHECK_FAILOVER_STATUS_URL_PATH)) this.#failover?.refresh();
-        return app.fetch(request, asker);
+        return app.fetch(request, caller);
       },
       () => this.#document(),
       (call) => this.#runner.logRefusal(call),
@@ -510,12 +510,12 @@ export class Daemon {
   }
 
   #panic(why: string): void {
-    const complain = (problem: string) => this.#logger.error(problem);
-    complain(`Self-fencing this host now: ${why}`);
+    const logProblem = (problem: string) => this.#logger.error(problem);
+    logProblem(`Self-fencing this host now: ${why}`);
     selfFenceHost(
       this.#config.fencing.panic,
       createHostPowerControl(buildFenceAgentPathsAndNames(this.#config.name, this.#self)),
-      complain,
+      logProblem,
     );
   }
 

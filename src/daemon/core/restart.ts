@@ -133,8 +133,8 @@ async function whyNotResumed(
   // limits the restart time.
   const needsNoPeer = nodes.length === 1 || isTwoNodeSurvivorLease(lease) ||
     lease?.proxyFor !== undefined;
-  const isUnhurried = watchdog === null && needsNoPeer;
-  if (deadtime < minDeadtime && !isUnhurried) {
+  const hasNoDeadline = watchdog === null && needsNoPeer;
+  if (deadtime < minDeadtime && !hasNoDeadline) {
     return `deadtime is shorter than ${formatMillis(minDeadtime)}`;
   }
   const installed = await readConfigAndKeys(options.config, options.node, "start");

@@ -66,7 +66,7 @@ export class DaemonBackgroundServices {
     private readonly log: (level: "info" | "warning" | "error", text: string) => void,
     runtime: string,
   ) {
-    const complain = (problem: string) => log("warning", problem);
+    const logProblem = (problem: string) => log("warning", problem);
     this.arbiter = new ArbiterRequestDispatcher(
       config.arbiter,
       (request, answer) => turn({ kind: "arbiterAnswered", request, answer }),
@@ -74,31 +74,31 @@ export class DaemonBackgroundServices {
     this.arbiterWrites = new ArbiterWriteChecker(log);
     this.watchdog = new Watchdog({
       onState: (state) => turn({ kind: "watchdog", state }),
-      onWarning: complain,
+      onWarning: logProblem,
     });
     this.watchdog.configure(config.watchdog);
     this.#sbd = new SbdMonitor(self, (reports) => turn({ kind: "sbd", reports }));
     this.pings = new PingNodeMonitor({
       onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
-      onProblem: complain,
+      onProblem: logProblem,
     });
     this.virtualIpPings = new VirtualIpPinger(
       self,
       (address) => turn({ kind: "virtualIpAnswered", address }),
-      complain,
+      logProblem,
     );
     this.readiness = new StartPrerequisiteVerifier(
       self,
       () => collectHostFacts(this.config.keysFile),
-      new PrivateRunDirectory(complain),
+      new PrivateRunDirectory(logProblem),
       turn,
     );
-    this.#alerts = new AlertDispatcher(complain);
-    this.#units = new SystemdDropInWriter(complain);
+    this.#alerts = new AlertDispatcher(logProblem);
+    this.#units = new SystemdDropInWriter(logProblem);
     this.#strays = new StrayCandidateScanner(
       self,
       (findings) => turn({ kind: "hostScanned", findings }),
-      complain,
+      logProblem,
     );
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
     hostAddressTracker.configure(addressesOfVipResources(config.resources), config.links, self);

@@ -31,7 +31,7 @@ export interface HttpCaller {
 export const UNKNOWN_HTTP_CALLER: HttpCaller = { by: null, uid: null };
 
 /** Answers a request. */
-export type HttpHandler = (request: Request, asker: HttpCaller) => Response | Promise<Response>;
+export type HttpHandler = (request: Request, caller: HttpCaller) => Response | Promise<Response>;
 
 /** The timeout for receiving a complete request. It is also the idle timeout. */
 const ARRIVES_WITHIN: Millis = 10_000;
@@ -136,7 +136,7 @@ export class HttpServer<Peer extends Connection> {
       });
   }
 
-  async #serve(connection: Peer, client: OpenConnection, asker: HttpCaller): Promise<void> {
+  async #serve(connection: Peer, client: OpenConnection, caller: HttpCaller): Promise<void> {
     const { handler, throttle, arrivesWithin = ARRIVES_WITHIN } = this.options;
     const reader = new HttpRequestReader(connection);
     for (;;) {
@@ -150,7 +150,7 @@ export class HttpServer<Peer extends Connection> {
       // Most responses need a snapshot of all resources, which takes time to build. Run the handler
       // through the daemon's work queue, so that it does not delay heartbeats.
       const answer = await new Promise<Response>((resolve) =>
-        workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
+        workQueue.add("result", () => resolve(answerOf(request, caller, handler)))
       );
       if (isServerSentEventsResponse(answer)) {
         // Mark the event stream's connection as idle, so that it can be closed to make room for a
@@ -171,11 +171,11 @@ export class HttpServer<Peer extends Connection> {
 
 const answerOf = async (
   request: Request,
-  asker: HttpCaller,
+  caller: HttpCaller,
   handler: HttpHandler,
 ): Promise<Response> => {
   try {
-    return await handler(request, asker);
+    return await handler(request, caller);
   } catch (error) {
     return new Response(`Internal server error: ${escapeUnprintable(String(error))}\n`, {
       status: 500,

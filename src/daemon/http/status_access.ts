@@ -72,13 +72,13 @@ function readToken(path: string): Result<string, string> {
 export async function serveWithTokenCheck(
   token: string | null,
   request: Request,
-  asker: HttpCaller,
+  caller: HttpCaller,
   handler: HttpHandler,
 ): Promise<Response> {
-  if (token === null || hasToken(request, token)) return await handler(request, asker);
+  if (token === null || hasToken(request, token)) return await handler(request, caller);
   const headers = { "cache-control": "no-store", "content-type": "text/plain; charset=utf-8" };
   if (isHealthEndpoint(new URL(request.url).pathname)) {
-    const { status } = await handler(request, asker);
+    const { status } = await handler(request, caller);
     return new Response(status === 204 ? null : status === 200 ? "ok\n" : "no\n", {
       status,
       headers,

@@ -105,9 +105,9 @@ export class StatusHttpServer {
       this.#listener = listener;
       this.#server = new HttpServer<Deno.TcpConn | TlsConnection>({
         listener,
-        handler: (request, asker) =>
+        handler: (request, caller) =>
           this.#refusal(request) ??
-            serveWithTokenCheck(this.#access?.token ?? null, request, asker, this.handler),
+            serveWithTokenCheck(this.#access?.token ?? null, request, caller, this.handler),
         bounds: BOUNDS,
         throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({

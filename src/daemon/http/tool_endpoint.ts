@@ -34,12 +34,12 @@ export const withPacemakerToolEndpoint = (
   document: () => StatusDocument,
   refused: (call: RefusedPacemakerCommand) => void = () => {},
 ): HttpHandler =>
-(request, asker) => {
-  if (request.method !== "POST") return handler(request, asker);
+(request, caller) => {
+  if (request.method !== "POST") return handler(request, caller);
   const { pathname, search } = new URL(request.url);
-  if (pathname === PATH) return answerTool(request, asker, handler, document, refused);
+  if (pathname === PATH) return answerTool(request, caller, handler, document, refused);
   if (pathname === FAILED_TOOL_CALL_URL_PATH) return acceptRefusal(request, refused);
-  return handler(request, search === AGENT_CALL_QUERY_STRING ? asAgent(asker) : asker);
+  return handler(request, search === AGENT_CALL_QUERY_STRING ? asAgent(caller) : caller);
 };
 
 /**
@@ -47,7 +47,7 @@ export const withPacemakerToolEndpoint = (
  * becomes anonymous, so that an agent's changes are not logged as an administrator's commands.
  * Other users keep their identity.
  */
-const asAgent = (asker: HttpCaller): HttpCaller => asker.uid === 0 ? UNKNOWN_HTTP_CALLER : asker;
+const asAgent = (caller: HttpCaller): HttpCaller => caller.uid === 0 ? UNKNOWN_HTTP_CALLER : caller;
 
 async function acceptRefusal(
   request: Request,
@@ -64,13 +64,13 @@ async function acceptRefusal(
 
 async function answerTool(
   request: Request,
-  asker: HttpCaller,
+  caller: HttpCaller,
   handler: HttpHandler,
   document: () => StatusDocument,
   refused: (call: RefusedPacemakerCommand) => void,
 ): Promise<Response> {
   const [name = "", node = "", instance = "", ...args] = (await request.text()).split("\0");
-  const by = instance === "" ? asker : asAgent(asker);
+  const by = instance === "" ? caller : asAgent(caller);
   const environment = new Map([["HB_NODE", node], ["OCF_RESOURCE_INSTANCE", instance]]);
   const outputLines: string[] = [];
   const writerFor = (to: "1" | "2") => (line: string) => void outputLines.push(`${to}${line}\n`);
@@ -112,11 +112,11 @@ async function answerTool(
 async function ask(
   path: string,
   body: unknown,
-  asker: HttpCaller,
+  caller: HttpCaller,
   handler: HttpHandler,
 ): Promise<string | null> {
   const request = new Request(`http://hb${path}`, { method: "POST", body: JSON.stringify(body) });
-  const answer = await handler(request, asker);
+  const answer = await handler(request, caller);
   if (answer.ok) return null;
   const { problem } = await answer.json() as { readonly problem?: string };
   return problem ?? `the daemon returned HTTP status ${answer.status}`;

@@ -8,7 +8,7 @@ export interface LinkEventHandlers {
   /** Returns true if the datagram has a peer's valid signature. */
   onDatagram(link: LinkName, bytes: Uint8Array): boolean;
   /** Receives a log message when a flood of datagrams from outside the cluster begins or ends. */
-  onFlood(says: string): void;
+  onFlood(warning: string): void;
   /**
    * Called when the link's state changes. `why` explains why the link is down, and is empty if it
    * is up.
@@ -30,9 +30,9 @@ export interface LinkTransport {
   /**
    * Sends a datagram to the node `to`, or to all peers if `to` is null. A send error only
    * increments a counter.
-   * @param says the kind of message, which a slow link uses to prioritize datagrams.
+   * @param messageKind the kind of message, which a slow link uses to prioritize datagrams.
    */
-  send(datagram: Uint8Array, to: NodeName | null, says: OutgoingMessageKind): void;
+  send(datagram: Uint8Array, to: NodeName | null, messageKind: OutgoingMessageKind): void;
   /** Datagrams that have arrived and were not delivered yet. */
   waiting(): readonly Uint8Array[];
   /** Updates the drop counters from the kernel. */

@@ -48,7 +48,7 @@ export interface VipOnInterface {
    * replies or the interface has no MAC.
    */
   probeDuplicate(
-    patience: DuplicateAddressProbeTiming,
+    timing: DuplicateAddressProbeTiming,
     signal: AbortSignal,
   ): Promise<Result<string | null, SystemError>>;
   /**
@@ -104,13 +104,13 @@ export function createVipOnInterface(
       ipArguments: [`${name}/${wanted.prefix}`, ...more],
       make: () => addAddressToInterface(index, wanted),
     },
-    probeDuplicate: async (patience, signal) => {
+    probeDuplicate: async (timing, signal) => {
       if (mac === null) return ok(null);
       const question = typeof address === "number"
         ? buildArpProbe(address, index, mac)
         : buildIpv6DuplicateAddressProbe(address, index, mac);
       const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
-      return await probeForDuplicateAddress(question, new Set(own), patience, signal);
+      return await probeForDuplicateAddress(question, new Set(own), timing, signal);
     },
     advertise: (isPresent = false) =>
       isPresent ? announce(address, place) : announceIfHeld(address, place.name),

@@ -357,8 +357,8 @@ async function start(context: ActionContext): Promise<RawAgentRunResult> {
     if (other.value !== null) return exited(OCF_ERR_GENERIC, `${cannot}: ${inUse(other.value)}`);
     const latest = readNetworkInterfaces();
     const now = latest.ok ? latest.value.get(place.name) : undefined;
-    const arisen = hostAddressTracker.obstacle(context.vip, now ?? place);
-    if (arisen !== null) return deferStart(context, arisen);
+    const newObstacle = hostAddressTracker.obstacle(context.vip, now ?? place);
+    if (newObstacle !== null) return deferStart(context, newObstacle);
   }
   const added = adding.make();
   if (!added.ok && added.problem.name !== "EEXIST") {

@@ -194,8 +194,8 @@ export class ArbiterLease {
 
   /** The time at which `tick` must be called next. */
   deadline(): Instant {
-    const asking = this.#pending === null ? this.#nextRequestAt : this.#responseDeadline();
-    return earliestInstant(asking, this.#reportedHeld ? this.until ?? NEVER : NEVER);
+    const requestDeadline = this.#pending === null ? this.#nextRequestAt : this.#responseDeadline();
+    return earliestInstant(requestDeadline, this.#reportedHeld ? this.until ?? NEVER : NEVER);
   }
 
   /** Returns and clears the requests that must be sent. */

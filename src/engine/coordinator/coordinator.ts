@@ -340,11 +340,11 @@ export class Coordinator {
 
   /**
    * Selects which blocked resources, groups and clones to report.
-   * @param patience how long a temporary block must last before it is reported.
+   * @param gracePeriod how long a temporary block must last before it is reported.
    */
   #reportableBlocks(
     blocked: readonly BlockedUnit[],
-    patience: Millis,
+    gracePeriod: Millis,
     now: Instant,
   ): readonly BlockedUnit[] {
     const units = new Set(blocked.map(({ unit }) => unit));
@@ -354,7 +354,7 @@ export class Coordinator {
     return blocked.filter(({ unit, passing }) => {
       const start = this.#waitingSince.get(unit) ?? now;
       this.#waitingSince.set(unit, start);
-      return !passing || millisBetween(start, now) >= patience;
+      return !passing || millisBetween(start, now) >= gracePeriod;
     });
   }
 

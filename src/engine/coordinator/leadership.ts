@@ -376,7 +376,7 @@ export class Leadership {
    * confirmation expires when the daemon that accepted the command exits.
    */
   confirmedOff(settings: RuntimeSettingsByKey): readonly NodeName[] {
-    return fenceConfirmationsIn(settings, (asker) => this.isGenerationAlive(asker)).map((
+    return fenceConfirmationsIn(settings, (requester) => this.isGenerationAlive(requester)).map((
       { node },
     ) => node);
   }

@@ -193,7 +193,7 @@ export class Coordination {
       unreachableFor: (name: NodeName) => leadership.absences.absentFor(name, now),
       sbdOf: (name: NodeName) => safeguards.sbdOf(name),
       watchdogOf: (name: NodeName) => safeguards.watchdogOf(name, config),
-      isGenerationAlive: (asker: NodeGeneration) => leadership.isGenerationAlive(asker),
+      isGenerationAlive: (requester: NodeGeneration) => leadership.isGenerationAlive(requester),
       isReachable: (name: NodeName) => name === self || membership.peer(name).kind === "alive",
       isAbsent: (name: NodeName) => leadership.isAbsent(name),
       fencingReports: [

@@ -274,9 +274,9 @@ export class Node {
   #noteReadiness(findings: readonly ResourceReadinessProblem[], now: Instant): void {
     const { self, readiness } = this.#parts;
     this.#emit(...readiness.finish(findings, () => {
-      const picture = this.clusterState(now);
-      const attributes = picture.nodes.find(({ name }) => name === self)?.attributes ?? {};
-      return resourcesExcludedFromNode({ name: self, attributes }, this.#view(now), picture.now);
+      const state = this.clusterState(now);
+      const attributes = state.nodes.find(({ name }) => name === self)?.attributes ?? {};
+      return resourcesExcludedFromNode({ name: self, attributes }, this.#view(now), state.now);
     }, now));
   }
 
@@ -384,13 +384,13 @@ export class Node {
     const { highest, report, phase } = keepalive;
     leadership.highest = Math.max(leadership.highest, highest);
     const isMissed = reports.current(from, generation, report) === null;
-    const likeness = change.compareWith(keepalive);
+    const comparison = change.compareWith(keepalive);
     // Do not log a configuration mismatch while a configuration change is being installed, because
     // it is expected then. The peer's report shows whether that is the case, so do not log while
     // the report is missing either.
-    const isExpected = likeness === "other" &&
+    const isExpected = comparison === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
-    if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));
+    if (!isExpected) this.#emit(...this.#mismatches.note(from, comparison));
     if (!isMissed || phase === "left") return;
     this.#out.push(...outbox.noteMissingReport(from, this.#activeConfig.config.keepalive, now));
   }

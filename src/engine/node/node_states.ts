@@ -68,7 +68,7 @@ export function deriveNodeStates(
 
 function ownNodeState(sources: Sources): NodeStateWithoutDcOrders {
   const { self, lifecycle: { phase }, executor, leadership, safeguards, now } = sources;
-  const standing = leadership.coordinator === null
+  const nodeState = leadership.coordinator === null
     ? "joining"
     : stateForPhase(phase, self, sources);
   const { resources } = executor.changesSince(0, now);
@@ -76,7 +76,7 @@ function ownNodeState(sources: Sources): NodeStateWithoutDcOrders {
   const version = String(executor.version);
   return {
     name: self,
-    standing,
+    standing: nodeState,
     sameConfig: true,
     resources,
     attributes,
@@ -264,8 +264,8 @@ function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): 
   const { follows: followed, version } = report;
   const resources = withoutOutdatedProbes(report, sources);
   if (isFollower(name, keepalive, sources) && isInThisEpoch(followed, sources)) {
-    const standing = stateForPhase(keepalive.phase, name, sources);
-    return { name, standing, sameConfig, resources };
+    const nodeState = stateForPhase(keepalive.phase, name, sources);
+    return { name, standing: nodeState, sameConfig, resources };
   }
   const isFree = keepalive.coordinator === null && followed === null;
   const isLatest = version >= keepalive.report;
@@ -418,8 +418,14 @@ function departed(
   except: readonly ResourceId[] = [],
   resources: Readonly<Record<ResourceId, ResourceReport>> = {},
 ): SeenResources {
-  const standing = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
-  return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
+  const nodeState = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
+  return {
+    name,
+    standing: nodeState,
+    sameConfig: false,
+    resources,
+    departure: { evidence, except },
+  };
 }
 
 /**
@@ -429,11 +435,17 @@ function departed(
 function unknown(name: NodeName, sources: Sources): SeenResources {
   const peer = sources.membership.peer(name);
   const isAwaited = peer.kind === "alive" || (peer.kind === "unseen" && !peer.dead);
-  const standing = isAwaited ? "joining" : "silent";
+  const nodeState = isAwaited ? "joining" : "silent";
   if (isWitness(sources.config, name)) {
     return { ...departed(name, "neverEligible"), standing: isAwaited ? "joining" : "offline" };
   }
-  return { name, standing, sameConfig: true, resources: null, unclean: dueFencing(name, sources) };
+  return {
+    name,
+    standing: nodeState,
+    sameConfig: true,
+    resources: null,
+    unclean: dueFencing(name, sources),
+  };
 }
 
 /**

@@ -104,9 +104,9 @@ function obstacleOf(
   if (peer.kind === "unseen" && !active.nodes.some((node) => node.name === name)) return null;
   if (!leadership.isAbsent(name)) return "the node is not confirmed offline yet";
   if (stays) return null;
-  const standing = leadership.coordinating?.last?.input.nodes.find((node) => node.name === name)
+  const nodeState = leadership.coordinating?.last?.input.nodes.find((node) => node.name === name)
     ?.standing;
-  return standing === "offline"
+  return nodeState === "offline"
     ? null
     : "the node is being removed, but the state of its resources is unknown";
 }

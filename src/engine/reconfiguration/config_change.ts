@@ -352,7 +352,7 @@ export class ConfigActivationStateMachine {
       self: this.#self,
       active: this.#loaded.config,
       next: this.#next.config,
-      agrees: (terms) => this.#agrees(terms),
+      agrees: (quorumConfig) => this.#agrees(quorumConfig),
     }, now);
     const { coordinating, quorum } = view.leadership;
     const isAgreed = coordinating !== null && quorum.held && this.#obstacles.length === 0;
@@ -435,8 +435,9 @@ export class ConfigActivationStateMachine {
    */
   noteUnverified({ message, lacks }: ReceivedDatagram, now: Instant): void {
     if (this.#number > 0) return;
-    const terms = message?.kind === "keepalive" ? message.terms : null;
-    const isOther = terms !== null && terms.number > 0 && !this.#isActive(terms.inForce);
+    const quorumConfig = message?.kind === "keepalive" ? message.terms : null;
+    const isOther = quorumConfig !== null && quorumConfig.number > 0 &&
+      !this.#isActive(quorumConfig.inForce);
     if (isOther || lacks.length > 0) this.#otherClusterSeenAt = now;
   }
 

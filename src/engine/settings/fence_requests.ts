@@ -8,7 +8,7 @@ import type { NodeGeneration } from "../wire/mod.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** Whether the daemon process that accepted a fence request is still running. */
-export type DaemonStillRunningPredicate = (asker: NodeGeneration) => boolean;
+export type DaemonStillRunningPredicate = (requester: NodeGeneration) => boolean;
 
 export interface FenceRequest {
   readonly node: NodeName;

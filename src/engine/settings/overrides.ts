@@ -114,7 +114,7 @@ export type RuntimeOverride =
  * new timestamp even if its value is unchanged. This ensures that it supersedes an earlier command
  * that has not been replicated to this node yet.
  */
-export const setRuntimeOverride: RuntimeSettingUpdater<[wish: RuntimeOverride]> = (
+export const setRuntimeOverride: RuntimeSettingUpdater<[override: RuntimeOverride]> = (
   settings,
   override,
   ...now

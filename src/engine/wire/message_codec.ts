@@ -296,7 +296,7 @@ export class MessageCodec {
   admit(from: NodeName, generation: number, seq: number): void {
     const window = new ReplayWindow(seq);
     const candidate = this.#candidate;
-    const isProof = candidate?.from === from && candidate.generation === generation;
+    const isCandidate = candidate?.from === from && candidate.generation === generation;
     this.#senders.set(from, {
       generation,
       from: seq,
@@ -304,7 +304,7 @@ export class MessageCodec {
       perPath: new Map(),
       assembler: new FragmentAssembler(PARTS_LIMIT),
       requested: new ReplayWindow(seq),
-      whole: isProof ? candidate.whole : null,
+      whole: isCandidate ? candidate.whole : null,
     });
   }
 

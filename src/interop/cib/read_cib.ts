@@ -62,8 +62,8 @@ export function readCib(
     const text = `Cannot read the CIB: the root element is <${root.value.name}>, not <cib>`;
     return refuse([{ where: root.value.name, text }]);
   }
-  const misfits = findSchemaViolations(root.value);
-  if (misfits.length > 0) return refuse(misfits);
+  const violations = findSchemaViolations(root.value);
+  if (violations.length > 0) return refuse(violations);
   const cib = upgradeLegacyCibSchema(root.value);
   const configuration = firstChildElementNamed(cib, "configuration");
   if (configuration === null) {

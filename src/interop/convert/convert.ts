@@ -78,9 +78,9 @@ export function convertConfigFiles(
   for (const statement of account.unhandled) {
     account.left(statement, "hb convert does not recognize this setting");
   }
-  const strange = unread(files, account);
-  if (account.statements.length === 0 && strange.length > 0) {
-    return { config: "", keys, attachments: [], remarks: [], open: strange };
+  const unreadProblems = unread(files, account);
+  if (account.statements.length === 0 && unreadProblems.length > 0) {
+    return { config: "", keys, attachments: [], remarks: [], open: unreadProblems };
   }
   const remarks = inOrder(account.remarks, files);
   const names = files.map(({ name }) => account.nameOf(name));
@@ -100,7 +100,7 @@ export function convertConfigFiles(
     keys,
     attachments: draft.attachments,
     remarks,
-    open: [...strange, ...idle, ...problemsOf(config)],
+    open: [...unreadProblems, ...idle, ...problemsOf(config)],
   };
 }
 
@@ -158,10 +158,10 @@ const TITLES: Partial<Readonly<Record<StatementConversionOutcome, string>>> = {
  */
 function remarksAsComments(
   remarks: readonly StatementConversionDiagnostic[],
-  fates: readonly StatementConversionOutcome[],
+  outcomes: readonly StatementConversionOutcome[],
   account: StatementConversionTracker,
 ): readonly string[] {
-  return fates.flatMap((fate) => {
+  return outcomes.flatMap((fate) => {
     const those = Map.groupBy(remarks.filter((each) => each.fate === fate), ({ text }) => text);
     if (those.size === 0) return [];
     const lines = [...those].flatMap(([text, alike]) => [

@@ -121,7 +121,9 @@ export class StatementConversionTracker {
 
   /** The input statements that no conversion rule has converted or reported. */
   get unhandled(): readonly SourceStatement[] {
-    return [...this.#fates].flatMap(([statement, fates]) => fates.size === 0 ? [statement] : []);
+    return [...this.#fates].flatMap(([statement, outcomes]) =>
+      outcomes.size === 0 ? [statement] : []
+    );
   }
 
   /** Formats a statement with its location, such as `ha.cf:12: deadtime 30`. */
@@ -152,8 +154,8 @@ export class StatementConversionTracker {
   }
 
   #add(statement: SourceStatement, fate: StatementConversionOutcome): void {
-    const fates = this.#fates.get(statement) ?? new Set();
-    this.#fates.set(statement, fates.add(fate));
+    const outcomes = this.#fates.get(statement) ?? new Set();
+    this.#fates.set(statement, outcomes.add(fate));
   }
 }
 

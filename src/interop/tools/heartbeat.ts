@@ -35,10 +35,10 @@ export function heartbeatResourcePlacementsOf(
 ): readonly HeartbeatResourcePlacement[] {
   const preferred = new Map(unitsOf(config).map(({ name, prefer }) => [name, prefer[0]]));
   return snapshot.units.flatMap((unit): readonly HeartbeatResourcePlacement[] => {
-    const holder = unit.clone === null ? firstActiveNodeOf(unit, snapshot) : null;
-    if (holder === null) return [];
-    const at = preferred.get(unit.name) ?? holder;
-    return [{ unit, activeNode: holder, locality: at === holder ? "local" : "foreign" }];
+    const activeNode = unit.clone === null ? firstActiveNodeOf(unit, snapshot) : null;
+    if (activeNode === null) return [];
+    const at = preferred.get(unit.name) ?? activeNode;
+    return [{ unit, activeNode, locality: at === activeNode ? "local" : "foreign" }];
   });
 }
 
@@ -47,15 +47,15 @@ export function heartbeatResourcePlacementsOf(
  * it does not prevent the resources from moving back later.
  */
 export const hbStandbyTool = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
-  handOver(call, (holder, self) => holder === self, () => []);
+  handOver(call, (activeNode, self) => activeNode === self, () => []);
 
 /** hb_takeover: moves resources from the other node to this one. */
 export const hbTakeoverTool = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
-  handOver(call, (holder, self) => holder !== self, (self) => [self]);
+  handOver(call, (activeNode, self) => activeNode !== self, (self) => [self]);
 
 async function handOver(
   call: ImitatedToolInvocation,
-  isSourceNode: (holder: NodeName, self: NodeName) => boolean,
+  isSourceNode: (activeNode: NodeName, self: NodeName) => boolean,
   to: (self: NodeName) => readonly string[],
 ): Promise<ImitatedToolOutcome> {
   const [which = "all", ...more] = call.args;

@@ -76,9 +76,9 @@ function unitClauses(
   places: readonly UnitLocation[],
   snapshot: ClusterStatusSnapshot,
 ): readonly string[] {
-  const twice = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
-  const wrong: string[] = [];
-  const calm: string[] = [];
+  const splitBrain = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
+  const problems: string[] = [];
+  const healthy: string[] = [];
   const running = new Map<string, UnitView[]>();
   for (const { unit, on } of places) {
     const { name } = unit;
@@ -86,17 +86,18 @@ function unitClauses(
       { node },
     ) => node);
     if (failing.length > 0) {
-      wrong.push(`${name} fails its health check on ${joinWithAnd([...new Set(failing)])}`);
+      problems.push(`${name} fails its health check on ${joinWithAnd([...new Set(failing)])}`);
     }
-    if (twice.has(unit)) wrong.push(`SPLIT BRAIN: ${name} runs on ${joinWithAnd(on ?? [])}`);
-    else if (on === null) wrong.push(`the state of ${name} is unknown`);
+    if (splitBrain.has(unit)) {
+      problems.push(`SPLIT BRAIN: ${name} runs on ${joinWithAnd(on ?? [])}`);
+    } else if (on === null) problems.push(`the state of ${name} is unknown`);
     else if (on.length > 0) {
       running.set(joinWithAnd(on), [...running.get(joinWithAnd(on)) ?? [], unit]);
     } else if (isTargetRoleStopped(unit) || unit.resources.every(isTargetRoleStopped)) {
-      calm.push(`${name} is stopped`);
+      healthy.push(`${name} is stopped`);
     } else if (unit.lacks !== null) {
-      calm.push(`${name} is stopped because it depends on ${unit.lacks}`);
-    } else wrong.push(whyNotRunning(unit, snapshot));
+      healthy.push(`${name} is stopped because it depends on ${unit.lacks}`);
+    } else problems.push(whyNotRunning(unit, snapshot));
   }
   const runs = [...running].map(([nodes, units]) =>
     `${
@@ -107,10 +108,10 @@ function unitClauses(
   );
   const missing = snapshot.nodes.flatMap((node) => whyMissing(node, snapshot));
   return [
-    ...few(wrong, "more have problems"),
+    ...few(problems, "more have problems"),
     ...missing,
     ...runs,
-    ...few(calm, "more are stopped"),
+    ...few(healthy, "more are stopped"),
   ];
 }
 

@@ -170,13 +170,13 @@ export function splitBrainUnits(
     const counts = clone?.promotable
       ? ({ promoted }: ResourceStatusOnNode) => promoted
       : isResourceKnownToHaveRun;
-    const holders = new Set(
+    const activeNodes = new Set(
       unit.resources.filter(({ overlaps }) => !overlaps).map(({ on }) =>
         on.filter((here) => up.has(here.node) && counts(here))
       )
         .filter((on) => on.length > maxNodes).flat().map(({ node }) => node),
     );
-    return holders.size === 0 ? [] : [{ unit, holders: [...holders] }];
+    return activeNodes.size === 0 ? [] : [{ unit, holders: [...activeNodes] }];
   });
 }
 

@@ -121,9 +121,10 @@ export class StartOrderChecker {
   #isUnmanaged({ name, clone, members }: Unit): boolean {
     const names = [name, clone?.of, ...members.map(({ id }) => id)];
     return [...this.context.cluster.daemons.values()].some(({ node }) => {
-      const wishes = node.lastPlan?.input.wishes;
-      return wishes !== undefined &&
-        (wishes.maintenance !== null || names.some((one) => wishes.managed[one ?? ""] === false));
+      const overrides = node.lastPlan?.input.wishes;
+      return overrides !== undefined &&
+        (overrides.maintenance !== null ||
+          names.some((one) => overrides.managed[one ?? ""] === false));
     });
   }
 

@@ -237,8 +237,8 @@ export class SimulatedCluster {
     daemon.paused = false;
     this.note(name, "daemon goes on");
     const waiting = daemon.waiting.splice(0);
-    const heard = waiting.filter((input) => input.kind === "datagram");
-    this.deliver(name, daemon, { kind: "wake", queued: heard });
+    const received = waiting.filter((input) => input.kind === "datagram");
+    this.deliver(name, daemon, { kind: "wake", queued: received });
     const inputs = waiting.filter(({ kind }) => kind === "agentFinished" || kind === "persisted");
     for (const input of waiting) {
       if (input.kind !== "datagram" && !inputs.includes(input)) this.deliver(name, daemon, input);

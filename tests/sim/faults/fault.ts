@@ -334,8 +334,8 @@ export function describeFault(fault: Fault): string {
     case "unready":
       return `${fault.node} is not ready for ${fault.resource}${until}`;
     case "mail": {
-      const fate = fault.by === null ? "lost" : `late by ${Math.round(fault.by)} ms`;
-      return `the next ${fault.count} ${fault.what} on ${formatPaths([fault.way])} are ${fate}`;
+      const effect = fault.by === null ? "lost" : `late by ${Math.round(fault.by)} ms`;
+      return `the next ${fault.count} ${fault.what} on ${formatPaths([fault.way])} are ${effect}`;
     }
     case "wipe":
       return `hb on ${fault.node} is killed and loses its ${fault.what}, is back after ${

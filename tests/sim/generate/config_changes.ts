@@ -128,20 +128,20 @@ class Rollout {
     const scheduled: ScheduledFault[] = [];
     let at = DEADTIME * 4;
     for (let nth = 1; nth < files.length; nth += 1) {
-      const pace = DEADTIME * random.pick([0, 0.3, 1, 3]);
-      scheduled.push(...this.#roll(nth, at, pace));
-      if (random.chance(0.3)) scheduled.push(...this.#roll(nth - 1, at + pace / 2, pace));
+      const spacing = DEADTIME * random.pick([0, 0.3, 1, 3]);
+      scheduled.push(...this.#roll(nth, at, spacing));
+      if (random.chance(0.3)) scheduled.push(...this.#roll(nth - 1, at + spacing / 2, spacing));
       const read = Math.max(at, ...scheduled.map((each) => each.at));
       for (let count = random.pick([1, 1, 2, 3]); count > 0; count -= 1) {
         // Inject half of the faults just after the last node has read the new cluster.toml. This is
         // the riskiest time, because some nodes have not yet entered joint consensus (as in Raft).
         const when = random.chance(0.5)
           ? read + 300 * random.next()
-          : at + (pace + DEADTIME) * (1.2 * random.next() - 0.2);
+          : at + (spacing + DEADTIME) * (1.2 * random.next() - 0.2);
         const fault = this.#randomFault();
         if (this.#isAllowed(fault)) scheduled.push({ at: when, fault });
       }
-      at += pace * 2 + DEADTIME * random.pick([0, 1, 4, 8]);
+      at += spacing * 2 + DEADTIME * random.pick([0, 1, 4, 8]);
     }
     return scheduled.toSorted((one, other) => one.at - other.at);
   }
@@ -151,7 +151,7 @@ class Rollout {
    * version removes a node, the administrator stops hb on that node and does not copy the file to
    * it.
    */
-  #roll(nth: number, at: number, pace: number): readonly ScheduledFault[] {
+  #roll(nth: number, at: number, spacing: number): readonly ScheduledFault[] {
     const { random, files } = this;
     const file = files[nth];
     // Use `hb apply` on one node, or else edit the file on each host.
@@ -160,7 +160,7 @@ class Rollout {
     }
     const reached = random.chance(0.6) ? 1 : 0.6;
     return this.#names.flatMap((node): readonly ScheduledFault[] => {
-      const when = at + pace * random.next();
+      const when = at + spacing * random.next();
       if (file === undefined || !random.chance(reached)) return [];
       if (hasNode(file, node)) return [{ at: when, fault: { kind: "reload", node, file: nth } }];
       // The administrator sometimes stops the removed node late.

@@ -64,11 +64,11 @@ export function generateFaultSchedule(
     random.chance(CATEGORY_PROBABILITY[category]) && REQUIRED_GUARANTEES[category].every(isFair)
   );
   const draw = new FaultGenerator(random, config, isFair);
-  const pace = config.deadtime * random.pick([0.3, 1, 1, 3]);
+  const spacing = config.deadtime * random.pick([0.3, 1, 1, 3]);
   const scheduled: ScheduledFault[] = [];
   let at = config.deadtime * 2;
   for (let count = random.between(3, limit); count > 0; count -= 1) {
-    at += Math.round(pace * random.next() * 2);
+    at += Math.round(spacing * random.next() * 2);
     const trouble = random.chance(0.25) || categories.length === 0 ? null : random.pick(categories);
     const fault = draw.faultOf(trouble);
     if (fault !== null) scheduled.push({ at, fault });
@@ -77,7 +77,7 @@ export function generateFaultSchedule(
   // last, so that they do not change the other faults that a seed generates.
   if (!random.chance(0.1)) return scheduled;
   const [asked, node] = [random.pick(config.nodes).name, random.pick(config.nodes).name];
-  const lasts = Math.round(pace * random.between(1, 5));
+  const lasts = Math.round(spacing * random.between(1, 5));
   const kind = random.pick(["standby", "maintenance"] as const);
   const limited: ScheduledFault = {
     at: random.between(config.deadtime * 2, at),

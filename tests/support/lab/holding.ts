@@ -29,14 +29,14 @@ async function playHolding(): Promise<void> {
   let before = "none yet";
   let lastLook = labNow();
   while (true) {
-    const look = labNow();
+    const pollAt = labNow();
     const addresses = Deno.networkInterfaces()
       .filter(({ family, name }) => family === "IPv4" && name !== "lo")
       .map(({ address }) => address);
     const now = addresses.join(" ");
     if (now !== before) printJsonLineForParent({ addresses, lastLook });
     before = now;
-    lastLook = look;
+    lastLook = pollAt;
     await sleepMillis(INTERVAL);
   }
 }

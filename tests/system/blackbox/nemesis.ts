@@ -114,9 +114,9 @@ export class Nemesis {
     this.record(`${host.name}: network drops ${drops} packets`);
     if (drops !== "outgoing") this.#deaf.add(host);
     if (drops !== "incoming") this.#mute.add(host);
-    await Promise.all(host.cables.flatMap((cable) => [
-      this.#deaf.has(host) && cable.deafen(),
-      this.#mute.has(host) && cable.mute(),
+    await Promise.all(host.cables.flatMap((link) => [
+      this.#deaf.has(host) && link.deafen(),
+      this.#mute.has(host) && link.mute(),
     ]));
   }
 
@@ -124,7 +124,7 @@ export class Nemesis {
     const [deaf, mute] = [this.#deaf.delete(host), this.#mute.delete(host)];
     if (deaf || mute) this.record(`${host.name}: network restored`);
     await Promise.all(
-      host.cables.flatMap((cable) => [deaf && cable.undeafen(), mute && cable.unmute()]),
+      host.cables.flatMap((link) => [deaf && link.undeafen(), mute && link.unmute()]),
     );
   }
 

@@ -9,7 +9,7 @@ import { eventually } from "../../support/eventually.ts";
 import { BrowserFixture, CHROMIUM } from "./browser_fixture.ts";
 import { FIND_LOW_CONTRAST_SCRIPT, FIND_UNLABELLED_CONTROLS_SCRIPT } from "./legibility.ts";
 
-const PICTURES = new URL("../../../docs/", import.meta.url).pathname;
+const SCREENSHOT_DIRECTORY = new URL("../../../docs/", import.meta.url).pathname;
 
 const SCHEMES = ["light", "dark"] as const;
 
@@ -171,8 +171,8 @@ browserTest(
       snapshot: { ...HEALTHY_STATUS.snapshot, warnings: [evil], cluster: evil },
     };
     await until(page, "document.querySelector('#warnings') !== null");
-    const said = await page.textContent("#warnings li") ?? "";
-    assertStringIncludes(said, "<script>globalThis.isHit=1</script>\\u202e\\u0007");
+    const output = await page.textContent("#warnings li") ?? "";
+    assertStringIncludes(output, "<script>globalThis.isHit=1</script>\\u202e\\u0007");
     assertEquals(await page.evaluate("[globalThis.isHit, document.images.length]"), [undefined, 0]);
     assertEquals(stage.browserErrors, []);
   },
@@ -183,7 +183,7 @@ if (Deno.args.includes("--screenshots")) {
     for (const [name, document] of [["good", HEALTHY_STATUS], ["bad", CRITICAL_STATUS]] as const) {
       stage.document = document;
       const page = await stage.page(1200, "light", { height: 760 });
-      await page.screenshot({ path: `${PICTURES}status-${name}-day.png` });
+      await page.screenshot({ path: `${SCREENSHOT_DIRECTORY}status-${name}-day.png` });
     }
   });
 }

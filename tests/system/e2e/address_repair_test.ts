@@ -71,8 +71,8 @@ scenario(
   },
   async (lab) => {
     const n1 = lab.node(1);
-    const [cable] = n1.cables;
-    const own = `${cable?.address}/24 dev eth0`;
+    const [link] = n1.cables;
+    const own = `${link?.address}/24 dev eth0`;
     const addresses = () => n1.shell("ip -4 -o address show eth0");
     const shows = (pattern: RegExp) =>
       until(
@@ -91,12 +91,12 @@ scenario(
     const promotion = "/proc/sys/net/ipv4/conf/eth0/promote_secondaries";
     await n1.shell(`echo 0 | tee ${promotion} ${promotion.replace("eth0", "all")}`);
 
-    await cable?.unplug();
+    await link?.unplug();
     n1.start();
     await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await waits("Virtual IP waiting: eth0 has no carrier");
     assertEquals((await addresses()).includes(SERVICE_ADDRESS), false);
-    await cable?.plug();
+    await link?.plug();
     await shows(secondary);
 
     await n1.shell("ip address flush dev eth0");

@@ -106,14 +106,14 @@ scenarioServedByN1(
   {},
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
-    const [cable] = n2.cables;
+    const [link] = n2.cables;
     const removed = labNow();
-    await cable?.remove();
+    await link?.remove();
     await until("n1 misses n2", DEADTIME + TIMING_SLACK, async () => {
       const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
       return view?.standing === "offline";
     });
-    await cable?.create();
+    await link?.create();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
     assertLess(probe.longestGap(removed), DEADTIME);

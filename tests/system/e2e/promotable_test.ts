@@ -173,11 +173,11 @@ promotedOn1(
       );
     }, () => lab.node(1).diagnostics());
     await settled(lab);
-    const looked = loggedAgentActions(lab.node(1), CALLS).length;
+    const callCount = loggedAgentActions(lab.node(1), CALLS).length;
     await until(
       "n1 looks after it",
       EVENTUAL_TIMEOUT_MS,
-      () => loggedAgentActions(lab.node(1), CALLS).length > looked + 1,
+      () => loggedAgentActions(lab.node(1), CALLS).length > callCount + 1,
     );
     assertEquals(
       lab.nodes.map((node) => stateChangingActions(node, CALLS)),

@@ -99,8 +99,8 @@ Deno.test("hb agent test passes if the agent does not implement validate-all", a
 
 Deno.test("hb agent test passes the parameters to validate-all and reports its failure", async () => {
   const seen: unknown[] = [];
-  const queryAgent: CliIo["queryAgent"] = (resource, inquiry, _host, timeout) => {
-    seen.push(resource.params, inquiry, timeout);
+  const queryAgent: CliIo["queryAgent"] = (resource, query, _host, timeout) => {
+    seen.push(resource.params, query, timeout);
     return Promise.resolve(exitedOutcome(6, "ocf-exit-reason:ip is missing"));
   };
   const { code, text } = await tryOut("ocf:heartbeat:IPaddr2 nic=eth0 x=a=b --timeout 3s", {
@@ -138,8 +138,8 @@ Deno.test("hb agent list prints installed agents in cluster.toml's syntax, witho
 });
 
 Deno.test("hb agent meta prints an OCF agent's meta-data, and fails for an LSB agent", async () => {
-  const queryAgent: CliIo["queryAgent"] = ({ agent }, inquiry) =>
-    Promise.resolve(agent.class === "ocf" ? exitedOutcome(0, `<${inquiry}/>\n`) : null);
+  const queryAgent: CliIo["queryAgent"] = ({ agent }, query) =>
+    Promise.resolve(agent.class === "ocf" ? exitedOutcome(0, `<${query}/>\n`) : null);
   const io = fakeIo({ changes: { queryAgent } });
   assertEquals(await main(["agent", "meta", "ocf:heartbeat:IPaddr2"], io), 0);
   assertEquals(io.printed, ["<meta-data/>"]);
@@ -164,9 +164,9 @@ Deno.test("hb agent validate checks an OCF agent's parameters and starts nothing
     ];
   };
   assertEquals((await validate("ocf:heartbeat:nginx", 0))[0], 0);
-  const [code, said] = await validate("ocf:heartbeat:nginx", 6);
+  const [code, output] = await validate("ocf:heartbeat:nginx", 6);
   assertEquals(code, 1);
-  assertMatch(`${said}`, /validate +6 .*no such file/);
+  assertMatch(`${output}`, /validate +6 .*no such file/);
   assertMatch(
     `${(await validate("lsb:nginx", null))[1]}`,
     /only OCF agents support validation/,

@@ -17,12 +17,12 @@ Deno.test("an internal error prints how to report it, without a stack trace, and
   const io = broken();
   assertEquals(await main(["check", "my file.toml"], io), 70);
   assertEquals(io.printed, []);
-  const [said = "", advice = ""] = io.complaints;
+  const [output = "", advice = ""] = io.complaints;
   assertMatch(
-    said,
+    output,
     /^Cannot finish hb check "my file.toml": hb has a bug: RangeError: Maximum call \[31m stack size/,
   );
-  assertMatch(said, /please report it.*version: hb \d+\.\d+\.\d+ \(commit/is);
+  assertMatch(output, /please report it.*version: hb \d+\.\d+\.\d+ \(commit/is);
   // deno-lint-ignore no-control-regex
   assertNotMatch(io.complaints.join("\n"), /\n\s+at |\x1b/);
   assertMatch(advice, /HB_DEBUG=1/);

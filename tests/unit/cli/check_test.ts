@@ -86,9 +86,10 @@ Deno.test("hb check --verbose shows the worst-case time of each failover step be
   };
   const io = fakeIo({ files });
   assertEquals(await main(["check", "/c.toml", "--verbose"], io), 0);
-  const [, told = ""] = /after a node crash, .*:\n([^]*?)\nMessages/.exec(io.printed.join("\n")) ??
-    [];
-  assertEquals(told.split("\n"), [
+  const [, printed = ""] =
+    /after a node crash, .*:\n([^]*?)\nMessages/.exec(io.printed.join("\n")) ??
+      [];
+  assertEquals(printed.split("\n"), [
     "  failure detection           11 s at most, last measured: 10 s (deadtime + keepalive)",
     "  scheduling                  10 s at most, last measured: 20 ms (the DC waits for joining nodes)",
     "  start of vip                20 s at most, last measured: 42 ms",
@@ -146,8 +147,8 @@ Deno.test("hb check warns if the agent of a promotable clone has no promote acti
   const io = fakeIo({
     files: { "/c.toml": text, "/keys": KEYS },
     changes: {
-      queryAgent: ({ id }, inquiry) => {
-        asked.push(`${inquiry} of ${id}`);
+      queryAgent: ({ id }, query) => {
+        asked.push(`${query} of ${id}`);
         const actions = ["start", "stop"].map((name) => `<action name="${name}" timeout="20s"/>`);
         return Promise.resolve(exitedOutcome(
           0,

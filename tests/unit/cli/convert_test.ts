@@ -50,11 +50,11 @@ Deno.test("hb convert prints each conversion problem with its file position, and
     ["  tipc eth0", 1, "/etc/ha.d/ha.cf:6:3: to be decided: tipc eth0: "],
     ["use = 1", 78, "/etc/ha.d/ha.cf:6:1: error: use = 1: "],
   ];
-  for (const [line, expected, told] of table) {
+  for (const [line, expected, printed] of table) {
     const files = { ...FILES, "/etc/ha.d/ha.cf": `${FILES["/etc/ha.d/ha.cf"]}${line}\n` };
     const { io, status } = await run("/etc/ha.d", files);
     assertEquals(status, expected, line);
-    assertStringIncludes(io.complaints.join("\n"), told);
+    assertStringIncludes(io.complaints.join("\n"), printed);
     assertStringIncludes(io.printed.join("\n"), "[cluster]");
   }
 });
@@ -65,10 +65,10 @@ Deno.test("if an input is unreadable or has nothing to convert, hb convert fails
     ["/var", /^Cannot convert \/var: the directory contains no ha.cf, /],
     ["/var/notes", /Cannot convert \/var\/notes: unknown file type/],
   ];
-  for (const [typed, told] of table) {
+  for (const [typed, printed] of table) {
     const { io, status } = await run(typed, { "/var/notes": "buy milk" });
     assertEquals([status, io.printed], [1, []]);
-    assertMatch(io.complaints.join("\n"), told);
+    assertMatch(io.complaints.join("\n"), printed);
   }
 });
 

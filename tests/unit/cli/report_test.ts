@@ -100,10 +100,13 @@ Deno.test("hb report collects every node's status, the configuration and the hos
   assertStringIncludes(files.get("config/in_force.toml") ?? "", 'name = "db"');
   assertStringIncludes(files.get("config/check.txt") ?? "", "Number of nodes that run a resource");
   assertStringIncludes(files.get("host/journal.txt") ?? "", "$ journalctl --unit=hb");
-  const told = files.get("README.txt") ?? "";
+  const printed = files.get("README.txt") ?? "";
   for (const path of files.keys()) {
     const generic = path.replace(/^n\d\//, "NODE/").replace(/^(config|host)\/.*/, "$1/");
-    assert(path === "README.txt" || told.includes(`  ${generic} `), `${path} is not in README.txt`);
+    assert(
+      path === "README.txt" || printed.includes(`  ${generic} `),
+      `${path} is not in README.txt`,
+    );
   }
 });
 

@@ -71,11 +71,11 @@ export class NamespaceChild implements AsyncDisposable {
   async ask(command: ChildCommand): Promise<ChildMessage> {
     const before = this.messages.length;
     await this.#input.write(new TextEncoder().encode(`${JSON.stringify(command)}\n`));
-    return (await this.until((said) => said.answer !== undefined, before)).answer;
+    return (await this.until((message) => message.answer !== undefined, before)).answer;
   }
 
   /** Waits for the first matching message at or after the index `from`. */
-  async until(fits: (said: ChildMessage) => boolean, from = 0): Promise<ChildMessage> {
+  async until(fits: (message: ChildMessage) => boolean, from = 0): Promise<ChildMessage> {
     const deadline = Date.now() + TIMEOUT_MS;
     for (;;) {
       const found = this.messages.slice(from).find(fits);
@@ -112,7 +112,7 @@ export class NamespaceChild implements AsyncDisposable {
 }
 
 /** Prints a message for the test. The code from here on runs in the child process. */
-const emit = (said: unknown) => console.log(JSON.stringify(said));
+const emit = (message: unknown) => console.log(JSON.stringify(message));
 
 function runVip(
   { action, params, before }: ChildCommand & { kind: "vip" },
@@ -169,9 +169,9 @@ if (import.meta.main) {
   const links = new LinkManager();
   links.listen({
     onDatagram: (link, bytes) => {
-      const heard = new TextDecoder("latin1").decode(bytes);
-      const isPeers = !heard.startsWith("junk");
-      if (isPeers) emit({ link, heard });
+      const received = new TextDecoder("latin1").decode(bytes);
+      const isPeers = !received.startsWith("junk");
+      if (isPeers) emit({ link, heard: received });
       return isPeers;
     },
     onFlood: (flood) => emit({ flood }),

@@ -18,6 +18,6 @@ Deno.test("the TCP and HTTP client helpers distinguish a successful request, sta
   });
   await server.shutdown();
   assertEquals(await acceptsTcpConnection("127.0.0.1", port, 60_000), false);
-  const nobody = await fetchUrlAsText(`${url}/`, 60_000);
-  assertMatch(nobody.ok ? "" : nobody.problem, /refused/i);
+  const refused = await fetchUrlAsText(`${url}/`, 60_000);
+  assertMatch(refused.ok ? "" : refused.problem, /refused/i);
 });

@@ -131,8 +131,8 @@ export const isDummyActive = ({ snapshot }: StatusDocument) => snapshot.units[0]
 export async function waitForDaemonExit(
   child: Deno.ChildProcess,
 ): Promise<{ code: number; said: string }> {
-  const said = await new Response(child.stderr).text();
-  return { code: (await child.status).code, said };
+  const output = await new Response(child.stderr).text();
+  return { code: (await child.status).code, said: output };
 }
 
 /**

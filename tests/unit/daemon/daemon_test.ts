@@ -55,19 +55,19 @@ daemonTest(
   async (sandbox) => {
     const child = sandbox.start();
     await sandbox.until("the resource runs", isDummyActive);
-    const said = daemonLogWaiter(child);
+    const awaitLog = daemonLogWaiter(child);
     await sandbox.write(
       SINGLE_NODE_CONFIG.replace("deadtime", "deadtyme").replace("200ms", "soon"),
     );
     child.kill("SIGHUP");
-    await said((text) => text.includes("active configuration is unchanged"));
-    await said((text) => text.includes("deadtyme") && text.includes('"soon"'));
+    await awaitLog((text) => text.includes("active configuration is unchanged"));
+    await awaitLog((text) => text.includes("deadtyme") && text.includes('"soon"'));
     assertEquals((await sandbox.until("it still runs", isDummyActive)).deadtime, 1000);
     await sandbox.write(SINGLE_NODE_CONFIG.replace('deadtime = "1s"', 'deadtime = "1500ms"'));
     child.kill("SIGHUP");
     await sandbox.until("the new deadtime is active", ({ deadtime }) => deadtime === 1500);
     child.kill("SIGTERM");
-    await said((text) => text.includes("left the cluster: handover complete"));
+    await awaitLog((text) => text.includes("left the cluster: handover complete"));
     assertEquals((await child.status).code, 0);
   },
 );

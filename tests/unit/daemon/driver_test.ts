@@ -161,9 +161,9 @@ Deno.test("if a datagram arrives while the engine's timer is overdue, the engine
 
 Deno.test("if the engine's timer fires late, the driver passes the unread datagrams to the engine together with the timer event", () =>
   withDriver((fixture) => {
-    const heard: unknown[] = [];
+    const received: unknown[] = [];
     fixture.answers = (input) => {
-      if (input.kind === "wake") heard.push(input.queued?.map(({ bytes }) => bytes.length));
+      if (input.kind === "wake") received.push(input.queued?.map(({ bytes }) => bytes.length));
       return [];
     };
     const bytes = new Uint8Array(3);
@@ -173,7 +173,7 @@ Deno.test("if the engine's timer fires late, the driver passes the unread datagr
     fixture.driver.turn(datagram);
     fixture.time = 2100;
     fixture.driver.turn(datagram);
-    assertEquals(heard, [undefined, [3]], "in time, then late");
+    assertEquals(received, [undefined, [3]], "in time, then late");
     assertEquals(fixture.inKernel, []);
   }));
 

@@ -12,7 +12,7 @@ import { eventually } from "../../support/eventually.ts";
 
 const n1 = asNodeName("n1");
 const n2 = asNodeName("n2");
-const LOOK: ArbiterRequest = { id: 1, kind: "look" };
+const READ: ArbiterRequest = { id: 1, kind: "look" };
 
 const acquire = (by = n1, after = "0"): ArbiterRequest => ({
   id: 2,
@@ -85,7 +85,7 @@ etcdTest(
   "the arbiter's vote can be acquired, renewed, released and acquired by another node",
   () =>
     withStore(async (store, etcd) => {
-      assertEquals(await store.ask(LOOK), {
+      assertEquals(await store.ask(READ), {
         kind: "found",
         record: { kind: "none", last: null, revision: "0" },
       });
@@ -118,7 +118,7 @@ etcdTest(
         return performance.now() > end;
       }, "3.5 s of renewals");
       await eventually(async () => {
-        const answer = await store.ask(LOOK);
+        const answer = await store.ask(READ);
         assert(answer.kind === "found");
         if (answer.record.kind === "held") return false;
         const { revision } = held;
@@ -134,18 +134,18 @@ etcdTest(
     withStore(async (store, etcd) => {
       const { revision } = assertHeld(await store.ask(acquire()));
       await etcd.ctl(["put", "/hb/test", "someone"]);
-      assertEquals(await store.ask(LOOK), {
+      assertEquals(await store.ask(READ), {
         kind: "found",
         record: { kind: "held", by: "someone", lease: "0", revision },
       });
       await etcd.ctl(["put", "/hb/test/turn", "7"]);
       await etcd.ctl(["del", "/hb/test"]);
       assertMatch(
-        failureReason(await store.ask(LOOK)),
+        failureReason(await store.ask(READ)),
         /\/turn contains 7, which hb did not write/,
       );
       await etcd.ctl(["del", "/hb/test/turn"]);
-      assertEquals(await store.ask(LOOK), {
+      assertEquals(await store.ask(READ), {
         kind: "found",
         record: { kind: "none", last: null, revision: "0" },
       });
@@ -160,17 +160,17 @@ etcdTest(
       await etcd.pause(0);
       const began = performance.now();
       assertMatch(
-        failureReason(await store.ask(LOOK)),
+        failureReason(await store.ask(READ)),
         /^http:\/\/127.0.0.1:\d+: no response within 300ms$/,
       );
       assert(performance.now() - began < 2000);
       etcd.resume(0);
-      await retryUntilSuccess(store, LOOK);
+      await retryUntilSuccess(store, READ);
       await etcd.kill(0);
-      assertMatch(failureReason(await store.ask(LOOK)), /^http:\/\/127.0.0.1:\d+: .*refused/);
+      assertMatch(failureReason(await store.ask(READ)), /^http:\/\/127.0.0.1:\d+: .*refused/);
       etcd.revive(0);
       const { lease, revision } = held;
-      const record = await retryUntilSuccess(store, LOOK);
+      const record = await retryUntilSuccess(store, READ);
       assert(record.kind === "found" && record.record.revision === revision);
       assertHeld(await retryUntilSuccess(store, { id: 3, kind: "renew", lease, revision }));
     }, { config: { timeout: 300 } }),
@@ -185,16 +185,16 @@ etcdTest(
       await etcd.pause(first);
       assertHeld(await retryUntilSuccess(store, { id: 3, kind: "renew", lease, revision }));
       const answers = [];
-      for (let nth = 0; nth < 5; nth++) answers.push(await store.ask(LOOK));
+      for (let nth = 0; nth < 5; nth++) answers.push(await store.ask(READ));
       assert(answers.every(({ kind }) => kind === "found"), JSON.stringify(answers));
       etcd.resume(first);
       const second = await etcd.leader();
       await etcd.kill(second);
-      await retryUntilSuccess(store, LOOK);
+      await retryUntilSuccess(store, READ);
       await etcd.kill((second + 1) % 3);
-      assertEquals((await store.ask(LOOK)).kind, "failed");
+      assertEquals((await store.ask(READ)).kind, "failed");
       etcd.revive(second);
-      await retryUntilSuccess(store, LOOK);
+      await retryUntilSuccess(store, READ);
     }, { count: 3, config: { timeout: 1000 } }),
 );
 
@@ -240,16 +240,16 @@ etcdTest(
           ]
         ) await etcd.ctl(command.split(" "));
         const anonymous = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints));
-        assertMatch(failureReason(await anonymous.ask(LOOK)), /user name is empty/);
+        assertMatch(failureReason(await anonymous.ask(READ)), /user name is empty/);
         await anonymous.close();
         const guessing = { ...user, passwordFile: `${directory}/wrong` };
         const mistaken = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints, guessing));
-        assertMatch(failureReason(await mistaken.ask(LOOK)), /authentication failed/);
+        assertMatch(failureReason(await mistaken.ask(READ)), /authentication failed/);
         await mistaken.close();
         const elsewhere = new EtcdArbiterVoteClient(
           arbiterConfig(etcd.endpoints, { ...user, key: "/other" }),
         );
-        assertMatch(failureReason(await elsewhere.ask(LOOK)), /permission denied/);
+        assertMatch(failureReason(await elsewhere.ask(READ)), /permission denied/);
         await elsewhere.close();
         const { lease, revision } = assertHeld(await store.ask(acquire()));
         await etcd.kill(0);
@@ -283,9 +283,9 @@ etcdTest(
       assertHeld(await ask({ caFile: server.ca, ...own }));
       const patient = arbiterConfig(etcd.endpoints, { ...own, ...LONG_TIMEOUTS });
       const bySystem = new EtcdArbiterVoteClient(patient, [`${directory}/none.crt`, server.ca]);
-      assertEquals((await bySystem.ask(LOOK)).kind, "found");
+      assertEquals((await bySystem.ask(READ)).kind, "found");
       await administer(etcd, ...ENABLE_AUTH);
-      assertMatch(failureReason(await bySystem.ask(LOOK)), /CommonName .*certificate without a CN/);
+      assertMatch(failureReason(await bySystem.ask(READ)), /CommonName .*certificate without a CN/);
       await bySystem.close();
     } finally {
       await Deno.remove(directory, { recursive: true });
@@ -370,7 +370,7 @@ etcdTest(
   async () => {
     await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
     const store = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
-    assertMatch(failureReason(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
+    assertMatch(failureReason(await store.ask(READ)), /404 page not found.*enable-grpc-gateway/);
     await store.close();
   },
 );
@@ -379,7 +379,7 @@ Deno.test("EtcdArbiterVoteClient rejects invalid, endless and redirected respons
   let reply = (): Response => new Response("<html>It works!</html>");
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, () => reply());
   const store = new EtcdArbiterVoteClient(arbiterConfig([`http://127.0.0.1:${server.addr.port}`]));
-  const why = async () => failureReason(await store.ask(LOOK));
+  const why = async () => failureReason(await store.ask(READ));
   assertMatch(await why(), /invalid etcd response \(HTTP status 200\)/);
   for (const body of ["null", "{}", '{"responses":[{}]}', '{"responses":[null,null]}']) {
     reply = () => new Response(body);

@@ -53,12 +53,12 @@ Deno.test("gratuitous ARP is sent again when the interface regains its carrier o
   const address = addressOf(() => sentCount += 1);
   const refresh = { interval: Infinity, delay: Infinity, isAllowed: () => true };
   let [place, isAssigned] = [ETH0, true];
-  const after = async (card: Partial<NetworkInterface>) => {
+  const after = async (networkInterface: Partial<NetworkInterface>) => {
     // Cancel the scheduled repeats of the gratuitous ARP, which would add to `sentCount`.
     announcer.stop(address);
     if (isAssigned) announcer.found({ ...address, place }, refresh);
     sentCount = 0;
-    place = { ...ETH0, ...card };
+    place = { ...ETH0, ...networkInterface };
     announcer.review(new Map([["eth0", place]]));
     await new Promise<void>((resolve) => setTimeout(() => workQueue.add("background", resolve), 0));
     return sentCount;

@@ -55,9 +55,9 @@ async function sendRaw(port: number, ...parts: readonly string[]): Promise<strin
   const connection = await connect(port);
   for (const part of parts) await connection.write(bytes(part));
   await connection.closeWrite();
-  const said = await readToEnd(connection);
+  const output = await readToEnd(connection);
   connection.close();
-  return said;
+  return output;
 }
 
 const statusOf = (answer: string): string => answer.split("\r\n", 1)[0]!.split(" ")[1] ?? "";
@@ -173,13 +173,13 @@ Deno.test("a client that disconnects or stops reading does not block other clien
     handler: (request) =>
       new Response(request.url.endsWith("/long") ? "x".repeat(50_000_000) : "well"),
   }, async (port) => {
-    const deaf = await connect(port);
-    await deaf.write(bytes("GET /long HTTP/1.1\r\nHost: a\r\n\r\n"));
+    const stalledClient = await connect(port);
+    await stalledClient.write(bytes("GET /long HTTP/1.1\r\nHost: a\r\n\r\n"));
     const gone = await connect(port);
     await gone.write(bytes("GET /long HTTP/1.1\r\nHost: a\r\n\r\n"));
     gone.close();
     assertMatch(await sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"), /well$/);
-    deaf.close();
+    stalledClient.close();
   }));
 
 Deno.test("a closing server answers pending requests and closes idle connections", async () => {

@@ -19,7 +19,7 @@ function inDirectory(act: (directory: string, file: LeaseFile) => void): void {
   }
 }
 
-const HEARD = { n2: { generation: 5, seq: 9 } };
+const ECHOES = { n2: { generation: 5, seq: 9 } };
 
 const left = (peers: Record<string, number>, arbiter: number | null): InheritedLease =>
   ({
@@ -27,7 +27,7 @@ const left = (peers: Record<string, number>, arbiter: number | null): InheritedL
     peers,
     arbiter,
     lent: arbiter,
-    heard: HEARD,
+    heard: ECHOES,
   }) as unknown as InheritedLease;
 
 const LEFT: readonly (InheritedLease | null)[] = [

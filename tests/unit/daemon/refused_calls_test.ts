@@ -63,13 +63,13 @@ Deno.test("the log message for a refused tool call contains no secrets", async (
 
 Deno.test("only root can mark a control request as coming from a resource agent", async () => {
   const askers: HttpCaller[] = [];
-  const handler = withPacemakerToolEndpoint((_, asker) => {
-    askers.push(asker);
+  const handler = withPacemakerToolEndpoint((_, requester) => {
+    askers.push(requester);
     return new Response();
   }, () => statusDocumentOf(TOOL_SNAPSHOT));
   const alice: HttpCaller = { by: "alice (uid 1001)", uid: 1001 };
-  for (const asker of [{ by: "root (uid 0)", uid: 0 }, alice]) {
-    await handler(new Request("http://hb/control/attribute?agent", { method: "POST" }), asker);
+  for (const requester of [{ by: "root (uid 0)", uid: 0 }, alice]) {
+    await handler(new Request("http://hb/control/attribute?agent", { method: "POST" }), requester);
   }
   assertEquals(askers, [UNKNOWN_HTTP_CALLER, alice]);
 });

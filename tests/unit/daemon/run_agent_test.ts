@@ -150,13 +150,13 @@ testInOwnProcess(
       protectSelf("-500");
       const outcome = await runAgentOperation(operation("lsb:show", "start"), host);
       assert(outcome.kind === "exited");
-      const said = outcome.output.trim().split("\n");
-      const variables = said.slice(0, said.indexOf("0022")).map((line) => line.split("=")[0]);
+      const output = outcome.output.trim().split("\n");
+      const variables = output.slice(0, output.indexOf("0022")).map((line) => line.split("=")[0]);
       assertEquals(
         variables.filter((name) => !["_", "PWD", "OLDPWD", "SHLVL"].includes(name!)),
         ["HB_CLUSTER", "HB_NODE", "HB_RUN", "LANG", "PATH"],
       );
-      const [, cwd, oom, blocked, ignored, ids] = said.slice(said.indexOf("0022"));
+      const [, cwd, oom, blocked, ignored, ids] = output.slice(output.indexOf("0022"));
       assertEquals([cwd, Number(oom) >= 0], ["/", true]);
       assertMatch(blocked!, /\t0{16}$/);
       // Assert that no signal is ignored, except possibly 32 and 33. The C library reserves those
@@ -322,9 +322,9 @@ async function runWithoutDescriptors(
     JSON.stringify(host),
   ];
   const { stdout, stderr } = await new Deno.Command("/bin/sh", { args }).output();
-  const said = new TextDecoder().decode(stdout);
-  assert(said !== "", new TextDecoder().decode(stderr));
-  return JSON.parse(said);
+  const output = new TextDecoder().decode(stdout);
+  assert(output !== "", new TextDecoder().decode(stderr));
+  return JSON.parse(output);
 }
 
 Deno.test("if the daemon runs out of file descriptors, an agent operation waits for a free descriptor until the operation times out", () =>

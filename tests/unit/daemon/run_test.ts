@@ -174,8 +174,8 @@ supervisorTest(
   "a program runs as its configured user, with that user's groups and home",
   async ({ life, said }) => {
     const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
-    const nobody = run("typo", "exec sleep 1000", "no-such-user");
-    life().start([program, nobody]);
+    const unknownUser = run("typo", "exec sleep 1000", "no-such-user");
+    life().start([program, unknownUser]);
     await eventually(() => said.length >= 4, "it says who it is");
     const text = said.join("\n");
     assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);

@@ -92,9 +92,9 @@ Deno.test("if a newer hb wrote an incompatible state file, the daemon keeps a co
       /^Cannot use \/state\.json: .*\. The file was saved for the newer version as \/state\.json\.format\d; continuing/,
     );
   }
-  const { problems: [said = ""] } = await start({ "state.json": newer(2) });
+  const { problems: [output = ""] } = await start({ "state.json": newer(2) });
   assertMatch(
-    said,
+    output,
     /: a newer version of hb wrote it in format 2; this version supports formats up to 1\./,
   );
 });

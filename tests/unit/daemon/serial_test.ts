@@ -25,16 +25,16 @@ Deno.test("framed datagrams are reassembled however the byte stream is split", (
       fc.array(bytes, { maxLength: 5 }),
       fc.integer({ min: 20, max: 1500 }),
       fc.integer({ min: 1, max: 50 }),
-      (said, piece, chunk) => {
+      (message, piece, chunk) => {
         const reader = new SerialFrameReader();
-        const line = said.flatMap((datagram) => encodeSerialFrames(datagram, piece)).flatMap((
+        const line = message.flatMap((datagram) => encodeSerialFrames(datagram, piece)).flatMap((
           one,
         ) => [...one]);
         const found: Uint8Array[] = [];
         for (let at = 0; at < line.length; at += chunk) {
           found.push(...reader.take(Uint8Array.from(line.slice(at, at + chunk))));
         }
-        assertEquals(found.map(text), said.map(text));
+        assertEquals(found.map(text), message.map(text));
       },
     ),
   );
@@ -75,19 +75,19 @@ interface End {
 }
 
 function endOf(device: string, baud: number): End {
-  const [heard, states]: string[][] = [[], []];
+  const [received, states]: string[][] = [[], []];
   const self = asNodeName("n1");
   const link = new SerialLink(
     { kind: "serial", name: asLinkName("serial:tty"), devices: { [self]: device }, baud },
     self,
     {
-      onDatagram: (_, datagram) => heard!.push(text(datagram)) > 0,
+      onDatagram: (_, datagram) => received!.push(text(datagram)) > 0,
       onFlood: () => {},
       onState: (_, state, why) => states!.push(`${state} ${why}`.trim()),
     },
   );
   link.review();
-  return { link, heard: heard!, states: states! };
+  return { link, heard: received!, states: states! };
 }
 
 async function withNullModem(
@@ -107,8 +107,8 @@ async function withNullModem(
   }
 }
 
-const sendText = ({ link }: End, said: string, says: OutgoingMessageKind = "report") =>
-  link.send(new TextEncoder().encode(said), null, says);
+const sendText = ({ link }: End, message: string, messageKind: OutgoingMessageKind = "report") =>
+  link.send(new TextEncoder().encode(message), null, messageKind);
 
 Deno.test({
   name:

@@ -9,11 +9,11 @@ import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
 /**
- * Simulates a call of attrd_updater by the user `asker`, from the agent of the resource `instance`.
+ * Simulates a call of attrd_updater by the user `caller`, from the agent of the resource `instance`.
  * Returns the user that the daemon records for each resulting request.
  */
 async function attributedCallers(
-  asker: HttpCaller,
+  caller: HttpCaller,
   instance: string,
 ): Promise<readonly HttpCaller[]> {
   const askers: HttpCaller[] = [];
@@ -23,7 +23,7 @@ async function attributedCallers(
   }, () => statusDocumentOf(TOOL_SNAPSHOT));
   const call = ["attrd_updater", "n1", instance, "-n", "note", "-U", "1"].join("\0");
   const request = new Request("http://hb/tool", { method: "POST", body: call });
-  assertEquals(await (await handler(request, asker)).text(), "0\n");
+  assertEquals(await (await handler(request, caller)).text(), "0\n");
   return askers;
 }
 

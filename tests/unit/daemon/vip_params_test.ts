@@ -63,8 +63,8 @@ Deno.test("a virtual IP without a configured prefix length uses that of the inte
 
 Deno.test("with source = true, a virtual IP resource uses the first IPv4 address in its list as the source address", () => {
   const read = readVipParams({ address: "fd00::5/64 10.0.0.5  10.0.0.6/24", source: "true" }, "n1");
-  const told = read.ok ? read.value.map((vip) => [vip.version, vip.prefix, vip.isSource]) : [];
-  assertEquals(told, [[6, 64, false], [4, null, true], [4, 24, false]]);
+  const parsed = read.ok ? read.value.map((vip) => [vip.version, vip.prefix, vip.isSource]) : [];
+  assertEquals(parsed, [[6, 64, false], [4, null, true], [4, 24, false]]);
 });
 
 Deno.test("an invalid address is rejected, and the error quotes it", () => {

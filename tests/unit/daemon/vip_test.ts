@@ -264,10 +264,10 @@ namespaceTest("a third host's ARP table follows a virtual IP to its new node", a
   await using one = new NamespaceChild(spaces, "host1");
   await using two = new NamespaceChild(spaces, "host2");
   const params = { address: "10.9.0.100", interface: "eth0" };
-  const talk = "ip netns exec host3 bash -c 'echo > /dev/udp/10.9.0.100/9'";
+  const sendDatagram = "ip netns exec host3 bash -c 'echo > /dev/udp/10.9.0.100/9'";
 
   await ask(one, "start", params);
-  await spaces.sh([talk]);
+  await spaces.sh([sendDatagram]);
   const first = await macOf(spaces, "host1");
   await eventually(async () => await neighborMac(spaces, "10.9.0.100") === first);
   await ask(one, "stop", params);
@@ -293,7 +293,7 @@ const deleteNeighbor = (spaces: TestNamespaces, address: string) =>
 async function waitForLaterArp(spaces: TestNamespaces, host: NamespaceChild): Promise<void> {
   const address = "10.9.0.101";
   await ask(host, "start", { address });
-  for (let heard = 0; heard < 4; heard++) {
+  for (let received = 0; received < 4; received++) {
     await eventually(async () => await neighborMac(spaces, address) !== undefined);
     await deleteNeighbor(spaces, address);
   }
@@ -399,9 +399,9 @@ namespaceTest(
     await using spaces = await TestNamespaces.open(HOSTS, IPV6);
     await using one = new NamespaceChild(spaces, "host1");
     await using two = new NamespaceChild(spaces, "host2");
-    const talk = "ip netns exec host3 bash -c 'echo > /dev/udp/fd00:9::100/9'";
+    const sendDatagram = "ip netns exec host3 bash -c 'echo > /dev/udp/fd00:9::100/9'";
     await ask(one, "start", FLOATING);
-    await spaces.sh([talk]);
+    await spaces.sh([sendDatagram]);
     const first = await macOf(spaces, "host1");
     await eventually(async () => await neighborMac(spaces, "fd00:9::100") === first);
     await ask(one, "stop", FLOATING);

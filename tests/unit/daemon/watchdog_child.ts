@@ -5,7 +5,7 @@
 import { asInstant } from "../../../src/model/mod.ts";
 import { Watchdog } from "../../../src/daemon/fence/watchdog.ts";
 
-const emit = (said: unknown) => console.log(JSON.stringify(said));
+const emit = (message: unknown) => console.log(JSON.stringify(message));
 
 if (import.meta.main) {
   const watchdog = new Watchdog({ onState: emit, onWarning: emit }, undefined, () => asInstant(0));

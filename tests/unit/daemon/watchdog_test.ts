@@ -25,7 +25,7 @@ class WatchdogFixture {
   readonly watchdog: Watchdog;
 
   constructor() {
-    const record = (said: unknown) => void this.log.push(said);
+    const record = (message: unknown) => void this.log.push(message);
     const open: WatchdogDeviceOpener = (path) => {
       this.log.push(`open ${path}`);
       return this.problem === null ? ok(this.#device()) : refuse(this.problem);

@@ -30,16 +30,16 @@ export abstract class LabClusterNode {
   protected abstract log(): Promise<string>;
 
   async cutSilently(): Promise<void> {
-    await Promise.all(this.cables.map((cable) => cable.cutSilently()));
+    await Promise.all(this.cables.map((link) => link.cutSilently()));
   }
 
   /** Removes all IP addresses except the node's static ones, as a power loss would. */
   protected async forgetAddresses(): Promise<void> {
-    await Promise.all(this.cables.map((cable) => cable.forgetAddresses()));
+    await Promise.all(this.cables.map((link) => link.forgetAddresses()));
   }
 
   async mendSilently(): Promise<void> {
-    await Promise.all(this.cables.map((cable) => cable.mendSilently()));
+    await Promise.all(this.cables.map((link) => link.mendSilently()));
   }
 
   /** Sends a GET request to the control socket. Returns null if the daemon does not respond. */
@@ -56,16 +56,16 @@ export abstract class LabClusterNode {
 
   /**
    * Waits until this node's status shows the resource, group or clone `unit` running on the node
-   * `holder`. If `holder` is null, waits until it runs nowhere.
+   * `activeNode`. If `activeNode` is null, waits until it runs nowhere.
    */
-  async sees(unit: string, holder: string | null, bound: number): Promise<void> {
+  async sees(unit: string, activeNode: string | null, bound: number): Promise<void> {
     await until(
-      `${this.name} sees ${unit} on ${holder ?? "no node"}`,
+      `${this.name} sees ${unit} on ${activeNode ?? "no node"}`,
       bound,
       async () => {
         const document = await this.status();
         const view = document?.snapshot.units.find(({ name }) => name === unit);
-        return view !== undefined && view.holder === holder;
+        return view !== undefined && view.holder === activeNode;
       },
       () => this.diagnostics(),
     );

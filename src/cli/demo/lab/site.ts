@@ -75,7 +75,7 @@ export class LabInfrastructure {
         address: `${network.prefix}.${octet}/24`,
       })
     );
-    for (const cable of cables) await cable.create();
+    for (const link of cables) await link.create();
     return { name, directory, space, cables };
   }
 

@@ -95,14 +95,14 @@ export function agentInvocationOf(
  */
 export function agentQueryInvocationOf(
   resource: ResourceConfig,
-  inquiry: AgentQueryAction,
+  query: AgentQueryAction,
   host: AgentExecutionEnvironment,
 ): ResourceAgentCommandAndEnv | null {
   const { agent } = resource;
   // `meta-data` runs without parameters. With them, exportfs fails unless its disk is mounted.
-  const params = inquiry === "meta-data" ? {} : resource.params;
-  if (agent.class === "ocf") return ocf({ ...resource, params }, agent, inquiry, host, {});
-  if (agent.class !== "systemd" || inquiry !== "meta-data") return null;
+  const params = query === "meta-data" ? {} : resource.params;
+  if (agent.class === "ocf") return ocf({ ...resource, params }, agent, query, host, {});
+  if (agent.class !== "systemd" || query !== "meta-data") return null;
   const properties = "--property=Type,TimeoutStartUSec,TimeoutStopUSec,TimeoutUSec";
   return {
     programs: ["/usr/bin/systemctl", "/bin/systemctl"],

@@ -62,13 +62,13 @@ export class RejectedDatagramCounter {
     return this.#total;
   }
 
-  count(junk: string, link: LinkName, now: Instant): readonly Event[] {
-    const { count: before, logged } = this.#byReason.get(junk) ?? { count: 0, logged: 0 };
+  count(rejectReason: string, link: LinkName, now: Instant): readonly Event[] {
+    const { count: before, logged } = this.#byReason.get(rejectReason) ?? { count: 0, logged: 0 };
     const count = before + 1;
     this.#total += 1;
-    const shouldLog = this.#rateLimiter.tryAcquire(junk, now);
-    this.#byReason.set(junk, { count, logged: shouldLog ? count : logged, at: now, link });
-    return shouldLog ? [{ kind: "junk", junk, link, count: count - logged }] : [];
+    const shouldLog = this.#rateLimiter.tryAcquire(rejectReason, now);
+    this.#byReason.set(rejectReason, { count, logged: shouldLog ? count : logged, at: now, link });
+    return shouldLog ? [{ kind: "junk", junk: rejectReason, link, count: count - logged }] : [];
   }
 
   /**
@@ -76,8 +76,8 @@ export class RejectedDatagramCounter {
    * rejections may explain why a node appears offline.
    */
   rejectionWarnings(maxAge: Millis, now: Instant): readonly string[] {
-    return [...this.#byReason].flatMap(([junk, { at, link }]) => {
-      const found = getOwnProperty<string>(DIFFERENT_FILES, junk);
+    return [...this.#byReason].flatMap(([rejectReason, { at, link }]) => {
+      const found = getOwnProperty<string>(DIFFERENT_FILES, rejectReason);
       if (found === undefined || millisBetween(at, now) >= maxAge) return [];
       return [
         `Packets rejected on ${link}, possibly from a node that appears offline: they ` +
@@ -88,7 +88,7 @@ export class RejectedDatagramCounter {
 
   counters(): Readonly<Record<string, number>> {
     return Object.fromEntries(
-      [...this.#byReason].map(([junk, { count }]) => [`junk.${junk}`, count]),
+      [...this.#byReason].map(([rejectReason, { count }]) => [`junk.${rejectReason}`, count]),
     );
   }
 }

@@ -106,9 +106,9 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   yield;
   const [live, first] = yield* runSchedulerAvoidingUnreadyNodes(unrestricted, input);
   let [finalInput, working] = [live, first];
-  for (const withoutFlaw of [deferBlockedCloneInstances, withoutCircularMigrations]) {
+  for (const correctInput of [deferBlockedCloneInstances, withoutCircularMigrations]) {
     yield;
-    const corrected = withoutFlaw(working, finalInput);
+    const corrected = correctInput(working, finalInput);
     if (corrected === null) continue;
     finalInput = corrected;
     working = yield* runSchedulerInStages(corrected, true);

@@ -55,7 +55,7 @@ export function unpackPrimitive(
   parent: Parent,
 ): Primitive {
   const meta = resolveMetaAttributes(input.meta, parent?.meta ?? null, input.defaults);
-  return enlist(w, {
+  return register(w, {
     ...baseOf(w, input, meta, parent),
     kind: "primitive",
     input,
@@ -73,7 +73,7 @@ export function unpackPrimitive(
 
 function unpackGroup(w: WorkingSet, input: SchedulerGroupInput, parent: Parent): Group {
   const meta = resolveMetaAttributes(input.meta, parent?.meta ?? null, input.defaults);
-  const group: Group = enlist(w, {
+  const group: Group = register(w, {
     ...baseOf(w, input, meta, parent),
     kind: "group",
     input,
@@ -95,7 +95,7 @@ function unpackClone(w: WorkingSet, input: SchedulerCloneInput): Clone {
   // A clone that is configured as globally unique becomes anonymous if its agent does not support
   // unique instances. It then has at most one instance per node.
   const limit = own.globallyUnique && !unique ? w.nodes.length : Infinity;
-  const clone: Clone = enlist(w, {
+  const clone: Clone = register(w, {
     ...baseOf(w, input, meta, null),
     kind: "clone",
     input,
@@ -251,7 +251,7 @@ function defaultRequirement(
   return noQuorumPolicy === "ignore" ? "nothing" : "quorum";
 }
 
-function enlist<One extends Resource>(w: WorkingSet, resource: One): One {
+function register<One extends Resource>(w: WorkingSet, resource: One): One {
   w.byId.set(resource.id, resource);
   return resource;
 }

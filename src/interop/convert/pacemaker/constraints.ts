@@ -255,12 +255,12 @@ function setSets(
     );
     return specified.length === 0 ? resources : { resources, ...Object.fromEntries(specified) };
   });
-  const said = sets.flatMap(({ element }) => [
+  const declared = sets.flatMap(({ element }) => [
     ...configuration.of(element, "sequential", "require-all", "role", "action", "score"),
     ...element.children.flatMap((reference) => configuration.of(reference)),
   ]);
   // The generated TOML has comments that quote the original configuration. Quote only the first
   // statement here, because a quote of every set member would bury the other comments.
-  configuration.setBy(table, "sets", value, said.slice(0, 1));
-  for (const statement of said) configuration.task.account.carried(statement);
+  configuration.setBy(table, "sets", value, declared.slice(0, 1));
+  for (const statement of declared) configuration.task.account.carried(statement);
 }

@@ -227,8 +227,13 @@ export class CibResourceToTomlConverter {
     });
     if (known.length === 0) return void this.#leave(element, "hb supports tags only for resources");
     const table = this.#table("tag", element, false);
-    const said = known.flatMap(({ reference }) => this.configuration.of(reference));
-    this.configuration.setBy(table, "members", [...new Set(known.map((one) => one.name))], said);
+    const declared = known.flatMap(({ reference }) => this.configuration.of(reference));
+    this.configuration.setBy(
+      table,
+      "members",
+      [...new Set(known.map((one) => one.name))],
+      declared,
+    );
     this.configuration.report("left", element, "hb supports tags only for resources");
   }
 }

@@ -227,15 +227,15 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
       this.#isTakingOver = false;
       this.#sendHoldings("req_our_resources()");
     }
-    const isCalm = this.#isPartnerSettled && !this.#isTakingOver && this.host.isPartnerActive();
-    this.#resolveOwnershipConflict(isCalm, now);
+    const isStable = this.#isPartnerSettled && !this.#isTakingOver && this.host.isPartnerActive();
+    this.#resolveOwnershipConflict(isStable, now);
     const owes = this.#owesFailback && (this.#held & OWNS_GROUPS_PREFERRING_PEER) !== 0 &&
       this.host.isAutoFailback();
-    if (isCalm && owes) {
+    if (isStable && owes) {
       this.#owesFailback = false;
       this.give(OWNS_GROUPS_PREFERRING_PEER, now);
     }
-    this.#passOnGivenUp(isCalm, now);
+    this.#passOnGivenUp(isStable, now);
   }
 
   deadline(): Instant {
@@ -249,9 +249,10 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
 
   #handoverRefusal(): string | null {
     if (!this.host.isPartnerActive()) return "the peer is offline";
-    const isCalm = this.#stage === "settled" && this.#isPartnerSettled && this.#handover === null &&
+    const isStable = this.#stage === "settled" && this.#isPartnerSettled &&
+      this.#handover === null &&
       !this.#isTakingOver;
-    return isCalm ? null : "a resource transition is in progress; try again in a few seconds";
+    return isStable ? null : "a resource transition is in progress; try again in a few seconds";
   }
 
   #receiveHoldings({ message, generation, seq }: ReceivedHeartbeatMessage, now: Instant): void {
@@ -354,11 +355,11 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
    * groups whose preferred node is this one, this node starts them. If both nodes run a group, this
    * node stops it.
    */
-  #resolveOwnershipConflict(isCalm: boolean, now: Instant): void {
+  #resolveOwnershipConflict(isStable: boolean, now: Instant): void {
     const both = this.#held & ownershipMaskFromOtherNodesView(this.#theirs);
     const isOrphaned = ((this.#held | ownershipMaskFromOtherNodesView(this.#theirs)) &
       OWNS_GROUPS_PREFERRING_SELF) === 0;
-    if (!isCalm || (both === OWNS_NO_RESOURCE_GROUPS && !isOrphaned)) {
+    if (!isStable || (both === OWNS_NO_RESOURCE_GROUPS && !isOrphaned)) {
       this.#conflictSince = null;
       return;
     }
@@ -375,12 +376,12 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
     this.#sendHoldings();
   }
 
-  #passOnGivenUp(isCalm: boolean, now: Instant): void {
+  #passOnGivenUp(isStable: boolean, now: Instant): void {
     const given = this.lines().filter(({ unit }) => this.groups.givenUp.includes(unit.name));
     if (given.length === 0) this.#givenUpAt = null;
     else this.#givenUpAt ??= now;
     if (
-      this.#givenUpAt === null || !isCalm ||
+      this.#givenUpAt === null || !isStable ||
       instantAfter(this.#givenUpAt, FAILED_START_HANDOVER_DELAY) > now
     ) return;
     this.#givenUpAt = null;

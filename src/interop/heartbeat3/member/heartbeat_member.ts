@@ -324,11 +324,11 @@ export class Heartbeat3MemberEngine {
     if (heard !== null) this.#handleMessage(heard, now);
   }
 
-  #handleMessage(heard: ReceivedHeartbeatMessage, now: Instant): void {
+  #handleMessage(received: ReceivedHeartbeatMessage, now: Instant): void {
     const silent = this.#partner.silentFor(now);
     const before = this.#partner.state;
-    if (before === "silent" && heard.type !== "status") return;
-    const sign = this.#partner.receive(heard, now);
+    if (before === "silent" && received.type !== "status") return;
+    const sign = this.#partner.receive(received, now);
     const { state, name: node, generation } = this.#partner;
     if (state !== "alive") return;
     if (before !== "alive" || sign === "newLife") {
@@ -340,7 +340,7 @@ export class Heartbeat3MemberEngine {
       this.#groups.announce(SPLIT_BRAIN_DURATION, now);
     }
     if (this.#phase !== "starting" && sign === "newLife") this.#takeover.partnerRestarted();
-    switch (heard.type) {
+    switch (received.type) {
       case "reqnodes":
         return this.#sendMessage(buildHeartbeatMessage({
           dest: node,
@@ -357,7 +357,7 @@ export class Heartbeat3MemberEngine {
         this.#groups.announce(0, now);
         return this.#takeover.partnerGone("left");
     }
-    this.#takeover.hear(heard, now);
+    this.#takeover.hear(received, now);
   }
 
   #settle(now: Instant): void {

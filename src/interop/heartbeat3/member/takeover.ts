@@ -9,7 +9,7 @@ import type { ResourceGroupOwnershipMask } from "./group_ownership.ts";
 export interface GroupOwnershipProtocol {
   /** Joins the cluster. Groups that already run on this node keep running. */
   begin(now: Instant): void;
-  hear(heard: ReceivedHeartbeatMessage, now: Instant): void;
+  hear(received: ReceivedHeartbeatMessage, now: Instant): void;
   /** Takes over the peer's groups after it was declared dead or has shut down. */
   partnerGone(how: "silent" | "left"): void;
   /**

@@ -55,7 +55,7 @@ export const cibResourceDefaultsOf = (
  */
 export function resourceElements(
   config: ClusterConfig,
-  wishes: RuntimeResourceOverrides = NO_RUNTIME_RESOURCE_OVERRIDES,
+  overrides: RuntimeResourceOverrides = NO_RUNTIME_RESOURCE_OVERRIDES,
 ): readonly XmlElement[] {
   const context: Context = {
     autoFailback: config.autoFailback,
@@ -63,7 +63,7 @@ export function resourceElements(
       config.nodes.length,
       config.nodes.filter(({ witness }) => !witness).length,
     ),
-    overrides: { ...wishes, restarting: [] },
+    overrides: { ...overrides, restarting: [] },
     ancestors: [],
     inherited: {
       migrationThreshold: INFINITY,

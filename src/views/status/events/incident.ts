@@ -13,9 +13,9 @@ export interface LatestIncidentSummary extends IncidentSummary {
 export function summarizeLatestIncident(
   { self, events, sources, missing }: ClusterEventTimeline,
 ): LatestIncidentSummary | null {
-  const story = narrateIncidents(events, self).at(-1);
-  if (story === undefined) return null;
-  const { from, summary } = story;
+  const narrative = narrateIncidents(events, self).at(-1);
+  if (narrative === undefined) return null;
+  const { from, summary } = narrative;
   const incomplete = [...missing, ...sources.filter(({ completeSince }) => from <= completeSince)];
   return { ...summary, from, missing: incomplete.map(({ node }) => node) };
 }

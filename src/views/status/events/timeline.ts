@@ -105,7 +105,7 @@ export function narrateIncidents(
 ): readonly IncidentNarrative[] {
   const activeNodes = new Map<UnitName, NodeName>();
   let coordinator: NodeName | null = null;
-  const stories: IncidentNarrative[] = [];
+  const narratives: IncidentNarrative[] = [];
   const entries = events.filter(({ event }) => !isRoutine(event))
     .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
   for (const incident of groupIntoIncidents(entries)) {
@@ -113,10 +113,10 @@ export function narrateIncidents(
       if (event.kind === "coordinator" && node === self) coordinator = event.node;
     }
     const other = coordinator === self ? null : coordinator;
-    const story = narrate(withoutDuplicates(incident), self, activeNodes, other);
-    if (incident.some(({ event }) => isSignificant(event))) stories.push(story);
+    const narrative = narrate(withoutDuplicates(incident), self, activeNodes, other);
+    if (incident.some(({ event }) => isSignificant(event))) narratives.push(narrative);
   }
-  return stories;
+  return narratives;
 }
 
 /**

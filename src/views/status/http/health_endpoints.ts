@@ -44,10 +44,10 @@ export function checkMainLoopLiveness(
 export function evaluateReadyzEndpoint({ snapshot }: StatusDocument): HealthEndpointCheckResults {
   const { links } = snapshot;
   const self = localNodeOf(snapshot);
-  const cut = links.length > 0 && links.every(({ up }) => !up);
+  const areAllLinksDown = links.length > 0 && links.every(({ up }) => !up);
   return [
     joined(snapshot),
-    { name: "links", problem: cut ? "no link is up on this node" : null },
+    { name: "links", problem: areAllLinksDown ? "no link is up on this node" : null },
     { name: "standby", problem: self?.standby === true ? "this node is in standby" : null },
     { name: "maintenance", problem: self?.maintenance ? "this node is in maintenance" : null },
   ];

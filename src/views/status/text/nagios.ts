@@ -65,7 +65,7 @@ const inactiveUnits = (
 ): readonly UnitView[] => units.filter((unit) => firstActiveNodeOf(unit, snapshot) === null);
 
 function okSummary({ nodes, units }: ClusterStatusSnapshot): string {
-  const at = (standing: string) => nodes.filter((node) => node.standing === standing).length;
+  const at = (nodeState: string) => nodes.filter((node) => node.standing === nodeState).length;
   const standby = at("standby");
   const maintenance = at("maintenance");
   const online = nodes.filter(isNodeUp).length - standby - maintenance;

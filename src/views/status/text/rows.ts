@@ -130,8 +130,10 @@ export function explainUnknownResourceState(
     (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))
   );
   if (silent.length > 0 && phase !== "starting") {
-    const fate = quorum.held ? "must be fenced" : "cannot be reached";
-    return `unknown: ${joinWithAnd(silent.map(({ name }) => name))} may be running it and ${fate}`;
+    const obstacle = quorum.held ? "must be fenced" : "cannot be reached";
+    return `unknown: ${
+      joinWithAnd(silent.map(({ name }) => name))
+    } may be running it and ${obstacle}`;
   }
   const isReported = phase !== "starting" && nodes.every((node) => hasReported(node, on));
   return isReported ? null : "not known yet";

@@ -35,8 +35,9 @@ const MAX_WARNINGS = 5;
 function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailoverPrediction[] {
   const units = new Map(snapshot.units.map((unit) => [unit.name, unit]));
   return (failover?.units ?? []).filter(({ unit, to, state }) => {
-    const holders = units.get(unit)?.holders;
-    return holders !== undefined && state !== "pinned" && (to === null || !holders.includes(to));
+    const activeNodes = units.get(unit)?.holders;
+    return activeNodes !== undefined && state !== "pinned" &&
+      (to === null || !activeNodes.includes(to));
   });
 }
 

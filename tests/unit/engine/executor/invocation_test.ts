@@ -138,6 +138,6 @@ Deno.test("meta-data is queried from an OCF agent but not from an init script", 
 Deno.test("validate-all receives the resource's parameters, but meta-data does not", () => {
   const exported = resource("ocf:heartbeat:exportfs", { directory: "/srv/files/data" });
   const directories = (["validate-all", "meta-data"] as const)
-    .map((inquiry) => agentQueryInvocationOf(exported, inquiry, HOST)?.env["OCF_RESKEY_directory"]);
+    .map((query) => agentQueryInvocationOf(exported, query, HOST)?.env["OCF_RESKEY_directory"]);
   assertEquals(directories, ["/srv/files/data", undefined]);
 });

@@ -168,7 +168,7 @@ function play(
 }
 
 Deno.test("a node counts as fenced only after every device of one fencing level has confirmed the fencing", () => {
-  let proofs = 0;
+  let confirmations = 0;
   fc.assert(
     fc.property(
       devices,
@@ -178,7 +178,7 @@ Deno.test("a node counts as fenced only after every device of one fencing level 
       (configured, behaviour, happenings, seed) => {
         play(configured, behaviour, happenings, seed, (result, { confirmed }) => {
           assert(result.kind === "fenced");
-          proofs += 1;
+          confirmations += 1;
           const { level } = configured.find(({ name }) => name === result.devices[0]) ?? {};
           const whole = configured.filter((each) => each.level === level);
           assertEquals(result.devices, whole.map(({ name }) => name));
@@ -198,7 +198,7 @@ Deno.test("a node counts as fenced only after every device of one fencing level 
     ),
     { numRuns: 400 },
   );
-  assert(proofs > 20, `${proofs} proofs`);
+  assert(confirmations > 20, `${confirmations} proofs`);
 });
 
 Deno.test("a fence device runs one operation at a time, only allowed nodes use it, and no node fences itself", () => {

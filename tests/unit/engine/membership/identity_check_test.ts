@@ -90,9 +90,17 @@ Deno.test("if a peer restarts before it is declared dead, its new heartbeats are
   assertEquals(isVerified(newCheck(), { known: alive(2) }), false);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 2 } }), true);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 1 } }), false);
-  const deaf = { succeeds: 2, hears: [] };
-  assertEquals(isVerified(newCheck(), { known: alive(2), fields: deaf }), true, "without an echo");
-  assertEquals(isVerified(newCheck(), { fields: deaf }), false, "the predecessor is unknown");
+  const withoutEcho = { succeeds: 2, hears: [] };
+  assertEquals(
+    isVerified(newCheck(), { known: alive(2), fields: withoutEcho }),
+    true,
+    "without an echo",
+  );
+  assertEquals(
+    isVerified(newCheck(), { fields: withoutEcho }),
+    false,
+    "the predecessor is unknown",
+  );
 });
 
 Deno.test("if a peer restarts twice, the acknowledgement that proved its first restart is not accepted for its second restart", () => {
@@ -151,16 +159,24 @@ const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> 
 });
 
 Deno.test("if a third node confirms that a peer is alive, a node accepts that peer's heartbeat even without an acknowledgement in it", () => {
-  const deaf = (other: Peer, rest: Scenario = {}) =>
+  const withoutEcho = (other: Peer, rest: Scenario = {}) =>
     isVerified(newCheck(), { others: [other], fields: { hears: [] }, ...rest });
-  assertEquals(deaf(vouching()), true);
-  assertEquals(deaf(vouching({ seq: 6 })), false, "an older message than the peer has heard");
-  assertEquals(deaf(vouching({ generation: 4 })), false, "another generation");
-  assertEquals(deaf(vouching({ alive: false })), false, "the peer has not verified it");
-  assertEquals(deaf(vouching({ twins: true })), false, "the peer has detected a clone");
-  assertEquals(deaf(vouching({}, { hearsUs: false })), false, "the peer itself may be a replay");
-  assertEquals(deaf(vouching(), { at: 1001 + LEASE }), false, "the peer is silent");
-  assertEquals(deaf(vouching(), { known: alive(2) }), false, "another generation is alive");
+  assertEquals(withoutEcho(vouching()), true);
+  assertEquals(
+    withoutEcho(vouching({ seq: 6 })),
+    false,
+    "an older message than the peer has heard",
+  );
+  assertEquals(withoutEcho(vouching({ generation: 4 })), false, "another generation");
+  assertEquals(withoutEcho(vouching({ alive: false })), false, "the peer has not verified it");
+  assertEquals(withoutEcho(vouching({ twins: true })), false, "the peer has detected a clone");
+  assertEquals(
+    withoutEcho(vouching({}, { hearsUs: false })),
+    false,
+    "the peer itself may be a replay",
+  );
+  assertEquals(withoutEcho(vouching(), { at: 1001 + LEASE }), false, "the peer is silent");
+  assertEquals(withoutEcho(vouching(), { known: alive(2) }), false, "another generation is alive");
 });
 
 Deno.test("a node does not treat a replay of its own old heartbeat as a second host with the same name", () => {

@@ -269,8 +269,8 @@ Deno.test("if deadtime changes, the recorded longest gap between a peer's heartb
 });
 
 Deno.test("the membership timer always advances its deadline when it fires, so it cannot cause a busy loop", () => {
-  const heard = fc.double({ min: 0, max: 5000, noNaN: true });
-  fc.assert(fc.property(fc.array(heard, { minLength: 1, maxLength: 8 }), (moments) => {
+  const arrivalTime = fc.double({ min: 0, max: 5000, noNaN: true });
+  fc.assert(fc.property(fc.array(arrivalTime, { minLength: 1, maxLength: 8 }), (moments) => {
     const node = new MembershipHarness();
     moments.toSorted((a, b) => a - b).forEach((at, index) => {
       node.membership.noteSent(index, asInstant(at));

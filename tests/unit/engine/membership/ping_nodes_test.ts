@@ -91,18 +91,18 @@ Deno.test("for any pattern of replies, at least half of deadping passes between 
       const gate = new Gate();
       const changes: number[] = [];
       let at = 0;
-      const look = (now: number) => {
+      const tick = (now: number) => {
         if (gate.tick(now).length > 0) changes.push(now);
       };
       for (const gap of gaps) {
         const next = at + gap;
         for (let due = gate.pings.deadline(); due < next; due = gate.pings.deadline()) {
-          look(due);
+          tick(due);
           assert(gate.pings.deadline() > due);
         }
         at = next;
         gate.pings.answered(GATE, asInstant(at));
-        look(at);
+        tick(at);
       }
       for (const [index, when] of changes.entries()) {
         assert(index === 0 || when - changes[index - 1]! >= 5000, changes.join());

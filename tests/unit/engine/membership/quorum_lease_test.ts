@@ -12,13 +12,13 @@ import { DEADTIME, KEEPALIVE, LEASE, MembershipCluster } from "./membership_clus
  * it never loses it.
  */
 function leaseLostAfter(count: number, cut: (cluster: MembershipCluster) => void): number | null {
-  const talk = new MembershipCluster(count);
-  talk.run(KEEPALIVE * 5);
-  cut(talk);
-  const start = talk.time;
+  const cluster = new MembershipCluster(count);
+  cluster.run(KEEPALIVE * 5);
+  cut(cluster);
+  const start = cluster.time;
   let end: number | null = null;
-  talk.run(3 * DEADTIME, () => {
-    if (end === null && !talk.hasQuorumLease(talk.names[0]!)) end = talk.time - start;
+  cluster.run(3 * DEADTIME, () => {
+    if (end === null && !cluster.hasQuorumLease(cluster.names[0]!)) end = cluster.time - start;
   });
   return end;
 }

@@ -16,7 +16,7 @@ const N1 = asNodeName("n1");
 const N2 = asNodeName("n2");
 const N3 = asNodeName("n3");
 
-const HEARD = { node: N1, generation: 7, alive: true, direct: true, twins: false };
+const ECHO = { node: N1, generation: 7, alive: true, direct: true, twins: false };
 
 /** The `Membership` of n1, with helpers that deliver its peers' acknowledgements. */
 class Voter {
@@ -38,7 +38,7 @@ class Voter {
   ): void {
     const seq = this.#seq += 1;
     this.membership.noteSent(seq, asInstant(at));
-    const message = { ...keepalive([{ ...HEARD, seq }]), leads, lent };
+    const message = { ...keepalive([{ ...ECHO, seq }]), leads, lent };
     this.membership.receive(
       received({ from, generation: 1, seq, message }, at),
       ETH0,

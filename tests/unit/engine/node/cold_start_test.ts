@@ -13,9 +13,9 @@ Deno.test("if 16 nodes start simultaneously, they send on average fewer than 8 r
   for (const name of rig.names) rig.start(name);
   rig.run(2000);
   assertEquals(rig.names.flatMap((name) => rig.runsOn(name)).sort(), ["nginx", "vip"]);
-  const sent = (says: string) =>
+  const sent = (messageKind: string) =>
     rig.steps.flatMap(({ effects }) => effects)
-      .filter((effect) => effect.kind === "send" && effect.messageKind === says).length;
+      .filter((effect) => effect.kind === "send" && effect.messageKind === messageKind).length;
   assertLess(sent("want"), nodes * 8);
   assertLess(sent("report"), nodes * 20);
 });

@@ -170,8 +170,8 @@ for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
       rig.afterStep = () => assertEquals(nodesRunning(rig, "db"), [to]);
       for (const node of end) command(rig, maintenance(node, false), 1);
       rig.run(LONG);
-      const picture = rig.daemons.get(n2)!.node.clusterState(rig.now);
-      assertEquals(picture.nodes.map(({ resources }) => resources?.[DB]?.failcount), [0, 0, 0]);
+      const state = rig.daemons.get(n2)!.node.clusterState(rig.now);
+      assertEquals(state.nodes.map(({ resources }) => resources?.[DB]?.failcount), [0, 0, 0]);
       const settings = Object.keys(rig.host(n2).runtime.saved!.settings);
       assertEquals(settings.filter((key) => key.startsWith("splitBrain")), []);
     });

@@ -45,10 +45,10 @@ const LONG = {
  * sends.
  */
 function limitedOutbox(maxLength: number, delay = 0) {
-  const said: DecodedPeerMessage[] = [];
+  const sent: DecodedPeerMessage[] = [];
   const write = ({ message }: AddressedMessage) => {
     if (JSON.stringify(message).length > maxLength) return null;
-    said.push(message);
+    sent.push(message);
     return [new Uint8Array()];
   };
   const resources = { [asResourceId("vip")]: { ...STOPPED, history: [LONG], lastFailure: LONG } };
@@ -65,7 +65,7 @@ function limitedOutbox(maxLength: number, delay = 0) {
     executor as unknown as Executor,
     { now: NOW },
   );
-  return { said, made };
+  return { said: sent, made };
 }
 
 const OWN_STATE = {

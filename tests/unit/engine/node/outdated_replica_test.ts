@@ -111,9 +111,12 @@ Deno.test("if an isolated node removes a DRBD ban, the removal does not cancel a
     };
     // The secondary removes the old ban, and then a new ban is created. Set the secondary's clock
     // far ahead, so that the removal has the later timestamp. The new ban must still apply.
-    const tell = rig.sendInput.bind(rig);
+    const sendInput = rig.sendInput.bind(rig);
     rig.sendInput = (node, input) =>
-      tell(node, node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input);
+      sendInput(
+        node,
+        node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input,
+      );
     assertMatch(await unfencePeer(rig), /^\[124\]/);
     engine.step = step;
     assertEquals(await fencePeer(rig), "[0] ");

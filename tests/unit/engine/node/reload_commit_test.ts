@@ -75,130 +75,130 @@ class Rollout extends TransactionRig {
 }
 
 Deno.test("reloading the same cluster.toml node by node creates one revision and overwrites no node's file", () => {
-  const story = new Rollout();
-  story.reload(1, n2);
-  story.rig.run(20_000);
-  assertEquals([story.versions, story.committed()], [[0, 1, 0], undefined]);
+  const rollout = new Rollout();
+  rollout.reload(1, n2);
+  rollout.rig.run(20_000);
+  assertEquals([rollout.versions, rollout.committed()], [[0, 1, 0], undefined]);
   assertMatch(
-    story.warnings(n2),
+    rollout.warnings(n2),
     /^notice: .* not committed.* revision 2, .* not identical on n1, n3$/,
   );
-  story.reload(1, n3, n1);
-  assertEquals([story.numbers, story.committed(), story.installs], [[2, 2, 2], 2, []]);
-  assertEquals(story.warnings(n2), "");
-  story.reload(2, n1, n2, n3);
-  assertEquals([story.numbers, story.committed(), story.installs], [[3, 3, 3], 3, []]);
+  rollout.reload(1, n3, n1);
+  assertEquals([rollout.numbers, rollout.committed(), rollout.installs], [[2, 2, 2], 2, []]);
+  assertEquals(rollout.warnings(n2), "");
+  rollout.reload(2, n1, n2, n3);
+  assertEquals([rollout.numbers, rollout.committed(), rollout.installs], [[3, 3, 3], 3, []]);
 });
 
 Deno.test("if a node was offline or reinstalled, it receives the cluster.toml that its peers reloaded", () => {
-  const story = new Rollout();
-  story.stop(n3);
-  story.reload(1, n1, n2);
-  story.reload(2, n1, n2);
-  story.start(n3);
-  assertEquals([story.versions, story.numbers], [[2, 2, 2], [3, 3, 3]]);
-  story.reinstall(n1, 1);
-  assertEquals([story.versions, story.numbers], [[2, 2, 2], [3, 3, 3]]);
+  const rollout = new Rollout();
+  rollout.stop(n3);
+  rollout.reload(1, n1, n2);
+  rollout.reload(2, n1, n2);
+  rollout.start(n3);
+  assertEquals([rollout.versions, rollout.numbers], [[2, 2, 2], [3, 3, 3]]);
+  rollout.reinstall(n1, 1);
+  assertEquals([rollout.versions, rollout.numbers], [[2, 2, 2], [3, 3, 3]]);
 });
 
 Deno.test("if each node restarts with the same new cluster.toml, hb creates only one configuration revision", () => {
-  const story = new Rollout(2);
+  const rollout = new Rollout(2);
   for (const name of [n1, n2]) {
-    story.stop(name);
-    story.rig.host(name).file = story.file(1);
-    story.start(name);
+    rollout.stop(name);
+    rollout.rig.host(name).file = rollout.file(1);
+    rollout.start(name);
   }
-  assertEquals([story.numbers, story.committed(), story.installs], [[2, 2], 2, []]);
+  assertEquals([rollout.numbers, rollout.committed(), rollout.installs], [[2, 2], 2, []]);
 });
 
 Deno.test("a returning node keeps a newer cluster.toml that was copied to it while it was offline", () => {
-  const story = new Rollout();
-  story.stop(n3);
-  story.reload(1, n1, n2);
-  story.rig.host(n3).file = story.file(2);
-  story.start(n3);
-  assertEquals(story.versions, [1, 1, 2]);
-  story.reload(2, n1, n2);
-  assertEquals([story.versions, story.numbers, story.warnings()], [[2, 2, 2], [3, 3, 3], ""]);
+  const rollout = new Rollout();
+  rollout.stop(n3);
+  rollout.reload(1, n1, n2);
+  rollout.rig.host(n3).file = rollout.file(2);
+  rollout.start(n3);
+  assertEquals(rollout.versions, [1, 1, 2]);
+  rollout.reload(2, n1, n2);
+  assertEquals([rollout.versions, rollout.numbers, rollout.warnings()], [[2, 2, 2], [3, 3, 3], ""]);
 });
 
 Deno.test("hb does not overwrite a cluster.toml that an administrator reverts on one node while a newer revision is being committed", () => {
-  const story = new Rollout();
-  const { rig } = story;
-  story.reload(1, n1, n2);
-  rig.reload(n3, story.file(1));
+  const rollout = new Rollout();
+  const { rig } = rollout;
+  rollout.reload(1, n1, n2);
+  rig.reload(n3, rollout.file(1));
   assert(rig.until(() => Boolean(rig.host(n3).disk.saved?.revision?.staged), 2000) !== null);
-  story.reload(0, n3);
-  assertEquals([story.versions, story.committed(), story.installs], [[1, 1, 0], 2, []]);
+  rollout.reload(0, n3);
+  assertEquals([rollout.versions, rollout.committed(), rollout.installs], [[1, 1, 0], 2, []]);
 });
 
 Deno.test("if a node starts with an older cluster.toml, possibly from a backup, hb does not commit that file while the peer is offline", () => {
-  const story = new Rollout(2);
-  story.reload(1, n1, n2);
-  story.stop(n1);
-  story.rig.host(n1).file = story.file(0);
-  story.start(n1);
-  story.stop(n2);
-  assertMatch(story.warnings(), /^warning: .* not committed.* from a backup/);
-  story.start(n2);
-  assertEquals([story.versions, story.committed()], [[0, 1], 2]);
+  const rollout = new Rollout(2);
+  rollout.reload(1, n1, n2);
+  rollout.stop(n1);
+  rollout.rig.host(n1).file = rollout.file(0);
+  rollout.start(n1);
+  rollout.stop(n2);
+  assertMatch(rollout.warnings(), /^warning: .* not committed.* from a backup/);
+  rollout.start(n2);
+  assertEquals([rollout.versions, rollout.committed()], [[0, 1], 2]);
 });
 
 Deno.test("if an older cluster.toml is restored and reloaded while the peer is offline, the peer receives it on its return", () => {
-  const story = new Rollout(2);
-  story.reload(1, n1, n2);
-  story.stop(n2);
-  story.reload(0, n1);
-  story.start(n2);
-  assertEquals([story.versions, story.numbers], [[0, 0], [3, 3]]);
+  const rollout = new Rollout(2);
+  rollout.reload(1, n1, n2);
+  rollout.stop(n2);
+  rollout.reload(0, n1);
+  rollout.start(n2);
+  assertEquals([rollout.versions, rollout.numbers], [[0, 0], [3, 3]]);
 });
 
 Deno.test("if cluster.toml is reloaded without quorum, it becomes the cluster's configuration when quorum returns", () => {
-  const story = new Rollout();
-  story.stop(n2, n3);
-  story.reload(1, n1);
-  assertMatch(story.warnings(), /^warning: .* not committed.* no quorum$/);
-  story.rig.host(n2).file = story.file(1);
-  story.start(n2);
-  story.start(n3);
-  assertEquals([story.versions, story.numbers], [[1, 1, 1], [2, 2, 2]]);
+  const rollout = new Rollout();
+  rollout.stop(n2, n3);
+  rollout.reload(1, n1);
+  assertMatch(rollout.warnings(), /^warning: .* not committed.* no quorum$/);
+  rollout.rig.host(n2).file = rollout.file(1);
+  rollout.start(n2);
+  rollout.start(n3);
+  assertEquals([rollout.versions, rollout.numbers], [[1, 1, 1], [2, 2, 2]]);
 });
 
 Deno.test("if a node's disk is full, all nodes reload cluster.toml, but the new revision is committed only once there is space", () => {
-  const story = new Rollout();
-  story.rig.host(n2).disk.writeError = "no space left on device";
-  story.reload(1, n1, n2, n3);
-  assertEquals([story.numbers, story.committed()], [[2, 2, 2], undefined]);
-  assertMatch(story.warnings(), /not committed.* n2 .*no space left on device$/);
-  story.rig.host(n2).disk.writeError = null;
-  story.rig.run(35_000);
-  assertEquals([story.committed(n2), story.warnings()], [2, ""]);
+  const rollout = new Rollout();
+  rollout.rig.host(n2).disk.writeError = "no space left on device";
+  rollout.reload(1, n1, n2, n3);
+  assertEquals([rollout.numbers, rollout.committed()], [[2, 2, 2], undefined]);
+  assertMatch(rollout.warnings(), /not committed.* n2 .*no space left on device$/);
+  rollout.rig.host(n2).disk.writeError = null;
+  rollout.rig.run(35_000);
+  assertEquals([rollout.committed(n2), rollout.warnings()], [2, ""]);
 });
 
 Deno.test("if the nodes' copies of cluster.toml differ only in a comment, hb warns but overwrites neither copy", () => {
-  const story = new Rollout(2);
-  for (const name of [n1, n2]) story.reloadWithComment(name, `# Generated for ${name}.\n`);
-  assertEquals([story.committed(), story.installs], [undefined, []]);
-  assertMatch(story.warnings(), /not committed.* not identical on n2$/);
+  const rollout = new Rollout(2);
+  for (const name of [n1, n2]) rollout.reloadWithComment(name, `# Generated for ${name}.\n`);
+  assertEquals([rollout.committed(), rollout.installs], [undefined, []]);
+  assertMatch(rollout.warnings(), /not committed.* not identical on n2$/);
 });
 
 Deno.test("if cluster.toml is too large to send to other nodes, hb still loads the file and warns in the status", () => {
-  const story = new Rollout(2);
+  const rollout = new Rollout(2);
   for (const name of [n1, n2]) {
-    story.reloadWithComment(name, "#\n".repeat(MAX_HTTP_REQUEST_BODY_BYTES / 2));
+    rollout.reloadWithComment(name, "#\n".repeat(MAX_HTTP_REQUEST_BODY_BYTES / 2));
   }
-  assertEquals([story.numbers, story.committed()], [[2, 2], undefined]);
-  assertMatch(story.warnings(), /not committed.* too large/);
+  assertEquals([rollout.numbers, rollout.committed()], [[2, 2], undefined]);
+  assertMatch(rollout.warnings(), /not committed.* too large/);
 });
 
 Deno.test("nodes log a configuration mismatch if only one node reloads a changed cluster.toml", () => {
-  const story = new Rollout();
-  const { rig } = story;
+  const rollout = new Rollout();
+  const { rig } = rollout;
   const mismatches = () =>
     rig.names.flatMap((name) => rig.reports(name)).filter(({ kind }) => kind === "configDiffers");
-  for (const version of [1, 2, 3]) assertEquals(story.change(n1, version), "committed");
+  for (const version of [1, 2, 3]) assertEquals(rollout.change(n1, version), "committed");
   assertEquals(mismatches(), []);
-  story.reload(4, n3);
+  rollout.reload(4, n3);
   assertEquals(mismatches().length, 4);
 });
 

@@ -101,11 +101,11 @@ Deno.test("a node stops its resources if it receives only unparsable messages, b
 Deno.test("if a peer supports none of this node's protocol versions, the node logs the incompatibility and does not let the peer join", () => {
   const fakePeer = new FakePeer();
   const nextGeneration = Date.UTC(2026, 1);
-  const say = () =>
+  const sendHeartbeat = () =>
     fakePeer.send({ level: 7, kind: "keepalive", release: LATER }, 0, nextGeneration);
   for (let time = 0; time < 3 * DEADTIME; time += 200) {
     fakePeer.rig.run(200);
-    say();
+    sendHeartbeat();
   }
   const { peer } = fakePeer.view;
   assertEquals([peer.because, peer.hb], ["silent", { ...LATER, understood: false }]);
@@ -116,7 +116,7 @@ Deno.test("if a peer supports none of this node's protocol versions, the node lo
   fakePeer.rig.run(DEADTIME);
   assertEquals(fakePeer.view.peer.hb, null, "the peer is no longer shown");
   fakePeer.rig.run(60_000);
-  say();
+  sendHeartbeat();
   assertEquals(fakePeer.countEvents("notUnderstood"), 2);
 });
 

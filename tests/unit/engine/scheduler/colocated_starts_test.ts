@@ -10,11 +10,11 @@ import { parseScheduleScenario } from "./story.ts";
 
 /** A cluster in which the cache has a mandatory colocation with the group web. */
 function tied(...lines: readonly string[]): ScheduleInput {
-  const story = parseScheduleScenario(["group web: vip nginx", "resource cache", ...lines]);
+  const scenario = parseScheduleScenario(["group web: vip nginx", "resource cache", ...lines]);
   return {
-    ...story,
+    ...scenario,
     config: {
-      ...story.config,
+      ...scenario.config,
       colocations: [{
         id: "cache-with-web",
         resource: "cache",

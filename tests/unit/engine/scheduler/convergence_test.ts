@@ -80,9 +80,9 @@ function chainOfPromotions(): ScheduleInput {
       requireAll: true,
     };
   });
-  const story = parseScheduleScenario(["n1: a"]);
+  const scenario = parseScheduleScenario(["n1: a"]);
   const config = {
-    ...story.config,
+    ...scenario.config,
     resources,
     clones,
     orders,
@@ -96,10 +96,10 @@ function chainOfPromotions(): ScheduleInput {
     }],
   };
   return {
-    ...story,
+    ...scenario,
     config,
     units: unitsOf(config),
-    nodes: story.nodes.map((node) => ({
+    nodes: scenario.nodes.map((node) => ({
       ...node,
       resources: {
         ...node.resources,

@@ -44,8 +44,8 @@ Deno.test("after a split brain, hb stops the duplicate of a dependent resource b
     "n2: disk db",
   ]);
   const config = { ...input.config, orders: [order("disk", "db")] };
-  const wishes = { ...input.wishes, targetRoles: { disk: "stopped" as const } };
-  const stop = computePlan({ ...input, config, wishes }).actions.find(({ resource }) =>
+  const overrides = { ...input.wishes, targetRoles: { disk: "stopped" as const } };
+  const stop = computePlan({ ...input, config, wishes: overrides }).actions.find(({ resource }) =>
     resource === "disk"
   );
   assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
@@ -61,8 +61,8 @@ Deno.test("after a split brain, hb stops a duplicate instance only after the res
       `n2: disk ${db}`,
     ]);
     const config = { ...input.config, orders: [order("disk", "db")] };
-    const wishes = { ...input.wishes, targetRoles: { db: "stopped" as const } };
-    const { actions } = computePlan({ ...input, config, wishes });
+    const overrides = { ...input.wishes, targetRoles: { db: "stopped" as const } };
+    const { actions } = computePlan({ ...input, config, wishes: overrides });
     assertEquals(actions.map(({ id, after }) => `${id} after ${after}`), [
       "stop db on n2 after ",
       "stop disk on n2 after stop db on n2",

@@ -34,14 +34,14 @@ function cluster(config: ClusterConfig, told: NodeSpecs): ScheduleInput {
     ...DEFAULT_CLUSTER_STATE,
     config: { ...config, fencing: fencingConfigFor(names) },
     units: unitsOf(config),
-    nodes: told.map(([standing, runs], index): ClusterNodeState => ({
+    nodes: told.map(([nodeState, runs], index): ClusterNodeState => ({
       ...DEFAULT_NODE,
       name: names[index]!,
-      standing,
+      standing: nodeState,
       resources: Object.fromEntries(
         config.resources.map(({ id }) => [id, runs[id] ?? STOPPED]),
       ),
-      unclean: standing === "unclean" ? { kind: "silent" } : null,
+      unclean: nodeState === "unclean" ? { kind: "silent" } : null,
       attributes: { "master-db": String(index + 5) },
     })),
   };

@@ -122,7 +122,7 @@ Deno.test("if a resource has migrated and then stopped on the target node, the p
 
 Deno.test("if a migrating resource occupies capacity that its prerequisite needs, hb uses a stop and a start instead of live migration", () => {
   const input = moved(RUNS, STOPPED);
-  const story = parseScheduleScenario([
+  const scenario = parseScheduleScenario([
     "resource vm",
     "resource web: web prefer n1",
     "n1",
@@ -133,12 +133,12 @@ Deno.test("if a migrating resource occupies capacity that its prerequisite needs
   const full = (one: ResourceConfig): ResourceConfig => ({ ...one, utilization: cpu });
   const { config } = input;
   const tight: ScheduleInput = {
-    ...story,
+    ...scenario,
     config: {
       ...config,
       options: { ...config.options, placementStrategy: "utilization" },
-      nodes: story.config.nodes.map((node) => ({ ...node, utilization: cpu })),
-      resources: [...config.resources, ...story.config.resources.slice(1)].map(full),
+      nodes: scenario.config.nodes.map((node) => ({ ...node, utilization: cpu })),
+      resources: [...config.resources, ...scenario.config.resources.slice(1)].map(full),
       orders: [{
         id: "web-then-vm",
         first: "web",
@@ -150,7 +150,7 @@ Deno.test("if a migrating resource occupies capacity that its prerequisite needs
         thenAction: "start",
       }],
     },
-    units: [...input.units, ...story.units.slice(1)],
+    units: [...input.units, ...scenario.units.slice(1)],
     nodes: input.nodes.slice(0, 2).map((node) => ({
       ...node,
       resources: { ...node.resources, [asResourceId("web")]: STOPPED },

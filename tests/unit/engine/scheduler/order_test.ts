@@ -93,20 +93,22 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
 
 /** Lists the plan's actions in a valid execution order, without pseudo-actions. */
 function steps(working: WorkingSet): string[] {
-  const told: string[] = [];
+  const plannedSteps: string[] = [];
   const done = new Set<number>();
   const open = working.actions.filter(({ inPlan }) => inPlan);
   while (open.length > 0) {
     const next = open.findIndex(({ before }) =>
       before.every(({ state, action }) => state !== "inPlan" || done.has(action.id))
     );
-    if (next === -1) return [...told, "a loop"];
+    if (next === -1) return [...plannedSteps, "a loop"];
     const [action] = open.splice(next, 1);
     if (action === undefined) break;
     done.add(action.id);
-    if (!action.pseudo) told.push(`${action.task} ${action.resource?.id} ${action.node?.name}`);
+    if (!action.pseudo) {
+      plannedSteps.push(`${action.task} ${action.resource?.id} ${action.node?.name}`);
+    }
   }
-  return told;
+  return plannedSteps;
 }
 
 const [a, b, c] = [aPrimitive("a"), aPrimitive("b"), aPrimitive("c")];
@@ -146,7 +148,7 @@ Deno.test("restarting a group member stops the later members first and starts th
 });
 
 Deno.test("if a clone instance restarts, interleave limits the restart of a dependent clone to the same node", () => {
-  const told = (interleave: boolean): string[] => {
+  const plannedSteps = (interleave: boolean): string[] => {
     const clones = [clone("A", a, { interleave }), clone("B", b, { interleave })];
     const facts = ["n1", "n2"].flatMap((node) => [aFact("a", node), aFact("b", node)]);
     const input = cluster(clones, [order("A", "B")], [
@@ -160,17 +162,20 @@ Deno.test("if a clone instance restarts, interleave limits the restart of a depe
     }
     return steps(plan(input, places)).map((step) => step.replace(/:\d/, ""));
   };
-  assertEquals(told(true), ["stop b n1", "stop a n1", "start a n1", "start b n1"]);
-  assertEquals(told(false).filter((step) => step.endsWith("n2")), ["stop b n2", "start b n2"]);
+  assertEquals(plannedSteps(true), ["stop b n1", "stop a n1", "start a n1", "start b n1"]);
+  assertEquals(plannedSteps(false).filter((step) => step.endsWith("n2")), [
+    "stop b n2",
+    "start b n2",
+  ]);
 });
 
 Deno.test("with require-all = false, a resource ordered after a clone starts if any instance of the clone can run", () => {
   const clones = [clone("A", a, { cloneMax: 2 }), b];
   const places = { "a:0": "n1", b: "n2" };
-  const told = (requireAll: boolean) =>
+  const plannedSteps = (requireAll: boolean) =>
     steps(plan(cluster(clones, [order("A", "b", { requireAll })], []), places));
-  assertEquals(told(false), ["start a:0 n1", "start b n2"]);
-  assertEquals(told(true), ["start a:0 n1", "start b n2"]);
+  assertEquals(plannedSteps(false), ["start a:0 n1", "start b n2"]);
+  assertEquals(plannedSteps(true), ["start a:0 n1", "start b n2"]);
   const nowhere = plan(cluster(clones, [order("A", "b", { requireAll: false })], []), { b: "n2" });
   assertEquals(steps(nowhere), []);
 });

@@ -5,11 +5,11 @@ import type { NodeName } from "../../../../src/model/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
 
 Deno.test('the score breakdown does not mistake a location constraint named "move" for the result of hb move', () => {
-  const story = parseScheduleScenario(["resource web", "n1: web", "n2:"]);
+  const scenario = parseScheduleScenario(["resource web", "n1: web", "n2:"]);
   const { placements } = computePlan({
-    ...story,
+    ...scenario,
     config: {
-      ...story.config,
+      ...scenario.config,
       locations: [{
         id: "move",
         resource: "web",
@@ -28,11 +28,11 @@ Deno.test('the score breakdown does not mistake a location constraint named "mov
 });
 
 Deno.test("if the active node's interface loses carrier, the virtual IP moves only if another node has carrier", () => {
-  const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
+  const scenario = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWithout = (...withoutCarrier: readonly string[]) =>
     computePlan({
-      ...story,
-      nodes: story.nodes.map((node) =>
+      ...scenario,
+      nodes: scenario.nodes.map((node) =>
         withoutCarrier.includes(node.name) ? { ...node, attributes: { "cable-vip": "out" } } : node
       ),
     }).placements[0]?.node as string | null | undefined;
@@ -43,11 +43,14 @@ Deno.test("if the active node's interface loses carrier, the virtual IP moves on
 });
 
 Deno.test("a virtual IP prefers a node that has a default route, and ranks a node without carrier last", () => {
-  const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
+  const scenario = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWith = (...attributes: readonly Record<string, string>[]) =>
     computePlan({
-      ...story,
-      nodes: story.nodes.map((node, index) => ({ ...node, attributes: attributes[index] ?? {} })),
+      ...scenario,
+      nodes: scenario.nodes.map((node, index) => ({
+        ...node,
+        attributes: attributes[index] ?? {},
+      })),
     }).placements[0]?.node as string | null | undefined;
   const [noRoute, noCarrier] = [{ "route-vip": "out" }, { "cable-vip": "out" }];
   assertEquals(placeWith(noRoute, {}), "n2");

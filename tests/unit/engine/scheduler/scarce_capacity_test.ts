@@ -13,15 +13,15 @@ import { parseScheduleScenario } from "./story.ts";
  * the scheduler place `fresh` first.
  */
 function crowded(...lines: readonly string[]): ScheduleInput {
-  const story = parseScheduleScenario([
+  const scenario = parseScheduleScenario([
     "resource chat",
     "resource big",
     "resource fresh",
     ...lines,
   ]);
-  const { config } = story;
+  const { config } = scenario;
   return {
-    ...story,
+    ...scenario,
     config: {
       ...config,
       options: { ...config.options, placementStrategy: "balanced" },

@@ -308,7 +308,7 @@ function readNode(
     "witness",
   ] as const;
   const silent = words.includes("silent");
-  const standing: NodeState = standings.find((each) => words.includes(each)) ??
+  const nodeState: NodeState = standings.find((each) => words.includes(each)) ??
     (silent || words.includes("pending") ? "joining" : "online");
   const reach = words.find((word) => word.startsWith("reach="))?.slice("reach=".length);
   const idle = members.map(({ id }) => [id, STOPPED] as const);
@@ -316,10 +316,10 @@ function readNode(
   const resources = Object.fromEntries<ResourceReport>([...idle, ...told]);
   return {
     name,
-    standing,
+    standing: nodeState,
     sameConfig: !words.includes("differs"),
-    resources: silent ? null : standing === "offline" ? {} : resources,
-    unclean: standing === "unclean" ? { kind: "silent" } : null,
+    resources: silent ? null : nodeState === "offline" ? {} : resources,
+    unclean: nodeState === "unclean" ? { kind: "silent" } : null,
     fenceProblem: words.includes("unfenced") ? "power: timed out" : null,
     reach: reach === undefined ? null : Number(reach),
     attributes: {},

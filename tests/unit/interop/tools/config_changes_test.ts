@@ -63,7 +63,7 @@ Deno.test("if hb refuses a crm or crm_resource command, it prints the cause and 
 });
 
 Deno.test("a crm configuration edit also removes any runtime setting that would override the edited value", async () => {
-  const wishes = {
+  const overrides = {
     ...statusDocumentOf({}).snapshot.wishes,
     maintenance: true,
     targetRoles: { "pg-clone": "stopped" as const },
@@ -74,7 +74,7 @@ Deno.test("a crm configuration edit also removes any runtime setting that would 
       ["crm resource meta pg-clone set target-role Slave", "start pg-clone --no-wait"],
     ] as const
   ) {
-    const { edited, hb } = await callTool(typed, { scene: { wishes } });
+    const { edited, hb } = await callTool(typed, { scene: { wishes: overrides } });
     assertEquals([edited !== null, hb], [true, [command]]);
   }
 });

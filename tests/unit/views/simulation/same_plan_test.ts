@@ -149,10 +149,11 @@ Deno.test("hb simulate shows the daemon's plan even if an order constraint refer
   assert(assertSamePlan(randomCluster(253788772)!) > 0);
 });
 
-const textOf = (...story: readonly string[]): string =>
-  renderSimulationLines(simulated(parseScheduleScenario(["group web: vip nginx", ...story]))).join(
-    "\n",
-  )
+const textOf = (...scenario: readonly string[]): string =>
+  renderSimulationLines(simulated(parseScheduleScenario(["group web: vip nginx", ...scenario])))
+    .join(
+      "\n",
+    )
     .replaceAll(
       /[ \t]+/g,
       " ",

@@ -9,10 +9,10 @@ const operation = (id: string, task: string, interval: number, rc: number) =>
     op-status="0" operation_key="${id}" transition-key="1:1:${rc}:u"
     transition-magic="0:${rc};1:1:${rc}:u" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>`;
 
-const state = (id: number, story: string) =>
+const state = (id: number, scenario: string) =>
   `<node_state id="${id}" uname="node${id}" in_ccm="true" crmd="online" join="member"
     expected="member"><lrm id="${id}"><lrm_resources>
-    <lrm_resource id="web" class="ocf" provider="pacemaker" type="Dummy">${story}</lrm_resource>
+    <lrm_resource id="web" class="ocf" provider="pacemaker" type="Dummy">${scenario}</lrm_resource>
     </lrm_resources></lrm></node_state>`;
 
 /** One resource that runs on the first of two nodes. */

@@ -45,7 +45,7 @@ Deno.test("Nagios reports a warning for an unreachable peer while the service ru
 });
 
 Deno.test("the Nagios check reports split brain for a resource that failed on two nodes only if both nodes tried to start it", () => {
-  const says = (...actions: readonly ("start" | "probe" | "stop")[]) => {
+  const outputFor = (...actions: readonly ("start" | "probe" | "stop")[]) => {
     const history = actions.map((action) =>
       operationEntry({ action, status: 1, meaning: "error" })
     );
@@ -54,8 +54,8 @@ Deno.test("the Nagios check reports split brain for a resource that failed on tw
       nagiosResultOf(statusDocumentOf({ units: [unitViewOf(webResourcesOn(...failed))] })).line,
     );
   };
-  assertEquals([says("probe"), says("probe", "stop")], [false, false]);
-  assertEquals([says("probe", "start"), says("start", "stop")], [true, true]);
+  assertEquals([outputFor("probe"), outputFor("probe", "stop")], [false, false]);
+  assertEquals([outputFor("probe", "start"), outputFor("start", "stop")], [true, true]);
 });
 
 Deno.test("Nagios reports CRITICAL for split brain, a stopped service, lost quorum or a stalled daemon", () => {

@@ -129,8 +129,8 @@ Deno.test("the status shows a failed fencing attempt until fencing succeeds, the
 
 Deno.test("the quorum status names the nodes that wait_for_all waits for", () => {
   const document = statusDocumentOf({ quorum: { held: false, votes: 1, of: 2, waitsFor: [n2] } });
-  const said = "1 of 2 votes, wait_for_all waits for n2";
-  assertEquals(critical(document), [`No quorum: this partition has ${said}`]);
+  const message = "1 of 2 votes, wait_for_all waits for n2";
+  assertEquals(critical(document), [`No quorum: this partition has ${message}`]);
   assertStringIncludes(statusTextOf(document), "(1 of 2 votes, wait_for_all waits for n2)");
 });
 
@@ -138,11 +138,11 @@ Deno.test("if wait_for_all waits for an offline node, the warning is critical an
   const alone = { phase: "starting" as const, coordinator: null, units: [] };
   const quorum = { held: false, votes: 0, of: 2, waitsFor: [n2] };
   const unseen = { because: "unseen" as const, heardAgo: null, links: [] };
-  const waits = (standing: "pending" | "offline") =>
+  const waits = (nodeState: "pending" | "offline") =>
     statusDocumentOf({
       ...alone,
       quorum,
-      nodes: [localNodeView(), peerView({ ...unseen, standing })],
+      nodes: [localNodeView(), peerView({ ...unseen, standing: nodeState })],
     });
   assertEquals(critical(waits("pending")), []);
   assertEquals(critical(waits("offline")), [
@@ -153,12 +153,12 @@ Deno.test("if wait_for_all waits for an offline node, the warning is critical an
 
 Deno.test("the no-quorum warning explains why the arbiter's vote is missing", () => {
   const quorum = { held: false, votes: 1, of: 3, waitsFor: [] };
-  const said = (arbiter: Partial<typeof ARBITER>) =>
+  const message = (arbiter: Partial<typeof ARBITER>) =>
     critical(statusDocumentOf({ quorum, arbiter: { ...ARBITER, held: false, ...arbiter } }));
   const without = "No quorum: this partition has 1 of 3 votes";
-  assertEquals(said({ holder: n2 }), [`${without}; n2 has the arbiter's vote`]);
-  assertEquals(said({ holder: null }), [without]);
-  assertEquals(said({ problem: "connection refused" }), [
+  assertEquals(message({ holder: n2 }), [`${without}; n2 has the arbiter's vote`]);
+  assertEquals(message({ holder: null }), [without]);
+  assertEquals(message({ problem: "connection refused" }), [
     `${without}; the arbiter is unreachable`,
   ]);
 });

@@ -373,12 +373,12 @@ Deno.test("hb status -m reports that no fence device is configured", () => {
 });
 
 Deno.test("hb status -A lists node attributes, and transient values override permanent ones", () => {
-  const said = {
+  const attributes = {
     permanent: { site: "north", role: "old" },
     transient: { role: "new", "master-db": "10" },
     utilization: { cpu: "4" },
   };
-  const document = statusDocumentOf({ nodes: [localNodeView({ attributes: said }), peerView()] });
+  const document = statusDocumentOf({ nodes: [localNodeView({ attributes }), peerView()] });
   const text = statusTextOf(document, { attributes: true });
   const rows = text.split("\n").flatMap((line) =>
     /^ {4}\* (\S+) +: (\S+)$/.exec(line)?.slice(1) ?? []

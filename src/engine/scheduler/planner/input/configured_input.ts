@@ -112,13 +112,13 @@ export interface MetaAttributeRuntimeInputs {
 /** The scheduler's resources: groups, then ungrouped resources, then clones, each in file order. */
 export function schedulerResourceInputsOf(
   config: ClusterConfig,
-  circumstances: MetaAttributeRuntimeInputs,
+  runtimeInputs: MetaAttributeRuntimeInputs,
 ): readonly SchedulerResourceInput[] {
-  const { overrides } = circumstances;
+  const { overrides } = runtimeInputs;
   const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
   const groups = new Map(config.groups.map((group) => [group.name as string, group]));
   const primitive = (id: string, around: readonly string[]): SchedulerPrimitiveInput =>
-    primitiveOf(byId.get(id) as ResourceConfig, around, config, circumstances);
+    primitiveOf(byId.get(id) as ResourceConfig, around, config, runtimeInputs);
   const group = (
     { name, meta, members }: GroupConfig,
     around: readonly string[],
@@ -265,13 +265,13 @@ export const locationConstraintForNode = (
 
 export const clusterOptionsOf = (
   config: ClusterConfig,
-  wishes: RuntimeResourceOverrides,
+  overrides: RuntimeResourceOverrides,
 ): SchedulerClusterProperties => ({
   clusterName: config.name,
   noQuorumPolicy: config.noQuorum,
   symmetric: config.options.symmetric,
   stopAllResources: config.options.stopAllResources,
-  maintenanceMode: wishes.maintenance ?? config.options.maintenanceMode,
+  maintenanceMode: overrides.maintenance ?? config.options.maintenanceMode,
   // The scheduler plans no probes, because in a running cluster each node schedules its own.
   enableStartupProbes: false,
   fencingEnabled: isFencingEnabled(config.fencing),

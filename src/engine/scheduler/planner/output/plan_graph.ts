@@ -142,10 +142,10 @@ function remove(
     one.inPlan = false;
     for (const { action: next } of one.after) {
       if (!next.before.some((edge) => edge.action === one && edge.state === "inPlan")) continue;
-      const isMoot = next.pseudo
+      const isObsolete = next.pseudo
         ? !isDone
         : next.task === "monitor" && next.interval > 0 && next.resource === resource;
-      if (isMoot && task !== "notify") removed.add(next);
+      if (isObsolete && task !== "notify") removed.add(next);
     }
   }
   if (isDone) return;

@@ -36,12 +36,12 @@ export function deferBlockedCloneInstances<Input extends SchedulerInput>(
   input: Input,
 ): Input | null {
   const waiting = working.actions.filter(isWaiting);
-  const forgone = working.actions.some(isRestart) ? waiting.flatMap(deferredInstanceOf) : [];
+  const deferred = working.actions.some(isRestart) ? waiting.flatMap(deferredInstanceOf) : [];
   const stays = working.actions.flatMap((action) => promotedRolePinOf(action, waiting));
-  if (forgone.length + stays.length === 0) return null;
+  if (deferred.length + stays.length === 0) return null;
   const { constraints } = input;
   const locations = [...constraints.locations, ...stays];
-  return { ...input, deferredInstances: forgone, constraints: { ...constraints, locations } };
+  return { ...input, deferredInstances: deferred, constraints: { ...constraints, locations } };
 }
 
 /**

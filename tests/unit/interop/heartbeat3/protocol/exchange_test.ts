@@ -33,33 +33,33 @@ const typeOf = (bytes: Uint8Array): string => {
 };
 
 Deno.test("every message is delivered exactly once despite loss, duplication and reordering", () => {
-  const fates = fc.array(fc.constantFrom("lost", "twice", "late", "fine", "fine"), {
+  const deliveries = fc.array(fc.constantFrom("lost", "twice", "late", "fine", "fine"), {
     minLength: 30,
     maxLength: 80,
   });
   fc.assert(
-    fc.property(fates, (list) => {
+    fc.property(deliveries, (list) => {
       const [one, other] = [newExchange(N1), newExchange(N2)];
-      const heard: string[] = [];
+      const received: string[] = [];
       let late: Uint8Array[] = [];
       let now = asInstant(0);
       const deliver = (bytes: Uint8Array) => {
         const { heard: news, answers, junk } = other.read(bytes, now, WALL);
         assertEquals(junk, null);
-        if (news !== null) heard.push(heartbeatMessageFieldValue(news.message, "number") ?? "");
+        if (news !== null) received.push(heartbeatMessageFieldValue(news.message, "number") ?? "");
         return answers;
       };
       const send = (number: number) =>
         one.write(buildHeartbeatMessage({ t: "x", number: String(number) }), WALL);
       deliver(send(0));
-      list.forEach((fate, index) => {
+      list.forEach((delivery, index) => {
         now = asInstant(now + 50);
         const bytes = send(index + 1);
         const held = late;
         late = [];
-        if (fate === "late") late.push(bytes);
-        else if (fate !== "lost") deliver(bytes);
-        if (fate === "twice") deliver(bytes);
+        if (delivery === "late") late.push(bytes);
+        else if (delivery !== "lost") deliver(bytes);
+        if (delivery === "twice") deliver(bytes);
         held.forEach(deliver);
       });
       late.forEach(deliver);
@@ -72,7 +72,7 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
         again.forEach(deliver);
       }
       const all = Array.from({ length: list.length + 2 }, (_, number) => String(number));
-      assertEquals(heard.toSorted((a, b) => Number(a) - Number(b)), all);
+      assertEquals(received.toSorted((a, b) => Number(a) - Number(b)), all);
     }),
     fuzzRuns(100),
   );
