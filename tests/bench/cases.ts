@@ -181,11 +181,11 @@ async function partitionAndRepair(
   { n1, probe, holding }: Stage,
 ): Promise<{ readonly healed: number; readonly alone: number }> {
   const cut = labNow();
-  await n1.cutSilently();
+  await n1.disconnectSilently();
   await until("n2 answers", TIMEOUT, () => probe.firstFrom("n2", cut) !== null);
   await sleepMillis(QUIET);
   const healed = labNow();
-  await n1.mendSilently();
+  await n1.reconnectSilently();
   await until("one holder", TIMEOUT, () => holding.holders(ADDRESS).length === 1, () => "", 2);
   return { healed, alone: labNow() };
 }

@@ -117,7 +117,7 @@ async function hbPartition(lab: DemoLab, layout: Layout): Promise<Figures> {
   await when("the start", () => on1() === size);
   await sleepMillis(SETTLE);
   const falseDeaths = lab.nodes.flatMap(deathsSeenBy).length;
-  await lab.node(1).cutSilently();
+  await lab.node(1).disconnectSilently();
   const cut = Date.now();
   const [gone, taken] = await Promise.all([
     when("the stops", () => on1() === 0),

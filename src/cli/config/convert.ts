@@ -52,7 +52,7 @@ export const convertCommand: Command = {
     const problem = directory === undefined
       ? null
       : await write(made, directory, given.flags.has("force"), io);
-    const remarks = made.remarks.filter(({ fate }) => fate !== "needless");
+    const remarks = made.remarks.filter(({ outcome }) => outcome !== "needless");
     const unwritten = directory === undefined ? made.attachments : [];
     const open = [
       ...made.open,
@@ -64,8 +64,8 @@ export const convertCommand: Command = {
       io.printError(problem);
       return ExitCode.couldNot;
     }
-    if (made.remarks.some(({ fate }) => fate === "refused")) return ExitCode.badConfig;
-    const isOpen = open.length > 0 || made.remarks.some(({ fate }) => fate === "left");
+    if (made.remarks.some(({ outcome }) => outcome === "refused")) return ExitCode.badConfig;
+    const isOpen = open.length > 0 || made.remarks.some(({ outcome }) => outcome === "left");
     return isOpen ? ExitCode.couldNot : ExitCode.done;
   },
 };
@@ -105,9 +105,9 @@ const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1)
 
 const OUTCOME_LABELS = { changed: "changed", left: "to be decided", refused: "error" } as const;
 
-function formatRemark({ statement, fate, text }: StatementConversionDiagnostic): string {
+function formatRemark({ statement, outcome, text }: StatementConversionDiagnostic): string {
   const { file, line, column } = statement;
-  const word = fate === "needless" ? "not needed" : OUTCOME_LABELS[fate];
+  const word = outcome === "needless" ? "not needed" : OUTCOME_LABELS[outcome];
   return `${file}:${line}:${column}: ${word}: ${statement.text}: ${text}`;
 }
 

@@ -206,7 +206,7 @@ function hang(properties: ConfigSafetyProperties): ActiveNodeBounds {
  */
 function vmPause(properties: ConfigSafetyProperties): ActiveNodeBounds {
   const { fencing } = properties;
-  const reliesOnWatchdog = fencing.kind === "covers" && fencing.proof === "watchdog";
+  const reliesOnWatchdog = fencing.kind === "covers" && fencing.confirmation === "watchdog";
   if (reliesOnSbd(properties) && properties.runners.length > 1) {
     return {
       ...crash(properties),
@@ -230,7 +230,7 @@ function vmPause(properties: ConfigSafetyProperties): ActiveNodeBounds {
 }
 
 const reliesOnSbd = ({ fencing }: ConfigSafetyProperties): boolean =>
-  fencing.kind === "covers" && fencing.proof === "sbd";
+  fencing.kind === "covers" && fencing.confirmation === "sbd";
 
 function stalledNodeBounds(
   properties: ConfigSafetyProperties,
@@ -559,7 +559,7 @@ const fencingFor = ({ fencing }: ConfigSafetyProperties): readonly string[] =>
  * confirms the fencing". Returns null if a failover does not always wait for fencing.
  */
 const confirmed = ({ fencing }: ConfigSafetyProperties): string | null =>
-  fencing.kind === "none" ? null : CONFIRMED[fencing.proof];
+  fencing.kind === "none" ? null : CONFIRMED[fencing.confirmation];
 
 const CONFIRMED: Readonly<Record<FenceConfirmationMethod, string>> = {
   device: "the fence device confirms the fencing",

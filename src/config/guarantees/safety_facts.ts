@@ -85,7 +85,7 @@ export interface ConfigSafetyProperties {
 export type FencingEffectiveness =
   | {
     readonly kind: "covers";
-    readonly proof: FenceConfirmationMethod;
+    readonly confirmation: FenceConfirmationMethod;
     readonly startup: boolean;
     /** True if a delay prevents two nodes from fencing each other simultaneously. */
     readonly delayed: boolean;
@@ -184,8 +184,8 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
   }
   const isDelayed = ({ delay, randomDelay }: FenceDeviceConfig) =>
     randomDelay > 0 || Object.values(delay).some((millis) => millis > 0);
-  const proof = weakest(runners.flatMap((node) => confirmationMethodsOf(node, devices)));
-  if (proof === "watchdog" && !losesQuorumIfIsolated(config)) {
+  const confirmation = weakest(runners.flatMap((node) => confirmationMethodsOf(node, devices)));
+  if (confirmation === "watchdog" && !losesQuorumIfIsolated(config)) {
     return none(
       "the watchdog does not reset a node that is only partitioned",
       "a fence device instead of watchdog-only fencing",
@@ -193,7 +193,7 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
   }
   return {
     kind: "covers",
-    proof,
+    confirmation,
     startup,
     delayed: priorityDelay > 0 || devices.some(isDelayed),
   };

@@ -67,15 +67,15 @@ export function parseRule(text: string): Result<Rule, RuleSyntaxError> {
   try {
     return ok(parser.whole());
   } catch (fault) {
-    if (fault instanceof Fault) return refuse(fault.told);
+    if (fault instanceof Fault) return refuse(fault.syntaxError);
     throw fault;
   }
 }
 
 /** The exception that the parser throws at a syntax error. `parseRule` always catches it. */
 class Fault extends Error {
-  constructor(readonly told: RuleSyntaxError) {
-    super(told.reason);
+  constructor(readonly syntaxError: RuleSyntaxError) {
+    super(syntaxError.reason);
   }
 }
 

@@ -69,7 +69,7 @@ export class EtcdArbiterVoteClient implements ArbiterClient {
 
   async #answer(request: ArbiterRequest, call: EtcdCall): Promise<ArbiterResponse> {
     switch (request.kind) {
-      case "look":
+      case "read":
         return { kind: "found", record: await this.#fetchRecord(call) };
       case "acquire":
         return await this.#acquire(request, call);

@@ -315,7 +315,7 @@ export class Daemon {
       {
         config: () => this.#texts.of(this.#config),
         loaded: () => this.files.text,
-        picture: () => this.#driver.clusterState(),
+        clusterState: () => this.#driver.clusterState(),
         uid: Deno.uid(),
       },
     );

@@ -130,8 +130,8 @@ function serve(path: string, listener: Deno.UnixListener, handler: HttpHandler):
 
 const admissionOf = (uid: number | null): HttpCallerWithConnectionLimitKey =>
   uid === null
-    ? { peer: "unknown", asker: UNKNOWN_HTTP_CALLER }
-    : { peer: String(uid), asker: new User(uid) };
+    ? { peer: "unknown", caller: UNKNOWN_HTTP_CALLER }
+    : { peer: String(uid), caller: new User(uid) };
 
 /** A local caller. Its user name is looked up only on demand. */
 class User implements HttpCaller {

@@ -61,7 +61,7 @@ export interface HttpCallerWithConnectionLimitKey {
    * address. Null if the client may not connect.
    */
   readonly peer: string | null;
-  readonly asker: HttpCaller;
+  readonly caller: HttpCaller;
 }
 
 export interface HttpServerOptions<Peer extends Connection> {
@@ -119,14 +119,14 @@ export class HttpServer<Peer extends Connection> {
   }
 
   #receive(connection: Peer): void {
-    const { peer, asker } = this.options.clientOf(connection);
+    const { peer, caller } = this.options.clientOf(connection);
     if (peer === null) {
       this.#forbidden += 1;
       return connection.close();
     }
     const client = { peer, disconnect: () => connection.close() };
     if (!this.#connections.accept(client)) return connection.close();
-    this.#serve(connection, client, asker)
+    this.#serve(connection, client, caller)
       // The client has gone, or was disconnected.
       .catch(() => {})
       .finally(() => {

@@ -112,7 +112,7 @@ export class StatusHttpServer {
         throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({
           peer: connectionLimitKeyOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
-          asker: UNKNOWN_HTTP_CALLER,
+          caller: UNKNOWN_HTTP_CALLER,
         }),
       });
       this.#lastError = "";

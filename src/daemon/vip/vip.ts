@@ -80,7 +80,7 @@ type Exited = Extract<RawAgentRunResult, { kind: "exited" }>;
  * Sends gratuitous ARP. The whole process shares one sender, so that a stop can cancel the repeats
  * that an earlier start has scheduled.
  */
-const announcer = new GratuitousArpSender();
+const arpSender = new GratuitousArpSender();
 
 /**
  * The delays after which hb sets a virtual IP's routes again, once it has restored the missing
@@ -123,7 +123,7 @@ const refreshOf = ({ resource, vip }: ActionContext): GratuitousArpRepeatSetting
  */
 export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): void {
   hostAddressTracker.observe(interfaces);
-  announcer.review(interfaces);
+  arpSender.review(interfaces);
   missingVipRestorer.review(interfaces);
 }
 
@@ -330,12 +330,12 @@ function monitor(context: ActionContext): Exited {
   if (!place.up) {
     return exited(OCF_ERR_GENERIC, `interface ${place.name} with virtual IP ${name} is down`);
   }
-  announcer.found(address, refreshOf(context));
+  arpSender.found(address, refreshOf(context));
   missingVipRestorer.track(resource, vip, place);
   // Another program, such as NetworkManager, may have removed the routes.
   const problems = setRoutes(vip, address);
-  if (announcer.hasRival(address)) probeInBackground(context);
-  return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
+  if (arpSender.hasRival(address)) probeInBackground(context);
+  return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: arpSender.takeNotes(address) };
 }
 
 async function start(context: ActionContext): Promise<RawAgentRunResult> {
@@ -391,7 +391,7 @@ function deferStart(
 function announceAndProbe(context: ActionContext): Exited {
   const announced = announceHeld(context);
   missingVipRestorer.track(context.resource, context.vip, context.address.place);
-  announcer.forgetRival(context.address);
+  arpSender.forgetRival(context.address);
   if (context.vip.conflict === "warn") probeInBackground(context);
   return announced;
 }
@@ -403,7 +403,7 @@ function announceAndProbe(context: ActionContext): Exited {
 function probeInBackground({ address, signal }: ActionContext): void {
   workQueue.add("background", async () => {
     const other = await address.probeDuplicate(PROBE_TIMING, signal);
-    if (other.ok) announcer.noteAnswer(address, other.value);
+    if (other.ok) arpSender.noteAnswer(address, other.value);
   });
 }
 
@@ -433,7 +433,7 @@ const describeProbeError = ({ text }: SystemError): string =>
 
 async function stop(context: ActionContext): Promise<RawAgentRunResult> {
   const { address } = context;
-  announcer.stop(address);
+  arpSender.stop(address);
   // Remove the routes first and the address last. If the daemon dies in between, the next probe
   // still finds the address and reports the resource as running. A leftover route alone would go
   // unnoticed.
@@ -457,7 +457,7 @@ async function stop(context: ActionContext): Promise<RawAgentRunResult> {
  */
 function announceHeld(context: ActionContext): Exited {
   const { address, vip } = context;
-  const refusal = announcer.announce(address, refreshOf(context), true);
+  const refusal = arpSender.announce(address, refreshOf(context), true);
   const effect = "neighbors may use the old MAC address until their cache entries expire";
   const what = `${address.name} on ${address.place.name}`;
   const problems = refusal === null ? [] : [

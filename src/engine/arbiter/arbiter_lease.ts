@@ -295,7 +295,7 @@ export class ArbiterLease {
       const { lease, revision } = this.#own;
       return { id, kind: "renew", lease, revision };
     }
-    if (record === undefined || now < this.#replaceableAt()) return { id, kind: "look" };
+    if (record === undefined || now < this.#replaceableAt()) return { id, kind: "read" };
     const { ttl } = this.#config;
     const keep = ttl * STORE_TTL_FRACTION;
     return { id, kind: "acquire", by: this.self, keep, ttl, after: record.revision };
@@ -312,7 +312,7 @@ export class ArbiterLease {
     this.#own = null;
     this.#until = null;
     const isOwn = record?.kind === "held" && record.by === this.self;
-    if (!isOwn || isInherited) return { id, kind: "look" };
+    if (!isOwn || isInherited) return { id, kind: "read" };
     return { id, kind: "release", lease: record.lease, revision: record.revision };
   }
 

@@ -29,7 +29,8 @@ export type ArbiterVoteState =
 export type ArbiterRequest =
   & { readonly id: number }
   & DiscriminatedUnionOnKind<{
-    look: null;
+    /** Reads the record of the vote without changing it. */
+    read: null;
     /**
      * Acquires the arbiter's vote, which is a record in etcd.
      * - `by`: the node that gets the vote.

@@ -233,7 +233,7 @@ export class Coordinator {
     if (transition === null) {
       return { begun: [], events: [...found, ...this.fencing.drain()], settings, ended };
     }
-    this.fencing.pursue(transition.fences, known, now);
+    this.fencing.fenceNodes(transition.fences, known, now);
     const prepared = this.#notices.prepare(
       transition,
       (name) => reportsOf(nodes.find((node) => node.name === name)),

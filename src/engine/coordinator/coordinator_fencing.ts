@@ -99,7 +99,7 @@ export class CoordinatorFencing {
   conclude(view: CoordinatorFencingInput, now: Instant): CompletedFencingResults {
     const confirmed = this.#applyConfirmations(view);
     for (const [node, report] of view.fencingReports) this.#fencer.confirm(node, report);
-    this.pursue(this.#needs, view, now);
+    this.fenceNodes(this.#needs, view, now);
     const over = [...confirmed.ended];
     let settings = withoutCompletedRequests(confirmed.settings, view);
     for (const result of this.#fencer.drain()) {
@@ -127,7 +127,7 @@ export class CoordinatorFencing {
    * Starts or continues the fencing of two sets of nodes: those that the last plan wants fenced
    * (`fences`), and those that administrators asked to fence.
    */
-  pursue(fences: readonly PlannedFencing[], view: CoordinatorFencingInput, now: Instant): void {
+  fenceNodes(fences: readonly PlannedFencing[], view: CoordinatorFencingInput, now: Instant): void {
     this.#needs = fences;
     const { fencing, deadtime } = view.config;
     for (const [node, { at }] of this.#unconfirmed) {

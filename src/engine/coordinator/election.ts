@@ -36,7 +36,7 @@ export interface DcElectionInput {
    */
   readonly lacksRevision: boolean;
   /** The number of peers from which this node receives heartbeats. */
-  readonly hears: number;
+  readonly reachablePeerCount: number;
   /**
    * The peers that exchange heartbeats with this node in both directions, each with its latest
    * heartbeat.
@@ -136,7 +136,7 @@ function shouldReplace(dc: NodeName, view: DcElectionInput): boolean {
 }
 
 function electWithoutClaims(view: DcElectionInput): DcElectionDecision {
-  const { self, phase, order, hasVote, lacksRevision, hears, peers } = view;
+  const { self, phase, order, hasVote, lacksRevision, reachablePeerCount, peers } = view;
   if (phase === "starting") return { kind: "apart", because: { kind: "starting" } };
   if (phase === "releasing") {
     return { kind: "apart", because: { kind: "releasing" } };
@@ -149,12 +149,15 @@ function electWithoutClaims(view: DcElectionInput): DcElectionDecision {
       name,
       lacksRevision,
       hasVote: lent !== null,
-      hears: hears.filter(({ alive }) => alive).length,
+      reachablePeerCount: hears.filter(({ alive }) => alive).length,
     }));
-  if (phase === "ready") candidates.push({ name: self, hasVote, lacksRevision, hears });
+  if (phase === "ready") {
+    candidates.push({ name: self, hasVote, lacksRevision, reachablePeerCount });
+  }
   candidates.sort((one, other) =>
     Number(other.hasVote) - Number(one.hasVote) ||
-    Number(one.lacksRevision) - Number(other.lacksRevision) || other.hears - one.hears ||
+    Number(one.lacksRevision) - Number(other.lacksRevision) ||
+    other.reachablePeerCount - one.reachablePeerCount ||
     order.indexOf(one.name) - order.indexOf(other.name)
   );
   const first = candidates[0]?.name ?? self;

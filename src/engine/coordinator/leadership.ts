@@ -121,7 +121,7 @@ export class Leadership {
   mutualPeers(): readonly MutualPeer[] {
     return this.membership.names.flatMap((name) => {
       const peer = this.membership.peer(name);
-      return peer.kind === "alive" && peer.keepalive !== null && peer.hearsUs
+      return peer.kind === "alive" && peer.keepalive !== null && peer.receivesOurHeartbeats
         ? [{ name, keepalive: peer.keepalive }]
         : [];
     });
@@ -163,7 +163,7 @@ export class Leadership {
     const able = enough || !mustStopWithoutQuorum(config);
     const hasVote = this.membership.hasArbiter(now) &&
       !hasQuorum(this.membership.votes(counting, now, false));
-    const hears = this.membership.onlinePeers.length;
+    const reachablePeerCount = this.membership.onlinePeers.length;
     const overdue = this.missing.update(now);
     const { lacksRevision } = this;
     const own = { self, generation, phase, accepted, highest, leading, lacksRevision };
@@ -171,7 +171,7 @@ export class Leadership {
       ...own,
       able,
       hasVote,
-      hears,
+      reachablePeerCount,
       order,
       peers,
       hasAllReports: this.missing.hasAll,

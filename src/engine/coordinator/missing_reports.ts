@@ -75,7 +75,9 @@ export class OverduePeerReportDetector {
 
   #waitFor(name: NodeName, now: Instant): Wait | null {
     const peer = this.membership.peer(name);
-    if (peer.kind !== "alive" || peer.keepalive === null || !peer.hearsUs) return null;
+    if (peer.kind !== "alive" || peer.keepalive === null || !peer.receivesOurHeartbeats) {
+      return null;
+    }
     const { generation, keepalive } = peer;
     if (this.reports.current(name, generation, keepalive.report) !== null) return null;
     const version = this.reports.of(name)?.version;

@@ -49,7 +49,7 @@ export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readon
   [...peers].flatMap(([node, peer]) => {
     if (peer.kind === "unseen") return [];
     const { generation, seq } = peer;
-    const twins = peer.kind === "alive" && peer.twins;
+    const twins = peer.kind === "alive" && peer.isCloned;
     return [{
       twins,
       node,
@@ -67,7 +67,7 @@ export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readon
 export const peerReachabilityFingerprint = (peers: Peers, config: Config, now: Instant): unknown =>
   [...peers.values()].map((peer) =>
     peer.kind === "alive"
-      ? [peer.generation, isDirectlyReachable(peer, config, now), peer.twins]
+      ? [peer.generation, isDirectlyReachable(peer, config, now), peer.isCloned]
       : null
   );
 
@@ -95,7 +95,9 @@ export const doesThirdNodeRuleOutReplay = (
   now: Instant,
 ): boolean =>
   [...peers.values()].some((peer) => {
-    if (peer.kind !== "alive" || !peer.hearsUs || peer.keepalive === null) return false;
+    if (peer.kind !== "alive" || !peer.receivesOurHeartbeats || peer.keepalive === null) {
+      return false;
+    }
     const echo = liveEchoFor(peer.keepalive, from);
     return millisBetween(peer.lastHeartbeatAt, now) <= maxAge && echo?.generation === generation &&
       echo.seq <= seq && !echo.twins;

@@ -192,7 +192,7 @@ export class IsolationDetector {
     if (this.#wait === null) return;
     const { from, until } = this.#wait;
     const isEchoed = [...this.peers.values()].every((peer) =>
-      peer.kind === "alive" && peer.hearsUs && (peer.echoedSentAt ?? LONG_AGO) > from
+      peer.kind === "alive" && peer.receivesOurHeartbeats && (peer.echoedSentAt ?? LONG_AGO) > from
     );
     if (isEchoed || now >= until) this.#wait = null;
   }

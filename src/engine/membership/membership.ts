@@ -167,8 +167,8 @@ export class Membership {
    */
   noteClonedHost(name: NodeName): readonly Event[] {
     const peer = this.peer(name);
-    if (peer.kind !== "alive" || peer.twins) return [];
-    this.#peers.set(name, { ...peer, twins: true });
+    if (peer.kind !== "alive" || peer.isCloned) return [];
+    this.#peers.set(name, { ...peer, isCloned: true });
     return [{ kind: "sameName", node: name, generation: peer.generation }];
   }
 
@@ -268,14 +268,16 @@ export class Membership {
     // that was paused.
     const isDeclaredDead = echo === undefined && heartbeat.listening >= this.lease;
     const echoedSentAt = isDeclaredDead ? null : dated ?? updated.echoedSentAt;
-    const hearsUs = dated !== null && millisBetween(dated, now) <= this.lease;
-    const news = { keepalive: heartbeat, keepaliveSeq: seq, echoedSentAt, hearsUs };
+    const receivesOurHeartbeats = dated !== null && millisBetween(dated, now) <= this.lease;
+    const news = { keepalive: heartbeat, keepaliveSeq: seq, echoedSentAt, receivesOurHeartbeats };
     this.#peers.set(from, { ...updated, ...news });
     this.identity.detectRollback(heartbeat);
     this.#majority.settle();
     return [
       ...echoedAt === null ? [] : this.identity.reportDuplicate(from, echoedAt),
-      ...updated.hearsUs && !hearsUs ? [{ kind: "notHeard", node: from } as const] : [],
+      ...updated.receivesOurHeartbeats && !receivesOurHeartbeats
+        ? [{ kind: "notHeard", node: from } as const]
+        : [],
     ];
   }
 
@@ -384,7 +386,7 @@ export class Membership {
   /** Whether this node and the peer receive each other's heartbeats. */
   isMutual(name: NodeName): boolean {
     const peer = this.peer(name);
-    return peer.kind === "alive" && peer.hearsUs;
+    return peer.kind === "alive" && peer.receivesOurHeartbeats;
   }
 
   get areAllMutual(): boolean {

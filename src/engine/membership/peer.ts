@@ -44,7 +44,7 @@ export interface AlivePeer {
    * Whether two hosts send messages with this node name and generation, as after the cloning of a
    * virtual machine.
    */
-  readonly twins: boolean;
+  readonly isCloned: boolean;
   /** The estimated offset between the peer's clock and this node's. */
   readonly offset: MinObservedPeerClockOffset | null;
   /**
@@ -79,7 +79,7 @@ export interface AlivePeer {
    * Whether the peer receives this node's heartbeats. True if the peer's latest heartbeat
    * acknowledged a recent message from this node. Recent means no older than the lease duration.
    */
-  readonly hearsUs: boolean;
+  readonly receivesOurHeartbeats: boolean;
   /**
    * When the peer last sent a heartbeat to report that it reaches neither this node nor any ping
    * node. Null if it never has. Only two-node clusters use this.
@@ -169,7 +169,7 @@ export const newAlivePeer = (
   generation,
   lastHeartbeatAt,
   directAt: -Infinity as Instant,
-  twins: false,
+  isCloned: false,
   offset: null,
   late: false,
   keepalive: null,
@@ -178,7 +178,7 @@ export const newAlivePeer = (
   graceSince,
   seq: 0,
   echoedSentAt: before.kind === "unseen" ? null : before.echoedSentAt,
-  hearsUs: false,
+  receivesOurHeartbeats: false,
   isolatedAt: null,
 });
 

@@ -15,7 +15,7 @@ import {
 import { RecentHeartbeatGaps } from "./recent_gaps.ts";
 
 interface LinkRecord {
-  heardAt: Instant | null;
+  lastHeartbeatAt: Instant | null;
   up: boolean;
   /** The peer shut down cleanly, so missing heartbeats do not indicate a link problem. */
   isLeft: boolean;
@@ -26,7 +26,7 @@ interface LinkRecord {
 export interface PeerLink {
   readonly link: LinkName;
   readonly up: boolean;
-  readonly heardAt: Instant | null;
+  readonly lastHeartbeatAt: Instant | null;
   /** The longest heartbeat gap in each of the last 60 minutes, oldest first. */
   readonly gaps: readonly Millis[];
 }
@@ -56,7 +56,7 @@ export class PeerLinks {
       const known = this.#links.get(name);
       const record = (link: LinkName): LinkRecord =>
         known?.get(link) ??
-          { heardAt: null, up: false, isLeft: false, gaps: new RecentHeartbeatGaps() };
+          { lastHeartbeatAt: null, up: false, isLeft: false, gaps: new RecentHeartbeatGaps() };
       const joining = links.filter((link) =>
         isAttachedToLink(link, self) && isAttachedToLink(link, name)
       );
@@ -70,7 +70,7 @@ export class PeerLinks {
     const wasUp = record.up;
     recordGap(record, now);
     record.isLeft = false;
-    record.heardAt = now;
+    record.lastHeartbeatAt = now;
     record.up = true;
     return wasUp ? [] : [{ kind: "link", link, node, up: true, why: "heard" }];
   }
@@ -99,8 +99,8 @@ export class PeerLinks {
   tick(node: NodeName, deadtime: Millis, now: Instant): readonly Event[] {
     const events: Event[] = [];
     for (const [link, record] of this.#links.get(node) ?? []) {
-      if (!record.up || record.heardAt === null) continue;
-      if (now < instantAfter(record.heardAt, deadtime)) continue;
+      if (!record.up || record.lastHeartbeatAt === null) continue;
+      if (now < instantAfter(record.lastHeartbeatAt, deadtime)) continue;
       record.up = false;
       events.push({ kind: "link", link, node, up: false, why: "no heartbeat within deadtime" });
     }
@@ -108,8 +108,8 @@ export class PeerLinks {
   }
 
   deadline(node: NodeName, deadtime: Millis): Instant {
-    const moments = [...this.#links.get(node)?.values() ?? []].map(({ up, heardAt }) =>
-      up && heardAt !== null ? instantAfter(heardAt, deadtime) : NEVER
+    const moments = [...this.#links.get(node)?.values() ?? []].map(({ up, lastHeartbeatAt }) =>
+      up && lastHeartbeatAt !== null ? instantAfter(lastHeartbeatAt, deadtime) : NEVER
     );
     return earliestInstant(...moments);
   }
@@ -121,8 +121,8 @@ export class PeerLinks {
   discountPause(length: Millis, now: Instant): void {
     for (const links of this.#links.values()) {
       for (const record of links.values()) {
-        if (record.heardAt === null) continue;
-        record.heardAt = Math.min(now, record.heardAt + length) as Instant;
+        if (record.lastHeartbeatAt === null) continue;
+        record.lastHeartbeatAt = Math.min(now, record.lastHeartbeatAt + length) as Instant;
       }
     }
   }
@@ -130,8 +130,8 @@ export class PeerLinks {
   of(node: NodeName, now: Instant): readonly PeerLink[] {
     return [...this.#links.get(node) ?? []].map(([link, record]) => {
       recordGap(record, now);
-      const { up, heardAt, gaps } = record;
-      return { link, up, heardAt, gaps: gaps.list(now) };
+      const { up, lastHeartbeatAt, gaps } = record;
+      return { link, up, lastHeartbeatAt, gaps: gaps.list(now) };
     });
   }
 }
@@ -140,6 +140,6 @@ export class PeerLinks {
  * Records the time since the link's last datagram as a heartbeat gap, even if the gap has not ended
  * yet.
  */
-function recordGap({ heardAt, isLeft, gaps }: LinkRecord, now: Instant): void {
-  if (heardAt !== null && !isLeft) gaps.note(heardAt, now);
+function recordGap({ lastHeartbeatAt, isLeft, gaps }: LinkRecord, now: Instant): void {
+  if (lastHeartbeatAt !== null && !isLeft) gaps.note(lastHeartbeatAt, now);
 }

@@ -18,7 +18,7 @@ interface PingState {
    * When the ping node last replied or, if it never has, when pinging began. Its timeout
    * (`deadping`) is measured from this time.
    */
-  readonly heardAt: Instant;
+  readonly lastReplyAt: Instant;
   /**
    * The time since which the ping node has replied without a long interruption. Null if it has not
    * replied yet.
@@ -59,9 +59,9 @@ export class PingNodeReachabilityTracker {
     const config = this.#config.find(({ name }) => name === ping);
     if (state === undefined || config === undefined) return;
     const isContinuous = state.answersSince !== null &&
-      millisBetween(state.heardAt, now) < recoveryTimeOf(config);
+      millisBetween(state.lastReplyAt, now) < recoveryTimeOf(config);
     const answersSince = isContinuous ? state.answersSince : now;
-    this.#states.set(ping, { ...state, heardAt: now, answersSince });
+    this.#states.set(ping, { ...state, lastReplyAt: now, answersSince });
   }
 
   /** Updates each ping node's state from its replies and timeouts. */
@@ -75,7 +75,7 @@ export class PingNodeReachabilityTracker {
       this.#known = null;
       // Emit no event if the ping node's very first result is "reachable".
       if (state.reached === null && reached) return [];
-      return [{ kind: "ping", ping, reached, silent: millisBetween(state.heardAt, now) }];
+      return [{ kind: "ping", ping, reached, silent: millisBetween(state.lastReplyAt, now) }];
     });
   }
 
@@ -85,7 +85,7 @@ export class PingNodeReachabilityTracker {
       const state = this.#states.get(name);
       return state === undefined || state.reached === false
         ? NEVER
-        : instantAfter(state.heardAt, deadping);
+        : instantAfter(state.lastReplyAt, deadping);
     });
     return earliestInstant(...moments);
   }
@@ -93,8 +93,8 @@ export class PingNodeReachabilityTracker {
   /** Excludes a pause of this process from the ping timeouts. */
   discountPause(length: Millis, now: Instant): void {
     for (const [ping, state] of this.#states) {
-      const heardAt = Math.min(now, state.heardAt + length) as Instant;
-      this.#states.set(ping, { ...state, heardAt });
+      const lastReplyAt = Math.min(now, state.lastReplyAt + length) as Instant;
+      this.#states.set(ping, { ...state, lastReplyAt });
     }
   }
 
@@ -110,11 +110,11 @@ export class PingNodeReachabilityTracker {
 }
 
 function reachedNow(
-  { reached, heardAt, answersSince }: PingState,
+  { reached, lastReplyAt, answersSince }: PingState,
   config: PingConfig,
   now: Instant,
 ): boolean | null {
-  if (now >= instantAfter(heardAt, config.deadping)) return false;
+  if (now >= instantAfter(lastReplyAt, config.deadping)) return false;
   switch (reached) {
     case null:
       return answersSince === null ? null : true;
@@ -122,7 +122,7 @@ function reachedNow(
       return true;
     case false:
       return answersSince !== null &&
-        millisBetween(answersSince, heardAt) >= recoveryTimeOf(config);
+        millisBetween(answersSince, lastReplyAt) >= recoveryTimeOf(config);
   }
 }
 
@@ -130,6 +130,6 @@ const recoveryTimeOf = ({ deadping }: PingConfig): Millis => deadping * RECOVERY
 
 const unknownSince = (now: Instant): PingState => ({
   reached: null,
-  heardAt: now,
+  lastReplyAt: now,
   answersSince: null,
 });

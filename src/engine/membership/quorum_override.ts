@@ -83,7 +83,9 @@ export class QuorumOverride {
       }
     }
     for (const [proxy, peer] of this.peers) {
-      if (peer.kind !== "alive" || !peer.hearsUs || peer.echoedSentAt === null) continue;
+      if (peer.kind !== "alive" || !peer.receivesOurHeartbeats || peer.echoedSentAt === null) {
+        continue;
+      }
       for (const node of peer.keepalive?.proxyFor ?? []) {
         // If `--override-quorum` was run on two nodes at the same time, both vote on behalf of the
         // absent node. Only the node whose name sorts first continues to do so.

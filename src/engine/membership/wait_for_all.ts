@@ -63,4 +63,5 @@ export class WaitForAllTracker {
   }
 }
 
-const isMutual = (peer: Peer): peer is AlivePeer => peer.kind === "alive" && peer.hearsUs;
+const isMutual = (peer: Peer): peer is AlivePeer =>
+  peer.kind === "alive" && peer.receivesOurHeartbeats;

@@ -15,7 +15,7 @@ import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** A runtime setting (standby, maintenance or ban) that is in effect and has a time limit. */
 export interface TimeLimitedSetting {
-  readonly wish: "standby" | "maintenance" | "ban";
+  readonly kind: "standby" | "maintenance" | "ban";
   /** The affected node. Null for cluster maintenance and for a ban. */
   readonly node: NodeName | null;
   /** The key under which the runtime setting is stored. */
@@ -72,9 +72,9 @@ export const timeLimitedSettingsIn = (
       const { stamp } = override;
       if (stamp.counter !== value.of || stamp.by !== by) return [];
       const { until, length } = value;
-      const [kind, node = null] = key.split("/") as [TimeLimitedSetting["wish"], NodeName?];
+      const [kind, node = null] = key.split("/") as [TimeLimitedSetting["kind"], NodeName?];
       return [{
-        wish: kind,
+        kind,
         node: kind === "ban" ? null : node,
         key,
         until,

@@ -72,7 +72,7 @@ export interface ReceivedDatagram {
    * True if a different datagram from this sender had the same generation and sequence number. That
    * reveals two hosts with the same identity, such as a cloned virtual machine.
    */
-  readonly isTwin: boolean;
+  readonly isFromClonedHost: boolean;
   /**
    * The sequence numbers of lost datagrams that this node should request again. An abbreviated
    * heartbeat can only be decoded with the preceding full one. This list is empty unless that full
@@ -331,7 +331,15 @@ export class MessageCodec {
     // datagram and all earlier ones, because they are delayed or replayed.
     if (seq <= sender.from) return refuse("unproven");
     if (sender.window.conflictsWithSeen(seq, envelope.mark)) {
-      return ok({ ...NOTHING, from, generation, seq, hops, verified: true, isTwin: true });
+      return ok({
+        ...NOTHING,
+        from,
+        generation,
+        seq,
+        hops,
+        verified: true,
+        isFromClonedHost: true,
+      });
     }
     const pathWindow = pathWindowOf(sender, hops === 0 ? link : "");
     const sign = { from, generation, seq, verified: true, hops, at: null } satisfies Partial<
@@ -418,7 +426,7 @@ const NOTHING = {
   message: null,
   first: false,
   refused: null,
-  isTwin: false,
+  isFromClonedHost: false,
   lacks: [],
 } as const;
 

@@ -161,13 +161,16 @@ function remarksAsComments(
   outcomes: readonly StatementConversionOutcome[],
   account: StatementConversionTracker,
 ): readonly string[] {
-  return outcomes.flatMap((fate) => {
-    const those = Map.groupBy(remarks.filter((each) => each.fate === fate), ({ text }) => text);
+  return outcomes.flatMap((outcome) => {
+    const those = Map.groupBy(
+      remarks.filter((each) => each.outcome === outcome),
+      ({ text }) => text,
+    );
     if (those.size === 0) return [];
     const lines = [...those].flatMap(([text, alike]) => [
       ...alike.flatMap(({ statement }) => tomlCommentLines(`  ${account.quote(statement)}`)),
       ...wrapTomlComment(`      ${text}`, "      "),
     ]);
-    return [...tomlCommentLines(TITLES[fate] ?? ""), ...lines, ""];
+    return [...tomlCommentLines(TITLES[outcome] ?? ""), ...lines, ""];
   });
 }

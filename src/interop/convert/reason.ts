@@ -1,16 +1,16 @@
 /** The reason why a setting of the input has no key in the generated cluster.toml. */
 export interface SettingOmissionReason {
-  readonly fate: "needless" | "left";
+  readonly outcome: "needless" | "left";
   /** The explanation for the administrator: a sentence without a final full stop. */
   readonly text: string;
 }
 
 export const unnecessarySettingReason = (text: string): SettingOmissionReason => ({
-  fate: "needless",
+  outcome: "needless",
   text,
 });
 export const unconvertedSettingReason = (text: string): SettingOmissionReason => ({
-  fate: "left",
+  outcome: "left",
   text,
 });
 

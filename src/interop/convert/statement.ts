@@ -29,7 +29,7 @@ export type StatementConversionOutcome =
 
 export interface StatementConversionDiagnostic {
   readonly statement: SourceStatement;
-  readonly fate: Exclude<StatementConversionOutcome, "carried">;
+  readonly outcome: Exclude<StatementConversionOutcome, "carried">;
   /** The reason and the advice, as a sentence without a final full stop. */
   readonly text: string;
 }
@@ -39,7 +39,7 @@ export interface StatementConversionDiagnostic {
  * dropped silently.
  */
 export class StatementConversionTracker {
-  readonly #fates = new Map<SourceStatement, Set<StatementConversionOutcome>>();
+  readonly #outcomes = new Map<SourceStatement, Set<StatementConversionOutcome>>();
   readonly #remarks: StatementConversionDiagnostic[] = [];
   readonly #changes = new Map<SourceStatement, readonly string[]>();
   readonly #files = new Set<string>();
@@ -50,7 +50,7 @@ export class StatementConversionTracker {
    */
   enter(...statements: readonly SourceStatement[]): void {
     for (const statement of statements) {
-      this.#fates.set(statement, new Set());
+      this.#outcomes.set(statement, new Set());
       this.#files.add(statement.file);
     }
   }
@@ -89,22 +89,22 @@ export class StatementConversionTracker {
    * first of them.
    */
   gathered(
-    fate: StatementConversionDiagnostic["fate"],
+    outcome: StatementConversionDiagnostic["outcome"],
     statements: readonly SourceStatement[],
     text: string,
   ): void {
     const [first, ...others] = statements;
     if (first === undefined) return;
-    for (const statement of others) this.#add(statement, fate);
-    this.#remark(first, fate, text);
+    for (const statement of others) this.#add(statement, outcome);
+    this.#remark(first, outcome, text);
   }
 
   outcomesOf(statement: SourceStatement): ReadonlySet<StatementConversionOutcome> {
-    return this.#fates.get(statement) ?? new Set();
+    return this.#outcomes.get(statement) ?? new Set();
   }
 
   get statements(): readonly SourceStatement[] {
-    return [...this.#fates.keys()];
+    return [...this.#outcomes.keys()];
   }
 
   /**
@@ -121,7 +121,7 @@ export class StatementConversionTracker {
 
   /** The input statements that no conversion rule has converted or reported. */
   get unhandled(): readonly SourceStatement[] {
-    return [...this.#fates].flatMap(([statement, outcomes]) =>
+    return [...this.#outcomes].flatMap(([statement, outcomes]) =>
       outcomes.size === 0 ? [statement] : []
     );
   }
@@ -146,16 +146,16 @@ export class StatementConversionTracker {
 
   #remark(
     statement: SourceStatement,
-    fate: StatementConversionDiagnostic["fate"],
+    outcome: StatementConversionDiagnostic["outcome"],
     text: string,
   ): void {
-    this.#add(statement, fate);
-    this.#remarks.push({ statement, fate, text });
+    this.#add(statement, outcome);
+    this.#remarks.push({ statement, outcome, text });
   }
 
-  #add(statement: SourceStatement, fate: StatementConversionOutcome): void {
-    const outcomes = this.#fates.get(statement) ?? new Set();
-    this.#fates.set(statement, outcomes.add(fate));
+  #add(statement: SourceStatement, outcome: StatementConversionOutcome): void {
+    const outcomes = this.#outcomes.get(statement) ?? new Set();
+    this.#outcomes.set(statement, outcomes.add(outcome));
   }
 }
 

@@ -35,12 +35,12 @@ export function downtimeOf(
   from: number,
   now: number,
 ): Downtime {
-  let previous = { at: from, stood: answers.findLast(({ at }) => at < from)?.stood ?? 0 };
+  let previous = { at: from, stalledFor: answers.findLast(({ at }) => at < from)?.stalledFor ?? 0 };
   let total = 0;
   let servedSince = from;
-  const end = { at: now, stood: answers.at(-1)?.stood ?? 0 };
+  const end = { at: now, stalledFor: answers.at(-1)?.stalledFor ?? 0 };
   for (const next of [...answers.filter(({ at }) => at >= from), end]) {
-    const gap = next.at - previous.at - (next.stood - previous.stood);
+    const gap = next.at - previous.at - (next.stalledFor - previous.stalledFor);
     if (gap >= MIN_GAP) total += gap;
     if (gap >= MIN_OUTAGE) servedSince = next.at;
     previous = next;

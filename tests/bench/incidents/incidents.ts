@@ -80,10 +80,10 @@ export const INCIDENTS: readonly Incident[] = [
       await enableNetworkManager(lab.hosts);
       await moveClientBehindRouter(lab, BENCHMARK_VIRTUAL_IP);
     },
-    begin: ({ lab }) => Promise.all(lab.hosts.map((host) => host.cables[0]?.unplug())),
+    begin: ({ lab }) => Promise.all(lab.hosts.map((host) => host.vethLinks[0]?.unplug())),
     outage: {
       duration: 12_000,
-      end: ({ lab }) => Promise.all(lab.hosts.map((host) => host.cables[0]?.plug())),
+      end: ({ lab }) => Promise.all(lab.hosts.map((host) => host.vethLinks[0]?.plug())),
     },
   },
   {

@@ -50,7 +50,7 @@ async function converted(name: string, text: string): Promise<string> {
     null,
     agents,
   );
-  assertEquals([...remarks.filter(({ fate }) => fate === "refused"), ...open], []);
+  assertEquals([...remarks.filter(({ outcome }) => outcome === "refused"), ...open], []);
   return config;
 }
 

@@ -43,7 +43,7 @@ const keys = () =>
   );
 
 function routes() {
-  const inside = { config: () => "", picture: () => null, uid: 0 };
+  const inside = { config: () => "", clusterState: () => null, uid: 0 };
   const app = createControlApp(document, () => Promise.resolve(null), inside);
   addConfigRevisionRoutes(app, new ConfigHistory("", "", () => {}), 0);
   addEventRoutes(app, {} as EventHistoryFetchers);

@@ -80,14 +80,14 @@ export class BootedHost extends LabClusterNode {
   #losingPower = false;
   #init = 0;
 
-  private constructor(ground: DemoLabHost, private readonly shared: string) {
-    super(ground);
+  private constructor(labHost: DemoLabHost, private readonly shared: string) {
+    super(labHost);
   }
 
   /** Creates the host `n<number>`, powered off. */
   static async install(site: LabInfrastructure, number: number): Promise<BootedHost> {
-    const ground = await site.add({ name: `n${number}`, octet: number, script: DISK });
-    return new BootedHost(ground, site.shared);
+    const labHost = await site.add({ name: `n${number}`, octet: number, script: DISK });
+    return new BootedHost(labHost, site.shared);
   }
 
   get isOff(): boolean {
@@ -110,7 +110,7 @@ export class BootedHost extends LabClusterNode {
 
   /** The host's network namespace, for access from outside the container. */
   get space(): LinuxNamespaceSet {
-    return this.ground.space;
+    return this.labHost.space;
   }
 
   /** Switches the host on, if it is off, and does not wait for the boot. */
@@ -122,15 +122,15 @@ export class BootedHost extends LabClusterNode {
   }
 
   async #runUntilOff(): Promise<void> {
-    await this.mendSilently();
+    await this.reconnectSilently();
     while (!this.#losingPower && (await this.#spawn().status).code === REBOOT) {
       // The network namespace outlives a reboot, but a real host's addresses do not.
-      await this.forgetAddresses();
+      await this.removeAddedAddresses();
     }
   }
 
   #spawn(): Deno.ChildProcess {
-    const { space, directory: room, name } = this.ground;
+    const { space, directory: room, name } = this.labHost;
     const [program = "", ...args] = space.enter([
       ...["sh", "-c", IN_OWN_CGROUP, room],
       "systemd-nspawn",
@@ -178,14 +178,14 @@ export class BootedHost extends LabClusterNode {
     const at = labNow();
     if (this.isOff) return at;
     this.#losingPower = true;
-    const cut = this.cutSilently();
+    const cut = this.disconnectSilently();
     // A host that has only begun to boot has no PID 1 yet, so the kill is repeated.
     const off = until(`${this.name} is off`, BOOT_WITHIN, () => {
       this.#killProcesses();
       return this.isOff;
     });
     // Remove the addresses immediately, because another host may take them over within deadtime.
-    await Promise.all([cut, this.forgetAddresses(), off]);
+    await Promise.all([cut, this.removeAddedAddresses(), off]);
     return at;
   }
 
@@ -243,7 +243,7 @@ export class BootedHost extends LabClusterNode {
 
   /** The journal of all boots. It is read from the disk, so the host may be off. */
   async journal(): Promise<string> {
-    const directory = `--directory=${this.ground.directory}/disk/root/var/log/journal`;
+    const directory = `--directory=${this.labHost.directory}/disk/root/var/log/journal`;
     const argv = ["journalctl", directory, "--no-pager", "--utc", "--output=short-precise"];
     return (await runLabCommand(this.space.enter(argv))).output;
   }

@@ -15,28 +15,28 @@ import { scriptCommand } from "./script_command.ts";
 const INTERVAL = 10;
 
 /**
- * A change of a node's IP addresses. It happened between two polls, at the times `lastLook` and
+ * A change of a node's IP addresses. It happened between two polls, at the times `previousPollAt` and
  * `at`.
  */
 interface Addresses {
   readonly at: number;
-  readonly lastLook: number;
+  readonly previousPollAt: number;
   readonly addresses: readonly string[];
 }
 
 /** The helper process that reports a node's addresses whenever they change. */
 async function playHolding(): Promise<void> {
   let before = "none yet";
-  let lastLook = labNow();
+  let previousPollAt = labNow();
   while (true) {
     const pollAt = labNow();
     const addresses = Deno.networkInterfaces()
       .filter(({ family, name }) => family === "IPv4" && name !== "lo")
       .map(({ address }) => address);
     const now = addresses.join(" ");
-    if (now !== before) printJsonLineForParent({ addresses, lastLook });
+    if (now !== before) printJsonLineForParent({ addresses, previousPollAt });
     before = now;
-    lastLook = pollAt;
+    previousPollAt = pollAt;
     await sleepMillis(INTERVAL);
   }
 }
@@ -81,11 +81,11 @@ export class AddressMonitor {
   overlaps(address: string): readonly AddressOverlap[] {
     const now = labNow();
     const changes = [...this.#parts].flatMap(([node, { messages }]) =>
-      messages.map(({ at, lastLook, addresses }, index) => {
+      messages.map(({ at, previousPollAt, addresses }, index) => {
         const has = addresses.includes(address);
         // If the address has disappeared, date its removal to the last poll that still saw it. An
         // address that only one poll saw thus counts as present for zero time.
-        const seenUntil = Math.max(lastLook, messages[index - 1]?.at ?? 0);
+        const seenUntil = Math.max(previousPollAt, messages[index - 1]?.at ?? 0);
         return { at: has ? at : seenUntil, node, has };
       })
     ).sort((one, other) => one.at - other.at);

@@ -40,7 +40,7 @@ export async function enableNetworkManager(
       ip address flush dev eth0
       systemctl --quiet enable --now NetworkManager
       nmcli connection add type ethernet con-name ${NM_PROFILE} ifname eth0 ipv6.method ignore \\
-        ipv4.method manual ipv4.addresses ${host.cables[0]?.address}/24 ipv4.gateway ${GATEWAY}
+        ipv4.method manual ipv4.addresses ${host.vethLinks[0]?.address}/24 ipv4.gateway ${GATEWAY}
       nmcli --wait 30 connection up ${NM_PROFILE}`);
   }));
 }
@@ -62,7 +62,7 @@ export async function moveClientBehindRouter(lab: BootedLab, address: string): P
  * milliseconds. NetworkManager removes an interface's addresses after 6 s without a carrier.
  */
 export async function rebootSwitch(hosts: readonly BootedHost[], duration: number): Promise<void> {
-  await Promise.all(hosts.map((host) => host.cables[0]?.unplug()));
+  await Promise.all(hosts.map((host) => host.vethLinks[0]?.unplug()));
   await sleepMillis(duration);
-  await Promise.all(hosts.map((host) => host.cables[0]?.plug()));
+  await Promise.all(hosts.map((host) => host.vethLinks[0]?.plug()));
 }

@@ -108,14 +108,16 @@ export class Nemesis {
 
   async #partition(host: BootedHost, drops: "all" | "incoming" | "outgoing"): Promise<void> {
     if (drops !== "all") {
-      const cables = this.hosts.flatMap((each) => each.cables);
-      await Promise.all(cables.map((own) => own.pinNeighbors(cables.filter((c) => c !== own))));
+      const vethLinks = this.hosts.flatMap((each) => each.vethLinks);
+      await Promise.all(
+        vethLinks.map((own) => own.pinNeighbors(vethLinks.filter((c) => c !== own))),
+      );
     }
     this.record(`${host.name}: network drops ${drops} packets`);
     if (drops !== "outgoing") this.#deaf.add(host);
     if (drops !== "incoming") this.#mute.add(host);
-    await Promise.all(host.cables.flatMap((link) => [
-      this.#deaf.has(host) && link.deafen(),
+    await Promise.all(host.vethLinks.flatMap((link) => [
+      this.#deaf.has(host) && link.dropIncoming(),
       this.#mute.has(host) && link.mute(),
     ]));
   }
@@ -124,7 +126,7 @@ export class Nemesis {
     const [deaf, mute] = [this.#deaf.delete(host), this.#mute.delete(host)];
     if (deaf || mute) this.record(`${host.name}: network restored`);
     await Promise.all(
-      host.cables.flatMap((link) => [deaf && link.undeafen(), mute && link.unmute()]),
+      host.vethLinks.flatMap((link) => [deaf && link.restoreIncoming(), mute && link.unmute()]),
     );
   }
 

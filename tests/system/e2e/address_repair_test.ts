@@ -71,7 +71,7 @@ scenario(
   },
   async (lab) => {
     const n1 = lab.node(1);
-    const [link] = n1.cables;
+    const [link] = n1.vethLinks;
     const own = `${link?.address}/24 dev eth0`;
     const addresses = () => n1.shell("ip -4 -o address show eth0");
     const shows = (pattern: RegExp) =>

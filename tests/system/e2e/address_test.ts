@@ -157,10 +157,10 @@ scenarioServedByN1(
   async (stage) => {
     const { n1, probe, holding } = stage;
     const pulled = labNow();
-    await n1.cables[0]?.unplug();
+    await n1.vethLinks[0]?.unplug();
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", pulled) !== null);
     console.log(`cable out: a client waited for ${Math.round(probe.longestGap(pulled))} ms`);
-    await n1.cables[0]?.plug();
+    await n1.vethLinks[0]?.plug();
     await sleepMillis(DEADTIME + 1000);
     assertEquals([holding.holders(SERVICE_ADDRESS), holding.overlaps(SERVICE_ADDRESS)], [
       ["n2"],
@@ -174,9 +174,9 @@ scenarioServedByN1(
   BOTH,
   async ({ lab, probe }) => {
     const failed = labNow();
-    for (const node of lab.nodes) await node.cables[0]?.unplug();
+    for (const node of lab.nodes) await node.vethLinks[0]?.unplug();
     await sleepMillis(3000);
-    for (const node of lab.nodes) await node.cables[0]?.plug();
+    for (const node of lab.nodes) await node.vethLinks[0]?.plug();
     const back = labNow();
     await until("n1 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n1", back) !== null);
     assertEquals(probe.firstFrom("n2", failed), null);
@@ -189,9 +189,9 @@ scenarioServedByN1(
     cluster: { deadtime: "5s", initdead: "10s" },
   },
   async ({ n1, probe }) => {
-    await n1.cables[0]?.unplug();
+    await n1.vethLinks[0]?.unplug();
     await sleepMillis(2500);
-    await n1.cables[0]?.plug();
+    await n1.vethLinks[0]?.plug();
     const back = labNow();
     await until("the client is served", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > back);
     const stops = (await n1.status())?.events.filter(({ event }) =>

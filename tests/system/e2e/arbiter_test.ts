@@ -170,7 +170,7 @@ arbitrated(
   "if the owner of the arbiter's vote crashes during a network partition, its peer takes over",
   async (stage) => {
     const { n1, n2 } = stage;
-    await n1.cables[0]?.cutSilently();
+    await n1.vethLinks[0]?.disconnectSilently();
     await until("n1 has the vote", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "n1");
     await until(
       "n2 sees that",
@@ -187,7 +187,7 @@ arbitrated(
   "during a partition only the owner of the arbiter's vote has the virtual IP, and it keeps the IP after the partition heals",
   async (stage) => {
     const { n1, n2 } = stage;
-    await n1.cables[0]?.cutSilently();
+    await n1.vethLinks[0]?.disconnectSilently();
     const kept = await until(
       "one has the vote",
       FREED + TIMING_SLACK,
@@ -199,7 +199,7 @@ arbitrated(
       EVENTUAL_TIMEOUT_MS,
       staysFor(3 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
     );
-    await n1.cables[0]?.mendSilently();
+    await n1.vethLinks[0]?.reconnectSilently();
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUAL_TIMEOUT_MS)));
   },
 );
@@ -233,10 +233,10 @@ arbitrated(
   async (stage) => {
     const { n1 } = stage;
     const cut = labNow();
-    await n1.cutSilently();
+    await n1.disconnectSilently();
     await stage.held("n2", FREED + TTL + DEADTIME + TIMING_SLACK);
     console.log(`cut from both: taken over after ${Math.round(labNow() - cut)} ms`);
-    await n1.mendSilently();
+    await n1.reconnectSilently();
     await Promise.all(
       [stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS)),
     );
@@ -248,7 +248,7 @@ arbitrated(
   async (stage) => {
     const { n1, n2 } = stage;
     stage.etcd.signal("SIGSTOP");
-    await n1.cables[0]?.cutSilently();
+    await n1.vethLinks[0]?.disconnectSilently();
     await stage.held(null, TTL + DEADTIME + TIMING_SLACK);
     stage.etcd.signal("SIGCONT");
     const kept = await until(
@@ -261,7 +261,7 @@ arbitrated(
       EVENTUAL_TIMEOUT_MS,
       staysFor(2 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
     );
-    await n1.cables[0]?.mendSilently();
+    await n1.vethLinks[0]?.reconnectSilently();
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUAL_TIMEOUT_MS)));
   },
 );

@@ -16,18 +16,18 @@ interface Fault {
 
 const FAULTS = {
   crash: { strike: async (node) => void await node.crash(), repair: comeBack },
-  cut: { strike: (node) => node.cutSilently(), repair: (node) => node.mendSilently() },
+  cut: { strike: (node) => node.disconnectSilently(), repair: (node) => node.reconnectSilently() },
   unplug: {
-    strike: async ({ cables }) => await cables[0]?.unplug(),
-    repair: async ({ cables }) => await cables[0]?.plug(),
+    strike: async ({ vethLinks }) => await vethLinks[0]?.unplug(),
+    repair: async ({ vethLinks }) => await vethLinks[0]?.plug(),
   },
   mute: {
-    strike: async ({ cables }) => await cables[0]?.mute(),
-    repair: async ({ cables }) => await cables[0]?.unmute(),
+    strike: async ({ vethLinks }) => await vethLinks[0]?.mute(),
+    repair: async ({ vethLinks }) => await vethLinks[0]?.unmute(),
   },
-  deafen: {
-    strike: async ({ cables }) => await cables[0]?.deafen(),
-    repair: async ({ cables }) => await cables[0]?.undeafen(),
+  dropIncoming: {
+    strike: async ({ vethLinks }) => await vethLinks[0]?.dropIncoming(),
+    repair: async ({ vethLinks }) => await vethLinks[0]?.restoreIncoming(),
   },
   stop: { strike: (node) => ifDaemonRuns(() => node.stop()), repair: comeBack },
   standby: { strike: async (node) => void await node.hb("standby", node.name), repair: online },
@@ -52,7 +52,7 @@ export const FAULTS_SAFE_WITHOUT_FENCING: readonly FaultName[] = [
   "cut",
   "unplug",
   "mute",
-  "deafen",
+  "dropIncoming",
   "stop",
   "standby",
 ];
@@ -132,7 +132,7 @@ export async function injectRandomFaults(
 }
 
 async function repairAll(node: LabNode): Promise<void> {
-  for (const name of ["unplug", "mute", "deafen", "cut", "freeze"] as const) {
+  for (const name of ["unplug", "mute", "dropIncoming", "cut", "freeze"] as const) {
     await FAULTS[name].repair(node).catch(() => {});
   }
   await comeBack(node);

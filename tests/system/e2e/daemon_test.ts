@@ -106,7 +106,7 @@ scenarioServedByN1(
   {},
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
-    const [link] = n2.cables;
+    const [link] = n2.vethLinks;
     const removed = labNow();
     await link?.remove();
     await until("n1 misses n2", DEADTIME + TIMING_SLACK, async () => {
@@ -126,14 +126,14 @@ scenarioServedByN1(
   async (stage) => {
     const { lab, n1, probe, holding } = stage;
     const removed = labNow();
-    await n1.cables[0]?.remove();
+    await n1.vethLinks[0]?.remove();
     await until(
       "n2 answers",
       DEADTIME + TIMING_SLACK,
       () => probe.firstFrom("n2", removed) !== null,
     );
     const laid = labNow();
-    await n1.cables[0]?.create();
+    await n1.vethLinks[0]?.create();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertLessOrEqual(probe.longestGap(laid), DEADTIME);

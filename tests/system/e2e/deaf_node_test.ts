@@ -60,7 +60,7 @@ scenarioServedByN1(
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
 
     const disconnected = labNow();
-    await n1.cutSilently();
+    await n1.disconnectSilently();
     await until(
       "n2 answers",
       EVENTUAL_TIMEOUT_MS,

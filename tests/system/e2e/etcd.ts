@@ -13,7 +13,7 @@ export class Etcd {
   /** etcd will listen on the address of the host's last network interface. */
   constructor(host: LabNode) {
     this.#host = host;
-    this.url = `http://${host.cables.at(-1)?.address}:2379`;
+    this.url = `http://${host.vethLinks.at(-1)?.address}:2379`;
   }
 
   start(): void {

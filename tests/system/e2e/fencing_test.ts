@@ -216,7 +216,7 @@ fencingScenario(
     device: 'delay = { n1 = "3s" }',
   },
   async ({ lab, n1, n2, power, holding }) => {
-    await n2.cutSilently();
+    await n2.disconnectSilently();
     await until(
       "n2 has been reset",
       EVENTUAL_TIMEOUT_MS,
@@ -356,7 +356,7 @@ fencingScenario('with no_quorum = "fence", a node fences itself if it loses quor
   nodes: 3,
   noQuorum: "fence",
 }, async ({ n1, power, holding }) => {
-  await n1.cutSilently();
+  await n1.disconnectSilently();
   await until("n1 is off", EVENTUAL_TIMEOUT_MS, () => n1.processes().length === 0);
   assertStringIncludes(
     await Deno.readTextFile(n1.logFile),

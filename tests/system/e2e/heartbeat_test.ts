@@ -223,7 +223,7 @@ besideHeartbeat(
 
     await servedBy(beside, "n2", "a crash of Heartbeat", await n1.crash());
     const returned = labNow();
-    await n1.mendSilently();
+    await n1.reconnectSilently();
     one.start();
     await haveJoined(one, n2);
     await isSettled(one, ["none"]);
@@ -262,7 +262,7 @@ for (const autoFailback of ["on", "legacy"] as const) {
         else await sees(one, "n2", "active");
         await servedBy(beside, "n2", "a crash of the owner", await n1.crash());
         const returned = labNow();
-        await n1.mendSilently();
+        await n1.reconnectSilently();
         start();
         await servedBy(beside, "n1", "its return", returned);
       },

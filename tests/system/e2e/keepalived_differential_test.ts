@@ -95,14 +95,14 @@ async function inject({ lab, start, stop }: Cluster, fault: KeepalivedFault): Pr
       return Deno.rename(`${node.directory}/next`, `${node.directory}/${fault.file}`);
     case "start":
       await node.shell(`ln -sfn ${node.directory} ${TRACKED_DIRECTORY}`);
-      await node.mendSilently();
+      await node.reconnectSilently();
       return start(node);
     case "stop":
       return stop(node);
     case "crash":
       return node.crash();
     default:
-      return node.cables[0]?.[fault.kind]();
+      return node.vethLinks[0]?.[fault.kind]();
   }
 }
 

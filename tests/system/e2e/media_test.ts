@@ -24,7 +24,7 @@ import { monitorAddresses } from "../../support/lab/holding.ts";
  */
 const BY_NETWORK: Readonly<Record<string, (lab: DemoLab, at: number) => string>> = {
   broadcast: () => `kind = "bcast"`,
-  unicast: ({ nodes }, at) => ucast(nodes.map(({ cables }) => cables[at]?.address ?? "")),
+  unicast: ({ nodes }, at) => ucast(nodes.map(({ vethLinks }) => vethLinks[at]?.address ?? "")),
   multicast: () => `kind = "mcast"`,
   "unicast over IPv6": ({ nodes }, at) => ucast(nodes.map((_, host) => ipv6(at, host))),
   "multicast over IPv6": () => `kind = "mcast"\ngroup = "ff02::694"`,
@@ -67,8 +67,8 @@ async function start(lab: DemoLab, media: readonly string[], modem: SerialCable)
 
 /** Adds the node's IPv6 addresses. A power loss removes them, so call this again afterwards. */
 async function giveIpv6(lab: DemoLab, host: number): Promise<void> {
-  const { cables } = lab.node(host + 1);
-  const add = cables.map(({ interface: eth }, at) =>
+  const { vethLinks } = lab.node(host + 1);
+  const add = vethLinks.map(({ interface: eth }, at) =>
     `ip addr add ${ipv6(at, host)}/64 dev ${eth} nodad`
   );
   await lab.node(host + 1).shell(add.join("\n"));
@@ -129,8 +129,8 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
       await areUp(media);
       const cut = labNow();
       await modem.setCut(left !== LINE);
-      for (const [at, cable] of n2.cables.entries()) {
-        if (media[at] !== left) await cable.cutSilently();
+      for (const [at, cable] of n2.vethLinks.entries()) {
+        if (media[at] !== left) await cable.disconnectSilently();
       }
       await areUp([left]);
       assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"], left);
@@ -147,8 +147,8 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
         );
       }
       await modem.setCut(false);
-      for (const [at, cable] of n2.cables.entries()) {
-        if (media[at] !== left) await cable.mendSilently();
+      for (const [at, cable] of n2.vethLinks.entries()) {
+        if (media[at] !== left) await cable.reconnectSilently();
       }
     }
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);

@@ -34,7 +34,7 @@ scenarioServedByN1(
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
     const cut = labNow();
-    await n1.cutSilently();
+    await n1.disconnectSilently();
     await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     assertEquals(
       holding.holders(SERVICE_ADDRESS),
@@ -48,7 +48,7 @@ scenarioServedByN1(
     );
 
     const healed = labNow();
-    await n1.mendSilently();
+    await n1.reconnectSilently();
     const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
       const [one, ...others] = holding.holders(SERVICE_ADDRESS);
       return one !== undefined && others.length === 0 ? one : null;
@@ -77,7 +77,7 @@ scenarioServedByN1(
   async (stage) => {
     const { lab, n1, probe, holding } = stage;
     const cut = labNow();
-    await n1.cables[0]?.unplug();
+    await n1.vethLinks[0]?.unplug();
     await until(
       "n1 tells of its own side",
       SEEN,
@@ -87,7 +87,7 @@ scenarioServedByN1(
     );
     await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     const healed = labNow();
-    await n1.cables[0]?.plug();
+    await n1.vethLinks[0]?.plug();
     const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
       const [one, ...others] = holding.holders(SERVICE_ADDRESS);
       return one !== undefined && others.length === 0 ? one : null;
@@ -101,13 +101,13 @@ scenarioServedByN1("a second link prevents a partition if the first link fails",
   networks: 2,
   cluster: { links: ["ucast", "bcast"] },
 }, async ({ lab, n1, n2, holding }) => {
-  await n2.cables[0]?.cutSilently();
+  await n2.vethLinks[0]?.disconnectSilently();
   await until("the link is down", DEADTIME + TIMING_SLACK, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer?.standing === "online" && peer.links.some(({ up }) => !up) &&
       peer.links.some(({ up }) => up);
   }, () => n1.diagnostics());
-  await n2.cables[0]?.mendSilently();
+  await n2.vethLinks[0]?.reconnectSilently();
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 });
@@ -118,10 +118,10 @@ scenarioServedByN1(
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
     const cut = labNow();
-    await n1.cables[0]?.mute();
+    await n1.vethLinks[0]?.mute();
     await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     await awaitSoleActiveNode(holding, "n2", DEADTIME + TIMING_SLACK);
-    await n1.cables[0]?.unmute();
+    await n1.vethLinks[0]?.unmute();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     await n2.sees("web", "n2", TIMING_SLACK);
@@ -136,7 +136,7 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
 }, async ({ lab, n1, n2, probe, holding }) => {
   // Drop n2's incoming packets. n2's heartbeats then show n1 that n2 no longer receives anything
   // from it.
-  await n2.cables[0]?.deafen();
+  await n2.vethLinks[0]?.dropIncoming();
   await until("n2 is shown as deaf", EVENTUAL_TIMEOUT_MS, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
@@ -146,7 +146,7 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
   // matters more than availability.
   await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const healed = labNow();
-  await n2.cables[0]?.undeafen();
+  await n2.vethLinks[0]?.restoreIncoming();
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", healed) !== null);
   assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
@@ -156,7 +156,7 @@ scenarioServedByN1("an isolated node stops its resources, and the other two node
   nodes: 3,
 }, async ({ lab, n1, n2, probe, holding }) => {
   const cut = labNow();
-  await n1.cutSilently();
+  await n1.disconnectSilently();
   await until(
     "another node answers",
     DEADTIME + TIMING_SLACK,
@@ -169,7 +169,7 @@ scenarioServedByN1("an isolated node stops its resources, and the other two node
   );
   const [holder = ""] = holding.holders(SERVICE_ADDRESS);
   const healed = labNow();
-  await n1.mendSilently();
+  await n1.reconnectSilently();
   await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
   await n2.sees("web", holder, TIMING_SLACK);
   assertLess(probe.longestGap(healed), MAX_UNDISTURBED_GAP);

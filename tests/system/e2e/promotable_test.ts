@@ -194,7 +194,7 @@ promotedOn1(
   async (stage) => {
     const { lab, marks } = stage;
     const cut = labNow();
-    await lab.node(1).cutSilently();
+    await lab.node(1).disconnectSilently();
     await until(
       "n1 releases all",
       DEADTIME + TIMING_SLACK,
@@ -206,7 +206,7 @@ promotedOn1(
       `cut: demoted after ${Math.round(released - cut)} ms, another promoted after ` +
         `${Math.round((marks.since(ROLE, { text: "Promoted" }) ?? 0) - cut)} ms`,
     );
-    await lab.node(1).mendSilently();
+    await lab.node(1).reconnectSilently();
     await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
     await isPromoted(stage, second, EVENTUAL_TIMEOUT_MS);
   },

@@ -102,7 +102,7 @@ scenario(
     const probe = lab.probe(SERVICE_ADDRESS);
     const [n1, n2] = await startPair(lab, probe);
     await route(0);
-    await n1.cables[1]?.unplug();
+    await n1.vethLinks[1]?.unplug();
     assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(

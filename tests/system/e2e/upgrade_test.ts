@@ -122,14 +122,14 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
       assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
       const cut = labNow();
-      await n1.cutSilently();
+      await n1.disconnectSilently();
       await until(
         "n2 answers",
         ROLLING_DEADTIME + TIMING_SLACK,
         () => probe.firstFrom("n2", cut) !== null,
       );
       const healed = labNow();
-      await n1.mendSilently();
+      await n1.reconnectSilently();
       const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
         const [one, ...others] = holding.holders(SERVICE_ADDRESS);
         return one !== undefined && others.length === 0 ? one : null;

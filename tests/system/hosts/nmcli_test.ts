@@ -56,7 +56,7 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>)
       EVENTUAL_TIMEOUT_MS,
       async () =>
         holding.holders(SERVICE_ADDRESS).length === 1 &&
-        lab.hosts.every(({ cables }) => holding.holders(cables[0]!.address).length === 1) &&
+        lab.hosts.every(({ vethLinks }) => holding.holders(vethLinks[0]!.address).length === 1) &&
         (await statuses()).every((status) =>
           status?.snapshot.nodes.every(({ standing, attributes }) =>
             standing === "online" && Object.keys(attributes.transient).length === 0
@@ -96,7 +96,7 @@ bareHostScenario(
 
     console.log("the host's address expires, and the virtual IP remains");
     await runOrThrow(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
-    await n1.shell(`ip address del ${n1.cables[0]?.address}/24 dev eth0`);
+    await n1.shell(`ip address del ${n1.vethLinks[0]?.address}/24 dev eth0`);
     await serves(n2);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
   },

@@ -36,7 +36,7 @@ export interface FakeIoSetup {
    * The cluster state that the fake daemon returns to commands that compute a plan. If it is
    * absent, the daemon returns no state.
    */
-  readonly picture?: ClusterState;
+  readonly clusterState?: ClusterState;
   /** If set, the fake daemon refuses every request with this reason. */
   readonly refusal?: string;
   readonly files?: Readonly<Record<string, string>>;
@@ -58,7 +58,11 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
       requests.push(request);
       return Promise.resolve(scene.refusal ?? null);
     },
-    { config: () => scene.inForce ?? "", picture: () => scene.picture ?? null, uid: null },
+    {
+      config: () => scene.inForce ?? "",
+      clusterState: () => scene.clusterState ?? null,
+      uid: null,
+    },
   );
   const readFile: UnescapedCliIo["readFile"] = (path) => {
     const text = Object.hasOwn(files, path) ? files[path] : undefined;

@@ -59,7 +59,7 @@ export async function hb(
     {
       config: text,
       loaded: text,
-      picture: () => engineOf(rig, name).clusterState(rig.now),
+      clusterState: () => engineOf(rig, name).clusterState(rig.now),
       uid: null,
     },
   );

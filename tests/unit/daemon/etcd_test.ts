@@ -12,7 +12,7 @@ import { eventually } from "../../support/eventually.ts";
 
 const n1 = asNodeName("n1");
 const n2 = asNodeName("n2");
-const READ: ArbiterRequest = { id: 1, kind: "look" };
+const READ: ArbiterRequest = { id: 1, kind: "read" };
 
 const acquire = (by = n1, after = "0"): ArbiterRequest => ({
   id: 2,

@@ -31,11 +31,11 @@ function addressOf(onSend: () => void): VipOnInterface {
 }
 
 Deno.test("GratuitousArpSender sends periodic gratuitous ARP only while its isAllowed callback returns true", async () => {
-  const announcer = new GratuitousArpSender();
+  const arpSender = new GratuitousArpSender();
   let sentCount = 0;
   const address = addressOf(() => sentCount += 1);
   let [queries, isAllowed] = [0, false];
-  announcer.found(address, {
+  arpSender.found(address, {
     interval: 5,
     delay: Infinity,
     isAllowed: () => ++queries > 0 && isAllowed,
@@ -44,22 +44,22 @@ Deno.test("GratuitousArpSender sends periodic gratuitous ARP only while its isAl
   assertEquals(sentCount, 0);
   isAllowed = true;
   await eventually(() => sentCount > 2);
-  announcer.stop(address);
+  arpSender.stop(address);
 });
 
 Deno.test("gratuitous ARP is sent again when the interface regains its carrier or changes its MAC address", async () => {
-  const announcer = new GratuitousArpSender();
+  const arpSender = new GratuitousArpSender();
   let sentCount = 0;
   const address = addressOf(() => sentCount += 1);
   const refresh = { interval: Infinity, delay: Infinity, isAllowed: () => true };
   let [place, isAssigned] = [ETH0, true];
   const after = async (networkInterface: Partial<NetworkInterface>) => {
     // Cancel the scheduled repeats of the gratuitous ARP, which would add to `sentCount`.
-    announcer.stop(address);
-    if (isAssigned) announcer.found({ ...address, place }, refresh);
+    arpSender.stop(address);
+    if (isAssigned) arpSender.found({ ...address, place }, refresh);
     sentCount = 0;
     place = { ...ETH0, ...networkInterface };
-    announcer.review(new Map([["eth0", place]]));
+    arpSender.review(new Map([["eth0", place]]));
     await new Promise<void>((resolve) => setTimeout(() => workQueue.add("background", resolve), 0));
     return sentCount;
   };

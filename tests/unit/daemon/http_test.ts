@@ -26,7 +26,7 @@ async function withServer(
     listener: own ?? options.listener!,
     handler: echo,
     bounds: { maxTotal: 100, maxPerPeer: () => 100 },
-    clientOf: () => ({ peer: "test", asker: UNKNOWN_HTTP_CALLER }),
+    clientOf: () => ({ peer: "test", caller: UNKNOWN_HTTP_CALLER }),
     ...options,
   });
   try {
@@ -146,7 +146,7 @@ Deno.test("the HTTP server closes and counts excess idle connections, so that a 
 
 Deno.test("the server closes the connection of a client that is not allowed to connect", () =>
   withServer(
-    { clientOf: () => ({ peer: null, asker: UNKNOWN_HTTP_CALLER }) },
+    { clientOf: () => ({ peer: null, caller: UNKNOWN_HTTP_CALLER }) },
     async (port, server) => {
       assertEquals(await sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"), "");
       assertEquals(server.rejected, 1);

@@ -30,7 +30,7 @@ async function withFeed(
         ? new Response(feed.open(), { headers: { "content-type": "text/event-stream" } })
         : new Response("well"),
     bounds: { maxTotal: maxConnections, maxPerPeer: () => maxConnections },
-    clientOf: () => ({ peer: "test", asker: UNKNOWN_HTTP_CALLER }),
+    clientOf: () => ({ peer: "test", caller: UNKNOWN_HTTP_CALLER }),
   });
   try {
     await act(play);

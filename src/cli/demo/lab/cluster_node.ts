@@ -10,15 +10,15 @@ import type { DemoLabHost } from "./site.ts";
 import { until } from "./until.ts";
 
 export abstract class LabClusterNode {
-  constructor(protected readonly ground: DemoLabHost) {}
+  constructor(protected readonly labHost: DemoLabHost) {}
 
   get name(): string {
-    return this.ground.name;
+    return this.labHost.name;
   }
 
   /** The node's veth links: eth0, which also carries client traffic, then eth1 and so on. */
-  get cables(): readonly VethLink[] {
-    return this.ground.cables;
+  get vethLinks(): readonly VethLink[] {
+    return this.labHost.vethLinks;
   }
 
   /** The path of the daemon's control socket, as seen from outside the node's namespaces. */
@@ -29,17 +29,17 @@ export abstract class LabClusterNode {
 
   protected abstract log(): Promise<string>;
 
-  async cutSilently(): Promise<void> {
-    await Promise.all(this.cables.map((link) => link.cutSilently()));
+  async disconnectSilently(): Promise<void> {
+    await Promise.all(this.vethLinks.map((link) => link.disconnectSilently()));
   }
 
   /** Removes all IP addresses except the node's static ones, as a power loss would. */
-  protected async forgetAddresses(): Promise<void> {
-    await Promise.all(this.cables.map((link) => link.forgetAddresses()));
+  protected async removeAddedAddresses(): Promise<void> {
+    await Promise.all(this.vethLinks.map((link) => link.removeAddedAddresses()));
   }
 
-  async mendSilently(): Promise<void> {
-    await Promise.all(this.cables.map((link) => link.mendSilently()));
+  async reconnectSilently(): Promise<void> {
+    await Promise.all(this.vethLinks.map((link) => link.reconnectSilently()));
   }
 
   /** Sends a GET request to the control socket. Returns null if the daemon does not respond. */

@@ -112,12 +112,12 @@ async function makeNode(
   hb: HbExecutableArgv,
   realTimeService: boolean,
 ): Promise<LabNode> {
-  const ground = await site.add({
+  const labHost = await site.add({
     name: `n${number}`,
     octet: number,
     script: MOUNT_NAMESPACE_SETUP_SCRIPT,
   });
-  const { name, directory } = ground;
+  const { name, directory } = labHost;
   const service = buildLabWebService(
     name,
     directory,
@@ -126,5 +126,5 @@ async function makeNode(
   );
   await Deno.writeTextFile(`${directory}/init.d/${service.name}`, service.script, { mode: 0o755 });
   for (const [path, text] of Object.entries(service.files)) await Deno.writeTextFile(path, text);
-  return new LabNode(ground, hb, service.name);
+  return new LabNode(labHost, hb, service.name);
 }

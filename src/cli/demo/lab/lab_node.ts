@@ -31,7 +31,7 @@ export class LabNode extends LabClusterNode {
   #crashing: Promise<number> | null = null;
 
   constructor(
-    ground: DemoLabHost,
+    labHost: DemoLabHost,
     /**
      * The hb command for the next daemon start and for CLI calls. An upgrade test replaces it with
      * another version.
@@ -40,17 +40,17 @@ export class LabNode extends LabClusterNode {
     /** The name of the web server's init script. */
     readonly service: string,
   ) {
-    super(ground);
+    super(labHost);
     this.spared.add(this.space.pid);
   }
 
   /** The node's directory, which contains cluster.toml, the state and the logs. */
   get directory(): string {
-    return this.ground.directory;
+    return this.labHost.directory;
   }
 
   get space(): LinuxNamespaceSet {
-    return this.ground.space;
+    return this.labHost.space;
   }
 
   /**
@@ -145,13 +145,13 @@ export class LabNode extends LabClusterNode {
   async #crash(): Promise<number> {
     const victims = this.processes();
     const at = labNow();
-    const cut = this.cutSilently();
+    const cut = this.disconnectSilently();
     for (let left = victims; left.length > 0; left = this.processes()) {
       for (const pid of left) kill(pid, "SIGKILL");
     }
     // Remove the virtual IPs before waiting for the daemon to exit, because another node may take
     // them over within deadtime.
-    await Promise.all([cut, this.forgetAddresses()]);
+    await Promise.all([cut, this.removeAddedAddresses()]);
     await this.#daemon?.status;
     await this.shell(REMOUNT_EMPTY_RUN_DIR_SCRIPT);
     return at;
@@ -159,7 +159,7 @@ export class LabNode extends LabClusterNode {
 
   /** Reconnects the links after a crash and starts the daemon. */
   async powerOn(): Promise<void> {
-    await this.mendSilently();
+    await this.reconnectSilently();
     this.start();
   }
 

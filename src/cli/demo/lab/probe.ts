@@ -29,7 +29,7 @@ export interface HttpPollSample {
    * The total time in milliseconds that the polling client was stalled before this response. A busy
    * hypervisor can cause such stalls.
    */
-  readonly stood: number;
+  readonly stalledFor: number;
 }
 
 /** The helper process that polls the address until it is killed. */
@@ -37,19 +37,19 @@ export async function runHttpPollerProcess(): Promise<void> {
   const [address = "", port = "80"] = readChildProcessArguments();
   let next = labNow();
   let before = 0;
-  const stood = () => {
+  const stalledFor = () => {
     const late = labNow() - next;
     return before + (late > STALL_THRESHOLD ? late : 0);
   };
   while (true) {
     fetchPage(address, Number(port)).then(
-      (from) => from !== "" && printJsonLineForParent({ from, stood: stood() }),
+      (from) => from !== "" && printJsonLineForParent({ from, stalledFor: stalledFor() }),
       // A failed request needs no report, because it shows as a gap between responses.
       () => {},
     );
     next += INTERVAL;
     await sleepMillis(Math.max(0, next - labNow()));
-    const all = stood();
+    const all = stalledFor();
     if (all > before) [before, next] = [all, labNow()];
   }
 }
@@ -109,8 +109,8 @@ export class LabHttpPoller {
     const { answers } = this;
     const from = answers.findIndex(({ at }) => at >= since);
     const relevant = from < 0 ? answers.slice(-1) : answers.slice(Math.max(0, from - 1));
-    const asked = relevant.map(({ at, stood }) => at - stood);
-    const moments = [...asked, now - (relevant.at(-1)?.stood ?? 0)];
+    const asked = relevant.map(({ at, stalledFor }) => at - stalledFor);
+    const moments = [...asked, now - (relevant.at(-1)?.stalledFor ?? 0)];
     return moments.reduce(
       (longest, at, index) => Math.max(longest, at - (moments[index - 1] ?? at)),
       0,

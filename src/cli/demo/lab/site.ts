@@ -11,7 +11,7 @@ export interface DemoLabHost {
   readonly directory: string;
   readonly space: LinuxNamespaceSet;
   /** The host's virtual network links (veth pairs), in the order eth0, eth1 and so on. */
-  readonly cables: readonly VethLink[];
+  readonly vethLinks: readonly VethLink[];
 }
 
 export interface DemoLabHostOptions {
@@ -65,7 +65,7 @@ export class LabInfrastructure {
     await Deno.mkdir(directory);
     const space = await this.outside.inner(`hostname ${name}; ${script}`, [directory]);
     await runOrThrow(this.outside.enter(["sh", "-c", PIN, `${directory}.net`, String(space.pid)]));
-    const cables = this.networks.slice(0, count).map((network, index) =>
+    const vethLinks = this.networks.slice(0, count).map((network, index) =>
       new VethLink({
         outside: this.outside,
         inside: space,
@@ -75,8 +75,8 @@ export class LabInfrastructure {
         address: `${network.prefix}.${octet}/24`,
       })
     );
-    for (const link of cables) await link.create();
-    return { name, directory, space, cables };
+    for (const link of vethLinks) await link.create();
+    return { name, directory, space, vethLinks };
   }
 
   /**

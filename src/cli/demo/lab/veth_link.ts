@@ -59,11 +59,11 @@ export class VethLink {
   }
 
   /** Detaches the port from the bridge. No traffic passes, but the carrier stays up. */
-  async cutSilently(): Promise<void> {
+  async disconnectSilently(): Promise<void> {
     await this.#outside(`link set ${this.ends.port} nomaster`);
   }
 
-  async mendSilently(): Promise<void> {
+  async reconnectSilently(): Promise<void> {
     await this.#outside(`link set ${this.ends.port} master ${this.ends.network.bridge}`);
   }
 
@@ -71,11 +71,11 @@ export class VethLink {
    * Drops all packets sent to the node, by giving its switch port a queue of length 0. The node can
    * still send.
    */
-  async deafen(): Promise<void> {
+  async dropIncoming(): Promise<void> {
     await runOrThrow(this.ends.outside.enter(dropAll(this.ends.port)));
   }
 
-  async undeafen(): Promise<void> {
+  async restoreIncoming(): Promise<void> {
     await runOrThrow(this.ends.outside.enter(dropNothing(this.ends.port)));
   }
 
@@ -105,7 +105,7 @@ export class VethLink {
   }
 
   /** Removes all IP addresses except the node's static one, as a power loss would. */
-  async forgetAddresses(): Promise<void> {
+  async removeAddedAddresses(): Promise<void> {
     await this.#inside(
       `addr flush dev ${this.interface} scope global
        addr add ${this.ends.address} dev ${this.interface}`,

@@ -92,7 +92,7 @@ export class DatagramInbox {
     if (!read.ok) return { incoming: null, effects: this.#count(read.problem, link, now) };
     const incoming = read.value;
     if (incoming === null) return { incoming, effects: [] };
-    if (incoming.isTwin) {
+    if (incoming.isFromClonedHost) {
       return {
         incoming: null,
         effects: this.membership.noteClonedHost(incoming.from).map(reported),

@@ -77,8 +77,8 @@ export class RuntimeSettingExpirer {
   }
 
   view(now: Instant): readonly TimedStandbyOrMaintenanceView[] {
-    return this.#read(now).flatMap(({ wish: override, node, key }) =>
-      override === "ban" ? [] : { wish: override, node, left: this.timeLeft(key, now) ?? 0 }
+    return this.#read(now).flatMap(({ kind, node, key }) =>
+      kind === "ban" ? [] : { wish: kind, node, left: this.timeLeft(key, now) ?? 0 }
     );
   }
 

@@ -34,7 +34,9 @@ export class RejoiningNodeTracker {
       [self, generation],
       ...membership.names.flatMap((name) => {
         const peer = membership.peer(name);
-        return peer.kind === "alive" && peer.hearsUs ? [[name, peer.generation] as const] : [];
+        return peer.kind === "alive" && peer.receivesOurHeartbeats
+          ? [[name, peer.generation] as const]
+          : [];
       }),
     ]);
     const mayTestify = (witness: NodeName, node: NodeName): boolean => {

@@ -197,7 +197,8 @@ export class ArbiterVoteRequestPolicy {
    */
   #hasStoppedReceiving(name: NodeName, now: Instant): boolean {
     const peer = this.membership.peer(name);
-    return peer.kind === "alive" && !peer.hearsUs && peer.keepalive?.coordinator === null &&
+    return peer.kind === "alive" && !peer.receivesOurHeartbeats &&
+      peer.keepalive?.coordinator === null &&
       !this.membership.hasLeaseFrom(name, now);
   }
 

@@ -264,10 +264,10 @@ function viewPeer(
   const { membership } = sources;
   const peer = membership.peer(name);
   const keepalive = peer.kind === "alive" ? peer.keepalive : null;
-  const links = membership.links.of(name, now).map(({ link, up, heardAt, gaps }) => ({
+  const links = membership.links.of(name, now).map(({ link, up, lastHeartbeatAt, gaps }) => ({
     link,
     up,
-    heardAgo: heardAt === null ? null : millisBetween(heardAt, now),
+    heardAgo: lastHeartbeatAt === null ? null : millisBetween(lastHeartbeatAt, now),
     gaps,
   }));
   return {
@@ -278,7 +278,7 @@ function viewPeer(
     worstSilence: membership.longestGap(name, now),
     heardFor: peer.kind === "alive" ? millisBetween(peer.aliveSince, now) : null,
     late: peer.kind === "alive" && peer.late,
-    hearsUs: peer.kind === "alive" ? peer.hearsUs : null,
+    hearsUs: peer.kind === "alive" ? peer.receivesOurHeartbeats : null,
     sameConfig: keepalive === null
       ? null
       : digestListsOverlap(keepalive.configDigest, sources.configDigest),

@@ -61,13 +61,15 @@ export function convertCibFragment(
   for (const copy of configuration.section(section)?.children ?? []) rules(configuration, copy);
   configuration.listNeedless();
   const problems = [
-    ...account.remarks.filter(({ fate }) => refuseNotes || fate === "left" || fate === "refused")
+    ...account.remarks.filter(({ outcome }) =>
+      refuseNotes || outcome === "left" || outcome === "refused"
+    )
       .map(describe),
     ...account.unhandled.map(({ text }) => `hb does not support ${text}`),
   ];
   if (problems.length > 0) throw new CibChangeError([...new Set(problems)].join("; "));
   for (const remark of account.remarks) {
-    file.note(`${remark.fate === "needless" ? "Ignoring " : ""}${describe(remark)}`);
+    file.note(`${remark.outcome === "needless" ? "Ignoring " : ""}${describe(remark)}`);
   }
   return parseTomlRootTable(draft.lines.join("\n"));
 }

@@ -139,7 +139,7 @@ interface Choice {
    * How `hb convert` flags this link in its output. `changed`: the link differs from ha.cf. `left`:
    * the administrator must review it. Unset if there is nothing to flag.
    */
-  readonly fate?: "changed" | "left";
+  readonly outcome?: "changed" | "left";
   readonly text?: string;
 }
 
@@ -155,11 +155,11 @@ function writeUnicastLink(
   const peers = [...new Set(media.flatMap(({ peer }) => peer ?? []))];
   const statements = media.map(({ statement }) => statement);
   const interfaceName = first.interface;
-  const { kind, addresses, fate, text = "" } = choose(interfaceName, peers, around, isSure);
+  const { kind, addresses, outcome, text = "" } = choose(interfaceName, peers, around, isSure);
   write(table, kind, interfaceName, ...statements);
   if (addresses !== undefined) table.set("addresses", addresses, statements);
   else if (kind === "ucast") table.note(`Fill in: ${wanted(around.nodes)}`);
-  if (fate !== undefined) account[fate](first.statement, text);
+  if (outcome !== undefined) account[outcome](first.statement, text);
 }
 
 /**
@@ -179,19 +179,19 @@ function choose(
   if (virtualIps.some((address) => isOnSameNetwork(address, interfaceName, peers))) {
     const text = "converted to bcast because ha.cf does not list both nodes' addresses; this " +
       "network has a virtual IP, so broadcasts reach both nodes";
-    return { kind: "bcast", fate: "changed", text };
+    return { kind: "bcast", outcome: "changed", text };
   }
   if (peers.length === nodes.length && peers.every(isAddress)) {
     const addresses = Object.fromEntries(nodes.map((node, at) => [node, peers[at] ?? ""]));
     const text = "ha.cf does not map addresses to nodes, so they were assigned in node " +
       "order; run hb check on each node to verify them";
-    return { kind: "ucast", addresses, fate: "left", text };
+    return { kind: "ucast", addresses, outcome: "left", text };
   }
   const unknown = `ha.cf does not list every node's address on ${interfaceName}`;
   if (isSure) {
     const text = `${unknown}, so the link was converted to bcast; if broadcasts do not reach ` +
       `the peer, set kind = "ucast" and ${wanted(nodes)}`;
-    return { kind: "bcast", fate: "left", text };
+    return { kind: "bcast", outcome: "left", text };
   }
   // Suggest running `hb convert` on a node only if there are at most two nodes. It can detect the
   // local address and read one peer's address from ha.cf, but no more.
@@ -199,7 +199,7 @@ function choose(
     ? ""
     : ", or run hb convert on one of the nodes to detect the addresses";
   const text = `${unknown}; complete this [[link]] with ${wanted(nodes)}${finder}`;
-  return { kind: "ucast", fate: "left", text };
+  return { kind: "ucast", outcome: "left", text };
 }
 
 const wanted = (nodes: readonly string[]): string =>

@@ -40,7 +40,7 @@ export function convertRespawnAndUnmappedDirectives(
   const { account } = settings;
   for (const { name, statement } of settings.directives) {
     const reason = WITHOUT_KEY.get(name);
-    if (reason !== undefined) account[reason.fate](statement, reason.text);
+    if (reason !== undefined) account[reason.outcome](statement, reason.text);
   }
   for (const { statement, values } of settings.all("autojoin")) {
     const isNone = /^none$/i.test(values[0] ?? "");

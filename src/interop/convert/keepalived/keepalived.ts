@@ -106,7 +106,7 @@ function reportRemainingEntries(
     }
     // Report the lines of this block that were not converted. They need manual review, unless the
     // whole block has no effect, such as an unused `vrrp_script`.
-    const isUnused = TOP_LEVEL_OMISSION_REASONS.get(keyword)?.fate === "needless";
+    const isUnused = TOP_LEVEL_OMISSION_REASONS.get(keyword)?.outcome === "needless";
     const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {
       if (isUnused) reporter.needless(each, `not used by ${title}`);

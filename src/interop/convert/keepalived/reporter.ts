@@ -61,7 +61,7 @@ export class KeepalivedConversionReporter {
     if (verdict !== undefined && isDirectiveTurnedOff(entry)) {
       return this.needless(entry, "this setting is turned off");
     }
-    if (verdict !== undefined) return this[verdict.fate](entry, verdict.text);
+    if (verdict !== undefined) return this[verdict.outcome](entry, verdict.text);
     const near = findClosestSpelling(entry.keyword, [...table.keys(), ...known]);
     const meant = near === null ? "" : `; did you mean ${near}?`;
     this.refused(

@@ -143,21 +143,25 @@ export class CibConversionTracker {
    * Adds a note to the conversion report for the XML attributes of an element and its descendants.
    * Skips attributes that have already been converted or reported.
    */
-  report(fate: StatementConversionDiagnostic["fate"], element: XmlElement, text: string): void {
+  report(
+    outcome: StatementConversionDiagnostic["outcome"],
+    element: XmlElement,
+    text: string,
+  ): void {
     this.reportStatements(
-      fate,
+      outcome,
       [element, ...descendantsOf(element)].flatMap((one) => this.of(one)),
       text,
     );
   }
 
   reportStatements(
-    fate: StatementConversionDiagnostic["fate"],
+    outcome: StatementConversionDiagnostic["outcome"],
     statements: readonly SourceStatement[],
     text: string,
   ): void {
     const open = statements.filter((one) => this.isUnhandled(one));
-    if (fate !== "needless") this.task.account.gathered(fate, open, text);
+    if (outcome !== "needless") this.task.account.gathered(outcome, open, text);
     else {
       const sources = open.filter((one) => !this.#ids.has(one));
       const alike = this.#needless.get(text) ?? [];

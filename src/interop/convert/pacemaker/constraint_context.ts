@@ -58,7 +58,7 @@ export function resolveConstraintResource(
 
 export const isSettingOmissionReason = (
   found: ConvertedCibObject | SettingOmissionReason,
-): found is SettingOmissionReason => "fate" in found;
+): found is SettingOmissionReason => "outcome" in found;
 
 /**
  * Looks up the members of a constraint's resource sets. Returns null if the constraint has no sets.

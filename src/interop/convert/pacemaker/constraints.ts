@@ -31,7 +31,7 @@ import {
 
 export function convertConstraint(context: ConstraintConversionContext, element: XmlElement): void {
   const reason = convertOne(context, element);
-  if (reason !== null) context.configuration.report(reason.fate, element, reason.text);
+  if (reason !== null) context.configuration.report(reason.outcome, element, reason.text);
 }
 
 function convertOne(
@@ -85,7 +85,7 @@ function convertColocation(
   const { configuration } = context;
   const { score, influence, "node-attribute": attribute } = element.attributes;
   const sets = resolveResourceSets(context, element);
-  if (sets !== null && "fate" in sets) return sets;
+  if (sets !== null && "outcome" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
     return unnecessarySettingReason("a colocation with only one resource has no effect");
   }
@@ -102,7 +102,7 @@ function convertColocation(
     return unnecessarySettingReason("a colocation with score 0 has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "rsc", "with-rsc") : null;
-  if (pair !== null && "fate" in pair) return pair;
+  if (pair !== null && "outcome" in pair) return pair;
   if (pair !== null && pair.first.name === pair.second.name) {
     return unnecessarySettingReason("this constraint relates a resource to itself");
   }
@@ -140,12 +140,12 @@ function convertOrder(
   const { configuration } = context;
   const { kind, score, symmetrical, "require-all": all } = element.attributes;
   const sets = resolveResourceSets(context, element);
-  if (sets !== null && "fate" in sets) return sets;
+  if (sets !== null && "outcome" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
     return unnecessarySettingReason("an order with only one resource has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "first", "then") : null;
-  if (pair !== null && "fate" in pair) return pair;
+  if (pair !== null && "outcome" in pair) return pair;
   const never = pair === null ? null : findUnpromotable(pair, element);
   if (never !== null) {
     return unconvertedSettingReason(

@@ -168,6 +168,6 @@ export function reportCorosyncOmissions(
   for (const [path, { value, statement }] of walkCorosyncSettings(root)) {
     if (account.outcomesOf(statement).size > 0) continue;
     const reason = RULES.find((rule) => matches(rule, path, value))?.[2];
-    if (reason !== undefined) account[reason.fate](statement, reason.text);
+    if (reason !== undefined) account[reason.outcome](statement, reason.text);
   }
 }

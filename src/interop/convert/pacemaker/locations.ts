@@ -36,7 +36,7 @@ export function convertLocationConstraint(
 ): SettingOmissionReason | null {
   const { configuration } = context;
   const targets = targetsOf(context, element);
-  if ("fate" in targets) return targets;
+  if ("outcome" in targets) return targets;
   const { node, score } = element.attributes;
   if (node !== undefined && (score ?? targets[0]?.by.attributes["score"]) !== undefined) {
     const place = resolveNode(context, { kind: "node", node });
@@ -64,7 +64,7 @@ export function convertLocationConstraint(
   if (first && reasons.every((reason) => reason?.text === first.text)) return first;
   rules.forEach((rule, index) => {
     const reason = reasons[index];
-    if (reason) configuration.report(reason.fate, rule, reason.text);
+    if (reason) configuration.report(reason.outcome, rule, reason.text);
   });
   return null;
 }
@@ -80,7 +80,7 @@ function targetsOf(
   const { rsc, "rsc-pattern": pattern } = element.attributes;
   const sets = resolveResourceSets(context, element);
   if (sets !== null) {
-    return "fate" in sets
+    return "outcome" in sets
       ? sets
       : sets.flatMap(({ element: by, members }) => members.map((named) => ({ named, by })));
   }

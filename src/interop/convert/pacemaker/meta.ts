@@ -61,7 +61,7 @@ export function writeMetaAttributesToTomlTable(
     const meta = readOne(name, value);
     const reason = explain(name, meta, spec);
     if (reason !== null) {
-      configuration.report(reason.fate, element, reason.text);
+      configuration.report(reason.outcome, element, reason.text);
       continue;
     }
     // `clone-max=0` is equivalent to stopping the clone.

@@ -69,7 +69,7 @@ export class OperationConverter {
     const recurring = all.filter(({ interval }) => interval > 0);
     for (const one of [...recurring, ...all.filter(({ interval }) => interval === 0)]) {
       const reason = this.#write(one);
-      if (reason !== null) configuration.report(reason.fate, one.element, reason.text);
+      if (reason !== null) configuration.report(reason.outcome, one.element, reason.text);
     }
     return recurring.some(({ name, settings }) =>
       name === "monitor" && depthOf(settings) === 0 &&

@@ -112,7 +112,7 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}
 
-  get isAtRest(): boolean {
+  get isIdle(): boolean {
     return this.#handover === null && !this.#isTakingOver && this.#stage === "settled" &&
       this.groups.isDone;
   }
@@ -129,11 +129,11 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
     this.#held = this.lines().filter(({ unit }) => this.groups.running.includes(unit.name))
       .reduce((held, { side }) => held | side, OWNS_NO_RESOURCE_GROUPS);
     this.#stage = "starting";
-    this.host.say({ t: "starting" });
+    this.host.send({ t: "starting" });
     this.#hold(this.#held);
   }
 
-  hear(received: ReceivedHeartbeatMessage, now: Instant): void {
+  receive(received: ReceivedHeartbeatMessage, now: Instant): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
     switch (received.type) {
       case "starting":
@@ -198,7 +198,7 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
   take(what: ResourceGroupOwnershipMask): string | null {
     const why = this.#handoverRefusal();
     if (why === null) {
-      this.host.say({ t: "hb_takeover", rsc_hold: formatResourceGroupOwnership(what) });
+      this.host.send({ t: "hb_takeover", rsc_hold: formatResourceGroupOwnership(what) });
     }
     return why;
   }
@@ -215,7 +215,7 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
   settle(now: Instant): void {
     if (this.#stage === "leaving" && this.groups.isDone) {
       this.#stage = "left";
-      return this.host.say({ t: "shutdone", st: "dead" });
+      return this.host.send({ t: "shutdone", st: "dead" });
     }
     if (this.#stage === "undecided") {
       if (this.#claimAt === NEVER) this.#claimAt = instantAfter(now, START_DELAY);
@@ -403,7 +403,7 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
 
   #sendHoldings(info: string | null = null): void {
     const isSettled = this.#stage === "settled" && this.#handover === null;
-    this.host.say({
+    this.host.send({
       t: "resource",
       rsc_hold: formatResourceGroupOwnership(this.#held),
       rtype: "full",
@@ -413,6 +413,6 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
   }
 
   #sendHandoverMessage(info: "me" | "other" | "done", what: ResourceGroupOwnershipMask): void {
-    this.host.say({ t: "ask_resources", rsc_hold: formatResourceGroupOwnership(what), info });
+    this.host.send({ t: "ask_resources", rsc_hold: formatResourceGroupOwnership(what), info });
   }
 }

@@ -148,7 +148,7 @@ export class Heartbeat3MemberEngine {
       : Heartbeat3TakeoverHandshake;
     const host = {
       partner,
-      say: (fields: Readonly<Record<string, string | null>>) =>
+      send: (fields: Readonly<Record<string, string | null>>) =>
         this.#sendMessage(buildHeartbeatMessage(fields)),
       isPartnerActive: () => this.#partner.state === "alive" && this.#partner.isActive,
       isAutoFailback: () => this.#config.autoFailback,
@@ -316,12 +316,15 @@ export class Heartbeat3MemberEngine {
 
   #receive(bytes: Uint8Array, link: LinkName, now: Instant): void {
     this.#counts.received += 1;
-    const { heard, answers, junk } = this.#exchange.read(bytes, now, this.#wall.at(now));
+    const { received, answers, rejectReason } = this.#exchange.read(bytes, now, this.#wall.at(now));
     answers.forEach((datagram) => this.#send(datagram));
-    if (junk !== null && !(junk === "malformed" && this.#upgrade.detectNativeDatagram(bytes))) {
-      this.#emit(...this.#rejected.count(junk, link, now));
+    if (
+      rejectReason !== null &&
+      !(rejectReason === "malformed" && this.#upgrade.detectNativeDatagram(bytes))
+    ) {
+      this.#emit(...this.#rejected.count(rejectReason, link, now));
     }
-    if (heard !== null) this.#handleMessage(heard, now);
+    if (received !== null) this.#handleMessage(received, now);
   }
 
   #handleMessage(received: ReceivedHeartbeatMessage, now: Instant): void {
@@ -357,7 +360,7 @@ export class Heartbeat3MemberEngine {
         this.#groups.announce(0, now);
         return this.#takeover.partnerGone("left");
     }
-    this.#takeover.hear(received, now);
+    this.#takeover.receive(received, now);
   }
 
   #settle(now: Instant): void {
@@ -372,7 +375,7 @@ export class Heartbeat3MemberEngine {
     this.#out.push(...this.#executor.drain(now));
     if (this.#nextHeartbeatAt <= now) this.#sendHeartbeat(now);
     if (this.#phase === "leaving") this.#leave(now);
-    else if (this.#upgrade.isDue(this.#takeover.isAtRest, now)) this.#switchToNativeProtocol(now);
+    else if (this.#upgrade.isDue(this.#takeover.isIdle, now)) this.#switchToNativeProtocol(now);
   }
 
   #checkPeerTimeouts(now: Instant): void {
@@ -440,7 +443,7 @@ export class Heartbeat3MemberEngine {
       st: this.#phase === "starting" ? "up" : "active",
       dt: Math.round(this.#config.deadtime).toString(16),
       protocol: "1",
-      [PROTOCOL_SWITCH_FIELD_NAME]: this.#upgrade.flag(this.#takeover.isAtRest),
+      [PROTOCOL_SWITCH_FIELD_NAME]: this.#upgrade.flag(this.#takeover.isIdle),
     }));
   }
 

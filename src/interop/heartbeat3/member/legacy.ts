@@ -49,7 +49,7 @@ export class Heartbeat3LegacyFailbackProtocol implements GroupOwnershipProtocol 
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}
 
-  get isAtRest(): boolean {
+  get isIdle(): boolean {
     return this.#stage === "member" && this.#owed.size === 0 && this.#asked.size === 0 &&
       this.groups.isDone;
   }
@@ -82,7 +82,7 @@ export class Heartbeat3LegacyFailbackProtocol implements GroupOwnershipProtocol 
     this.#askAt = now;
   }
 
-  hear({ type, message }: ReceivedHeartbeatMessage): void {
+  receive({ type, message }: ReceivedHeartbeatMessage): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
     const key = heartbeatMessageFieldValue(message, "ipaddr");
     const unit = key === null ? null : findGroupByFirstResource(this.lines(), key);
@@ -139,7 +139,7 @@ export class Heartbeat3LegacyFailbackProtocol implements GroupOwnershipProtocol 
   settle(now: Instant): void {
     if (this.#stage === "leaving" && this.groups.isDone) {
       this.#stage = "left";
-      return this.host.say({ t: "shutdone", st: "dead" });
+      return this.host.send({ t: "shutdone", st: "dead" });
     }
     for (const line of this.lines()) {
       const key = this.#owed.get(line.unit.name);
@@ -150,7 +150,7 @@ export class Heartbeat3LegacyFailbackProtocol implements GroupOwnershipProtocol 
     if (this.#asked.size === 0 || this.#askAt > now) return;
     this.#askAt = instantAfter(now, REQUEST_RETRY_INTERVAL);
     for (const { unit, key } of this.lines()) {
-      if (this.#asked.has(unit.name)) this.host.say({ t: "ip-request", ipaddr: key });
+      if (this.#asked.has(unit.name)) this.host.send({ t: "ip-request", ipaddr: key });
     }
   }
 
@@ -163,7 +163,7 @@ export class Heartbeat3LegacyFailbackProtocol implements GroupOwnershipProtocol 
   }
 
   #answer(key: string, weown: "yes" | "no"): void {
-    this.host.say({
+    this.host.send({
       t: "ip-request-resp",
       dest: this.host.partner,
       ipaddr: key,

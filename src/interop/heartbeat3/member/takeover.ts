@@ -9,7 +9,7 @@ import type { ResourceGroupOwnershipMask } from "./group_ownership.ts";
 export interface GroupOwnershipProtocol {
   /** Joins the cluster. Groups that already run on this node keep running. */
   begin(now: Instant): void;
-  hear(received: ReceivedHeartbeatMessage, now: Instant): void;
+  receive(received: ReceivedHeartbeatMessage, now: Instant): void;
   /** Takes over the peer's groups after it was declared dead or has shut down. */
   partnerGone(how: "silent" | "left"): void;
   /**
@@ -30,7 +30,7 @@ export interface GroupOwnershipProtocol {
   settle(now: Instant): void;
   deadline(): Instant;
   /** True if no group is moving between the nodes. */
-  readonly isAtRest: boolean;
+  readonly isIdle: boolean;
   /** True once all groups have stopped and the shutdown was announced to the peer. */
   readonly hasLeft: boolean;
   /**
@@ -47,7 +47,7 @@ export interface GroupOwnershipProtocol {
 export interface GroupOwnershipProtocolContext {
   readonly partner: NodeName;
   /** Sends the peer a Heartbeat message with these fields. */
-  say(fields: Readonly<Record<string, string | null>>): void;
+  send(fields: Readonly<Record<string, string | null>>): void;
   /** Whether the peer is alive and its status is `active`. */
   isPartnerActive(): boolean;
   isAutoFailback(): boolean;

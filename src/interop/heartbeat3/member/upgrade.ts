@@ -77,10 +77,10 @@ export class SwitchToNativeProtocol {
   /**
    * Returns the value of the `hb` field in this node's Heartbeat `status` messages. It shows the
    * peer whether this node is ready to switch to hb's native protocol.
-   * @param isAtRest true if no group is moving.
+   * @param isIdle true if no group is moving.
    */
-  flag(isAtRest: boolean): NativeProtocolSwitchIntent {
-    return this.#next !== null && isAtRest ? "leaves" : "member";
+  flag(isIdle: boolean): NativeProtocolSwitchIntent {
+    return this.#next !== null && isIdle ? "leaves" : "member";
   }
 
   /**
@@ -93,8 +93,8 @@ export class SwitchToNativeProtocol {
       this.partner.silentFor(now) < this.#next.initdead;
   }
 
-  isDue(isAtRest: boolean, now: Instant): boolean {
-    if (this.#next === null || !isAtRest) {
+  isDue(isIdle: boolean, now: Instant): boolean {
+    if (this.#next === null || !isIdle) {
       this.#agreedAt = null;
       return false;
     }

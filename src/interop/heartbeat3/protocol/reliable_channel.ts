@@ -41,17 +41,17 @@ export interface ReceivedHeartbeatMessage {
 }
 
 export interface HeartbeatDatagramReceiveResult {
-  readonly heard: ReceivedHeartbeatMessage | null;
+  readonly received: ReceivedHeartbeatMessage | null;
   /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
   /**
    * The reason why the datagram was rejected, or null if it was not. Rejected datagrams are counted
    * by this reason.
    */
-  readonly junk: DatagramRejectReason | "unknownNode" | "replay" | null;
+  readonly rejectReason: DatagramRejectReason | "unknownNode" | "replay" | null;
 }
 
-const NOTHING: HeartbeatDatagramReceiveResult = { heard: null, answers: [], junk: null };
+const NOTHING: HeartbeatDatagramReceiveResult = { received: null, answers: [], rejectReason: null };
 
 /** The maximum number of messages retransmitted for one request. */
 const MAX_RETRANSMISSIONS = 50;
@@ -77,13 +77,13 @@ export class HeartbeatReliableChannel {
 
   read(bytes: Uint8Array, now: Instant, wall: WallTime): HeartbeatDatagramReceiveResult {
     const read = decodeHeartbeat3Datagram(bytes, this.keys);
-    if (!read.ok) return { ...NOTHING, junk: read.problem };
+    if (!read.ok) return { ...NOTHING, rejectReason: read.problem };
     const { message } = read.value;
     const from = asNodeName(heartbeatMessageFieldValue(message, "src") ?? "");
     // On a broadcast link, a node receives its own datagrams.
     if (from === this.self) return NOTHING;
     const incoming = this.#incoming.get(from);
-    if (incoming === undefined) return { ...NOTHING, junk: "unknownNode" };
+    if (incoming === undefined) return { ...NOTHING, rejectReason: "unknownNode" };
     const type = heartbeatMessageFieldValue(message, "t") ?? "";
     const to = heartbeatMessageFieldValue(message, "dest");
     const isForUs = to === null || to === this.self;
@@ -92,13 +92,13 @@ export class HeartbeatReliableChannel {
       return { ...NOTHING, answers };
     }
     const seq = parseHexField(message, "seq");
-    if (seq === null || seq === 0) return { ...NOTHING, junk: "malformed" };
+    if (seq === null || seq === 0) return { ...NOTHING, rejectReason: "malformed" };
     const novelty = incoming.note(parseHexField(message, "hg"), seq, now);
-    if (novelty === "replay") return { ...NOTHING, junk: "replay" };
+    if (novelty === "replay") return { ...NOTHING, rejectReason: "replay" };
     const answers = this.#acknowledge(from, incoming, wall);
     const { generation } = incoming;
-    const heard = novelty === "new" && isForUs ? { from, type, generation, seq, message } : null;
-    return { heard, answers, junk: null };
+    const received = novelty === "new" && isForUs ? { from, type, generation, seq, message } : null;
+    return { received, answers, rejectReason: null };
   }
 
   /** Returns the retransmission requests that are due. */

@@ -52,7 +52,7 @@ export interface ControlSocketOnlyState {
    */
   readonly loaded?: () => string;
   /** The cluster state from which the DC computes its plan. Null if this node does not plan. */
-  readonly picture: () => ClusterState | null;
+  readonly clusterState: () => ClusterState | null;
   /** The daemon's user ID, which is root except in tests. */
   readonly uid: number | null;
 }
@@ -256,7 +256,10 @@ export function createControlApp(
     CONFIG_URL_PATH,
     (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
   );
-  app.get(CLUSTER_STATE_URL_PATH, (context) => answerJson(context, { picture: inside.picture() }));
+  app.get(
+    CLUSTER_STATE_URL_PATH,
+    (context) => answerJson(context, { picture: inside.clusterState() }),
+  );
   for (const [path, { form, isOwn = false, read }] of Object.entries(CONTROL_ROUTES)) {
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};

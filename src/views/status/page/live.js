@@ -1,12 +1,12 @@
-// Keeps the open page true: takes changes from the stream, and says when none can be had.
+// Updates the page from the server's event stream, and marks it as stale if the stream stops.
 (() => {
-  const SILENT = 12_000; // the server says something every five seconds
+  const STALE_AFTER = 12_000; // the server sends an event every five seconds
   const $ = (selector) => document.querySelector(selector);
   const icon = $("link[rel=icon]");
   const fresh = { title: document.title, icon: icon.href };
-  let source, heardAt = Date.now(), triedAt = 0;
+  let source, receivedAt = Date.now(), triedAt = 0;
 
-  // Changes only what differs, so that focus, selection and scrolling stay.
+  // Updates only the DOM nodes that differ, which preserves focus, selection and scrolling.
   const patch = (old, now) => {
     if (old.isEqualNode(now)) return;
     if (old.nodeType === 3) old.data = now.data;
@@ -38,27 +38,29 @@
     return next;
   };
 
-  const hear = ({ data }) => {
-    const said = JSON.parse(data);
-    heardAt = Date.now();
-    if (said.version && said.version !== document.body.dataset.version) return location.reload();
-    $("#made time").textContent = said.time;
-    if (said.main) {
-      patchChildren($("main"), new DOMParser().parseFromString(said.main, "text/html").body);
-      document.body.className = said.state;
-      Object.assign(fresh, { title: said.title, icon: said.icon });
+  const receive = ({ data }) => {
+    const update = JSON.parse(data);
+    receivedAt = Date.now();
+    if (update.version && update.version !== document.body.dataset.version) {
+      return location.reload();
+    }
+    $("#made time").textContent = update.time;
+    if (update.main) {
+      patchChildren($("main"), new DOMParser().parseFromString(update.main, "text/html").body);
+      document.body.className = update.state;
+      Object.assign(fresh, { title: update.title, icon: update.icon });
     }
     show();
   };
   const show = () => {
-    const silent = Date.now() - heardAt;
-    const isStale = silent > SILENT;
+    const elapsed = Date.now() - receivedAt;
+    const isStale = elapsed > STALE_AFTER;
     const note = $("#stale");
     if (isStale) {
       const since = $("#made time").textContent;
-      const seconds = Math.round(silent / 1000);
+      const seconds = Math.round(elapsed / 1000);
       const age = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
-      // Only the first part is read aloud, and only once.
+      // Screen readers announce each change of the first element, so it omits the age.
       const text = `STALE: no update since ${since}.`;
       if (note.children[0].textContent !== text) note.children[0].textContent = text;
       note.children[1].textContent = `The status below is ${age} old.`;
@@ -80,14 +82,14 @@
     triedAt = Date.now();
     source?.close();
     source = new EventSource("api/v1/stream");
-    source.addEventListener("status", hear);
-    source.addEventListener("alive", hear);
+    source.addEventListener("status", receive);
+    source.addEventListener("alive", receive);
   };
   setInterval(() => {
     show();
-    // A browser does not notice a server that has lost its power, nor tries again after a refusal.
-    const isOver = source.readyState === 2 || Date.now() - heardAt > SILENT;
-    if (isOver && Date.now() - triedAt > SILENT / 2) connect();
+    // EventSource neither detects a server's power loss nor reconnects after an HTTP error.
+    const isLost = source.readyState === 2 || Date.now() - receivedAt > STALE_AFTER;
+    if (isLost && Date.now() - triedAt > STALE_AFTER / 2) connect();
   }, 1000);
   $("#promises")?.removeAttribute("open");
   connect();

@@ -58,7 +58,7 @@ export class SimulatedStore {
   endWith(request: ArbiterRequest, granted: string, now: Millis): ArbiterResponse {
     this.#endLeases(now);
     switch (request.kind) {
-      case "look":
+      case "read":
         return { kind: "found", record: this.#record };
       case "acquire":
         return this.#acquire(request, granted);

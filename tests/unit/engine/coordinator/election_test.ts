@@ -37,7 +37,7 @@ const ALONE: DcElectionInput = {
   hasVote: false,
   hasAllReports: true,
   lacksRevision: false,
-  hears: 0,
+  reachablePeerCount: 0,
   peers: [],
 };
 
@@ -155,12 +155,15 @@ Deno.test("if there is no DC, the first configured node that is not shutting dow
 Deno.test("the node that reaches more peers becomes DC in preference to the first configured node", () => {
   const peers = [peer(N2, { hears: [echoOf(N3)] })];
   assertEquals(decided({ peers }), "apart: this node is waiting for n2 to become DC");
-  assertEquals(decided({ hears: 1, peers }), "claim 1");
+  assertEquals(decided({ reachablePeerCount: 1, peers }), "claim 1");
 });
 
 Deno.test("a peer that is not yet in the configuration cannot become DC, even if it reaches the most nodes", () => {
   const added = peer(asNodeName("n9"), { hears: [echoOf(N1), echoOf(N2)] });
-  assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }), "claim 1");
+  assertEquals(
+    decided({ reachablePeerCount: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }),
+    "claim 1",
+  );
 });
 
 Deno.test("if a peer already follows a newer DC, the old DC waits for that DC instead of starting a new epoch", () => {

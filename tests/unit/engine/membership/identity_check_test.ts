@@ -151,7 +151,7 @@ Deno.test("if a node receives another host's heartbeat under its own name, it re
  */
 const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> = {}): Peer => ({
   ...newAlivePeer(UNSEEN, 1, asInstant(1000), asInstant(1000)),
-  hearsUs: true,
+  receivesOurHeartbeats: true,
   keepalive: keepalive([
     { node: N2, generation: 3, seq: 5, alive: true, direct: true, twins: false, ...echoFields },
   ]),
@@ -171,7 +171,7 @@ Deno.test("if a third node confirms that a peer is alive, a node accepts that pe
   assertEquals(withoutEcho(vouching({ alive: false })), false, "the peer has not verified it");
   assertEquals(withoutEcho(vouching({ twins: true })), false, "the peer has detected a clone");
   assertEquals(
-    withoutEcho(vouching({}, { hearsUs: false })),
+    withoutEcho(vouching({}, { receivesOurHeartbeats: false })),
     false,
     "the peer itself may be a replay",
   );

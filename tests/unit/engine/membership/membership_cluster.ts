@@ -57,7 +57,7 @@ const DIRECT_AND_VERIFIED = {
   hops: 0,
   first: true,
   refused: null,
-  isTwin: false,
+  isFromClonedHost: false,
   lacks: [],
 } satisfies Partial<ReceivedDatagram>;
 

@@ -174,7 +174,7 @@ Deno.test("a repeated datagram on the same link is rejected as a replay, even mu
   assertEquals(problem(receiver, first), "replayed");
 });
 
-const PLAIN = { refused: null, isTwin: false, lacks: [] };
+const PLAIN = { refused: null, isFromClonedHost: false, lacks: [] };
 const SIGN = {
   from: A,
   generation: 1,
@@ -412,5 +412,5 @@ Deno.test("if two different datagrams have the same sender and sequence number, 
   const second = written(other, WANT, { node: B, generation: 1 })[0] as Uint8Array;
   receiver.read(first, ETH0);
   const read = [second, first].map((datagram) => receiver.read(datagram, ETH1));
-  assertEquals(read.map((each) => each.ok && each.value?.isTwin), [true, false]);
+  assertEquals(read.map((each) => each.ok && each.value?.isFromClonedHost), [true, false]);
 });

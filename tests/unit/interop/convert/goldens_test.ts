@@ -26,8 +26,8 @@ for (const name of names) {
       (count) => new Uint8Array(count),
       null,
     );
-    const remarkLines = [...Map.groupBy(remarks, ({ fate }) => fate)]
-      .map(([fate, those]) => `${fate}: ${those.map(placeOf).join(" ")}`);
+    const remarkLines = [...Map.groupBy(remarks, ({ outcome }) => outcome)]
+      .map(([outcome, those]) => `${outcome}: ${those.map(placeOf).join(" ")}`);
     const text = [
       about.trimEnd(),
       ...files.flatMap((file) => [`=== ${file.name}`, file.text.trimEnd()]),

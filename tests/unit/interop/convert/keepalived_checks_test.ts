@@ -50,9 +50,10 @@ function converted(kind: string, definition: string, onB = definition) {
   return {
     activeAfter,
     params: config.resources.filter(({ agent }) => agent.type === "check").map((one) => one.params),
-    remarks: account.remarks.filter(({ fate }) => fate === "left" || fate === "refused").map((
-      { text },
-    ) => text).join("\n"),
+    remarks: account.remarks.filter(({ outcome }) => outcome === "left" || outcome === "refused")
+      .map((
+        { text },
+      ) => text).join("\n"),
   };
 }
 

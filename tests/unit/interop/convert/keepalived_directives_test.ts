@@ -33,7 +33,9 @@ function converted(first: Additions, second: Additions = first, ...others: reado
     text: fileOf(more, 150 - index),
   }));
   const made = convertConfigFiles(files, (count) => new Uint8Array(count), null);
-  const reported = made.remarks.filter(({ fate }) => fate === "left" || fate === "refused");
+  const reported = made.remarks.filter(({ outcome }) =>
+    outcome === "left" || outcome === "refused"
+  );
   const problems = [...reported.map(({ text }) => text), ...made.open];
   const { config } = parseConfig(made.config, "");
   assert(config !== null || problems.length > 0, "hb rejects a conversion without problems");

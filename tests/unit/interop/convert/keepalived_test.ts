@@ -67,8 +67,8 @@ function pair(more: string, outside = ""): Converted {
   });
 }
 
-const remarksWithOutcome = ({ account }: Converted, fate: string): readonly string[] =>
-  account.remarks.filter((remark) => remark.fate === fate)
+const remarksWithOutcome = ({ account }: Converted, outcome: string): readonly string[] =>
+  account.remarks.filter((remark) => remark.outcome === outcome)
     .map(({ statement, text }) => `${statement.line}: ${statement.text}: ${text}`);
 
 Deno.test("two hosts' keepalived.conf files convert to one cluster with the same host names, preferred node, timers and failback", () => {

@@ -22,15 +22,15 @@ const converted = (text: string): ConfigConversionResult =>
 
 function configOf(text: string): ClusterConfig {
   const { config: toml, remarks } = converted(text);
-  assertEquals(remarks.filter(({ fate }) => fate === "refused"), []);
+  assertEquals(remarks.filter(({ outcome }) => outcome === "refused"), []);
   const { config } = parseConfig(toml, "cluster.toml");
   assert(config !== null, text);
   return config;
 }
 
 const remarksOf = (script: string): string =>
-  converted(script).remarks.map(({ statement: { line, column }, fate, text }) =>
-    `${line}:${column} ${fate}: ${text}`
+  converted(script).remarks.map(({ statement: { line, column }, outcome, text }) =>
+    `${line}:${column} ${outcome}: ${text}`
   ).join("\n");
 
 Deno.test("a pcs script and a terminal transcript of the same commands convert to the same configuration", () => {

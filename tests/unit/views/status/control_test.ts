@@ -9,7 +9,7 @@ interface Answer {
   readonly asked: readonly AdminOrAgentRequest[];
 }
 
-const INSIDE = { config: () => "", picture: () => null, uid: 7 };
+const INSIDE = { config: () => "", clusterState: () => null, uid: 7 };
 
 async function post(path: string, body: string, refusal: string | null = null): Promise<Answer> {
   const asked: AdminOrAgentRequest[] = [];
@@ -100,7 +100,7 @@ Deno.test("only the control socket serves the active configuration", async () =>
   const source = () => statusDocumentOf();
   const app = createControlApp(source, () => Promise.resolve(null), {
     config: () => "[cluster]\n# \u001b\n",
-    picture: () => null,
+    clusterState: () => null,
     uid: 7,
   });
   const { inForce } = await (await app.request("/control/config")).json();

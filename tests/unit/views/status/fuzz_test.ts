@@ -14,7 +14,7 @@ const submitted: unknown[] = [];
 const control = createControlApp(() => document, (request) => {
   submitted.push(request);
   return Promise.resolve(null);
-}, { config: () => "", picture: () => null, uid: null });
+}, { config: () => "", clusterState: () => null, uid: null });
 const status = createStatusHttpApp(() => document);
 const tools = withPacemakerToolEndpoint(control.fetch, () => document);
 

@@ -52,7 +52,7 @@ Deno.test("unknown CIB attributes are reported as not converted", () => {
   const unknown = remarks.filter(({ text }) =>
     text === "hb convert does not recognize this setting"
   );
-  assertEquals(unknown.map(({ fate }) => fate), ["left", "left"]);
+  assertEquals(unknown.map(({ outcome }) => outcome), ["left", "left"]);
 });
 
 const COROSYNC = "totem {\n  cluster_name: a\n}\nnodelist {\n  node {\n    name: shop1\n" +

@@ -32,8 +32,12 @@ function configOf(text: string, nodes = TWO): ClusterConfig {
  * network interface.
  */
 const reported = ({ remarks }: ConfigConversionResult): string =>
-  remarks.filter(({ fate, text }) => /left|refused/.test(fate) && !text.includes("not specify"))
-    .map(({ statement: at, fate, text }) => `${at.line}:${at.column} ${fate} ${at.text}: ${text}`)
+  remarks.filter(({ outcome, text }) =>
+    /left|refused/.test(outcome) && !text.includes("not specify")
+  )
+    .map(({ statement: at, outcome, text }) =>
+      `${at.line}:${at.column} ${outcome} ${at.text}: ${text}`
+    )
     .join("\n");
 
 Deno.test("deadtime is converted from Corosync's effective token timeout", () => {
@@ -80,7 +84,7 @@ Deno.test("IPv6 rings are converted; rings with host names or missing addresses 
 
 Deno.test("hb convert reports unsupported, unknown and invalid corosync.conf settings with their line numbers", () => {
   for (
-    const [name, line, fate] of [
+    const [name, line, outcome] of [
       ["quorum", "auto_tie_breaker: 1", "left"],
       ["quorum", "last_man_standing: 1", "left"],
       ["quorum", "expected_votes: 5", "left"],
@@ -94,7 +98,7 @@ Deno.test("hb convert reports unsupported, unknown and invalid corosync.conf set
       ["totem", "token: 3s", "refused"],
       ["totem", "token 3000", "refused"],
     ] as const
-  ) assertMatch(reported(converted(section(name, line))), new RegExp(`^2:1 ${fate} ${line}`));
+  ) assertMatch(reported(converted(section(name, line))), new RegExp(`^2:1 ${outcome} ${line}`));
   assertMatch(reported(converted("quorum {")), /^1:1 refused/m);
   assertMatch(reported(converted(" }")), /^1:2 refused/);
 });

@@ -36,7 +36,7 @@ function configOf(...files: readonly ConverterInputFile[]): ClusterConfig {
  */
 const remarksOf = (...files: readonly ConverterInputFile[]): readonly string[] =>
   made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
-    .map(({ fate, text }) => `${fate}: ${text}`);
+    .map(({ outcome, text }) => `${outcome}: ${text}`);
 
 const cib = (configuration: string): ConverterInputFile => ({
   name: "cib.xml",
@@ -76,7 +76,7 @@ Deno.test("invalid crm commands are reported with their line numbers", () => {
     name: "a.crm",
     text: `${NODES}location l a 10: n1 now\nprimitve a Dummy\norder o\n`,
   })
-    .remarks.filter(({ fate }) => fate === "refused");
+    .remarks.filter(({ outcome }) => outcome === "refused");
   assertEquals(reported.map(({ statement: { line }, text }) => `${line}: ${text}`), [
     "3: syntax error: unexpected now",
     "4: unknown crm configure command: primitve",

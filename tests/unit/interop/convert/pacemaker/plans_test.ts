@@ -23,7 +23,9 @@ function converted(name: string, text: string): string | null {
     (count) => new Uint8Array(count),
     null,
   );
-  const isWhole = remarks.every(({ fate, text }) => fate === "needless" || NO_LINK.test(text));
+  const isWhole = remarks.every(({ outcome, text }) =>
+    outcome === "needless" || NO_LINK.test(text)
+  );
   return isWhole && open.length === 0 ? config : null;
 }
 

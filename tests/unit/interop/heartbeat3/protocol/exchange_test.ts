@@ -44,8 +44,8 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
       let late: Uint8Array[] = [];
       let now = asInstant(0);
       const deliver = (bytes: Uint8Array) => {
-        const { heard: news, answers, junk } = other.read(bytes, now, WALL);
-        assertEquals(junk, null);
+        const { received: news, answers, rejectReason } = other.read(bytes, now, WALL);
+        assertEquals(rejectReason, null);
         if (news !== null) received.push(heartbeatMessageFieldValue(news.message, "number") ?? "");
         return answers;
       };
@@ -83,18 +83,21 @@ Deno.test("messages from an earlier generation, an unknown node or the node itse
   const now = asInstant(0);
   const statusMessage = buildHeartbeatMessage({ t: "status", st: "active" });
   assertEquals(
-    other.read(newExchange(N1, 9).write(statusMessage, WALL), now, WALL).heard?.generation,
+    other.read(newExchange(N1, 9).write(statusMessage, WALL), now, WALL).received?.generation,
     9,
   );
-  assertEquals(other.read(newExchange(N1, 8).write(statusMessage, WALL), now, WALL).junk, "replay");
   assertEquals(
-    other.read(newExchange(asNodeName("n3")).write(statusMessage, WALL), now, WALL).junk,
+    other.read(newExchange(N1, 8).write(statusMessage, WALL), now, WALL).rejectReason,
+    "replay",
+  );
+  assertEquals(
+    other.read(newExchange(asNodeName("n3")).write(statusMessage, WALL), now, WALL).rejectReason,
     "unknownNode",
   );
   assertEquals(other.read(newExchange(N2).write(statusMessage, WALL), now, WALL), {
-    heard: null,
+    received: null,
     answers: [],
-    junk: null,
+    rejectReason: null,
   });
 });
 
