@@ -5,7 +5,7 @@
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
 import { type ArbiterWriteTestResult, describeUnwritableArbiter } from "../../views/status/mod.ts";
 import { EtcdArbiterVoteClient } from "./etcd.ts";
-import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { PeriodicTask } from "../../host/system/periodic_task.ts";
 
 const CHECK_EVERY: Millis = 60_000;
 
@@ -19,7 +19,8 @@ const FAILURES_REPORTED = 2;
 
 export class ArbiterWriteChecker {
   #store: EtcdArbiterVoteClient | null = null;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #task = new PeriodicTask((isCancelled) => this.#check(isCancelled));
+  #consecutiveFailures = 0;
   #result: ArbiterWriteTestResult | null = null;
 
   constructor(
@@ -40,29 +41,28 @@ export class ArbiterWriteChecker {
    * its old value until that write ends.
    */
   configure(config: ArbiterConfig | null): void {
-    void this.close();
-    if (config === null) {
-      this.#result = null;
-      return;
-    }
-    this.#store = new EtcdArbiterVoteClient(config);
-    void this.#check(this.#store, 1);
+    void this.#store?.close();
+    this.#store = config === null ? null : new EtcdArbiterVoteClient(config);
+    if (config === null) this.#result = null;
+    this.#consecutiveFailures = 0;
+    this.#task.runNow();
   }
 
   async close(): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#task.close();
     const store = this.#store;
     this.#store = null;
     await store?.close();
   }
 
-  async #check(store: EtcdArbiterVoteClient, attempt: number): Promise<void> {
-    const result = await store.checkWrite();
-    if (store !== this.#store) return;
+  async #check(isCancelled: () => boolean): Promise<Millis> {
+    if (this.#store === null) return Infinity;
+    const result = await this.#store.checkWrite();
+    if (isCancelled()) return Infinity;
     const isRefused = result !== null && result.problem !== null;
-    if (!isRefused || attempt >= FAILURES_REPORTED) this.#record(result);
-    const pause = result?.problem === null ? this.every : Math.min(this.every, RETRY_AFTER);
-    this.#timer = setTimeout(() => void this.#check(store, isRefused ? attempt + 1 : 1), pause);
+    this.#consecutiveFailures = isRefused ? this.#consecutiveFailures + 1 : 0;
+    if (!isRefused || this.#consecutiveFailures >= FAILURES_REPORTED) this.#record(result);
+    return result?.problem === null ? this.every : Math.min(this.every, RETRY_AFTER);
   }
 
   #record(result: ArbiterWriteTestResult | null): void {

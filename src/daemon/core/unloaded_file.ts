@@ -1,7 +1,7 @@
 /** Detects a cluster.toml that was changed on disk but not loaded. */
 import type { Millis } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
-import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { PeriodicTask } from "../../host/system/periodic_task.ts";
 
 /**
  * How often cluster.toml is compared with the loaded text. A difference must last for two polls, so
@@ -10,8 +10,7 @@ import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 const POLL_INTERVAL: Millis = 3000;
 
 export class ConfigFileDriftWatcher {
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #isClosed = false;
+  readonly #task = new PeriodicTask(() => this.#poll());
   /**
    * Set while cluster.toml on disk differs from the text that the daemon has loaded. It holds the
    * loaded text, and the number of consecutive polls that found a difference.
@@ -25,24 +24,23 @@ export class ConfigFileDriftWatcher {
   }
 
   start(): void {
-    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), POLL_INTERVAL);
+    this.#task.runAfter(POLL_INTERVAL);
   }
 
   close(): void {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#task.close();
   }
 
   /**
    * Compares cluster.toml with the loaded text. A missing or unreadable file counts as different,
    * because hb could not start with it.
    */
-  async #poll(): Promise<void> {
+  async #poll(): Promise<Millis> {
     const loaded = this.loadedText();
     const file = await readText(this.path);
     const isSame = file.ok && file.value === loaded;
     this.#difference = isSame ? null : { loaded, polls: this.#pollsWith(loaded) + 1 };
-    this.start();
+    return POLL_INTERVAL;
   }
 
   #pollsWith(loaded: string): number {

@@ -18,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { checkSbd } from "./sbd_check.ts";
 import type { SbdProcess } from "./sbd_process.ts";
-import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { PeriodicTask } from "../../host/system/periodic_task.ts";
 
 const INTERVAL: Millis = 1000;
 /**
@@ -30,7 +30,7 @@ const RETRY_INTERVAL: Millis = 5000;
 export class SbdMonitor {
   #devices: readonly FenceDeviceConfig[] = [];
   readonly #verified = new WeakMap<FenceDeviceConfig, SbdProcess>();
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #task = new PeriodicTask((isCancelled) => this.#poll(isCancelled));
 
   constructor(
     private readonly self: NodeName,
@@ -42,23 +42,19 @@ export class SbdMonitor {
     const devices = sbdFenceDevicesTargeting(fencing, this.self);
     if (JSON.stringify(devices) === JSON.stringify(this.#devices)) return;
     this.#devices = devices;
-    void this.#poll();
-  }
-
-  /** Checks now, and schedules the next check. */
-  async #poll(): Promise<void> {
-    const devices = this.#devices;
-    const reports = await Promise.all(devices.map((device) => this.#report(device)));
-    if (devices !== this.#devices) return;
-    clearTimeout(this.#timer);
-    const interval = reports.some(({ problem }) => problem === null) ? INTERVAL : RETRY_INTERVAL;
-    if (devices.length > 0) this.#timer = setTimeout(() => void this.#poll(), interval);
-    this.onState(reports);
+    this.#task.runNow();
   }
 
   close(): void {
-    this.#devices = [];
-    clearTimeout(this.#timer);
+    this.#task.close();
+  }
+
+  async #poll(isCancelled: () => boolean): Promise<Millis> {
+    const reports = await Promise.all(this.#devices.map((device) => this.#report(device)));
+    if (isCancelled()) return Infinity;
+    this.onState(reports);
+    if (reports.length === 0) return Infinity;
+    return reports.some(({ problem }) => problem === null) ? INTERVAL : RETRY_INTERVAL;
   }
 
   async #report(device: FenceDeviceConfig): Promise<SbdDaemonReport> {

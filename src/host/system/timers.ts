@@ -33,7 +33,5 @@ export function setInterval(callback: () => unknown, interval: number): Timer {
   return timer;
 }
 
-export function clearInterval(timer: Timer | undefined): void {
-  if (timer !== undefined) active.delete(timer);
-  globalThis.clearInterval(timer);
-}
+/** Timeouts and intervals share their IDs, so one function cancels both. */
+export const clearInterval: (timer: Timer | undefined) => void = clearTimeout;

@@ -11,7 +11,7 @@ import { bootNow } from "../../../host/system/clock.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { explainUnreachableTcpPort } from "./firewall_advice.ts";
 import { type ReachabilityCheckEngineCallbacks, ServiceReachabilityCheckRunner } from "./rounds.ts";
-import { clearTimeout, setTimeout } from "../../../host/system/timers.ts";
+import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 
 /**
  * How long the firewall rules are cached while a service stays unreachable from other nodes. They
@@ -24,8 +24,10 @@ type Adviser = (endpoint: HealthCheckEndpoint) => string;
 export class ExternalCheckScheduler {
   readonly #rounds: ServiceReachabilityCheckRunner;
   readonly #closed = new AbortController();
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #isRunning = false;
+  readonly #task = new PeriodicTask(async () => {
+    await this.#rounds.run();
+    return this.#rounds.pause;
+  });
   #cached: { readonly expires: number; readonly adviser: Promise<Adviser> } | null = null;
 
   constructor(
@@ -48,24 +50,12 @@ export class ExternalCheckScheduler {
   configure(config: ClusterConfig): void {
     this.config = config;
     this.#rounds.configure(config);
-    this.#schedule();
+    this.#task.runAfter(this.#rounds.pause);
   }
 
   close(): void {
     this.#closed.abort();
-    clearTimeout(this.#timer);
-  }
-
-  #schedule(): void {
-    clearTimeout(this.#timer);
-    const { pause } = this.#rounds;
-    if (this.#isRunning || this.#closed.signal.aborted || pause === Infinity) return;
-    this.#timer = setTimeout(async () => {
-      this.#isRunning = true;
-      await this.#rounds.run();
-      this.#isRunning = false;
-      this.#schedule();
-    }, pause);
+    this.#task.close();
   }
 
   async #advise(endpoint: HealthCheckEndpoint): Promise<string> {

@@ -20,7 +20,7 @@ import {
   type ResourcesByVirtualIp,
 } from "./addresses.ts";
 import { ActiveOrEnabledSystemdUnitFinder } from "./units.ts";
-import { clearTimeout, setTimeout } from "../../../host/system/timers.ts";
+import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 
 const INTERVAL: Millis = 10_000;
 /**
@@ -44,8 +44,7 @@ export class StrayCandidateScanner {
   #found: Record<"units" | "addresses", readonly StrayResource[]> = { units: [], addresses: [] };
   #lastReport = "[]";
   #isFailing = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #isClosed = false;
+  readonly #task = new PeriodicTask((isCancelled) => this.#scan(isCancelled));
 
   constructor(
     private readonly self: NodeName,
@@ -55,7 +54,7 @@ export class StrayCandidateScanner {
 
   start(config: ClusterConfig): void {
     this.configure(config);
-    this.#schedule(RECHECK);
+    this.#task.runAfter(RECHECK);
   }
 
   configure(config: ClusterConfig): void {
@@ -65,18 +64,13 @@ export class StrayCandidateScanner {
   }
 
   close(): void {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#task.close();
   }
 
-  #schedule(delay: Millis): void {
-    this.#timer = setTimeout(() => void this.#scan(), delay);
-  }
-
-  async #scan(): Promise<void> {
+  async #scan(isCancelled: () => boolean): Promise<Millis> {
     // The directory exists only if the host runs systemd (sd_booted(3)).
-    if (statOrNull("/run/systemd/system") !== null) await this.#scanSystemdUnits();
-    if (this.#isClosed) return;
+    if (statOrNull("/run/systemd/system") !== null) await this.#scanSystemdUnits(isCancelled);
+    if (isCancelled()) return Infinity;
     const interfaces = readNetworkInterfaces();
     if (interfaces.ok) {
       this.#found.addresses = findVirtualIpsOnLocalInterfaces(this.#owners, interfaces.value);
@@ -86,14 +80,14 @@ export class StrayCandidateScanner {
     const text = JSON.stringify(findings);
     const hasChanged = text !== this.#lastReport;
     this.#lastReport = text;
-    this.#schedule(hasChanged ? RECHECK : INTERVAL);
     if (hasChanged || findings.length > 0) this.report(findings);
+    return hasChanged ? RECHECK : INTERVAL;
   }
 
-  async #scanSystemdUnits(): Promise<void> {
+  async #scanSystemdUnits(isCancelled: () => boolean): Promise<void> {
     const units = await this.#units.scan(this.#resources);
     if (units.ok) this.#found.units = units.value;
-    else if (!this.#isFailing && !this.#isClosed) {
+    else if (!this.#isFailing && !isCancelled()) {
       this.warn(
         `Cannot check for units that are active or enabled outside of hb: ${units.problem}`,
       );
