@@ -19,7 +19,8 @@ import {
   labNow,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { Etcd, ETCD_REQUIRED_PROGRAMS } from "./etcd.ts";
+import { ETCD_REQUIRED_PROGRAMS } from "../../support/etcd_process.ts";
+import { Etcd } from "./etcd.ts";
 import {
   awaitSoleActiveNode,
   DEADTIME,

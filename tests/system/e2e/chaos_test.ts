@@ -11,7 +11,8 @@
 import { type DemoLab, labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
 import { SEED } from "../../support/seed.ts";
 import { type FaultName, FAULTS_SAFE_WITHOUT_FENCING, injectRandomFaults } from "./chaos.ts";
-import { Etcd, ETCD_REQUIRED_PROGRAMS } from "./etcd.ts";
+import { ETCD_REQUIRED_PROGRAMS } from "../../support/etcd_process.ts";
+import { Etcd } from "./etcd.ts";
 import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,

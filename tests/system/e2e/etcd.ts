@@ -1,9 +1,7 @@
 /** Runs a single-member etcd on a lab node that is not part of the cluster. */
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { withInheritableRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
-
-/** The programs that etcd tests need, with their packages. The tests are skipped without them. */
-export const ETCD_REQUIRED_PROGRAMS = { etcd: "etcd-server", etcdctl: "etcd-client" };
+import { spawnEtcd } from "../../support/etcd_process.ts";
 
 export class Etcd {
   readonly url: string;
@@ -17,18 +15,13 @@ export class Etcd {
   }
 
   start(): void {
-    // Run etcd at real-time priority. Otherwise a busy machine could delay its replies beyond the
-    // arbiter's timeout.
-    const [program = "", ...args] = this.#host.space.enter(withInheritableRealTimePriority([
-      "etcd",
-      `--data-dir=${this.#host.directory}/etcd`,
-      `--listen-client-urls=${this.url}`,
-      `--advertise-client-urls=${this.url}`,
-      "--unsafe-no-fsync",
-      "--log-level=error",
-    ]));
-    const io = { stdin: "null", stdout: "null", stderr: "null" } as const;
-    this.#process = new Deno.Command(program, { args, ...io }).spawn();
+    this.#process = spawnEtcd({
+      dataDirectory: `${this.#host.directory}/etcd`,
+      clientUrl: this.url,
+      // Run etcd at real-time priority. Otherwise a busy machine could delay its replies beyond the
+      // arbiter's timeout.
+      wrap: (command) => this.#host.space.enter(withInheritableRealTimePriority(command)),
+    });
   }
 
   async kill(): Promise<void> {

@@ -2,9 +2,13 @@
 import type { ArbiterConfig } from "../../../src/model/mod.ts";
 import { freePort } from "./free_port.ts";
 import { eventually } from "../../support/eventually.ts";
+import { ETCD_REQUIRED_PROGRAMS, spawnEtcd } from "../../support/etcd_process.ts";
+import { statOrNull } from "../../../src/host/file/stat.ts";
 
-export const HAS_ETCD = await Deno.stat("/usr/bin/etcd").then(() => true, () => false);
-if (!HAS_ETCD) console.log("skipped: tests of etcd, because the package etcd-server is missing");
+const missingPackages = Object.entries(ETCD_REQUIRED_PROGRAMS)
+  .flatMap(([program, name]) => statOrNull(`/usr/bin/${program}`) === null ? [name] : []);
+export const HAS_ETCD = missingPackages.length === 0;
+if (!HAS_ETCD) console.log(`skipped: tests of etcd, which need ${missingPackages.join(" and ")}`);
 
 interface Member {
   readonly name: string;
@@ -71,22 +75,18 @@ export class EtcdMembers implements AsyncDisposable {
       `--key-file=${this.#tls.key}`,
       "--client-cert-auth",
     ];
-    const args = [
-      `--name=${name}`,
-      `--data-dir=${this.#directory}/${name}`,
-      `--listen-client-urls=${client}`,
-      `--advertise-client-urls=${client}`,
-      `--listen-peer-urls=${peer}`,
-      `--initial-advertise-peer-urls=${peer}`,
-      `--initial-cluster=${cluster}`,
-      // Skip fsync, so that a busy disk does not delay the test.
-      "--unsafe-no-fsync",
-      "--log-level=error",
-      ...tls,
-      ...this.flags,
-    ];
-    const io = { stdin: "null", stdout: "null", stderr: "null" } as const;
-    this.#members[index]!.process = new Deno.Command("etcd", { args, ...io }).spawn();
+    this.#members[index]!.process = spawnEtcd({
+      dataDirectory: `${this.#directory}/${name}`,
+      clientUrl: client,
+      flags: [
+        `--name=${name}`,
+        `--listen-peer-urls=${peer}`,
+        `--initial-advertise-peer-urls=${peer}`,
+        `--initial-cluster=${cluster}`,
+        ...tls,
+        ...this.flags,
+      ],
+    });
   }
 
   async kill(index: number): Promise<void> {
