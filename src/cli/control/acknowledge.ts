@@ -2,7 +2,7 @@
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
-  commandRunnerFetchingStatusFirst,
+  statusDependentCommand,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
@@ -17,7 +17,7 @@ export const acknowledgeCommand: Command = {
     "the warnings of all resources.",
   examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: commandRunnerFetchingStatusFirst(({ operands: [resource = null] }, before) => {
+  run: statusDependentCommand(({ operands: [resource = null] }, before) => {
     const pending = ({ snapshot: { splitBrains = [] } }: StatusDocument): readonly string[] =>
       splitBrains.filter(({ unit }) => unit === (resource ?? unit))
         .map(({ unit }) => unit ?? "further resources");

@@ -180,7 +180,7 @@ export const buildResourceControlRequest = (name: string, verb: string) => ({
  * - a result to print (`Conclusion`), if there is nothing to wait for;
  * - an exit status, if `requestOf` has already printed a message.
  */
-export const commandRunnerFetchingStatusFirst = (
+export const statusDependentCommand = (
   requestOf: (
     given: ParsedArgs,
     before: StatusDocument,

@@ -19,11 +19,11 @@ import {
 } from "../../views/status/mod.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
-  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
   FAILED_BECAUSE_RESOURCE_REMOVED,
   progressIfResourceStateUnknown,
   sendControlRequestAndAwaitEffect,
+  statusDependentCommand,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 import { printCommandFailure } from "../daemon_client.ts";
@@ -61,7 +61,7 @@ export const banCommand: Command = {
     FORCE_MOVE_OPTION,
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: commandRunnerFetchingStatusFirst((given, before, io) => {
+  run: statusDependentCommand((given, before, io) => {
     const [typed = "", named] = given.operands;
     const name = stripInstanceSuffix(typed);
     const lasts = parseSettingLifetimeOption(given);

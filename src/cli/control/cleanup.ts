@@ -4,8 +4,8 @@ import { allReportedResources, type StatusDocument, upNodeNames } from "../../vi
 import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
-  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
+  statusDependentCommand,
 } from "./await_effect.ts";
 
 export const cleanupCommand: Command = {
@@ -20,7 +20,7 @@ export const cleanupCommand: Command = {
     { name: "node", value: "NODE", help: "Clear only the failures on NODE" },
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: commandRunnerFetchingStatusFirst(({ operands: [resource = null], values }, before) => {
+  run: statusDependentCommand(({ operands: [resource = null], values }, before) => {
     const node = values.get("node") ?? null;
     const failed = failuresOf(resource, node, before);
     const summary = failed.length === 0

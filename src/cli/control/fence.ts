@@ -9,9 +9,9 @@ import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.t
 import { fetchDaemonStatus, postToDaemon, printCommandFailure } from "../daemon_client.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
-  commandRunnerFetchingStatusFirst,
   parseTimeoutOption,
   sendControlRequestAndAwaitEffect,
+  statusDependentCommand,
 } from "./await_effect.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import {
@@ -122,7 +122,7 @@ async function order(node: NodeName, given: ParsedArgs, io: CliIo): Promise<numb
   if (!v.is(FENCE_ACTION_SCHEMA, action)) {
     return printUsageError("fence", `--action must be reboot, off or on, not ${action}`, io);
   }
-  return await commandRunnerFetchingStatusFirst((_, before) => {
+  return await statusDependentCommand((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");

@@ -10,9 +10,9 @@ import {
 import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
-  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
   FAILED_BECAUSE_RESOURCE_REMOVED,
+  statusDependentCommand,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
@@ -29,7 +29,7 @@ export const moveCommand: Command = {
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: commandRunnerFetchingStatusFirst((given, before) => {
+  run: statusDependentCommand((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : firstActiveNodeOf(unit, before.snapshot);

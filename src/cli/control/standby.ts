@@ -16,9 +16,9 @@ import { printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
-  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
   progressIfResourceStateUnknown,
+  statusDependentCommand,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import {
@@ -42,7 +42,7 @@ export const standbyCommand: Command = {
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
   options: [SETTING_LIFETIME_OPTION, FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: commandRunnerFetchingStatusFirst((given, before, io) => {
+  run: statusDependentCommand((given, before, io) => {
     const node = nodeOf(given, before);
     const lasts = parseSettingLifetimeOption(given);
     if (!lasts.ok) return printUsageError("standby", lasts.problem, io);
@@ -74,7 +74,7 @@ export const onlineCommand: Command = {
     "enabled.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: commandRunnerFetchingStatusFirst((given, before) => {
+  run: statusDependentCommand((given, before) => {
     const node = nodeOf(given, before);
     return {
       what: `set ${node} online`,

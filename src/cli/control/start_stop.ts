@@ -9,10 +9,10 @@ import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
   buildResourceControlRequest,
-  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
   FAILED_BECAUSE_RESOURCE_REMOVED,
   progressIfResourceStateUnknown,
+  statusDependentCommand,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -35,7 +35,7 @@ export const stopCommand: Command = {
     "restarts and node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: commandRunnerFetchingStatusFirst(({ operands: [name = ""] }, before) => ({
+  run: statusDependentCommand(({ operands: [name = ""] }, before) => ({
     ...buildResourceControlRequest(name, "stop"),
     asked: `stop requested for ${name}`,
     affects: [name],
@@ -51,7 +51,7 @@ export const startCommand: Command = {
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: commandRunnerFetchingStatusFirst(({ operands: [name = ""] }, before) => {
+  run: statusDependentCommand(({ operands: [name = ""] }, before) => {
     const target = resolveResourceOperand(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -82,7 +82,7 @@ export const restartCommand: Command = {
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: commandRunnerFetchingStatusFirst(({ operands: [name = ""] }, before) => {
+  run: statusDependentCommand(({ operands: [name = ""] }, before) => {
     const target = resolveResourceOperand(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&

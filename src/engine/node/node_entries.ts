@@ -381,11 +381,9 @@ export function wouldNoticeIfAbsentNodeReturned(
   config: ClusterConfig,
 ): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
-  // In a two-node cluster, the absent node can run resources alone only after it has fenced the
-  // remaining node. The remaining node would then reboot and delete its record of the absent node's
-  // shutdown or fencing (`noteInterruption`). If the record still exists, the absent node therefore
-  // has not run resources. This argument does not hold for fencing methods that leave the host
-  // running.
+  // In a two-node cluster, a surviving record proves that the absent peer has run no resources. To
+  // run them alone, the peer must first fence this node, whose reboot deletes the record
+  // (`noteInterruption`). The proof fails for fencing methods that can leave this host running.
   if (config.nodes.length === 2) {
     const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
     return !hasWatchdog &&

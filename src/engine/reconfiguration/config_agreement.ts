@@ -31,12 +31,12 @@ export interface ConfigChangeBlocker {
   readonly why: string;
 }
 
-export interface MembershipAndLeadership {
+export interface ConsensusComponents {
   readonly membership: Membership;
   readonly leadership: Leadership;
 }
 
-interface Agreement extends MembershipAndLeadership {
+interface Agreement extends ConsensusComponents {
   readonly self: NodeName;
   readonly active: ClusterConfig;
   readonly next: ClusterConfig;

@@ -51,8 +51,8 @@ import {
   advertisedQuorumConfigs,
   type ConfigChangeBlocker,
   configChangeBlockersOf,
+  type ConsensusComponents,
   delayBeforeFasterHeartbeatConfig,
-  type MembershipAndLeadership,
   type PeerConfigComparison,
   peerKeyFingerprintsOf,
 } from "./config_agreement.ts";
@@ -265,7 +265,7 @@ export class ConfigActivationStateMachine {
   /** Handles a valid configuration from a reload. */
   load(
     { config, keys, agents }: ReconfigurationEngineInput & { kind: "reconfigure" },
-    view: MembershipAndLeadership,
+    view: ConsensusComponents,
     now: Instant,
   ): readonly Event[] {
     this.#keys.load(keys);
@@ -324,18 +324,18 @@ export class ConfigActivationStateMachine {
    * Performs the next step of any key rotation or configuration change in progress, if that step is
    * safe now.
    */
-  settle(view: MembershipAndLeadership, now: Instant): readonly Event[] {
+  settle(view: ConsensusComponents, now: Instant): readonly Event[] {
     return [...this.#settleKeys(view, now), ...this.#settleQuorumConfig(view, now)];
   }
 
-  #settleKeys({ membership }: MembershipAndLeadership, now: Instant): readonly Event[] {
+  #settleKeys({ membership }: ConsensusComponents, now: Instant): readonly Event[] {
     if (!this.#keys.isChanging) return [];
     const news = this.#keys.settle(peerKeyFingerprintsOf(membership), membership.deadtime, now);
     if (news !== null) this.#enter(this.#stage);
     return news ?? [];
   }
 
-  #settleQuorumConfig(view: MembershipAndLeadership, now: Instant): readonly Event[] {
+  #settleQuorumConfig(view: ConsensusComponents, now: Instant): readonly Event[] {
     const advertised = advertisedQuorumConfigs(view.membership);
     this.#compare(advertised, view, now);
     if (this.#retryAt !== null && now >= this.#retryAt) this.#retryAt = null;
@@ -379,7 +379,7 @@ export class ConfigActivationStateMachine {
    */
   #isLastToChange(
     advertised: readonly AdvertisedQuorumConfig[],
-    { membership }: MembershipAndLeadership,
+    { membership }: ConsensusComponents,
   ): boolean {
     return advertised.length > 0 && advertised.length === membership.names.length &&
       advertised.every(({ inForce, number, next }) =>
@@ -402,7 +402,7 @@ export class ConfigActivationStateMachine {
 
   #compare(
     advertised: readonly AdvertisedQuorumConfig[],
-    { leadership }: MembershipAndLeadership,
+    { leadership }: ConsensusComponents,
     now: Instant,
   ): void {
     const alike = advertised.filter(({ inForce }) => this.#isActive(inForce));

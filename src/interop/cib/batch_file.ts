@@ -51,13 +51,13 @@ export interface ExportedCibDigests {
  * - `source`: the digest of the cluster.toml that is embedded in the file.
  * - `written`: the file's XML.
  */
-export interface PcsBatchFileAsFirstWritten {
+export interface OriginalPcsBatchFile {
   readonly base: string;
   readonly source: string;
   readonly written: string;
 }
 
-export interface PcsXmlBatchFile<Stamp = PcsBatchFileAsFirstWritten | ExportedCibDigests> {
+export interface PcsXmlBatchFile<Stamp = OriginalPcsBatchFile | ExportedCibDigests> {
   readonly stamp: Stamp;
   readonly xml: string;
   readonly source: string;

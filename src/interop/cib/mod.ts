@@ -44,9 +44,9 @@ export {
   type ExportedCibDigests,
   formatLegacyPcsBatchFile,
   formatPcsXmlBatchFile,
+  type OriginalPcsBatchFile,
   parsePcsBatchFile,
   type PcsBatchFile,
-  type PcsBatchFileAsFirstWritten,
   pcsBatchTextDigest,
   type PcsXmlBatchFile,
 } from "./batch_file.ts";

@@ -20,7 +20,10 @@ export const MAX_TESTED_RESOURCE_INSTANCES = 2000;
 /** The maximum length of an attribute's or setting's name. Receivers reject longer ones. */
 export const MAX_NAME_LENGTH = 255;
 
-/** The maximum length of a value or message. Receivers reject longer ones. */
+/**
+ * The maximum length of a text that nodes exchange: the value of an attribute or runtime setting,
+ * or an error message. Receivers reject longer texts.
+ */
 export const MAX_VALUE_OR_MESSAGE_LENGTH = 4096;
 
 /** The maximum number of transient attributes per node. */

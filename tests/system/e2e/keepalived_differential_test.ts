@@ -35,7 +35,7 @@ const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
 ]);
 
 /**
- * For seeds without recorded results, hb and keepalived must have the same active host for this
+ * For a seed that `RECORDED` lacks, hb and keepalived must have the same active host for this
  * many milliseconds. The period covers one check interval, one failover and a safety margin.
  */
 const STABLE = 5000;

@@ -5,7 +5,7 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { EVENTUAL_TIMEOUT_MS } from "../e2e/scenario.ts";
 import { bareHostScenario } from "./host_scenario.ts";
 
-bareHostScenario("a test host reboots while a test's command is running on it", async (lab) => {
+bareHostScenario("a running test command does not block the reboot of its host", async (lab) => {
   const [host] = lab.hosts as [BootedHost];
   const results: number[] = [];
   // At the end of a shutdown, systemd sends SIGSTOP, SIGTERM and SIGCONT to every process.

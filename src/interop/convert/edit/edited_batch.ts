@@ -4,8 +4,8 @@
  */
 import {
   firstChildElementNamed,
+  type OriginalPcsBatchFile,
   parseCibXml,
-  type PcsBatchFileAsFirstWritten,
   pcsBatchTextDigest,
   type PcsXmlBatchFile,
   type XmlElement,
@@ -37,7 +37,7 @@ export function cibConfigurationDigest(xml: string): string | null {
  * used. hb 0.2.0 gave the same result, because its batch files had no XML.
  */
 export function applyPcsBatchFileEdits(
-  batch: PcsXmlBatchFile<PcsBatchFileAsFirstWritten>,
+  batch: PcsXmlBatchFile<OriginalPcsBatchFile>,
 ): Result<ConfigTextAfterCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
   const isXmlEdited = xml.trimEnd() !== stamp.written;

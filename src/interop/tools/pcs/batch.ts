@@ -10,9 +10,9 @@ import {
   type ExportedCibDigests,
   formatLegacyPcsBatchFile,
   formatPcsXmlBatchFile,
+  type OriginalPcsBatchFile,
   parsePcsBatchFile,
   type PcsBatchFile,
-  type PcsBatchFileAsFirstWritten,
   pcsBatchTextDigest,
   type PcsXmlBatchFile,
 } from "../../cib/mod.ts";
@@ -77,7 +77,7 @@ async function withActiveSource(
   { stamp, xml, source, appended }: PcsXmlBatchFile<ExportedCibDigests>,
   file: string,
   call: ImitatedToolInvocation,
-): Promise<PcsXmlBatchFile<PcsBatchFileAsFirstWritten>> {
+): Promise<PcsXmlBatchFile<OriginalPcsBatchFile>> {
   const active = await call.config?.();
   if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
   const shown = await redactConfigUnlessSecretsWanted(

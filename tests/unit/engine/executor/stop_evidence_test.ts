@@ -49,7 +49,7 @@ for (const status of [2, 5]) {
   });
 }
 
-Deno.test("if a start cannot be spawned, a virtual IP or an already running resource counts as failed, not stopped", () => {
+Deno.test("a start whose agent cannot be spawned counts as failed, not stopped, if the resource was running or is a virtual IP", () => {
   const scarce = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
   assertEquals(ExecutorRig.busy(A).order("a", "start").end(scarce).state("a"), "failed");
   const vip = ExecutorRig.idle(dummyResource("a", { agent: { class: "hb", type: "vip" } }));

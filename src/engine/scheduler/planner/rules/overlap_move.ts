@@ -178,8 +178,9 @@ function withStops(
 }
 
 /**
- * True if the surplus copy of a resource must stop before the given action on the same node. That
- * applies if the action starts the same resource, or stops an earlier member of its group.
+ * An `overlap` resource runs on two nodes during a move. Returns true if the unwanted copy must stop
+ * before the given action on its node. That applies if the action starts the same resource, or
+ * stops an earlier member of its group.
  */
 function comesBefore(
   copy: ResourceId,
