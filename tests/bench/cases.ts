@@ -38,7 +38,7 @@ interface Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly probe: LabHttpPoller;
-  readonly holding: AddressMonitor;
+  readonly addressMonitor: AddressMonitor;
 }
 
 export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
@@ -49,7 +49,7 @@ export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
       staged(hb, {}, async ({ lab, probe }) => {
         const began = labNow();
         lab.nodes.forEach((node) => node.start());
-        await until("an answer", TIMEOUT, () => probe.last !== null);
+        await until("the client gets a response", TIMEOUT, () => probe.last !== null);
         return (probe.answers[0]?.at ?? began) - began;
       }),
   },
@@ -132,7 +132,7 @@ END
   const began = labNow();
   lab.nodes.forEach((node) => node.start());
   await until(
-    "all run",
+    "all resources run",
     4 * TIMEOUT,
     async () => {
       const units = (await n1.status())?.snapshot.units ?? [];
@@ -153,13 +153,19 @@ async function timeFirstHeartbeat({ n1, n2 }: Stage): Promise<number> {
   const listener = new DatagramRecorder(n2.space, PORT);
   n2.spared.add(listener.pid);
   try {
-    await until("it is heard", TIMEOUT, () => listener.firstAfter(0) !== null);
+    await until("n2 receives a heartbeat", TIMEOUT, () => listener.firstAfter(0) !== null);
     await n1.killDaemon();
     await sleepMillis(QUIET);
     const began = labNow();
     n1.start();
     const first = () => listener.firstAfter(began);
-    return await until("it is heard again", TIMEOUT, first, () => n1.diagnostics(), 2) - began;
+    return await until(
+      "n2 receives a heartbeat from the restarted daemon",
+      TIMEOUT,
+      first,
+      () => n1.diagnostics(),
+      2,
+    ) - began;
   } finally {
     await listener.end();
   }
@@ -178,7 +184,7 @@ function killNginx({ n1 }: Stage): Promise<void> {
  * (`healed`) and when the split brain ended (`alone`).
  */
 async function partitionAndRepair(
-  { n1, probe, holding }: Stage,
+  { n1, probe, addressMonitor }: Stage,
 ): Promise<{ readonly healed: number; readonly alone: number }> {
   const cut = labNow();
   await n1.disconnectSilently();
@@ -186,7 +192,13 @@ async function partitionAndRepair(
   await sleepMillis(QUIET);
   const healed = labNow();
   await n1.reconnectSilently();
-  await until("one holder", TIMEOUT, () => holding.holders(ADDRESS).length === 1, () => "", 2);
+  await until(
+    "exactly one node is active",
+    TIMEOUT,
+    () => addressMonitor.nodesWith(ADDRESS).length === 1,
+    () => "",
+    2,
+  );
   return { healed, alone: labNow() };
 }
 
@@ -244,8 +256,8 @@ async function staged(
       ...cluster,
     }));
     const probe = lab.probe(ADDRESS);
-    const holding = monitorAddresses(lab);
-    return await measure({ lab, n1: lab.node(1), n2: lab.node(2), probe, holding });
+    const addressMonitor = monitorAddresses(lab);
+    return await measure({ lab, n1: lab.node(1), n2: lab.node(2), probe, addressMonitor });
   } finally {
     await lab.close();
   }

@@ -77,7 +77,7 @@ async function watch(lab: DemoLab, length: number): Promise<string> {
   lab.nodes.forEach((node) => node.start());
   await Promise.all(lab.nodes.map((node) => node.sees("web", "n1", 60_000)));
   const probe = lab.probe(ADDRESS);
-  await until("an answer", 60_000, () => probe.last !== null);
+  await until("the client gets a response", 60_000, () => probe.last !== null);
   const control = startControl();
   const began = labNow();
   await sleepMillis(length);
@@ -95,7 +95,7 @@ async function watch(lab: DemoLab, length: number): Promise<string> {
   return `${falseDeaths.length} false deaths, worst silence ${Math.round(worst)} ms, ` +
     `a daemon late by ${Math.round(late)} ms, the client waited ` +
     `${Math.round(probe.longestGap(began))} ms at most; ` +
-    `the machine itself stood still for ${Math.round(longestStall)} ms`;
+    `the machine itself stalled for ${Math.round(longestStall)} ms`;
 }
 
 function startControl(): Deno.ChildProcess {

@@ -81,7 +81,7 @@ export async function compareSideBySide(
   for (const contender of CONTENDERS) {
     const { name, needs } = contender;
     if (needs === null || findProgram(needs) !== null) found.set(contender, []);
-    else note(`${name}: left out, ${needs} is not there`);
+    else note(`${name}: skipped, because ${needs} is missing`);
   }
   for (let round = 1; round <= rounds; round += 1) {
     for (const [contender, gaps] of found) {

@@ -110,7 +110,7 @@ function runMany(limit: number, load: string | undefined): number {
   console.log(
     `${runs} seeds from ${from}, ${events} events, ${(seconds / took).toFixed(0)} simulated s/s`,
   );
-  console.log(["seen, the rarest first:", ...coverage.lines()].join("\n"));
+  console.log(["coverage, rarest first:", ...coverage.lines()].join("\n"));
   console.log(`${runs - bad} passed, ${bad} failed`);
   return bad === 0 ? 0 : 1;
 }
@@ -118,7 +118,7 @@ function runMany(limit: number, load: string | undefined): number {
 function loadOf(word: string): SimulatorLoad {
   const load = ALL_LOADS.find((each) => each === word);
   if (load !== undefined) return load;
-  console.error(`There is no load ${word}; there are ${ALL_LOADS.join(", ")}`);
+  console.error(`Unknown load ${word}; choose from ${ALL_LOADS.join(", ")}`);
   Deno.exit(2);
 }
 
@@ -176,7 +176,7 @@ function showSmaller(spec: RunSpec, violation: string): void {
   const small = smaller(spec, violation);
   const run = executeRun(small, { logging: true });
   console.log(["shrunk:", run.summary, ...listFaults(small), ...run.log.slice(-TAIL)].join("\n"));
-  console.log(`${run.violation}\n  all of it: deno task sim ${spec.seed} ${spec.load} --shrunk`);
+  console.log(`${run.violation}\n  full trace: deno task sim ${spec.seed} ${spec.load} --shrunk`);
 }
 
 function smaller(spec: RunSpec, violation: string): RunSpec {

@@ -4,7 +4,7 @@
  */
 
 const forbidden = (what: string) => (): never => {
-  throw new Error(`the engine is pure: ${what} is not for it`);
+  throw new Error(`the engine must be pure and may not use ${what}`);
 };
 
 Date.now = forbidden("Date.now");

@@ -20,11 +20,13 @@ import type { SimulatedHost } from "../cluster/host.ts";
 export function findConvergenceProblem(context: RunContext): string | null {
   const { cluster, load } = context;
   const coordinators = [...cluster.daemons.values()].filter(({ node }) => node.lastPlan !== null);
-  if (coordinators.length !== 1) return `${coordinators.length} nodes coordinate`;
+  if (coordinators.length !== 1) return `expected one DC, found ${coordinators.length}`;
   const plan = coordinators[0]?.node.lastPlan;
-  if (plan?.transition.actions.length !== 0) return `to do: ${JSON.stringify(plan?.transition)}`;
+  if (plan?.transition.actions.length !== 0) {
+    return `pending actions: ${JSON.stringify(plan?.transition)}`;
+  }
   const { blocked, fences } = plan.transition;
-  if (fences.length > 0) return `to fence: ${JSON.stringify(fences)}`;
+  if (fences.length > 0) return `pending fencing: ${JSON.stringify(fences)}`;
   const lasting = load === "groups" ? blocked : blocked.filter(({ passing }) => passing);
   if (lasting.length !== 0) return JSON.stringify(lasting);
   const behind = outdatedConfig(context) ?? expiringFailure(plan.input) ??
@@ -73,7 +75,7 @@ function expiringFailure({ config, nodes }: Plan["input"]): string | null {
   for (const { name, resources } of nodes) {
     for (const [id, { failcount }] of Object.entries(resources ?? {})) {
       const isBrief = brief.has(resourceIdWithoutInstanceNumber(id as ResourceId));
-      if (failcount > 0 && isBrief) return `a failure of ${id} on ${name} is soon forgotten`;
+      if (failcount > 0 && isBrief) return `a failure of ${id} on ${name} has not expired yet`;
     }
   }
   return null;
@@ -91,7 +93,7 @@ function outdatedConfig({ cluster, last }: RunContext): string | null {
     return kept === null || kept.next !== null ||
       describeQuorumConfig(kept.active) !== quorumConfig;
   });
-  return behind === undefined ? null : `${behind.name} has not the last file in force`;
+  return behind === undefined ? null : `${behind.name} has not activated the latest configuration`;
 }
 
 /**
@@ -140,7 +142,7 @@ const isIn = (active: ReadonlySet<ResourceId>, id: ResourceId): boolean =>
 const notWhole = (unit: Unit, { any, whole }: ActiveHosts): string | null =>
   any.length === 1 && whole.length === 1
     ? null
-    : `${unit.name} is on ${any.join(" ")}, whole on ${whole.join(" ")}`;
+    : `${unit.name} is active on ${any.join(" ")}, fully active on ${whole.join(" ")}`;
 
 type Plan = NonNullable<Node["lastPlan"]>;
 
@@ -160,15 +162,21 @@ function notAsPlanned(
   // If any resource is disabled (target role "stopped"), accept that this resource runs nowhere. It
   // may depend on the disabled one.
   if (isBlocked || (anyStopped(input) && any.length === 0)) return null;
-  if (at === null) return `${name} has no place, runs on ${any.join(" ")}, and nobody says why`;
-  if (clone === null && !whole.includes(at)) {
-    return `${name} is to be on ${at}, is on ${any.join(" ") || "none"}`;
+  if (at === null) {
+    return `${name} has no placement and runs on ${any.join(" ")}, but the plan gives no reason`;
   }
-  if (any.length === 0) return `${name} is to be on ${at}, is nowhere, and nobody says why`;
-  if (clone === null) return any.length === 1 ? null : `${name} is on ${any.join(" ")}`;
+  if (clone === null && !whole.includes(at)) {
+    return `${name} should run on ${at}, but runs on ${any.join(" ") || "none"}`;
+  }
+  if (any.length === 0) {
+    return `${name} should run on ${at} but runs nowhere, and the plan gives no reason`;
+  }
+  if (clone === null) {
+    return any.length === 1 ? null : `${name} runs on several nodes: ${any.join(" ")}`;
+  }
   const roles = clone.meta.promotable === true && promoted.length === 0;
   return roles && !isConstrained(unit, input) && !anyStopped(input)
-    ? `${name} is promoted nowhere, and nobody says why`
+    ? `${name} has no promoted instance, and the plan gives no reason`
     : null;
 }
 

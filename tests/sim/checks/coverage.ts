@@ -10,38 +10,38 @@ import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { DatagramInFlight } from "../cluster/transport.ts";
 
 export const COVERAGE_POINTS = [
-  "two coordinators at once",
-  "two coordinators with quorum at once",
-  "an order refused: of another epoch",
-  "an order refused: for another life",
-  "an order repeated",
-  "an epoch overtaken",
-  "the arbiter's vote handed over",
-  "a lease ended",
-  "a lease ended while stopping",
-  "a lease ended while starting",
-  "a long sleep noticed",
-  "a replayed datagram refused",
-  "a farewell brought once more",
-  "a report overtaken by a keepalive",
-  "a keepalive overtaken",
-  "a message in parts",
-  "a whole report asked for",
-  "a node heard only through another",
-  "a node heard that does not hear",
-  "a node fenced",
-  "several holders found",
-  "a start elsewhere while a node is silent",
-  "started beside itself while it moves",
-  "adopted by the next life",
-  "a change proposed",
-  "a change joint",
-  "a change taken",
-  "a change taken back",
-  "a change refused",
-  "a node left behind by a change",
-  "a life begun while joint",
-  "a life begun with another file",
+  "two concurrent DCs",
+  "two concurrent DCs with quorum",
+  "dispatched action rejected: wrong epoch",
+  "dispatched action rejected: wrong generation",
+  "action dispatch repeated",
+  "epoch superseded",
+  "arbiter vote moved to another node",
+  "lease expired",
+  "lease expired during a stop",
+  "lease expired during a start",
+  "daemon pause detected",
+  "replayed datagram rejected",
+  "final heartbeat delivered again",
+  "report delivered after a later heartbeat",
+  "heartbeats reordered",
+  "message fragmented",
+  "full report requested",
+  "node reachable only through a peer",
+  "peer sends heartbeats but receives none",
+  "node fenced",
+  "split brain detected",
+  "resource started while another node's daemon is down",
+  "overlapping start during a move",
+  "resource adopted by a restarted daemon",
+  "configuration change proposed",
+  "configuration change in joint consensus",
+  "configuration change applied",
+  "configuration change withdrawn",
+  "configuration change refused",
+  "node missed a configuration change",
+  "daemon started during joint consensus",
+  "daemon started with a different quorum configuration in its file",
 ] as const;
 export type CoveragePoint = typeof COVERAGE_POINTS[number];
 
@@ -94,7 +94,7 @@ export class CoverageObserver {
       [...this.cluster.hosts].some(([other, { running }]) =>
         other !== name && running.has(resource.id)
       );
-    if (isOutrun) this.coverage.add("started beside itself while it moves");
+    if (isOutrun) this.coverage.add("overlapping start during a move");
     const key = `${action} ${name}`;
     this.#runningAgents.set(
       key,
@@ -107,13 +107,13 @@ export class CoverageObserver {
     const { coverage, cluster } = this;
     const leads = [...cluster.daemons].filter(([, { node }]) => node.lastPlan !== null);
     if (leads.length > 1) {
-      coverage.add("two coordinators at once");
+      coverage.add("two concurrent DCs");
       const held = leads.filter(([, { node }]) => node.snapshot(cluster.now).quorum.held);
-      if (held.length > 1) coverage.add("two coordinators with quorum at once");
+      if (held.length > 1) coverage.add("two concurrent DCs with quorum");
     }
     const holder = cluster.external.arbiter.holder;
     if (holder !== null && holder !== this.#voteOf) {
-      if (this.#voteOf !== null) coverage.add("the arbiter's vote handed over");
+      if (this.#voteOf !== null) coverage.add("arbiter vote moved to another node");
       this.#voteOf = holder;
     }
     this.#sampleQuorumConfig(name);
@@ -128,7 +128,7 @@ export class CoverageObserver {
     const isBehind = [...cluster.hosts.values()].some(({ disk: { config: other } }) =>
       other !== null && other.number > own.number && other.next === null
     );
-    if (isBehind) coverage.add("a node left behind by a change");
+    if (isBehind) coverage.add("node missed a configuration change");
   }
 
   #sampleSnapshot(name: NodeName, { epoch, nodes, counters }: ClusterStatusSnapshot): void {
@@ -137,7 +137,7 @@ export class CoverageObserver {
     if (epoch !== null) {
       if (before !== undefined && before.node !== epoch.node && compareEpochs(epoch, before) > 0) {
         const old = cluster.daemons.get(before.node)?.node.lastPlan ?? null;
-        if (old !== null) coverage.add("an epoch overtaken");
+        if (old !== null) coverage.add("epoch superseded");
       }
       this.#epochs.set(name, epoch);
     }
@@ -146,14 +146,14 @@ export class CoverageObserver {
       cluster.daemons.has(other)
     );
     if (unheard.length > 0 && nodes.some(({ because }) => because === "heard")) {
-      coverage.add("a node heard only through another");
+      coverage.add("node reachable only through a peer");
     }
     if (nodes.some(({ hearsUs }) => hearsUs === false)) {
-      coverage.add("a node heard that does not hear");
+      coverage.add("peer sends heartbeats but receives none");
     }
     const replays = counters["junk.replayed"] ?? 0;
     coverage.add(
-      "a replayed datagram refused",
+      "replayed datagram rejected",
       Math.max(0, replays - (this.#seenReplays.get(name) ?? 0)),
     );
     this.#seenReplays.set(name, replays);
@@ -164,23 +164,23 @@ export class CoverageObserver {
     const way = `${from}>${to}`;
     const latest = (of: string) => this.#last.get(`${way} ${of}`) ?? 0;
     if (kind === "report" && latest("keepalive") > nth) {
-      coverage.add("a report overtaken by a keepalive");
+      coverage.add("report delivered after a later heartbeat");
     }
-    if (kind === "keepalive" && latest("keepalive") > nth) coverage.add("a keepalive overtaken");
+    if (kind === "keepalive" && latest("keepalive") > nth) coverage.add("heartbeats reordered");
     if (kind === "farewell" && latest("farewell") >= nth) {
-      coverage.add("a farewell brought once more");
+      coverage.add("final heartbeat delivered again");
     }
-    if (kind === "want") coverage.add("a whole report asked for");
-    if (kind === "rest") coverage.add("a message in parts");
+    if (kind === "want") coverage.add("full report requested");
+    if (kind === "rest") coverage.add("message fragmented");
     if (kind === "instruct") {
-      if (latest("instruct") > 0) coverage.add("an order repeated");
+      if (latest("instruct") > 0) coverage.add("action dispatch repeated");
       const seen = cluster.daemons.get(to)?.node.snapshot(cluster.now);
       const order = parseOrderHeader(bytes);
       if (seen !== undefined && order !== null) {
         if (order.generation !== seen.generation) {
-          coverage.add("an order refused: for another life");
+          coverage.add("dispatched action rejected: wrong generation");
         } else if (seen.epoch === null || compareEpochs(order.epoch, seen.epoch) !== 0) {
-          coverage.add("an order refused: of another epoch");
+          coverage.add("dispatched action rejected: wrong epoch");
         }
       }
     }
@@ -191,24 +191,24 @@ export class CoverageObserver {
     const { coverage, cluster } = this;
     if (effect.kind === "runAgent" && effect.operation.action === "start") {
       const silent = cluster.names.some((other) => other !== name && !cluster.daemons.has(other));
-      if (silent) coverage.add("a start elsewhere while a node is silent");
+      if (silent) coverage.add("resource started while another node's daemon is down");
     }
     if (effect.kind !== "report") return;
     const isRunning = (action: string) => (this.#runningAgents.get(`${action} ${name}`) ?? 0) > 0;
     switch (effect.event.kind) {
       case "releasing":
-        coverage.add("a lease ended");
-        if (isRunning("stop")) coverage.add("a lease ended while stopping");
-        if (isRunning("start")) coverage.add("a lease ended while starting");
+        coverage.add("lease expired");
+        if (isRunning("stop")) coverage.add("lease expired during a stop");
+        if (isRunning("start")) coverage.add("lease expired during a start");
         return;
       case "paused":
-        return coverage.add("a long sleep noticed");
+        return coverage.add("daemon pause detected");
       case "fenced":
-        return coverage.add("a node fenced");
+        return coverage.add("node fenced");
       case "severalHolders":
-        return coverage.add("several holders found");
+        return coverage.add("split brain detected");
       case "adopted":
-        return coverage.add("adopted by the next life");
+        return coverage.add("resource adopted by a restarted daemon");
       case "started":
         return this.#onStart(name);
       default: {
@@ -226,19 +226,19 @@ export class CoverageObserver {
   #onStart(name: NodeName): void {
     const { disk: { config: kept }, file } = this.cluster.host(name);
     if (kept === null || file === null || kept.number === 0) return;
-    if (kept.next !== null) this.coverage.add("a life begun while joint");
+    if (kept.next !== null) this.coverage.add("daemon started during joint consensus");
     if (digestOfQuorumConfig(kept.active) !== digestOfQuorumConfig(file)) {
-      this.coverage.add("a life begun with another file");
+      this.coverage.add("daemon started with a different quorum configuration in its file");
     }
   }
 }
 
 const CHANGES: Partial<Record<Event["kind"], CoveragePoint>> = {
-  configProposed: "a change proposed",
-  configJoint: "a change joint",
-  reconfigured: "a change taken",
-  configWithdrawn: "a change taken back",
-  configRefused: "a change refused",
+  configProposed: "configuration change proposed",
+  configJoint: "configuration change in joint consensus",
+  reconfigured: "configuration change applied",
+  configWithdrawn: "configuration change withdrawn",
+  configRefused: "configuration change refused",
 };
 
 type Order = {

@@ -68,5 +68,7 @@ function settle(context: RunContext, core: readonly NodeName[]): void {
     problem = findIncompleteGroup(context);
     steady = problem === null ? steady + 1 : 0;
   }
-  if (steady < STEADY) throw new Violation(`not held: core ${core.join(" ")}, ${problem}`);
+  if (steady < STEADY) {
+    throw new Violation(`service not maintained: core ${core.join(" ")}, ${problem}`);
+  }
 }

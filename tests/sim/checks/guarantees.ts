@@ -54,7 +54,9 @@ export class ExclusionChecker {
         [...this.#host(name).running].filter((id) => resourceIdWithoutInstanceNumber(id) === base)
           .length > limit
       );
-      if (crowded.length > 0) throw new Violation(`there are too many of ${base} on ${crowded}`);
+      if (crowded.length > 0) {
+        throw new Violation(`too many instances of ${base} run on ${crowded}`);
+      }
     }
   }
 

@@ -76,7 +76,7 @@ export class InvariantChecker {
     const { epoch } = daemon.node.snapshot(this.context.cluster.now);
     if (epoch === null) return;
     const before = this.#epochs.get(daemon) ?? null;
-    if (compareEpochs(epoch, before) < 0) throw new Violation(`${name}: its epoch went back`);
+    if (compareEpochs(epoch, before) < 0) throw new Violation(`${name}: the epoch decreased`);
     this.#epochs.set(daemon, epoch);
   }
 
@@ -116,7 +116,7 @@ export class InvariantChecker {
       this.#faultsEndedAt,
       (id, name) => isUnitFullyActiveOn(id, name, this.context),
     );
-    return missing === undefined ? null : `no notice after the ${missing}`;
+    return missing === undefined ? null : `no notification after the ${missing}`;
   }
 }
 

@@ -40,7 +40,7 @@ export class NotificationChecker {
     const ordered = Object.keys(meta).some((each) => each.startsWith("notify_"));
     if (outcome === null) {
       if (ordered && action !== "start" && !this.#pre.has(key(action))) {
-        throw new Violation(`no notice before the ${key(action)}`);
+        throw new Violation(`no notification before the ${key(action)}`);
       }
       return;
     }

@@ -56,7 +56,7 @@ function catchUp(cluster: SimulatedCluster, last: ClusterConfig): void {
       if (isBehind && own?.active !== file) {
         cluster.note(
           "operators",
-          `${name} is given what the others have: ${describeQuorumConfig(file)}`,
+          `${name} receives the configuration of the other nodes: ${describeQuorumConfig(file)}`,
         );
         cluster.reload(name, file);
       }

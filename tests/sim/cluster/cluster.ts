@@ -235,7 +235,7 @@ export class SimulatedCluster {
     const daemon = this.daemons.get(name);
     if (daemon === undefined || !daemon.paused) return;
     daemon.paused = false;
-    this.note(name, "daemon goes on");
+    this.note(name, "daemon resumes");
     const waiting = daemon.waiting.splice(0);
     const received = waiting.filter((input) => input.kind === "datagram");
     this.deliver(name, daemon, { kind: "wake", queued: received });
@@ -257,7 +257,10 @@ export class SimulatedCluster {
     const host = this.host(name);
     if (host.frozen !== null || !host.powered) return;
     host.frozen = { since: this.now, clock, work: [], datagrams: [] };
-    this.note(name, `host stands still, its clock ${clock}`);
+    this.note(
+      name,
+      `host is suspended, its clock ${clock === "stands" ? "stops" : "keeps running"}`,
+    );
   }
 
   /**
@@ -270,7 +273,7 @@ export class SimulatedCluster {
     const { since: from, clock, work, datagrams } = host.frozen;
     host.frozen = null;
     if (clock === "stands") host.clock.pauseFor(this.now - from);
-    this.note(name, "host goes on");
+    this.note(name, "host resumes");
     this.#wakeIfLate(name);
     for (const { after, run } of work) this.onHost(name, after, run);
     for (const run of datagrams) run();
@@ -473,7 +476,7 @@ export class SimulatedCluster {
       this.#checkEventRate(at);
       busy = at > this.now ? 0 : busy + 1;
       if (busy > MAX_EVENTS_PER_INSTANT) {
-        throw new Violation(`no end of events at ${this.now.toFixed(0)}`);
+        throw new Violation(`endless sequence of events at ${this.now.toFixed(0)}`);
       }
       this.now = Math.max(this.now, at) as Instant;
       run();
@@ -488,7 +491,7 @@ export class SimulatedCluster {
     if (at >= this.#window.until) {
       this.#window = { until: instantAfter(at, STORM_WINDOW * 1000), events: this.events };
     } else if (this.events - this.#window.events > maxEvents) {
-      throw new Violation(`a storm of messages at ${this.now.toFixed(0)}`);
+      throw new Violation(`message storm at ${this.now.toFixed(0)}`);
     }
   }
 

@@ -312,39 +312,43 @@ export function describeFault(fault: Fault): string {
     case "agentMissing":
       return describeServiceFault(fault) + until;
     case "crash":
-      return `${fault.node} crashes, is back${until.replace("for", "after")}`;
+      return `${fault.node} crashes and reboots${until.replace("for", "after")}`;
     case "kill":
-      return `hb on ${fault.node} is killed, is back${until.replace("for", "after")}`;
+      return `hb on ${fault.node} is killed and restarts${until.replace("for", "after")}`;
     case "stop":
-      return `hb on ${fault.node} is stopped by a signal${until}`;
+      return `hb on ${fault.node} is paused by a signal${until}`;
     case "busy":
-      return `${fault.node} is busy${until}, hb stands still for ${Math.round(fault.stall)} ms`;
+      return `${fault.node} is overloaded${until}, hb stalls for ${Math.round(fault.stall)} ms`;
     case "freeze":
-      return `${fault.node} stands still${until}, its clock ${fault.clock}`;
+      return `${fault.node} is suspended${until}, its clock ${
+        fault.clock === "stands" ? "stops" : "keeps running"
+      }`;
     case "jump":
       return `the clock of ${fault.node} jumps by ${Math.round(fault.by)} ms`;
     case "cut":
-      return `cut ${formatPaths(fault.ways)}${fault.link ? ` on ${fault.link}` : ""}${until}`;
+      return `link failure ${formatPaths(fault.ways)}${
+        fault.link ? ` on ${fault.link}` : ""
+      }${until}`;
     case "deaf":
       return `${fault.node} receives no heartbeats${until}, no pings for ${fault.pingsFor} ms`;
     case "replay":
-      return `${fault.what} number ${fault.nth} comes to ${fault.node} once more`;
+      return `${fault.what} number ${fault.nth} is replayed to ${fault.node}`;
     case "mtu":
       return `${formatPaths([fault.way])} has an MTU of ${fault.mtu}${until}`;
     case "unready":
       return `${fault.node} is not ready for ${fault.resource}${until}`;
     case "mail": {
-      const effect = fault.by === null ? "lost" : `late by ${Math.round(fault.by)} ms`;
+      const effect = fault.by === null ? "lost" : `delayed by ${Math.round(fault.by)} ms`;
       return `the next ${fault.count} ${fault.what} on ${formatPaths([fault.way])} are ${effect}`;
     }
     case "wipe":
-      return `hb on ${fault.node} is killed and loses its ${fault.what}, is back after ${
+      return `hb on ${fault.node} is killed, loses its ${fault.what} and restarts after ${
         Math.round(fault.for)
       } ms`;
     case "revert":
-      return `${fault.node} is put back to what it is now after ${Math.round(fault.for)} ms`;
+      return `${fault.node} is snapshotted, and rolled back after ${Math.round(fault.for)} ms`;
     case "twin":
-      return `a second ${fault.node}${until}`;
+      return `a cloned host runs as ${fault.node}${until}`;
     case "manualStart":
       return `${fault.resource} is started manually on ${fault.node}`;
     case "freezeService":
@@ -374,23 +378,23 @@ export function describeFault(fault: Fault): string {
     case "reload":
       return `${fault.node} reads file ${fault.file}`;
     case "apply":
-      return `file ${fault.file} is given to all nodes on ${fault.node}`;
+      return `file ${fault.file} is distributed to all nodes from ${fault.node}`;
     case "leave":
-      return `hb on ${fault.node} is told to leave, is back${until.replace("for", "after")}`;
+      return `hb on ${fault.node} shuts down cleanly and restarts${until.replace("for", "after")}`;
     case "ask":
-      return `asked on ${fault.node}: ${JSON.stringify(fault.request)}`;
+      return `request on ${fault.node}: ${JSON.stringify(fault.request)}`;
     case "device":
       return `fence device ${fault.device}: ${fault.behaviour}${until}`;
     case "deviceCut":
-      return `${fault.node} does not reach fence device ${fault.device}${until}`;
+      return `${fault.node} cannot reach fence device ${fault.device}${until}`;
     case "arbiterDown":
       return `the arbiter is down${until}`;
     case "arbiterCut":
-      return `${fault.node} does not reach the arbiter${until}`;
+      return `${fault.node} cannot reach the arbiter${until}`;
     case "arbiterForgets":
       return "the arbiter loses its lease";
     case "pingLost":
-      return `${fault.nodes.join(" ")} do not reach ping node ${fault.ping}${until}`;
+      return `${fault.nodes.join(" ")} cannot reach ping node ${fault.ping}${until}`;
     case "confirm":
       return `an operator confirms that ${fault.node} is off, if it is`;
   }

@@ -39,7 +39,7 @@ export function scheduleRollback(cluster: SimulatedCluster, name: NodeName, wait
   const [running, promoted] = [[...host.running], [...host.promoted]];
   const reading = host.clock.at(cluster.now);
   cluster.at((cluster.now + wait) as typeof cluster.now, () => {
-    cluster.cutPower(name, "whoever puts it back");
+    cluster.cutPower(name, "a snapshot rollback");
     host.powered = true;
     host.imposedBootId = boot;
     host.runtime.lease = lease;
@@ -52,7 +52,7 @@ export function scheduleRollback(cluster: SimulatedCluster, name: NodeName, wait
     for (const id of promoted) host.promoted.add(id);
     host.clock.restart(reading, cluster.now);
     const { twin, asked } = replayInputs(daemon, inputCount);
-    cluster.note(name, "is put back to a snapshot");
+    cluster.note(name, "is rolled back to a snapshot");
     cluster.resumeSnapshot(name, twin, asked);
   });
 }

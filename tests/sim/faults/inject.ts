@@ -52,7 +52,9 @@ export function injectFault(cluster: SimulatedCluster, fault: Fault): void {
     }
     case "replay": {
       const replayed = cluster.transport.replay(fault.node, fault.what, fault.nth);
-      if (replayed !== null) cluster.note("fault", `it was said by ${replayed.from}`);
+      if (replayed !== null) {
+        cluster.note("fault", `the replayed datagram was sent by ${replayed.from}`);
+      }
       return;
     }
     case "unready": {

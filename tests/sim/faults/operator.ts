@@ -15,11 +15,11 @@ import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 
 /** These `on_fail` policies keep a failed resource down until `hb cleanup`. */
-const HOLDING: readonly (OnFail | undefined)[] = ["block", "stop", "standby"];
+const POLICIES_NEEDING_CLEANUP: readonly (OnFail | undefined)[] = ["block", "stop", "standby"];
 
 const isHeldOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
   [...Object.values(onFail), ...monitors.map((each) => each.onFail)]
-    .some((policy) => HOLDING.includes(policy));
+    .some((policy) => POLICIES_NEEDING_CLEANUP.includes(policy));
 
 export class SimulatedOperator {
   /**

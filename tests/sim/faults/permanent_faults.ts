@@ -101,9 +101,9 @@ export function describePermanentFaults(
   { at, ways, dead, withoutArbiter }: PermanentFaults,
 ): string {
   const parts = [
-    ...ways.length === 0 ? [] : [`broken ${formatPaths(ways)}`],
-    ...dead.length === 0 ? [] : [`${dead.join(" ")} gone`],
+    ...ways.length === 0 ? [] : [`link failure ${formatPaths(ways)}`],
+    ...dead.length === 0 ? [] : [`${dead.join(" ")} down`],
     ...withoutArbiter.length === 0 ? [] : [`${withoutArbiter.join(" ")} without the arbiter`],
   ];
-  return `for good, from ${Math.round(at)} on: ${parts.join(", ")}`;
+  return `permanent faults from ${Math.round(at)} ms: ${parts.join(", ")}`;
 }

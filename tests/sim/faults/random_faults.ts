@@ -101,7 +101,7 @@ function change(cluster: SimulatedCluster, random: Random, config: ClusterConfig
 function leave(cluster: SimulatedCluster, name: NodeName): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined) return cluster.start(name);
-  cluster.note(name, "told to leave");
+  cluster.note(name, "shutdown requested");
   cluster.deliver(name, daemon, { kind: "leave" });
 }
 
@@ -132,7 +132,7 @@ function cut(cluster: SimulatedCluster, random: Random): void {
   const others = cluster.names.filter((name) => !side.includes(name));
   const rest = pair ? [random.pick(others)] : others;
   const oneWay = random.chance(0.3);
-  cluster.note("net", `cut ${side.join(" ")} ${oneWay ? ">" : "|"} ${rest.join(" ")}`);
+  cluster.note("net", `partition ${side.join(" ")} ${oneWay ? ">" : "|"} ${rest.join(" ")}`);
   for (const here of side) {
     for (const there of rest) {
       cluster.network.cut(here, there);

@@ -22,24 +22,21 @@ export const GUARANTEE_COLUMNS = [
 export type GuaranteeColumn = typeof GUARANTEE_COLUMNS[number];
 
 /**
- * The events that a test case can add after its permanent network fault. Their names use these
- * words:
- * - "holder": the active node.
- * - "lead": the DC.
- * - "back": the node returns after three deadtimes.
+ * The events that a test case can add after its permanent network fault. A node that reboots or
+ * rejoins does so after three deadtimes.
  */
 export const PAIR_EVENTS = [
   "nothing",
-  "holder crashes, back",
-  "holder lost",
-  "lead crashes, back",
-  "lead lost",
-  "holder's hb killed",
-  "lead's hb killed",
+  "active node crashes and reboots",
+  "active node lost",
+  "DC crashes and reboots",
+  "DC lost",
+  "active node's hb killed",
+  "DC's hb killed",
   "resource dies",
-  "holder in standby",
-  "holder leaves, back",
-  "lead leaves, back",
+  "active node in standby",
+  "active node shuts down and rejoins",
+  "DC shuts down and rejoins",
 ] as const;
 export type PairEvent = typeof PAIR_EVENTS[number];
 
@@ -51,8 +48,8 @@ export const EVENT_DELAYS = [0.9, 6] as const;
 
 export interface PairCase {
   readonly column: GuaranteeColumn;
-  readonly lead: NodeName;
-  readonly holder: NodeName;
+  readonly coordinator: NodeName;
+  readonly activeNode: NodeName;
   readonly fault: LinkFailure;
   readonly event: PairEvent;
   /** The time of the event, in deadtimes after the fault. */
@@ -106,15 +103,16 @@ export function pairCasesOf(column: GuaranteeColumn): readonly PairCase[] {
   // In a five-node cluster, choose the DC and the active node only from the first two nodes. Other
   // choices would give equivalent cases.
   const few = <What>(all: readonly What[]) => column === "five" ? all.slice(0, 2) : all;
-  return few(names).flatMap((lead) =>
-    few(runners).flatMap((holder) =>
+  return few(names).flatMap((coordinator) =>
+    few(runners).flatMap((activeNode) =>
       faultsOf(names).flatMap((fault) =>
-        PAIR_EVENTS.filter((event) => lead !== holder || !event.startsWith("lead")).flatMap((
-          event,
-        ) =>
-          EVENT_DELAYS.filter((moment) => event !== "nothing" || moment === EVENT_DELAYS[0])
-            .map((moment) => ({ column, lead, holder, fault, event, moment }))
-        )
+        PAIR_EVENTS.filter((event) => coordinator !== activeNode || !event.startsWith("DC"))
+          .flatMap((
+            event,
+          ) =>
+            EVENT_DELAYS.filter((moment) => event !== "nothing" || moment === EVENT_DELAYS[0])
+              .map((moment) => ({ column, coordinator, activeNode, fault, event, moment }))
+          )
       )
     )
   );
@@ -128,15 +126,15 @@ function faultsOf(names: readonly NodeName[]): readonly LinkFailure[] {
   return names.flatMap((one, index) => {
     const others = names.filter((name) => name !== one);
     const ofNode = [
-      { what: `${one} hears nobody`, ways: others.map((from) => ({ from, to: one })) },
-      { what: `nobody hears ${one}`, ways: others.map((to) => ({ from: one, to })) },
-      { what: `${one} is cut off`, ways: others.flatMap((other) => both(one, other)) },
+      { what: `${one} cannot receive`, ways: others.map((from) => ({ from, to: one })) },
+      { what: `${one} cannot send`, ways: others.map((to) => ({ from: one, to })) },
+      { what: `${one} is isolated`, ways: others.flatMap((other) => both(one, other)) },
     ];
     if (others.length === 1) return index === 0 ? ofNode : ofNode.slice(0, 1);
     return [
       ...ofNode,
       ...others.map((from) => ({
-        what: `${one} does not hear ${from}`,
+        what: `${one} cannot receive from ${from}`,
         ways: [{ from, to: one }],
       })),
       ...names.slice(index + 1).map((other) => ({
@@ -148,9 +146,9 @@ function faultsOf(names: readonly NodeName[]): readonly LinkFailure[] {
 }
 
 export const describePairCase = (
-  { column, lead, holder, fault, event, moment }: PairCase,
+  { column, coordinator, activeNode, fault, event, moment }: PairCase,
 ): string =>
-  `${column}: ${holder} holds, ${lead} leads; ${fault.what}; ${event}` +
+  `${column}: ${activeNode} is active, ${coordinator} is DC; ${fault.what}; ${event}` +
   (event === "nothing" ? "" : ` ${moment} deadtimes later`);
 
 /**

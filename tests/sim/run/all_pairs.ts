@@ -30,8 +30,8 @@ export function runAllFaultPairs(named: string, sampled: number | null): number 
     const outcomes = cases.map(outcomeOf);
     const count = (of: Outcome) => outcomes.filter((outcome) => outcome === of).length;
     tally.push(
-      `${each.padEnd(16)}${count("kept")} as promised, ${count("broken")} not, ` +
-        `${count("not placed")} could not be had`,
+      `${each.padEnd(16)}${count("kept")} met the guarantees, ${count("broken")} did not, ` +
+        `${count("not placed")} could not be set up`,
     );
     runs += cases.length;
     bad += count("broken");
@@ -59,6 +59,6 @@ function outcomeOf(one: PairCase): Outcome {
 function printCaseTrace(one: PairCase | undefined): number {
   if (one === undefined) return 1;
   const { log, violation } = runFaultPair(one, true);
-  console.log([...log, describePairCase(one), violation ?? "as promised"].join("\n"));
+  console.log([...log, describePairCase(one), violation ?? "guarantees met"].join("\n"));
   return violation === null ? 0 : 1;
 }

@@ -31,7 +31,11 @@ const SETTLE_TIME = 5;
 const BOUND = 40;
 const STEADY = 3;
 /** Events that must not interrupt the resource, such as a quick restart of a daemon. */
-const HARMLESS_EVENTS: readonly PairEvent[] = ["nothing", "holder's hb killed", "lead's hb killed"];
+const HARMLESS_EVENTS: readonly PairEvent[] = [
+  "nothing",
+  "active node's hb killed",
+  "DC's hb killed",
+];
 
 /** How long a stopped host or daemon stays down, in multiples of deadtime. */
 const DOWNTIME = 3;
@@ -110,25 +114,29 @@ class FaultPairRun {
   }
 
   /**
-   * Sets up the initial state: the test case's `lead` node becomes the DC, and its `holder` node
+   * Sets up the initial state: the test case's `coordinator` node becomes the DC, and its `activeNode` node
    * runs the resource. Returns true on success.
    */
   #setUp(): boolean {
-    const { lead, holder } = this.one;
-    this.cluster.start(lead);
+    const { coordinator, activeNode } = this.one;
+    this.cluster.start(coordinator);
     this.#run(2.5);
-    for (const name of this.cluster.names) if (name !== lead) this.cluster.start(name);
+    for (const name of this.cluster.names) if (name !== coordinator) this.cluster.start(name);
     this.#run(3);
-    this.#elect(lead);
-    submitRequest(this.cluster, lead, { kind: "move", unit: asUnitName("vip"), to: holder });
+    this.#elect(coordinator);
+    submitRequest(this.cluster, coordinator, {
+      kind: "move",
+      unit: asUnitName("vip"),
+      to: activeNode,
+    });
     this.#run(1);
-    return this.#coordinators.join() === lead && this.#activeNodes.join() === holder;
+    return this.#coordinators.join() === coordinator && this.#activeNodes.join() === activeNode;
   }
 
   /** Reboots each elected DC until the given node wins the election. */
-  #elect(lead: NodeName): void {
+  #elect(coordinator: NodeName): void {
     for (let elections = 0; elections < MAX_ELECTIONS; elections += 1) {
-      const others = this.#coordinators.filter((name) => name !== lead);
+      const others = this.#coordinators.filter((name) => name !== coordinator);
       if (others.length === 0) return;
       for (const name of others) {
         this.cluster.crash(name);
@@ -149,35 +157,35 @@ class FaultPairRun {
   }
 
   #injectEvent(): void {
-    const { event, lead, holder } = this.one;
+    const { event, coordinator, activeNode } = this.one;
     const { cluster } = this;
-    const who = event.startsWith("lead") ? lead : holder;
+    const who = event.startsWith("DC") ? coordinator : activeNode;
     cluster.note("fault", event);
     const backAfter = (deadtimes: number) =>
       cluster.at(this.#after(deadtimes), () => cluster.start(who));
     switch (event) {
       case "nothing":
         return;
-      case "holder crashes, back":
-      case "lead crashes, back":
+      case "active node crashes and reboots":
+      case "DC crashes and reboots":
         this.#boots = true;
         cluster.crash(who);
         return backAfter(DOWNTIME);
-      case "holder lost":
-      case "lead lost":
+      case "active node lost":
+      case "DC lost":
         this.#dead.push(who);
         return cluster.crashPermanently(who);
-      case "holder's hb killed":
-      case "lead's hb killed":
+      case "active node's hb killed":
+      case "DC's hb killed":
         cluster.kill(who);
         return backAfter(0.1);
       case "resource dies":
         return cluster.host(who).running.clear();
-      case "holder in standby":
+      case "active node in standby":
         this.#unfit.push(who);
         return submitRequest(cluster, who, { kind: "standby", node: who, on: true });
-      case "holder leaves, back":
-      case "lead leaves, back": {
+      case "active node shuts down and rejoins":
+      case "DC shuts down and rejoins": {
         this.#boots = true;
         const daemon = cluster.daemons.get(who);
         if (daemon !== undefined) cluster.deliver(who, daemon, { kind: "leave" });
@@ -206,19 +214,19 @@ class FaultPairRun {
    * fault nor the following event justifies a stop.
    */
   #mustKeepRunning(): boolean {
-    const { fault: { ways }, event, holder } = this.one;
+    const { fault: { ways }, event, activeNode } = this.one;
     const core = quorateCoreOf(this.#config, { ways, dead: [], withoutArbiter: [] });
     // In a partitioned two-node cluster, a restarted daemon cannot get a lease from its peer. The
     // daemon is therefore allowed to stop the resource.
     const isAlone = isTwoNodeCluster(this.#config) && core?.length === 1;
-    if (isAlone && event === "holder's hb killed") return false;
+    if (isAlone && event === "active node's hb killed") return false;
     return HARMLESS_EVENTS.includes(event) && this.#guarantees.atLeastOne &&
-      core?.includes(holder) === true;
+      core?.includes(activeNode) === true;
   }
 
   #checkStillRunning(): void {
     if (this.#activeNodes.length === 0) {
-      throw new Violation("vip was stopped, and need not have been");
+      throw new Violation("vip was stopped unnecessarily");
     }
   }
 
@@ -239,7 +247,7 @@ class FaultPairRun {
       this.#run(1);
       steady = this.#isRunningCorrectly() ? steady + 1 : 0;
     }
-    if (steady < enough) throw new Violation(`vip runs on none, core ${core.join(" ")}`);
+    if (steady < enough) throw new Violation(`vip runs on no node, core ${core.join(" ")}`);
   }
 
   /**
@@ -247,8 +255,9 @@ class FaultPairRun {
    * is stricter: exactly one node must run the resource, and that node must not be in standby.
    */
   #isRunningCorrectly(): boolean {
-    const [holder, second] = this.#activeNodes;
-    if (holder === undefined) return false;
-    return !this.#guarantees.atMostOne || (second === undefined && !this.#unfit.includes(holder));
+    const [activeNode, second] = this.#activeNodes;
+    if (activeNode === undefined) return false;
+    return !this.#guarantees.atMostOne ||
+      (second === undefined && !this.#unfit.includes(activeNode));
   }
 }

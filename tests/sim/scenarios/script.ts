@@ -216,7 +216,7 @@ class Script {
         this.#events = [];
         return;
       default:
-        throw new Error(`what is "${line}"?`);
+        throw new Error(`unknown scenario command "${line}"`);
     }
   }
 

@@ -130,12 +130,12 @@ export class BootedHost extends LabClusterNode {
   }
 
   #spawn(): Deno.ChildProcess {
-    const { space, directory: room, name } = this.labHost;
+    const { space, directory, name } = this.labHost;
     const [program = "", ...args] = space.enter([
-      ...["sh", "-c", IN_OWN_CGROUP, room],
+      ...["sh", "-c", IN_OWN_CGROUP, directory],
       "systemd-nspawn",
       "--quiet",
-      `--directory=${room}/disk/root`,
+      `--directory=${directory}/disk/root`,
       `--machine=${name}`,
       `--hostname=${name}`,
       `--network-namespace-path=/proc/${space.pid}/ns/net`,

@@ -61,10 +61,10 @@ export class BootedLab {
   }
 
   /** Starts recording which host has which IP address, until the lab is closed. */
-  watchHolding(): AddressMonitor {
-    const holding = new AddressMonitor(this.hosts);
-    this.#parts.push(holding);
-    return holding;
+  monitorAddresses(): AddressMonitor {
+    const addressMonitor = new AddressMonitor(this.hosts);
+    this.#parts.push(addressMonitor);
+    return addressMonitor;
   }
 
   /**

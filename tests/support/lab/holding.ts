@@ -25,7 +25,7 @@ interface Addresses {
 }
 
 /** The helper process that reports a node's addresses whenever they change. */
-async function playHolding(): Promise<void> {
+async function reportAddressChanges(): Promise<void> {
   let before = "none yet";
   let previousPollAt = labNow();
   while (true) {
@@ -68,7 +68,7 @@ export class AddressMonitor {
   }
 
   /** Returns the nodes that currently have `address`. */
-  holders(address: string): readonly string[] {
+  nodesWith(address: string): readonly string[] {
     return [...this.#parts]
       .filter(([, { messages }]) => messages.at(-1)?.addresses.includes(address))
       .map(([name]) => name);
@@ -89,13 +89,15 @@ export class AddressMonitor {
         return { at: has ? at : seenUntil, node, has };
       })
     ).sort((one, other) => one.at - other.at);
-    const holders = new Set<string>();
+    const activeNodes = new Set<string>();
     const overlaps: AddressOverlap[] = [];
     changes.forEach(({ at, node, has }, index) => {
-      if (has) holders.add(node);
-      else holders.delete(node);
+      if (has) activeNodes.add(node);
+      else activeNodes.delete(node);
       const to = changes[index + 1]?.at ?? now;
-      if (holders.size > 1 && to > at) overlaps.push({ from: at, to, nodes: [...holders].sort() });
+      if (activeNodes.size > 1 && to > at) {
+        overlaps.push({ from: at, to, nodes: [...activeNodes].sort() });
+      }
     });
     return overlaps;
   }
@@ -107,9 +109,9 @@ export class AddressMonitor {
 
 /** Records the addresses in each node's kernel until the lab is closed. */
 export function monitorAddresses(lab: DemoLab): AddressMonitor {
-  const holding = lab.attach(new AddressMonitor(lab.nodes));
-  for (const { spared } of lab.nodes) holding.pids.forEach((pid) => spared.add(pid));
-  return holding;
+  const addressMonitor = lab.attach(new AddressMonitor(lab.nodes));
+  for (const { spared } of lab.nodes) addressMonitor.pids.forEach((pid) => spared.add(pid));
+  return addressMonitor;
 }
 
-if (import.meta.main) await playHolding();
+if (import.meta.main) await reportAddressChanges();

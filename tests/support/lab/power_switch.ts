@@ -62,12 +62,12 @@ export class PowerSwitch {
    */
   static async install(
     nodes: readonly SwitchedNode[],
-    room: string,
-    mountPoint: string = room,
+    directory: string,
+    mountPoint: string = directory,
   ): Promise<PowerSwitch> {
-    const path = `${room}/power.sock`;
+    const path = `${directory}/power.sock`;
     const script = clientScript(`${mountPoint}/power.sock`);
-    await Deno.writeTextFile(`${room}/power`, script, { mode: 0o755 });
+    await Deno.writeTextFile(`${directory}/power`, script, { mode: 0o755 });
     return new PowerSwitch(nodes, `${mountPoint}/power`, Deno.listen({ transport: "unix", path }));
   }
 

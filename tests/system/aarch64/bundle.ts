@@ -60,7 +60,7 @@ scenario(
         prefer: ["n1"],
       }],
     }));
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     const serves = (name: string, since = labNow()) =>
       until(`${name} serves`, SLOWLY, () => probe.firstFrom(name, since), () => arm.diagnostics());
     for (const node of lab.nodes) node.start({ DENO_NO_UPDATE_CHECK: "1" });
@@ -82,7 +82,7 @@ scenario(
     assert(code === 0, output);
     await serves("n2");
     await serves("n1", await native.crash());
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     assertEquals(await arm.stop(), 0);
   },
 );

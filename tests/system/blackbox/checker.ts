@@ -57,11 +57,11 @@ export function statusMismatch(
       const unit = units.find(({ resources }) => resources.some((each) => each.id === id));
       const state = unit?.resources.find((each) => each.id === id)?.on
         .find((each) => each.node === node)?.state;
-      const isHolder = unit?.holders.some((holder) => holder === node);
+      const isReportedActive = unit?.holders.some((activeNode) => activeNode === node);
       const runs = placement[id].includes(node);
-      if (state !== (runs ? "started" : "stopped") || isHolder !== runs) {
+      if (state !== (runs ? "started" : "stopped") || isReportedActive !== runs) {
         return `hb status on ${reporter} reports ${id} on ${node} as ${state} ` +
-          `(holders: [${unit?.holders}]), but it ${runs ? "runs" : "does not run"} there`;
+          `(active nodes: [${unit?.holders}]), but it ${runs ? "runs" : "does not run"} there`;
       }
     }
   }

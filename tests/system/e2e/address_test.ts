@@ -37,7 +37,7 @@ for (const address of [SERVICE_ADDRESS, IPV6]) {
       const mac = /ether (\S+)/.exec(shown)?.[1] ?? "none";
       n1.start();
       n2.start();
-      await until("both have refused it", EVENTUAL_TIMEOUT_MS, async () => {
+      await until("both nodes have refused the address", EVENTUAL_TIMEOUT_MS, async () => {
         const { output } = await n1.hb("status", "-1");
         return output.split(`the address is in use by ${mac}`).length > 2;
       }, () => n1.diagnostics());
@@ -46,7 +46,7 @@ for (const address of [SERVICE_ADDRESS, IPV6]) {
       await stranger.shell(`ip addr del ${address}/24 dev eth0`);
       assertEquals((await n1.hb("cleanup")).code, 0);
       await until(
-        "one of them has it",
+        "exactly one node has the address",
         EVENTUAL_TIMEOUT_MS,
         async () => await has(n1, address) !== await has(n2, address),
         () => n1.diagnostics(),
@@ -93,9 +93,9 @@ scenarioServedByN1(
       () => probe.firstFrom("n1", later) !== null,
     );
     const gap = probe.longestGap(changed);
-    console.log(`a new hardware address: a client waited for ${Math.round(gap)} ms`);
+    console.log(`new MAC address: a client waited for ${Math.round(gap)} ms`);
     assertLess(gap, 1000 + TIMING_SLACK);
-    assertEquals(probe.firstFrom("n2", changed), null, "it moved");
+    assertEquals(probe.firstFrom("n2", changed), null, "the virtual IP moved");
   },
 );
 
@@ -108,13 +108,18 @@ scenarioServedByN1(
     await lab.configure(file.replace(`${SERVICE_ADDRESS}/24`, `${SERVICE_ADDRESS}/24 ${more}/24`));
     const changed = labNow();
     for (const node of lab.nodes) node.signal("SIGHUP");
-    await until("it is there", EVENTUAL_TIMEOUT_MS, () => has(n1, more), () => n1.diagnostics());
+    await until(
+      "n1 has the added address",
+      EVENTUAL_TIMEOUT_MS,
+      () => has(n1, more),
+      () => n1.diagnostics(),
+    );
     const done = (await n1.status())?.events.flatMap(({ event }) =>
       event.kind === "operation" ? [event.action] : []
     );
     assertEquals([done?.at(-1), done?.includes("stop")], ["reload", false]);
     console.log(
-      `one address more: a client waited for ${Math.round(probe.longestGap(changed))} ms`,
+      `added address: a client waited for ${Math.round(probe.longestGap(changed))} ms`,
     );
   },
 );
@@ -155,14 +160,17 @@ scenarioServedByN1(
   "a virtual IP moves if its interface loses the carrier, although a second link still works",
   BOTH,
   async (stage) => {
-    const { n1, probe, holding } = stage;
+    const { n1, probe, addressMonitor } = stage;
     const pulled = labNow();
     await n1.vethLinks[0]?.unplug();
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", pulled) !== null);
-    console.log(`cable out: a client waited for ${Math.round(probe.longestGap(pulled))} ms`);
+    console.log(`link down: a client waited for ${Math.round(probe.longestGap(pulled))} ms`);
     await n1.vethLinks[0]?.plug();
     await sleepMillis(DEADTIME + 1000);
-    assertEquals([holding.holders(SERVICE_ADDRESS), holding.overlaps(SERVICE_ADDRESS)], [
+    assertEquals([
+      addressMonitor.nodesWith(SERVICE_ADDRESS),
+      addressMonitor.overlaps(SERVICE_ADDRESS),
+    ], [
       ["n2"],
       [],
     ]);

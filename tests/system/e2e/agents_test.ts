@@ -100,7 +100,7 @@ interface Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly probe: LabHttpPoller;
-  readonly holding: AddressMonitor;
+  readonly addressMonitor: AddressMonitor;
 }
 
 /**
@@ -111,13 +111,13 @@ function servedByAgents(name: string, play: (stage: Stage) => Promise<void>): vo
   scenario(name, { needs: NEEDS }, async (lab) => {
     await giveConfigs(lab);
     await lab.configure(groupFile(lab));
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     lab.nodes.forEach((node) => node.start());
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    const stage = { lab, n1: lab.node(1), n2: lab.node(2), probe, holding };
+    const stage = { lab, n1: lab.node(1), n2: lab.node(2), probe, addressMonitor };
     await served(stage, "n1", EVENTUAL_TIMEOUT_MS);
     await play(stage);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   });
 }
 
@@ -140,10 +140,10 @@ servedByAgents(
     const { lab, n1, n2 } = stage;
     const began = labNow();
     for (let failure = 1; failure <= THRESHOLD; failure += 1) {
-      assertEquals(stage.probe.firstFrom("n2", began), null, "it moved too early");
+      assertEquals(stage.probe.firstFrom("n2", began), null, "the service moved too early");
       assert(n1.killAll("nginx") > 1, "there was no nginx to kill");
       await until(
-        `n1 tells of failure ${failure}`,
+        `n1 reports failure ${failure}`,
         EVENTUAL_TIMEOUT_MS,
         async () => await failuresOn(n2, "n1") === failure,
         () => n1.diagnostics(),
@@ -161,7 +161,7 @@ servedByAgents(
     );
     assertEquals((await n1.hb("cleanup", GROUP_NAME)).code, 0);
     await until(
-      "n1's failures are forgotten",
+      "n1's fail count is cleared",
       EVENTUAL_TIMEOUT_MS,
       async () => await failuresOn(n2, "n1") === 0,
     );
@@ -189,7 +189,11 @@ servedByAgents(
 );
 
 /** Waits until `node` serves the client and is the only node with the address. */
-async function served({ lab, probe, holding }: Stage, node: string, bound: number): Promise<void> {
+async function served(
+  { lab, probe, addressMonitor }: Stage,
+  node: string,
+  bound: number,
+): Promise<void> {
   const asked = probe.answers.length;
   await until(
     `${node} serves the client`,
@@ -197,7 +201,7 @@ async function served({ lab, probe, holding }: Stage, node: string, bound: numbe
     () => probe.answers.length > asked && probe.last?.from === node,
     async () => (await Promise.all(lab.nodes.map((each) => each.diagnostics()))).join(""),
   );
-  await awaitSoleActiveNode(holding, node, bound);
+  await awaitSoleActiveNode(addressMonitor, node, bound);
 }
 
 /** Returns the server's fail count on `node`, as reported by `seenBy`. */

@@ -64,7 +64,7 @@ class Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
 
-  constructor(lab: DemoLab, readonly holding: AddressMonitor, readonly etcd: Etcd) {
+  constructor(lab: DemoLab, readonly addressMonitor: AddressMonitor, readonly etcd: Etcd) {
     [this.n1, this.n2] = [lab.node(1), lab.node(2)];
   }
 
@@ -78,11 +78,11 @@ class Stage {
    * it.
    */
   async held(by: string | null, bound: number): Promise<void> {
-    if (by !== null) return await awaitSoleActiveNode(this.holding, by, bound);
+    if (by !== null) return await awaitSoleActiveNode(this.addressMonitor, by, bound);
     await until(
-      "no node holds the address",
+      "no node has the virtual IP",
       bound,
-      () => this.holding.holders(SERVICE_ADDRESS).length === 0,
+      () => this.addressMonitor.nodesWith(SERVICE_ADDRESS).length === 0,
       () => this.n1.diagnostics(),
     );
   }
@@ -111,9 +111,13 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
     // Wait until both nodes consider the arbiter's vote available. A node does so only after the
     // vote's etcd key has been absent for a whole ttl. A missing key alone is not enough, because
     // it may have been deleted while a node still uses the vote.
-    await until("both have looked for ttl", EVENTUAL_TIMEOUT_MS, staysFor(1.5 * TTL, () => true));
+    await until(
+      "both nodes have observed the arbiter for one TTL",
+      EVENTUAL_TIMEOUT_MS,
+      staysFor(1.5 * TTL, () => true),
+    );
     await play(stage);
-    if (!twoAtMost) assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
+    if (!twoAtMost) assertEquals(stage.addressMonitor.overlaps(SERVICE_ADDRESS), []);
   });
 }
 
@@ -143,7 +147,11 @@ arbitrated(
     await Promise.all(
       [stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS)),
     );
-    await until("it is given back", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "");
+    await until(
+      "the arbiter's vote is released",
+      EVENTUAL_TIMEOUT_MS,
+      async () => await stage.voter() === "",
+    );
   },
 );
 
@@ -155,14 +163,18 @@ for (const [how, lose] of LOSSES) {
       await lose(n2);
       await until("n1 has the vote", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "n1");
       await until(
-        "all goes on",
+        "n1 stays active",
         EVENTUAL_TIMEOUT_MS,
-        staysFor(2 * TTL, () => stage.holding.holders(SERVICE_ADDRESS).join() === "n1"),
+        staysFor(2 * TTL, () => stage.addressMonitor.nodesWith(SERVICE_ADDRESS).join() === "n1"),
       );
       assertEquals((await eventKindsOf(n1)).filter((kind) => kind === "releasing"), []);
       await n2.powerOn();
       await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
-      await until("it is given back", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "");
+      await until(
+        "the arbiter's vote is released",
+        EVENTUAL_TIMEOUT_MS,
+        async () => await stage.voter() === "",
+      );
     },
   );
 }
@@ -174,13 +186,13 @@ arbitrated(
     await n1.vethLinks[0]?.disconnectSilently();
     await until("n1 has the vote", EVENTUAL_TIMEOUT_MS, async () => await stage.voter() === "n1");
     await until(
-      "n2 sees that",
+      "n2 reports that n1 has the vote",
       EVENTUAL_TIMEOUT_MS,
       async () => (await n2.status())?.snapshot.arbiter?.holder === "n1",
     );
     const died = await n1.crash();
     const after = await took(stage, "n2", died, FREED + DEADTIME + TIMING_SLACK);
-    console.log(`cut, then crash: taken over after ${after} ms`);
+    console.log(`partition, then crash: taken over after ${after} ms`);
   },
 );
 
@@ -190,15 +202,15 @@ arbitrated(
     const { n1, n2 } = stage;
     await n1.vethLinks[0]?.disconnectSilently();
     const kept = await until(
-      "one has the vote",
+      "a node has the vote",
       FREED + TIMING_SLACK,
       async () => await stage.voter() || null,
     );
     await stage.held(kept, FREED + TIMING_SLACK);
     await until(
-      "it stays so for deadtime",
+      "the same node stays active for three deadtimes",
       EVENTUAL_TIMEOUT_MS,
-      staysFor(3 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
+      staysFor(3 * DEADTIME, () => stage.addressMonitor.nodesWith(SERVICE_ADDRESS).join() === kept),
     );
     await n1.vethLinks[0]?.reconnectSilently();
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUAL_TIMEOUT_MS)));
@@ -211,18 +223,18 @@ arbitrated(
     const { n1, n2 } = stage;
     await stage.etcd.kill();
     await until(
-      "n1 says so",
+      "n1 reports the arbiter failure",
       EVENTUAL_TIMEOUT_MS,
       async () => (await n1.status())?.snapshot.arbiter?.problem !== null,
     );
     await until(
-      "it goes on for thrice ttl",
+      "n1 stays active for three TTLs",
       EVENTUAL_TIMEOUT_MS,
-      staysFor(3 * TTL, () => stage.holding.holders(SERVICE_ADDRESS).join() === "n1"),
+      staysFor(3 * TTL, () => stage.addressMonitor.nodesWith(SERVICE_ADDRESS).join() === "n1"),
     );
     const died = await n2.crash();
     await stage.held(null, DEADTIME + TIMING_SLACK);
-    console.log(`no etcd, no peer: released all after ${Math.round(labNow() - died)} ms`);
+    console.log(`no etcd, no peer: stopped all resources after ${Math.round(labNow() - died)} ms`);
     assertMatch(await n1.diagnostics(), /arbiter/i);
     stage.etcd.start();
     await stage.held("n1", EVENTUAL_TIMEOUT_MS);
@@ -236,7 +248,9 @@ arbitrated(
     const cut = labNow();
     await n1.disconnectSilently();
     await stage.held("n2", FREED + TTL + DEADTIME + TIMING_SLACK);
-    console.log(`cut from both: taken over after ${Math.round(labNow() - cut)} ms`);
+    console.log(
+      `isolated from etcd and the peer: taken over after ${Math.round(labNow() - cut)} ms`,
+    );
     await n1.reconnectSilently();
     await Promise.all(
       [stage.n1, stage.n2].map((node) => node.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS)),
@@ -253,14 +267,14 @@ arbitrated(
     await stage.held(null, TTL + DEADTIME + TIMING_SLACK);
     stage.etcd.signal("SIGCONT");
     const kept = await until(
-      "one holds it",
+      "a node has the virtual IP",
       EVENTUAL_TIMEOUT_MS,
-      () => stage.holding.holders(SERVICE_ADDRESS)[0] ?? null,
+      () => stage.addressMonitor.nodesWith(SERVICE_ADDRESS)[0] ?? null,
     );
     await until(
-      "it stays so",
+      "the same node stays active",
       EVENTUAL_TIMEOUT_MS,
-      staysFor(2 * DEADTIME, () => stage.holding.holders(SERVICE_ADDRESS).join() === kept),
+      staysFor(2 * DEADTIME, () => stage.addressMonitor.nodesWith(SERVICE_ADDRESS).join() === kept),
     );
     await n1.vethLinks[0]?.reconnectSilently();
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, kept, EVENTUAL_TIMEOUT_MS)));
@@ -270,12 +284,12 @@ arbitrated(
 arbitrated(
   "if the standby takes over while the active node's daemon is paused, that daemon stops its resources as soon as it resumes",
   async (stage) => {
-    const { n1, n2, holding } = stage;
+    const { n1, n2, addressMonitor } = stage;
     n1.signal("SIGSTOP");
     await until(
-      "n2 holds it too",
+      "n2 also has the virtual IP",
       FREED + DEADTIME + TIMING_SLACK,
-      () => holding.holders(SERVICE_ADDRESS).includes("n2"),
+      () => addressMonitor.nodesWith(SERVICE_ADDRESS).includes("n2"),
     );
     const resumed = labNow();
     n1.signal("SIGCONT");

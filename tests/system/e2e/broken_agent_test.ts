@@ -78,7 +78,7 @@ command = ["${power.command}"]
     await n2.shell("mount -o remount,bind,noexec /etc/init.d");
     const complaint = `/etc/init.d/${SERVICE} cannot be executed: /etc/init.d is mounted noexec`;
     await until(
-      "that nobody can look at it is shown",
+      "the status warns that the agent cannot run",
       EVENTUAL_TIMEOUT_MS,
       async () => (await warnings(n1)).includes(complaint),
     );
@@ -86,7 +86,7 @@ command = ["${power.command}"]
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await n2.shell("mount -o remount,bind,exec /etc/init.d");
     await until(
-      "somebody can again",
+      "the warning about the agent is cleared",
       EVENTUAL_TIMEOUT_MS,
       async () => !(await warnings(n1)).includes(complaint),
     );

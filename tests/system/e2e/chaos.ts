@@ -91,7 +91,7 @@ const HEALING = 30_000;
  * and that one node has the address.
  */
 export async function injectRandomFaults(
-  holding: AddressMonitor,
+  addressMonitor: AddressMonitor,
   chaos: ChaosOptions,
 ): Promise<void> {
   const { nodes, seed, seconds, faults } = chaos;
@@ -113,17 +113,17 @@ export async function injectRandomFaults(
       await sleepMillis(random.chance(0.5) ? random.between(0, 1500) : random.between(2000, 7000));
     }
     await Promise.all(repairs);
-    note("all is mended");
+    note("all faults are repaired");
     for (const node of nodes) await repairAll(node);
     await until(
-      "exactly one holder after all is mended",
+      "exactly one node is active after all faults are repaired",
       HEALING,
-      () => holding.holders(SERVICE_ADDRESS).length === 1,
+      () => addressMonitor.nodesWith(SERVICE_ADDRESS).length === 1,
       async () => (await Promise.all(nodes.map((node) => node.diagnostics()))).join("\n"),
     );
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), [], "two nodes had the address");
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), [], "two nodes had the address");
     console.log(
-      `chaos: ${history.length - 1} faults in ${seconds} s, seed ${seed}, no second holder`,
+      `chaos: ${history.length - 1} faults in ${seconds} s, seed ${seed}, no split brain`,
     );
   } catch (cause) {
     console.error(`chaos, seed ${seed}:\n${history.join("\n")}`);

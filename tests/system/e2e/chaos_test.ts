@@ -37,7 +37,7 @@ interface Stage extends ScenarioOptions {
 
 function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
   scenario(name, { ...needs, needs: { ...TC, ...needs.needs } }, async (lab) => {
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     const nodes = lab.nodes.slice(0, members);
     const plain = labClusterToml({
       nodes: nodes.map((node) => node.name),
@@ -51,8 +51,8 @@ function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
     });
     await lab.configure(await file(plain, lab));
     nodes.forEach((node) => node.start());
-    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
-    await injectRandomFaults(holding, { nodes, seconds: SECONDS, seed: SEED, faults });
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
+    await injectRandomFaults(addressMonitor, { nodes, seconds: SECONDS, seed: SEED, faults });
   });
 }
 

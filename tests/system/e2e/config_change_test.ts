@@ -42,19 +42,19 @@ class Service {
   private constructor(
     readonly lab: DemoLab,
     readonly probe: LabHttpPoller,
-    readonly holding: AddressMonitor,
+    readonly addressMonitor: AddressMonitor,
   ) {
     this.n1 = lab.node(1);
     this.n2 = lab.node(2);
   }
 
   static async up(lab: DemoLab): Promise<Service> {
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     const both = [lab.node(1), lab.node(2)];
     both.forEach((node) => node.start());
     await Promise.all(both.map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
     await until("the client is served by n1", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
-    return new Service(lab, probe, holding);
+    return new Service(lab, probe, addressMonitor);
   }
 
   file(changes: Partial<LabClusterOptions>): string {
@@ -77,7 +77,7 @@ class Service {
     console.log(`longest gap ${Math.round(gap)} ms`);
     assertLess(gap, MAX_UNDISTURBED_GAP);
     assertEquals(this.probe.firstFrom("n2", this.began), null);
-    assertEquals(this.holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(this.addressMonitor.overlaps(SERVICE_ADDRESS), []);
   }
 }
 
@@ -111,7 +111,7 @@ async function awaitPendingChange(node: LabNode, changes: readonly string[]): Pr
 /** Waits until the node uses this deadtime and has no pending change. */
 const awaitDeadtime = (node: LabNode, deadtime: number): Promise<true> =>
   until(
-    `${node.name} goes by a deadtime of ${deadtime} ms`,
+    `${node.name} uses a deadtime of ${deadtime} ms`,
     EVENTUAL_TIMEOUT_MS,
     async () => {
       const document = await node.status();

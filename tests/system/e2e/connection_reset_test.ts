@@ -66,7 +66,7 @@ params = { address = "10.77.0.201/24", reset_connections = false }
   await runLabCommand(lab.client.enter(["sh", "-c", script]));
   const describe = async () => JSON.stringify(await connections(lab));
   await until(
-    "all are open",
+    "all connections are open",
     EVENTUAL_TIMEOUT_MS,
     async () => "10.77.0.1:7004" in await connections(lab),
     describe,

@@ -51,7 +51,7 @@ scenario(
       EVENTUAL_TIMEOUT_MS,
       () => marks.where(markOf("other1")).length === 1,
     );
-    assert(marks.where(markOf("other1"))[0] !== "n1", "it is never with base");
+    assert(marks.where(markOf("other1"))[0] !== "n1", "the other group must not run with base");
     inOrder(marks, [...BASE, ...APP]);
 
     const foretold = await foretell(n2, "n1");
@@ -120,7 +120,7 @@ score = "-INFINITY"
     const [n1] = [lab.node(1)];
     lab.nodes.forEach((node) => node.start());
     await until(
-      "it cannot run anywhere, and that is told",
+      "the status reports that job cannot run anywhere",
       EVENTUAL_TIMEOUT_MS,
       async () => (await unit(n1, "job"))?.blocked?.includes("cannot run anywhere") ?? false,
     );
@@ -216,13 +216,16 @@ scenario(
     // there.
     await deeds(n1, ["start", "migrate_to", "stop"]);
     for (const node of lab.nodes) {
-      assert(!(await eventKindsOf(node)).includes("severalHolders"), "it counts as running twice");
+      assert(
+        !(await eventKindsOf(node)).includes("severalHolders"),
+        "the migration was reported as a split brain",
+      );
     }
 
     await reconfigure(lab, fileOf(lab, tables.replace('"one"', '"two"')));
     await deeds(n2, ["migrate_from", "reload-agent"]);
     await runsOnly(lab, marks, "n2", ["vm"]);
-    assertEquals(marks.gone(markOf("vm"), "n2"), null, "it was stopped");
+    assertEquals(marks.gone(markOf("vm"), "n2"), null, "vm was stopped");
 
     assertEquals((await n1.hb("standby", "n2")).code, 0);
     await deeds(n2, ["migrate_from", "reload-agent", "migrate_to", "stop"]);
@@ -263,18 +266,23 @@ scenario(
 
     await n1.hb("move", "vm", "n2", "--no-wait");
     await until(
-      "it has been stopped on n2",
+      "the resource has stopped on n2",
       EVENTUAL_TIMEOUT_MS,
       () => stateChangingActions(n2, callsFile("vm")).includes("stop"),
       () => n2.diagnostics(),
     );
     assertEquals(stateChangingActions(n2, callsFile("vm")).slice(0, 2), ["migrate_from", "stop"]);
     assertEquals(stateChangingActions(n1, callsFile("vm")).slice(0, 2), ["start", "migrate_to"]);
-    await until("it runs once, and not on n2", EVENTUAL_TIMEOUT_MS, async () => {
-      const view = await unit(n1, "vm");
-      const where = marks.where(markOf("vm"));
-      return where.length === 1 && where[0] !== "n2" && view?.holder === where[0] as unknown;
-    }, () => n1.diagnostics());
+    await until(
+      "the resource runs on exactly one node other than n2",
+      EVENTUAL_TIMEOUT_MS,
+      async () => {
+        const view = await unit(n1, "vm");
+        const where = marks.where(markOf("vm"));
+        return where.length === 1 && where[0] !== "n2" && view?.holder === where[0] as unknown;
+      },
+      () => n1.diagnostics(),
+    );
     assertEquals(marks.overlaps(markOf("vm")), []);
   },
 );
@@ -287,7 +295,7 @@ scenario(
 async function foretell(by: LabNode, lost: string): Promise<Readonly<Record<string, string>>> {
   const file = `${by.directory}/cluster.toml`;
   const state = `${by.directory}/state.json`;
-  await until("nothing is left to be done", EVENTUAL_TIMEOUT_MS, async () => {
+  await until("no actions are pending", EVENTUAL_TIMEOUT_MS, async () => {
     await Deno.writeTextFile(state, (await by.hb("status", "--json")).output);
     return (await simulate([])).actions.length === 0;
   });

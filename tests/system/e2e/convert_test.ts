@@ -53,17 +53,17 @@ scenario("a cluster converted from Heartbeat's files starts and fails over", {
   await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.directory}/new/keys"\n`));
 
   const probe = lab.probe(ADDRESS);
-  const holding = monitorAddresses(lab);
+  const addressMonitor = monitorAddresses(lab);
   for (const node of lab.nodes) {
     const checked = await node.hb("check", `${node.directory}/cluster.toml`);
     assertEquals(checked.code, 0, checked.output);
     node.start();
   }
   await until("an answer", EVENTUAL_TIMEOUT_MS, () => probe.last !== null, () => n1.diagnostics());
-  const [holder, other] = probe.last?.from === "n1" ? [n1, n2] : [n2, n1];
-  await other.sees(UNIT, holder === n1 ? "node1" : "node2", EVENTUAL_TIMEOUT_MS);
+  const [activeNode, other] = probe.last?.from === "n1" ? [n1, n2] : [n2, n1];
+  await other.sees(UNIT, activeNode === n1 ? "node1" : "node2", EVENTUAL_TIMEOUT_MS);
 
-  const crashed = await holder.crash();
+  const crashed = await activeNode.crash();
   await until(
     `${other.name} answers`,
     DEADTIME + EVENTUAL_TIMEOUT_MS,
@@ -73,7 +73,7 @@ scenario("a cluster converted from Heartbeat's files starts and fails over", {
   const gap = probe.longestGap(crashed);
   console.log(`converted cluster, crash: the client waited ${Math.round(gap)} ms`);
   assert(gap < DEADTIME + 2 * TIMING_SLACK, `it took ${gap} ms of ${labNow() - crashed}`);
-  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(ADDRESS), []);
 });
 
 /** Gives the hosts the names and networks of the Heartbeat files, and a private /var/log. */

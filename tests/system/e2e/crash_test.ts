@@ -22,7 +22,7 @@ scenarioServedByN1(
   "the standby takes over after deadtime if the active node crashes",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const crashed = await n1.crash();
     await until(
       "n2 answers",
@@ -35,7 +35,7 @@ scenarioServedByN1(
     const returned = performance.timeOrigin + performance.now();
     await n1.powerOn();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
     assertLess(probe.longestGap(returned), MAX_UNDISTURBED_GAP);
   },
 );
@@ -43,15 +43,15 @@ scenarioServedByN1(
 scenarioServedByN1(
   "the crash of a standby node causes no downtime",
   {},
-  async ({ n1, n2, probe, holding }) => {
+  async ({ n1, n2, probe, addressMonitor }) => {
     const crashed = await n2.crash();
-    await until("n1 sees it", DEADTIME + TIMING_SLACK, async () => {
+    await until("n1 detects the crash of n2", DEADTIME + TIMING_SLACK, async () => {
       const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
       return view?.standing === "offline";
     });
     await n1.sees(GROUP_NAME, "n1", TIMING_SLACK);
     assertLess(probe.longestGap(crashed), MAX_UNDISTURBED_GAP);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -60,21 +60,21 @@ scenarioServedByN1(
   {
     nodes: 3,
   },
-  async ({ lab, n1, n2, holding }) => {
+  async ({ lab, n1, n2, addressMonitor }) => {
     await n1.crash();
     const n3 = lab.node(3);
-    const holder = await until("another holder", EVENTUAL_TIMEOUT_MS, async () => {
+    const activeNode = await until("another node is active", EVENTUAL_TIMEOUT_MS, async () => {
       const [, view2] = [null, (await n2.status())?.snapshot.units[0]?.holder];
       return view2 === "n2" || view2 === "n3" ? view2 : null;
     });
     // Crash a second node. The active node then loses quorum and must stop its resources, because
     // no_quorum is "stop".
-    const [left, gone] = holder === "n2" ? [n2, n3] : [n3, n2];
+    const [left, gone] = activeNode === "n2" ? [n2, n3] : [n3, n2];
     await gone.crash();
     await until(
-      `${left.name} releases all`,
+      `${left.name} stops all resources`,
       DEADTIME + TIMING_SLACK + EVENTUAL_TIMEOUT_MS,
-      () => !holding.holders(SERVICE_ADDRESS).includes(left.name),
+      () => !addressMonitor.nodesWith(SERVICE_ADDRESS).includes(left.name),
       () => left.diagnostics(),
     );
     assertEquals((await left.get("/cluster"))?.status, 503);

@@ -34,7 +34,7 @@ scenarioServedByN1(
     cluster: { deadtime: "10s", initdead: "20s" },
   },
   async (stage) => {
-    const { lab, n1, probe, holding } = stage;
+    const { lab, n1, probe, addressMonitor } = stage;
     const service = n1.processes("nginx");
     const killed = labNow();
     await n1.killDaemon();
@@ -43,9 +43,9 @@ scenarioServedByN1(
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitEvent(n1, "adopted", TIMING_SLACK);
     assertEquals(n1.processes("nginx"), service, "nginx was restarted");
-    assertEquals(probe.firstFrom("n2", killed), null, "it moved");
+    assertEquals(probe.firstFrom("n2", killed), null, "the virtual IP moved");
     assertLess(probe.longestGap(killed), MAX_UNDISTURBED_GAP);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -53,13 +53,13 @@ scenarioServedByN1(
   "a daemon that was paused beyond deadtime stops its resources before it rejoins",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     n1.signal("SIGSTOP");
     const slept = labNow();
     await until(
       "n2 has taken over",
       DEADTIME + TIMING_SLACK,
-      () => holding.holders(SERVICE_ADDRESS).includes("n2"),
+      () => addressMonitor.nodesWith(SERVICE_ADDRESS).includes("n2"),
     );
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     await until(
@@ -71,15 +71,18 @@ scenarioServedByN1(
 
     n1.signal("SIGCONT");
     const woke = labNow();
-    await awaitSoleActiveNode(holding, "n2", DEADTIME + TIMING_SLACK);
-    console.log(`woken: released all within ${Math.round(labNow() - woke)} ms`);
+    await awaitSoleActiveNode(addressMonitor, "n2", DEADTIME + TIMING_SLACK);
+    console.log(`resumed: stopped all resources within ${Math.round(labNow() - woke)} ms`);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     const eventKinds = await eventKindsOf(n1);
-    assert(eventKinds.includes("paused"), `it did not notice its sleep: ${eventKinds.join(" ")}`);
+    assert(
+      eventKinds.includes("paused"),
+      `the daemon did not detect its pause: ${eventKinds.join(" ")}`,
+    );
     const peerAliveIndex = eventKinds.lastIndexOf("peerAlive");
     assert(
       eventKinds.lastIndexOf("released") < peerAliveIndex,
-      `it heard and spoke before: ${eventKinds.join(" ")}`,
+      `the daemon exchanged heartbeats too early: ${eventKinds.join(" ")}`,
     );
     assertLess(probe.longestGap(woke), MAX_UNDISTURBED_GAP);
   },
@@ -88,7 +91,7 @@ scenarioServedByN1(
 scenarioServedByN1(
   "a short pause of the daemon causes no failover",
   {},
-  async ({ lab, n1, probe, holding }) => {
+  async ({ lab, n1, probe, addressMonitor }) => {
     const slept = labNow();
     // Stop and resume the daemon from a real-time shell, so that a delay of the test process cannot
     // prolong the pause.
@@ -97,7 +100,7 @@ scenarioServedByN1(
     await sleepMillis(DEADTIME);
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(probe.firstFrom("n2", slept), null);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -105,17 +108,17 @@ scenarioServedByN1(
   "the service stays on its node if the standby's interface is removed and recreated",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const [link] = n2.vethLinks;
     const removed = labNow();
     await link?.remove();
-    await until("n1 misses n2", DEADTIME + TIMING_SLACK, async () => {
+    await until("n1 reports n2 as unreachable", DEADTIME + TIMING_SLACK, async () => {
       const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
       return view?.standing === "offline";
     });
     await link?.create();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n1", TIMING_SLACK);
     assertLess(probe.longestGap(removed), DEADTIME);
   },
 );
@@ -124,7 +127,7 @@ scenarioServedByN1(
   "if the active node's interface is removed, the service fails over, and does not move back when the interface returns",
   {},
   async (stage) => {
-    const { lab, n1, probe, holding } = stage;
+    const { lab, n1, probe, addressMonitor } = stage;
     const removed = labNow();
     await n1.vethLinks[0]?.remove();
     await until(
@@ -135,14 +138,14 @@ scenarioServedByN1(
     const laid = labNow();
     await n1.vethLinks[0]?.create();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
     assertLessOrEqual(probe.longestGap(laid), DEADTIME);
   },
 );
 
 scenarioServedByN1("setting the wall clock back by an hour causes no election and no downtime", {
   needs: { [FAKETIME]: "faketime" },
-}, async ({ lab, n1, n2, probe, holding }) => {
+}, async ({ lab, n1, n2, probe, addressMonitor }) => {
   // Restart both daemons with a wall clock that the test can set.
   const clock = `${lab.directory}/clock`;
   await Deno.writeTextFile(clock, "+0");
@@ -171,14 +174,14 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
   assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
   await awaitAllReportActive(lab, "n1", TIMING_SLACK);
   assertLess(probe.longestGap(set), MAX_UNDISTURBED_GAP);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });
 
 scenarioServedByN1(
   "if the disk with a node's state directory is full, hb warns, and resources can still move to that node",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     // Restart n2 with its state on a separate disk, and then fill that disk.
     await n2.stop();
     await ownDisk(n2, 64);
@@ -202,7 +205,7 @@ scenarioServedByN1(
 
     await n2.shell(`rm ${n2.directory}/state/filler`);
     await awaitEvent(n2, "stateSaved", EVENTUAL_TIMEOUT_MS);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -224,7 +227,7 @@ scenarioServedByN1(
   "SIGHUP rejects an invalid cluster.toml and loads a valid one",
   {},
   async (stage) => {
-    const { lab, n1, probe, holding } = stage;
+    const { lab, n1, probe, addressMonitor } = stage;
     const file = `${n1.directory}/cluster.toml`;
     const good = await Deno.readTextFile(file);
     const began = labNow();
@@ -240,7 +243,7 @@ scenarioServedByN1(
     await awaitEvent(n1, "reconfigured", EVENTUAL_TIMEOUT_MS);
     await awaitAllReportActive(lab, "n1", TIMING_SLACK);
     assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 

@@ -35,10 +35,10 @@ async function warns(node: LabNode, text: string): Promise<void> {
   await until(`${node.name} warns: ${text}`, EVENTUAL_TIMEOUT_MS, isShown);
 }
 
-async function n1KeepsServing({ probe, holding }: ServingCluster): Promise<void> {
+async function n1KeepsServing({ probe, addressMonitor }: ServingCluster): Promise<void> {
   const end = labNow() + WATCH;
   await until("n1 still answers", EVENTUAL_TIMEOUT_MS, () => {
-    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
+    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), ["n1"]);
     return probe.firstFrom("n1", end) !== null;
   });
 }
@@ -52,7 +52,7 @@ scenarioServedByN1(
     cluster: { ...TIMES, more: `[[ping]]\naddress = "${CLIENT}"\ninterval = "30s"` },
   },
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     await dropInput(n2, "iifname eth0");
     await n1KeepsServing(stage);
     await warns(n2, "Node isolated");
@@ -66,7 +66,7 @@ scenarioServedByN1(
       EVENTUAL_TIMEOUT_MS,
       () => probe.firstFrom("n2", disconnected) !== null,
     );
-    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -77,14 +77,14 @@ scenarioServedByN1(
     cluster: TIMES,
   },
   async (stage) => {
-    const { n1, n2, holding } = stage;
+    const { n1, n2, addressMonitor } = stage;
     await dropInput(n1, "meta l4proto udp");
     await n2.crash();
     await n2.powerOn();
     n2.start();
     await warns(n2, "Takeover held back");
     await n1KeepsServing(stage);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -95,15 +95,15 @@ scenarioServedByN1(
     cluster: TIMES,
   },
   async (stage) => {
-    const { n1, n2, holding } = stage;
+    const { n1, n2, addressMonitor } = stage;
     await n2.crash();
     for (const node of [n1, n2]) await dropInput(node, "meta l4proto udp");
     await n2.powerOn();
     await warns(n2, `Takeover held back: virtual IP ${SERVICE_ADDRESS} answers pings`);
     await n1KeepsServing(stage);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     await n1.crash();
-    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
 
     // n2 pings the virtual IP to detect whether another node uses it. Now that n2 has the address
     // itself, it must not mistake its own replies for another node's.

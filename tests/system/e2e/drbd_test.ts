@@ -23,9 +23,9 @@ const STATE = "drbd";
  * The fake `drbdadm` and `drbdsetup`. The file `$STATE/NODE` contains the node's role, and is
  * missing if DRBD is not configured there.
  */
-const standIn = (room: string): string =>
+const standIn = (directory: string): string =>
   `#!/bin/bash
-cd ${room}/${STATE}
+cd ${directory}/${STATE}
 own=$(uname -n)
 case $own in n1) peer=n2 ;; *) peer=n1 ;; esac
 case " $* " in
@@ -104,9 +104,9 @@ scenario(
       for program in drbdadm drbdsetup; do mount --bind ${state}/stand-in /sbin/$program; done`);
     }
     await lab.configure(await exampleFor(lab));
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     const serves = async (node: LabNode) => {
-      await awaitSoleActiveNode(holding, node.name, EVENTUAL_TIMEOUT_MS);
+      await awaitSoleActiveNode(addressMonitor, node.name, EVENTUAL_TIMEOUT_MS);
       await node.sees("mysql", node.name, EVENTUAL_TIMEOUT_MS);
       assertEquals(await Deno.readTextFile(`${state}/${node.name}`), "Primary\n");
     };

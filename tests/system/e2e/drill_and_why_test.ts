@@ -24,14 +24,14 @@ scenarioServedByN1(
     lab,
     n1,
     n2,
-    holding,
+    addressMonitor,
   }) => {
     const drill = await n2.hb("drill", GROUP_NAME, "--yes", "--port", "80");
     assertEquals(drill.code, 0, drill.output);
     assertMatch(drill.output, /Measuring downtime by connecting to 10\.77\.0\.200 port 80/);
     assertMatch(drill.output, /Drill passed: web ran on another node and is back on n1/);
-    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    await awaitSoleActiveNode(addressMonitor, "n1", TIMING_SLACK);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
     const standby = await n1.hb("standby", "n1", "--for", "3s");
     assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
@@ -54,7 +54,7 @@ scenarioServedByN1(OWN_OPERATIONS_TEST, {}, async ({ n1, n2 }) => {
   for (const [node, did] of [[n1, "stopped"], [n2, "started"]] as const) {
     const expected = new RegExp(`as recorded on ${node.name}:[^]*web-vip ${did} on ${node.name}`);
     await until(
-      `${node.name} tells it`,
+      `hb why on ${node.name} shows the action`,
       EVENTUAL_TIMEOUT_MS,
       async () => expected.test((await node.hb("why", GROUP_NAME, "--state", node.state)).output),
     );
@@ -90,7 +90,7 @@ scenarioServedByN1(
     await n1.crash();
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     const state = ["--state", n2.state];
-    const expected = await until("the story has its end", EVENTUAL_TIMEOUT_MS, async () => {
+    const expected = await until("the timeline is complete", EVENTUAL_TIMEOUT_MS, async () => {
       const why = await n2.hb("why", ...state);
       return /web runs on n2 again/.test(why.output) ? why.output : null;
     });

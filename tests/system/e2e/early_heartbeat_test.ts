@@ -28,24 +28,31 @@ scenarioServedByN1(
   {
     nodes: 3,
   },
-  async ({ lab, n1, n2, holding }) => {
+  async ({ lab, n1, n2, addressMonitor }) => {
     const recorder = await recorderFor(lab, lab.node(3));
     const { generation: last = 0 } = (await n1.status())?.snapshot ?? {};
     await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();
-    await until("it is back", EVENTUAL_TIMEOUT_MS, () => recorder.said("n1", last + 1).length > 20);
+    await until(
+      "the restarted daemon sends heartbeats",
+      EVENTUAL_TIMEOUT_MS,
+      () => recorder.sentBy("n1", last + 1).length > 20,
+    );
     await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await n2.sees(GROUP_NAME, "n1", TIMING_SLACK);
     assertEquals((await n1.status())?.snapshot.generation, last + 1);
 
-    const said = recorder.said("n1", last + 1);
+    const sent = recorder.sentBy("n1", last + 1);
     // The sequence numbers have gaps, because some messages go only to n2.
-    const numbers = said.map(({ seq }) => seq);
+    const numbers = sent.map(({ seq }) => seq);
     assertEquals(numbers[0], 1);
     assertEquals(numbers, [...new Set(numbers)].sort((one, other) => one - other));
-    const first = decodeMessage(said[0]?.body ?? new Uint8Array(), PROTOCOL_LEVELS);
-    assert(first.ok && first.value.message.kind === "keepalive", "the first word is a keepalive");
+    const first = decodeMessage(sent[0]?.body ?? new Uint8Array(), PROTOCOL_LEVELS);
+    assert(
+      first.ok && first.value.message.kind === "keepalive",
+      "the first message is a heartbeat",
+    );
     const { phase, succeeds, hears, listening } = first.value.message;
     assertEquals({ phase, succeeds, hears, listening }, {
       phase: "starting",
@@ -53,19 +60,19 @@ scenarioServedByN1(
       hears: [],
       listening: 0,
     });
-    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), ["n1"]);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
     // After a second restart, the daemon's messages must again begin with sequence number 1.
     await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();
     await until(
-      "it is back again",
+      "the daemon sends heartbeats after the second restart",
       EVENTUAL_TIMEOUT_MS,
-      () => recorder.said("n1", last + 2).length > 5,
+      () => recorder.sentBy("n1", last + 2).length > 5,
     );
-    assertEquals(recorder.said("n1", last + 2)[0]?.seq, 1);
+    assertEquals(recorder.sentBy("n1", last + 2)[0]?.seq, 1);
     await recorder.end();
   },
 );
@@ -80,8 +87,12 @@ scenarioServedByN1(
     await n1.killDaemon();
     await n1.shell(`echo '# another' >> ${n1.directory}/cluster.toml`);
     n1.start();
-    await until("it is back", EVENTUAL_TIMEOUT_MS, async () => await n1.status() !== null);
-    assertEquals(recorder.said("n1", last + 1), []);
+    await until(
+      "the restarted daemon sends heartbeats",
+      EVENTUAL_TIMEOUT_MS,
+      async () => await n1.status() !== null,
+    );
+    assertEquals(recorder.sentBy("n1", last + 1), []);
     assertNotEquals((await n1.status())?.snapshot.generation, last + 1);
     await recorder.end();
   },
@@ -93,7 +104,7 @@ scenarioServedByN1(
  */
 async function awaitRestartHint({ root }: LabNode): Promise<void> {
   const isThere = () => Deno.stat(`${root}/run/hb/next-life`).then(() => true, () => false);
-  await until("the next life can speak", EVENTUAL_TIMEOUT_MS, isThere);
+  await until("the restart hint exists", EVENTUAL_TIMEOUT_MS, isThere);
 }
 
 async function recorderFor(lab: DemoLab, node: LabNode) {
@@ -106,7 +117,7 @@ async function recorderFor(lab: DemoLab, node: LabNode) {
   return {
     end: () => listener.end(),
     /** Returns the messages of one generation of a node, in order of arrival. */
-    said: (from: string, generation: number) =>
+    sentBy: (from: string, generation: number) =>
       listener.datagrams.flatMap((datagram) => {
         const opened = verifyAndParseDatagram(datagram, "lab", [key]);
         const isOfGeneration = opened.ok && opened.value.from === from &&

@@ -18,7 +18,7 @@ scenario(
   "hb resource commands can add a service with a virtual IP to an empty cluster and remove it again",
   { cluster: { groups: [], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     const hb = async (command: string): Promise<void> => {
       const { code, output } = await lab.node(2).hb(...command.split(" "));
       assertEquals(code, 0, `hb ${command}: ${output}`);
@@ -53,7 +53,7 @@ scenario(
     await until(
       "no node has the virtual IP",
       EVENTUAL_TIMEOUT_MS,
-      () => holding.holders(SERVICE_ADDRESS).length === 0,
+      () => addressMonitor.nodesWith(SERVICE_ADDRESS).length === 0,
     );
     await until(
       "the server has stopped",
@@ -63,6 +63,6 @@ scenario(
 
     await hb("standby n1");
     await hb(addVip);
-    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );

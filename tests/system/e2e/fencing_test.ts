@@ -55,7 +55,7 @@ interface Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly power: PowerSwitch;
-  readonly holding: AddressMonitor;
+  readonly addressMonitor: AddressMonitor;
 }
 
 interface Wanted extends ScenarioOptions {
@@ -74,7 +74,7 @@ interface Wanted extends ScenarioOptions {
  */
 function withSwitch(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
   scenario(name, wanted, async (lab) => {
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     const power = await installPowerSwitch(lab);
     const cluster = labClusterToml({
       nodes: lab.names,
@@ -104,8 +104,12 @@ ${wanted.more ?? ""}
     for (const { directory } of lab.nodes) {
       await Deno.writeTextFile(`${directory}/init.d/${STUCK}`, STUCK_SCRIPT, { mode: 0o755 });
     }
-    await play({ lab, n1: lab.node(1), n2: lab.node(2), power, holding });
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), [], "two nodes had the address at once");
+    await play({ lab, n1: lab.node(1), n2: lab.node(2), power, addressMonitor });
+    assertEquals(
+      addressMonitor.overlaps(SERVICE_ADDRESS),
+      [],
+      "two nodes had the address concurrently",
+    );
   });
 }
 
@@ -124,10 +128,10 @@ function fencingScenario(
   });
 }
 
-async function startAll({ lab, holding }: Stage): Promise<void> {
+async function startAll({ lab, addressMonitor }: Stage): Promise<void> {
   lab.nodes.forEach((node) => node.start());
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-  await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
 }
 
 fencingScenario("a crashed node's virtual IP is taken over only after the node has been fenced", {
@@ -135,7 +139,7 @@ fencingScenario("a crashed node's virtual IP is taken over only after the node h
   // device responds. The takeover could then go ahead without a fencing result.
   device: 'action = "off"',
 }, async (
-  { n1, n2, power, holding },
+  { n1, n2, power, addressMonitor },
 ) => {
   power.behaviour = "hangs";
   await n1.crash();
@@ -145,14 +149,14 @@ fencingScenario("a crashed node's virtual IP is taken over only after the node h
     async () => (await failedCalls(n2)) > 0,
   );
   assertEquals(
-    holding.holders(SERVICE_ADDRESS),
+    addressMonitor.nodesWith(SERVICE_ADDRESS),
     [],
-    "it was taken over from a node that may be alive",
+    "the service was taken over from a node that may be alive",
   );
   assertEquals((await nodeView(n2, "n1"))?.standing, "unclean");
 
   power.behaviour = "works";
-  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   const [done] = (await fencing(n2)).history.filter(({ state }) => state === "done");
   assertEquals([done?.target, done?.device, done?.by], ["n1", "power", "n2"]);
 });
@@ -162,29 +166,29 @@ fencingScenario(
   {
     device: 'action = "off"',
   },
-  async ({ n1, n2, power, holding }) => {
+  async ({ n1, n2, power, addressMonitor }) => {
     const crashed = await n1.crash();
-    await awaitSoleActiveNode(holding, "n2", DEADTIME + 2 * TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", DEADTIME + 2 * TIMING_SLACK);
     const off = power.calls.find(({ action }) => action === "off");
     assertLessOrEqual(DEADTIME - KEEPALIVE, (off?.at ?? 0) - crashed, "it was not silent yet");
     console.log(
       `crash to fencing ${Math.round((off?.at ?? 0) - crashed)} ms, ` +
         `to the address ${Math.round(labNow() - crashed)} ms`,
     );
-    assertEquals(power.calls.at(-1)?.action, "status", "that it is off was not asked");
+    assertEquals(power.calls.at(-1)?.action, "status", "the power status was not verified");
     assertEquals(n1.processes(), []);
     assertEquals((await nodeView(n2, "n1"))?.standing, "offline");
   },
 );
 
 fencingScenario("hb fence confirm unblocks the takeover if the fence device fails", {}, async (
-  { n1, n2, power, holding },
+  { n1, n2, power, addressMonitor },
 ) => {
   power.behaviour = "fails";
   await n1.crash();
   await until("fencing has failed", EVENTUAL_TIMEOUT_MS, async () => (await failedCalls(n2)) > 0);
-  assertEquals(holding.holders(SERVICE_ADDRESS), []);
-  await until("the status says why nothing runs", EVENTUAL_TIMEOUT_MS, async () => {
+  assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
+  await until("the status shows why nothing runs", EVENTUAL_TIMEOUT_MS, async () => {
     const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === GROUP_NAME);
     return unit?.blocked?.includes("n1") === true;
   }, () => n2.diagnostics());
@@ -193,10 +197,10 @@ fencingScenario("hb fence confirm unblocks the takeover if the fence device fail
 
   const asked = await n2.hb("fence", "confirm", "n1");
   assertEquals(asked.code, 64);
-  assertEquals(holding.holders(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
   const confirmed = await n2.hb("fence", "confirm", "n1", "--yes");
   assertEquals([confirmed.code, confirmed.output.split(" after ")[0]], [0, "n1 is confirmed off"]);
-  await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+  await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
 });
 
 fencingScenario(
@@ -215,7 +219,7 @@ fencingScenario(
   {
     device: 'delay = { n1 = "3s" }',
   },
-  async ({ lab, n1, n2, power, holding }) => {
+  async ({ lab, n1, n2, power, addressMonitor }) => {
     await n2.disconnectSilently();
     await until(
       "n2 has been reset",
@@ -223,10 +227,10 @@ fencingScenario(
       () => power.calls.some(({ action, node }) => action === "reboot" && node === "n2"),
       () => n1.diagnostics(),
     );
-    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
     // Fencing has rebooted n2, which also restored its network links.
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    assertEquals(power.calls.filter(({ node }) => node === "n1"), [], "both were shot");
+    assertEquals(power.calls.filter(({ node }) => node === "n1"), [], "both nodes were fenced");
     await until(
       "n2 is a member again",
       EVENTUAL_TIMEOUT_MS,
@@ -238,9 +242,9 @@ fencingScenario(
 fencingScenario("a node that cannot stop a resource is fenced", {
   agent: `lsb:${STUCK}`,
   device: 'action = "off"',
-}, async ({ n1, n2, power, holding }) => {
+}, async ({ n1, n2, power, addressMonitor }) => {
   const { code } = await n2.hb("standby", "n1", "--timeout=20s");
-  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   assert(power.calls.some(({ action, node }) => action === "off" && node === "n1"));
   assertEquals(n1.processes(), []);
   assertEquals(code, 0);
@@ -259,22 +263,22 @@ params = { type = "fail", power_timeout = "1" }
 retries = 0
 timeout = "5s"
 `,
-}, async ({ n1, n2, holding }) => {
+}, async ({ n1, n2, addressMonitor }) => {
   await n1.crash();
-  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   const history = (await fencing(n2)).history.map(({ device, state }) => `${device} ${state}`);
   assertEquals(history.toReversed().slice(0, 2), ["dummy failed", "power done"]);
 });
 
 fencingScenario("hb fence powers a healthy node off and on again", {}, async (
-  { lab, n2, power, holding },
+  { lab, n2, power, addressMonitor },
 ) => {
   const off = await n2.hb("fence", "n1", "--action", "off");
   assertEquals([off.code, off.output.split(" after ")[0]], [
     0,
     "n1 is fenced (off) by power on n2",
   ]);
-  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   const on = await n2.hb("fence", "n1", "--action", "on");
   assertEquals([on.code, on.output.split(" after ")[0]], [0, "n1 is powered on by power on n2"]);
   await until(
@@ -295,7 +299,7 @@ fencingScenario(
   async (
     { lab, n1, power },
   ) => {
-    const name = await until("there is a coordinator", EVENTUAL_TIMEOUT_MS, () => coordinator(n1));
+    const name = await until("a DC is elected", EVENTUAL_TIMEOUT_MS, () => coordinator(n1));
     const other = lab.nodes.find((node) => node.name !== name) ?? n1;
     const { code, output } = await other.hb("fence", name);
     assertEquals([code, output.split(" after ")[0]], [
@@ -305,7 +309,11 @@ fencingScenario(
     const isBack = async () => (await nodeView(other, name))?.standing === "online";
     await until(`${name} is back`, EVENTUAL_TIMEOUT_MS, isBack);
     const back = labNow();
-    await until("all has come to rest", EVENTUAL_TIMEOUT_MS, () => labNow() - back > 5 * DEADTIME);
+    await until(
+      "the cluster has converged",
+      EVENTUAL_TIMEOUT_MS,
+      () => labNow() - back > 5 * DEADTIME,
+    );
     assertEquals(await isBack(), true);
     assertLessOrEqual(power.calls.filter(({ action }) => action === "reboot").length, 2);
   },
@@ -316,11 +324,11 @@ withSwitch(
   {
     device: 'action = "off"',
   },
-  async ({ lab, n1, power, holding }) => {
+  async ({ lab, n1, power, addressMonitor }) => {
     const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
     await lab.configure(file.replace("[cluster]", "[cluster]\nwait_for_all = false"));
     n1.start();
-    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(power.calls[0]?.action, "off");
     assertEquals(power.calls[0]?.node, "n2");
   },
@@ -330,7 +338,7 @@ withSwitch(
   "with wait_for_all, a node that starts alone neither fences nor starts resources",
   {},
   async (
-    { n1, n2, lab, power, holding },
+    { n1, n2, lab, power, addressMonitor },
   ) => {
     n1.start();
     await until(
@@ -346,7 +354,7 @@ withSwitch(
       EVENTUAL_TIMEOUT_MS,
       async () => ((await n1.status())?.madeAt ?? 0) - (waited?.madeAt ?? 0) > 3000 + 2 * DEADTIME,
     );
-    assertEquals([power.calls, holding.holders(SERVICE_ADDRESS)], [[], []]);
+    assertEquals([power.calls, addressMonitor.nodesWith(SERVICE_ADDRESS)], [[], []]);
     n2.start();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   },
@@ -355,7 +363,7 @@ withSwitch(
 fencingScenario('with no_quorum = "fence", a node fences itself if it loses quorum', {
   nodes: 3,
   noQuorum: "fence",
-}, async ({ n1, power, holding }) => {
+}, async ({ n1, power, addressMonitor }) => {
   await n1.disconnectSilently();
   await until("n1 is off", EVENTUAL_TIMEOUT_MS, () => n1.processes().length === 0);
   assertStringIncludes(
@@ -364,8 +372,8 @@ fencingScenario('with no_quorum = "fence", a node fences itself if it loses quor
   );
   assertEquals(power.calls[0]?.node, "n1");
   await until("another node serves", EVENTUAL_TIMEOUT_MS, () => {
-    const [holder, ...others] = holding.holders(SERVICE_ADDRESS);
-    return holder !== undefined && holder !== "n1" && others.length === 0;
+    const [activeNode, ...others] = addressMonitor.nodesWith(SERVICE_ADDRESS);
+    return activeNode !== undefined && activeNode !== "n1" && others.length === 0;
   });
 });
 

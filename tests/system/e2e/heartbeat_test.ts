@@ -42,7 +42,7 @@ interface Beside {
   /** The Heartbeat installations on n1 and n2. Each test starts those that it needs. */
   readonly heartbeats: readonly [HeartbeatNode, HeartbeatNode];
   readonly probe: LabHttpPoller;
-  readonly holding: AddressMonitor;
+  readonly addressMonitor: AddressMonitor;
   /** The cluster.toml without [compat], for use after the migration. */
   readonly plain: string;
 }
@@ -81,23 +81,23 @@ function besideHeartbeat(
       });
       const legacy = `legacy_failback = ${autoFailback === "legacy"}`;
       await lab.configure(`${plain}\n[compat]\nheartbeat3 = true\n${legacy}\n`);
-      const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+      const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
       try {
-        await play({ lab, n1, n2, heartbeats, probe, holding, plain });
+        await play({ lab, n1, n2, heartbeats, probe, addressMonitor, plain });
       } catch (cause) {
         for (const heartbeat of heartbeats) console.error(await heartbeat.log());
         throw cause;
       } finally {
         for (const heartbeat of heartbeats) await heartbeat.end();
       }
-      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+      assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     },
   );
 }
 
 /** Waits until only `node` has the address and serves the client, and prints the downtime. */
 async function servedBy(
-  { probe, holding }: Beside,
+  { probe, addressMonitor }: Beside,
   node: string,
   what: string,
   since: number,
@@ -107,7 +107,7 @@ async function servedBy(
     EVENTUAL_TIMEOUT_MS,
     () => probe.last?.from === node,
   );
-  await awaitSoleActiveNode(holding, node, EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(addressMonitor, node, EVENTUAL_TIMEOUT_MS);
   console.log(`${what}: the client missed ${Math.round(probe.longestGap(since))} ms`);
 }
 
@@ -141,7 +141,7 @@ const haveJoined = (heartbeat: HeartbeatNode, hb: LabNode) =>
  */
 const isSettled = (heartbeat: HeartbeatNode, held: readonly string[]) =>
   until(
-    `Heartbeat holds ${held.join(" or ")}`,
+    `Heartbeat runs ${held.join(" or ")}`,
     EVENTUAL_TIMEOUT_MS,
     async () => held.includes(await heartbeat.resourceStatus()),
     async () => `${await heartbeat.resourceStatus()}\n${await heartbeat.log()}`,

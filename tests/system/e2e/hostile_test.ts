@@ -29,7 +29,7 @@ scenarioServedByN1(
   "garbage, replayed and forged datagrams are counted and do not disturb the cluster",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     // Record n1's real datagrams on n2 while n2's daemon is down.
     await n2.killDaemon();
     const listener = new DatagramRecorder(n2.space, PORT);
@@ -59,9 +59,12 @@ scenarioServedByN1(
     assertEquals(after?.snapshot.nodes.map(({ standing }) => standing), ["online", "online"]);
     await n1.sees("web", "n1", TIMING_SLACK);
     assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     const events = after?.events.filter(({ event }) => event.kind === "junk") ?? [];
-    assert(events.length > 0 && events.length <= 20, `${events.length} lines about junk`);
+    assert(
+      events.length > 0 && events.length <= 20,
+      `${events.length} log lines about rejected datagrams`,
+    );
   },
 );
 
@@ -89,7 +92,7 @@ scenarioServedByN1("a packet flood does not cause a live peer to be declared dea
     /Packet flood on \S+: until it ends, hb accepts datagrams only from 10\.77\.0\.1/,
   );
   await until(
-    "every host is heard again",
+    "every host is reachable again",
     EVENTUAL_TIMEOUT_MS,
     async () => /Packet flood ended/.test(await log()),
   );

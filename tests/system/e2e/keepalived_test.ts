@@ -87,7 +87,7 @@ scenario(
     const [n1, n2] = [lab.node(1), lab.node(2)];
     await convertPair(lab);
     const probe = lab.probe(SERVICE_ADDRESS);
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     for (const node of lab.nodes) {
       await node.shell(`/etc/init.d/${lab.service} start`);
       node.start();
@@ -103,17 +103,17 @@ scenario(
     const broken = labNow();
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", broken) !== null);
     assertLess((probe.firstFrom("n2", broken) ?? Infinity) - broken, CHECKS + TIMING_SLACK);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
 
     await n1.shell("rm /run/broken");
     await until("n1 answers again", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
-    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    await awaitSoleActiveNode(addressMonitor, "n1", TIMING_SLACK);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
     const crashed = await n1.crash();
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", crashed) !== null);
     assertLess(probe.longestGap(crashed), DEADTIME + TIMING_SLACK);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
     await n2.sees("VI_1", "n2", EVENTUAL_TIMEOUT_MS);
   },
 );

@@ -15,8 +15,8 @@ import {
 } from "./scenario.ts";
 
 /** Creates the symlinks as `hb help tool` describes, and returns their directory. */
-async function makeSymlinks({ directory: room, nodes: [node] }: DemoLab): Promise<string> {
-  const directory = `${room}/sbin`;
+async function makeSymlinks({ directory: labDirectory, nodes: [node] }: DemoLab): Promise<string> {
+  const directory = `${labDirectory}/sbin`;
   const [hb] = HB;
   await node?.shell(
     `mkdir -p ${directory}; for name in $(${hb} tool --names); do ln -s ${hb} ${directory}/$name; done`,
@@ -28,7 +28,7 @@ scenarioServedByN1(
   "Heartbeat's and Pacemaker's commands query and control a live cluster",
   {},
   async (stage) => {
-    const { lab, n1, n2, holding } = stage;
+    const { lab, n1, n2, addressMonitor } = stage;
     const directory = await makeSymlinks(lab);
     /** Runs a shell command, and returns its output followed by its exit status in brackets. */
     const runInShell = (node: LabNode, command: string): Promise<string> =>
@@ -51,13 +51,13 @@ scenarioServedByN1(
     // group is now "foreign" to n1 and no longer "local". On n1, `hb_takeover local` therefore
     // moves nothing, and `hb_takeover foreign` moves the group back.
     assertMatch(await runInShell(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
     assertMatch(await runInShell(n1, "hb_takeover local"), /There are no resources to move/);
     assertMatch(await runInShell(n1, "hb_takeover foreign"), /^web now runs on n1 .*\n\[0\]/);
-    await awaitSoleActiveNode(holding, "n1", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n1", TIMING_SLACK);
 
     assertMatch(await runInShell(n2, "crm resource stop web"), /^web is stopped .*\n\[0\]/);
-    assertEquals(holding.holders(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
     assertMatch(await runInShell(n2, "crm resource start web"), /^web runs on n1 .*\n\[0\]/);
     assertMatch(await runInShell(n2, "crm node standby n1"), /^n1 is in standby .*\n\[0\]/);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);

@@ -29,7 +29,7 @@ scenario("five nodes run twenty groups, and a crash moves only the groups of tha
     })),
   },
 }, async (lab) => {
-  const holding = monitorAddresses(lab);
+  const addressMonitor = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
   const places = await until("twenty groups run as they prefer", EVENTUAL_TIMEOUT_MS, async () => {
     const now = await placed(lab.node(5));
@@ -37,7 +37,7 @@ scenario("five nodes run twenty groups, and a crash moves only the groups of tha
   }, () => lab.node(5).diagnostics());
 
   await lab.node(1).crash();
-  const after = await until("all run without n1", EVENTUAL_TIMEOUT_MS, async () => {
+  const after = await until("all groups run without n1", EVENTUAL_TIMEOUT_MS, async () => {
     const now = await placed(lab.node(5));
     return now !== null && !now.includes("n1") ? now : null;
   }, () => lab.node(5).diagnostics());
@@ -47,7 +47,7 @@ scenario("five nodes run twenty groups, and a crash moves only the groups of tha
   );
   for (let group = 0; group < GROUPS; group += 1) {
     // n1 is dead and disconnected, so addresses that remain in its kernel do not count.
-    const overlaps = holding.overlaps(addressOf(group)).filter(({ nodes }) =>
+    const overlaps = addressMonitor.overlaps(addressOf(group)).filter(({ nodes }) =>
       !nodes.includes("n1")
     );
     assertEquals(overlaps, []);
@@ -57,9 +57,9 @@ scenario("five nodes run twenty groups, and a crash moves only the groups of tha
 /** Returns the active node of each group in order, or null if a group is not running. */
 async function placed(node: LabNode): Promise<readonly string[] | null> {
   const units = (await node.status())?.snapshot.units ?? [];
-  const holders = Array.from(
+  const activeNodes = Array.from(
     { length: GROUPS },
     (_, group) => units.find(({ name }) => name === `g${group}`)?.holder ?? "",
   );
-  return holders.every((holder) => holder !== "") ? holders : null;
+  return activeNodes.every((activeNode) => activeNode !== "") ? activeNodes : null;
 }

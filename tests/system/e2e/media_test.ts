@@ -112,14 +112,14 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
   try {
     await start(lab, media, modem);
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     await until("the client is served", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     const linksUp = async () =>
       (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2")?.links
         .flatMap(({ up }, at) => up ? [media[at]] : []).join();
     const areUp = (those: readonly string[]) =>
       until(
-        `heard by ${those.join()} alone`,
+        `heartbeats arrive only over ${those.join()}`,
         EVENTUAL_TIMEOUT_MS,
         async () => await linksUp() === those.join(),
         () => n1.diagnostics(),
@@ -133,7 +133,7 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
         if (media[at] !== left) await cable.disconnectSilently();
       }
       await areUp([left]);
-      assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"], left);
+      assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), ["n1"], left);
       assertLess(probe.longestGap(cut), MAX_UNDISTURBED_GAP, left);
       assertEquals((await n1.status())?.snapshot.quorum.votes, 2, left);
 
@@ -143,7 +143,7 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
         await until(
           `${left}: only ${node} has the address`,
           EVENTUAL_TIMEOUT_MS,
-          () => holding.holders(SERVICE_ADDRESS).join() === node,
+          () => addressMonitor.nodesWith(SERVICE_ADDRESS).join() === node,
         );
       }
       await modem.setCut(false);
@@ -151,7 +151,7 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
         if (media[at] !== left) await cable.reconnectSilently();
       }
     }
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   } finally {
     await modem.close();
   }

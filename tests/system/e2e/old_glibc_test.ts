@@ -25,16 +25,16 @@ touch "$0/complete"`;
  * A shell script that builds a chroot with glibc 2.28 and runs the daemon in it. It needs a private
  * mount namespace.
  */
-const DAEMON = `cache=$0 files=$1 lab=$2 room=$3 log=$4
+const DAEMON = `cache=$0 files=$1 lab=$2 node_dir=$3 log=$4
 shift 4
-mkdir "$room/chroot"
-mount -t tmpfs tmpfs "$room/chroot"
-cd "$room/chroot"
+mkdir "$node_dir/chroot"
+mount -t tmpfs tmpfs "$node_dir/chroot"
+cd "$node_dir/chroot"
 mkdir -p lib64 proc sys dev run ".$lab"
 cp -d "$cache"/*/sysroot/lib64/*.so* "$cache/lib/libgcc_s.so.1" lib64
 cp -p "$lab/keys" ".$lab"
 cp -r --parents "$files" .
-cp "$room/cluster.toml" .
+cp "$node_dir/cluster.toml" .
 for directory in proc sys dev run; do mount --rbind /$directory $directory; done
 echo $$ >/run/daemon.pid
 PATH=$PATH:/usr/sbin exec chroot . "$@" run --config /cluster.toml --state /state >"$log" 2>&1`;
@@ -53,7 +53,7 @@ scenario(
   },
   async (lab) => {
     await runOrThrow(["sh", "-ec", DOWNLOAD, CACHE]);
-    const [n1, holding] = [lab.node(1), monitorAddresses(lab)];
+    const [n1, addressMonitor] = [lab.node(1), monitorAddresses(lab)];
     const [files, command] = HB === COMPILED_HB
       ? [HB[0], HB]
       : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];
@@ -63,10 +63,10 @@ scenario(
     );
     lab.node(2).start();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
     assertMatch(await n1.shell("cat /proc/$(cat /run/daemon.pid)/maps"), /libc-2\.28\.so/);
     await n1.shell("kill $(cat /run/daemon.pid)");
     assertEquals(await daemon, { code: 0, output: "" });
-    await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   },
 );

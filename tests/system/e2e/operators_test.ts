@@ -22,12 +22,12 @@ scenarioServedByN1(
   "a resource stays stopped after hb stop until hb start, even across daemon restarts",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const stop = await n2.hb("stop", GROUP_NAME);
     assertEquals(stop.code, 0, stop.output);
     assertMatch(stop.output, /^web is stopped \(web-vip, web-service\) after/);
     assertEquals(n1.processes("nginx"), []);
-    assertEquals(holding.holders(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
     const nagios = await n1.hb("status", "--nagios");
     assertEquals(nagios.code, 0, nagios.output);
     assertMatch(nagios.output, /Resource disabled: an administrator stopped web \(hb start web\)/);
@@ -39,29 +39,29 @@ scenarioServedByN1(
     await Promise.all([n1.stop(), n2.stop()]);
     lab.nodes.forEach((node) => node.start());
     await sleepMillis(3 * DEADTIME);
-    assertEquals(holding.holders(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
 
     const start = await n2.hb("start", GROUP_NAME);
     assertEquals(start.code, 0, start.output);
     assertMatch(start.output, /^web runs on n1 \(web-vip, web-service\) after/);
     const began = labNow();
     await until("n1 answers", EVENTUAL_TIMEOUT_MS, () => (probe.firstFrom("n1", began) ?? 0) > 0);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
 scenarioServedByN1(
   "hb restart restarts a resource on its current node",
   {},
-  async ({ n1, n2, holding }) => {
+  async ({ n1, n2, addressMonitor }) => {
     assertEquals((await n2.hb("move", GROUP_NAME, "n2")).code, 0);
     const before = n2.processes("nginx");
     const restart = await n1.hb("restart", GROUP_NAME);
     assertEquals(restart.code, 0, restart.output);
     assertMatch(restart.output, /^web has restarted after .*; web runs on n2/);
     assertNotEquals(n2.processes("nginx"), before);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -72,7 +72,7 @@ scenarioServedByN1(
     const { n1, n2, probe } = stage;
     assertEquals((await n2.hb("unmanage", GROUP_NAME)).code, 0);
     for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
-    await until("it is told", EVENTUAL_TIMEOUT_MS, async () => {
+    await until("the status reports the problem", EVENTUAL_TIMEOUT_MS, async () => {
       const { code, output } = await n1.hb("status", "--nagios");
       return code === 2 && /web is not fully running on any node/.test(output);
     });
@@ -84,7 +84,7 @@ scenarioServedByN1(
     const began = labNow();
     assertEquals((await n2.hb("manage", GROUP_NAME)).code, 0);
     await until(
-      "it is served again",
+      "the client is served again",
       EVENTUAL_TIMEOUT_MS,
       () => (probe.firstFrom("n1", began) ?? 0) > began,
     );
@@ -109,7 +109,7 @@ scenarioServedByN1(
     );
     assertMatch(prediction, /Revised[^]*web-service.*FAILED n1 \(blocked\)/);
     for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
-    await until("it is told", EVENTUAL_TIMEOUT_MS, async () => {
+    await until("the status reports the problem", EVENTUAL_TIMEOUT_MS, async () => {
       const { output } = await n2.hb("status", "-1r");
       return /web-service .*FAILED n1 \(blocked\)/.test(output) &&
         /BLOCKED from further action/.test(output) && /hb cleanup web-service/.test(output);
@@ -118,7 +118,7 @@ scenarioServedByN1(
     const began = labNow();
     assertEquals((await n2.hb("cleanup", "web-service")).code, 0);
     await until(
-      "it is served again",
+      "the client is served again",
       EVENTUAL_TIMEOUT_MS,
       () => (probe.firstFrom("n1", began) ?? 0) > began,
     );
@@ -129,7 +129,7 @@ scenarioServedByN1(
   "in maintenance mode, the service keeps running while the daemons stop and start",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const service = n1.processes("nginx");
     const began = labNow();
     const set = await n2.hb("maintenance", "on");
@@ -138,7 +138,11 @@ scenarioServedByN1(
     assertEquals(await n1.stop(), 0);
     assertEquals(n1.processes("nginx"), service);
     await sleepMillis(2 * DEADTIME);
-    assertMatch((await n2.hb("status", "-1r")).output, /web-service .*Started n1/, "it runs there");
+    assertMatch(
+      (await n2.hb("status", "-1r")).output,
+      /web-service .*Started n1/,
+      "the service still runs on n1",
+    );
     assertEquals(await n2.stop(), 0);
     lab.nodes.forEach((node) => node.start());
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
@@ -147,6 +151,6 @@ scenarioServedByN1(
     await sleepMillis(DEADTIME);
     assertEquals(n1.processes("nginx"), service, "nginx was restarted");
     assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

@@ -73,7 +73,12 @@ scenario(
 
     await configure(lab, "");
     n1.signal("SIGHUP");
-    await until("it is ended", EVENTUAL_TIMEOUT_MS, () => alive() === 0, () => n1.diagnostics());
+    await until(
+      "the program has exited",
+      EVENTUAL_TIMEOUT_MS,
+      () => alive() === 0,
+      () => n1.diagnostics(),
+    );
     assertEquals(await n1.stop(), 0);
   },
 );

@@ -46,21 +46,21 @@ scenarioServedByN1(
       }
     },
   },
-  async ({ lab, n1, n2, probe, holding }) => {
+  async ({ lab, n1, n2, probe, addressMonitor }) => {
     const began = labNow();
     const moved = await n1.hb("move", GROUP_NAME, "n2");
     assertEquals(moved.code, 0, moved.output);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
     await until(
-      "n1 runs it no more",
+      "the service has stopped on n1",
       EVENTUAL_TIMEOUT_MS,
       () => n1.processes("nginx").length === 0,
     );
     console.log(`planned, ${START_SECONDS} s to start: ${Math.round(probe.longestGap(began))} ms`);
     assertLess(probe.longestGap(began), START_SECONDS * 1000 / 2);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
     begin(n1, "web", `[ "$1" != start ] || { echo "no licence"; exit 1; }`);
     const tried = labNow();

@@ -32,14 +32,14 @@ scenarioServedByN1(
   "after a network partition ends, hb logs the split brain and leaves only one node active",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const cut = labNow();
     await n1.disconnectSilently();
     await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     assertEquals(
-      holding.holders(SERVICE_ADDRESS),
+      addressMonitor.nodesWith(SERVICE_ADDRESS),
       ["n1", "n2"],
-      "two nodes alone: both hold while cut off",
+      "two nodes without safeguards: both are active during the partition",
     );
     await until(
       "n2 finds by itself that no failover is possible",
@@ -49,17 +49,19 @@ scenarioServedByN1(
 
     const healed = labNow();
     await n1.reconnectSilently();
-    const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
-      const [one, ...others] = holding.holders(SERVICE_ADDRESS);
+    const kept = await until("exactly one node is active", HEAL + TIMING_SLACK, () => {
+      const [one, ...others] = addressMonitor.nodesWith(SERVICE_ADDRESS);
       return one !== undefined && others.length === 0 ? one : null;
     });
-    console.log(`heal: one holder (${kept}) after ${Math.round(labNow() - healed)} ms`);
+    console.log(
+      `partition ended: one active node (${kept}) after ${Math.round(labNow() - healed)} ms`,
+    );
     await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
-    await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
+    await until("the service responds", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
     assertLessOrEqual(probe.longestGap(healed), HEAL);
     const eventKinds = [...await eventKindsOf(n1), ...await eventKindsOf(n2)];
-    assert(eventKinds.includes("severalHolders"), "nobody told that two held it");
-    assert(eventKinds.includes("oneHolder"), "nobody told how long two held it");
+    assert(eventKinds.includes("severalHolders"), "no node reported the split brain");
+    assert(eventKinds.includes("oneHolder"), "no node reported the duration of the split brain");
     for (const node of [n1, n2]) {
       assertMatch(
         (await node.hb("status", "--nagios")).output,
@@ -75,11 +77,11 @@ scenarioServedByN1(
   "hb reports a link as down after carrier loss, and ends the resulting split brain when the carrier returns",
   {},
   async (stage) => {
-    const { lab, n1, probe, holding } = stage;
+    const { lab, n1, probe, addressMonitor } = stage;
     const cut = labNow();
     await n1.vethLinks[0]?.unplug();
     await until(
-      "n1 tells of its own side",
+      "n1 reports its own carrier loss",
       SEEN,
       async () =>
         (await n1.status())?.snapshot.links.some(({ up, why }) => !up && why.includes("carrier")) ??
@@ -88,8 +90,8 @@ scenarioServedByN1(
     await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
     const healed = labNow();
     await n1.vethLinks[0]?.plug();
-    const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
-      const [one, ...others] = holding.holders(SERVICE_ADDRESS);
+    const kept = await until("exactly one node is active", HEAL + TIMING_SLACK, () => {
+      const [one, ...others] = addressMonitor.nodesWith(SERVICE_ADDRESS);
       return one !== undefined && others.length === 0 ? one : null;
     });
     await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
@@ -100,7 +102,7 @@ scenarioServedByN1(
 scenarioServedByN1("a second link prevents a partition if the first link fails", {
   networks: 2,
   cluster: { links: ["ucast", "bcast"] },
-}, async ({ lab, n1, n2, holding }) => {
+}, async ({ lab, n1, n2, addressMonitor }) => {
   await n2.vethLinks[0]?.disconnectSilently();
   await until("the link is down", DEADTIME + TIMING_SLACK, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
@@ -109,21 +111,21 @@ scenarioServedByN1("a second link prevents a partition if the first link fails",
   }, () => n1.diagnostics());
   await n2.vethLinks[0]?.reconnectSilently();
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });
 
 scenarioServedByN1(
   "a node stops its resources if its outgoing packets are dropped",
   { needs: TC },
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const cut = labNow();
     await n1.vethLinks[0]?.mute();
     await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
-    await awaitSoleActiveNode(holding, "n2", DEADTIME + TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", DEADTIME + TIMING_SLACK);
     await n1.vethLinks[0]?.unmute();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
     await n2.sees("web", "n2", TIMING_SLACK);
   },
 );
@@ -133,28 +135,28 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
   // Use a long deadtime. A node has only a quarter of deadtime to stop nginx, and stopping is slow
   // on a busy machine.
   cluster: { deadtime: "6s", initdead: "8s" },
-}, async ({ lab, n1, n2, probe, holding }) => {
+}, async ({ lab, n1, n2, probe, addressMonitor }) => {
   // Drop n2's incoming packets. n2's heartbeats then show n1 that n2 no longer receives anything
   // from it.
   await n2.vethLinks[0]?.dropIncoming();
-  await until("n2 is shown as deaf", EVENTUAL_TIMEOUT_MS, async () => {
+  await until("n2 is shown as not receiving", EVENTUAL_TIMEOUT_MS, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
   }, () => n1.diagnostics());
   // n2 receives no heartbeats and is about to declare n1 dead. n1 therefore stops its resources
   // before n2 takes over. No client can reach n2, but n2 cannot know that. Preventing a split brain
   // matters more than availability.
-  await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
+  await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   const healed = labNow();
   await n2.vethLinks[0]?.restoreIncoming();
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", healed) !== null);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });
 
 scenarioServedByN1("an isolated node stops its resources, and the other two nodes take over", {
   nodes: 3,
-}, async ({ lab, n1, n2, probe, holding }) => {
+}, async ({ lab, n1, n2, probe, addressMonitor }) => {
   const cut = labNow();
   await n1.disconnectSilently();
   await until(
@@ -163,14 +165,14 @@ scenarioServedByN1("an isolated node stops its resources, and the other two node
     () => (probe.firstFrom("n2", cut) ?? probe.firstFrom("n3", cut)) !== null,
   );
   await until(
-    "n1 has released all",
+    "n1 has stopped all resources",
     DEADTIME + TIMING_SLACK,
-    () => !holding.holders(SERVICE_ADDRESS).includes("n1"),
+    () => !addressMonitor.nodesWith(SERVICE_ADDRESS).includes("n1"),
   );
-  const [holder = ""] = holding.holders(SERVICE_ADDRESS);
+  const [activeNode = ""] = addressMonitor.nodesWith(SERVICE_ADDRESS);
   const healed = labNow();
   await n1.reconnectSilently();
-  await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
-  await n2.sees("web", holder, TIMING_SLACK);
+  await awaitAllReportActive(lab, activeNode, EVENTUAL_TIMEOUT_MS);
+  await n2.sees("web", activeNode, TIMING_SLACK);
   assertLess(probe.longestGap(healed), MAX_UNDISTURBED_GAP);
 });

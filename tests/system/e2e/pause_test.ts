@@ -45,15 +45,15 @@ interface Standstill {
  */
 async function pauseDaemon(
   node: LabNode,
-  holding: AddressMonitor,
+  addressMonitor: AddressMonitor,
   length: number,
 ): Promise<Standstill> {
   const stopped = labNow();
   node.signal("SIGSTOP");
   await until(
-    "another holds the address",
+    "another node has the virtual IP",
     DEADTIME + TIMING_SLACK,
-    () => holding.holders(SERVICE_ADDRESS).some((name) => name !== node.name),
+    () => addressMonitor.nodesWith(SERVICE_ADDRESS).some((name) => name !== node.name),
   );
   await sleepMillis(Math.max(0, stopped + length - labNow()));
   node.signal("SIGCONT");
@@ -66,26 +66,26 @@ async function pauseDaemon(
  */
 async function awaitStaleNodeStop(
   lab: DemoLab,
-  holding: AddressMonitor,
+  addressMonitor: AddressMonitor,
   stale: string,
 ): Promise<number> {
   await until(
-    "one holder",
+    "exactly one node is active",
     EVENTUAL_TIMEOUT_MS,
-    () => holding.holders(SERVICE_ADDRESS).length === 1,
+    () => addressMonitor.nodesWith(SERVICE_ADDRESS).length === 1,
   );
-  const [holder = ""] = holding.holders(SERVICE_ADDRESS);
-  assert(holder !== stale, `the stale holder ${stale} kept it`);
-  await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
-  return holding.overlaps(SERVICE_ADDRESS).at(-1)?.to ?? 0;
+  const [activeNode = ""] = addressMonitor.nodesWith(SERVICE_ADDRESS);
+  assert(activeNode !== stale, `the previously active node ${stale} kept the virtual IP`);
+  await awaitAllReportActive(lab, activeNode, EVENTUAL_TIMEOUT_MS);
+  return addressMonitor.overlaps(SERVICE_ADDRESS).at(-1)?.to ?? 0;
 }
 
 /** Asserts that every split brain occurred during a pause or shortly after it. */
 function assertOverlapsOnlyInPauses(
-  holding: AddressMonitor,
+  addressMonitor: AddressMonitor,
   standstills: readonly Standstill[],
 ): void {
-  for (const overlap of holding.overlaps(SERVICE_ADDRESS)) {
+  for (const overlap of addressMonitor.overlaps(SERVICE_ADDRESS)) {
     const isCovered = standstills.some(({ stopped, resumed }) =>
       overlap.from >= stopped && overlap.to <= resumed + MAX_STOP_DELAY
     );
@@ -102,15 +102,17 @@ for (const nodes of [2, 3]) {
     },
     async (lab) => {
       const [n1, n2] = [lab.node(1), lab.node(2)];
-      const holding = monitorAddresses(lab);
+      const addressMonitor = monitorAddresses(lab);
       lab.nodes.forEach((node) => node.start());
-      await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+      await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
       await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-      const standstill = await pauseDaemon(n1, holding, 2 * DEADTIME);
-      const ended = await awaitStaleNodeStop(lab, holding, "n1");
+      const standstill = await pauseDaemon(n1, addressMonitor, 2 * DEADTIME);
+      const ended = await awaitStaleNodeStop(lab, addressMonitor, "n1");
       const after = Math.round(ended - standstill.resumed);
-      console.log(`${nodes} nodes: the stale holder released all ${after} ms after SIGCONT`);
-      assertOverlapsOnlyInPauses(holding, [standstill]);
+      console.log(
+        `${nodes} nodes: the resumed node stopped all resources ${after} ms after SIGCONT`,
+      );
+      assertOverlapsOnlyInPauses(addressMonitor, [standstill]);
 
       const events = (await n1.status())?.events ?? [];
       const noticed = events.findLastIndex(({ event }) => event.kind === "paused");
@@ -119,7 +121,7 @@ for (const nodes of [2, 3]) {
       const begun = events.slice(noticed, released).filter(({ event }) =>
         event.kind === "operation" && event.action !== "stop"
       );
-      assertEquals(begun, [], "an agent was begun before it had released all");
+      assertEquals(begun, [], "an agent was started before the node had stopped all resources");
       const peerAliveEvent = (await n2.status())?.events.findLast(({ event }) =>
         event.kind === "peerAlive" && event.node === "n1"
       );
@@ -127,7 +129,7 @@ for (const nodes of [2, 3]) {
       // polling of the addresses may lag, so its times are less reliable.
       assert(
         (peerAliveEvent?.wall ?? 0) >= (events[released]?.wall ?? 0),
-        "n2 heard it before it had released all",
+        "n2 received a heartbeat before the resumed node had stopped all resources",
       );
     },
   );
@@ -140,38 +142,40 @@ scenario(
     cluster: ALONE,
   },
   async (lab) => {
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     lab.nodes.forEach((node) => node.start());
-    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     const standstills: Standstill[] = [];
     const random = seededRandom();
     let longest = 0;
     for (let round = 0; round < 8; round++) {
-      const stale = lab.nodes.find(({ name }) => name === holding.holders(SERVICE_ADDRESS)[0]);
-      assert(stale !== undefined, "nobody holds it");
+      const stale = lab.nodes.find(({ name }) =>
+        name === addressMonitor.nodesWith(SERVICE_ADDRESS)[0]
+      );
+      assert(stale !== undefined, "no node has the virtual IP");
       // Vary the length of the pause around `deadtime`, which is about the time that the other
       // nodes need to take over.
-      const standstill = await pauseDaemon(stale, holding, DEADTIME * (0.8 + random.next()));
+      const standstill = await pauseDaemon(stale, addressMonitor, DEADTIME * (0.8 + random.next()));
       standstills.push(standstill);
-      const ended = await awaitStaleNodeStop(lab, holding, stale.name);
+      const ended = await awaitStaleNodeStop(lab, addressMonitor, stale.name);
       longest = Math.max(longest, ended - standstill.resumed);
     }
-    console.log(`8 standstills: released all ${Math.round(longest)} ms after SIGCONT at most`);
-    assertOverlapsOnlyInPauses(holding, standstills);
+    console.log(`8 pauses: stopped all resources at most ${Math.round(longest)} ms after SIGCONT`);
+    assertOverlapsOnlyInPauses(addressMonitor, standstills);
   },
 );
 
 scenarioServedByN1("only the new active node serves the client once the paused daemon resumes", {
   nodes: 3,
-}, async ({ lab, n1, probe, holding }) => {
-  const { resumed } = await pauseDaemon(n1, holding, 2 * DEADTIME);
-  await awaitStaleNodeStop(lab, holding, "n1");
+}, async ({ lab, n1, probe, addressMonitor }) => {
+  const { resumed } = await pauseDaemon(n1, addressMonitor, 2 * DEADTIME);
+  await awaitStaleNodeStop(lab, addressMonitor, "n1");
   await sleepMillis(DEADTIME);
   const last = probe.answers.findLast(({ from }) => from === "n1")?.at ?? 0;
   assertLess(last, resumed + MAX_STOP_DELAY);
   assert(
     probe.last !== null && probe.last.at > resumed + MAX_STOP_DELAY,
-    "nobody answers any more",
+    "no node responds any more",
   );
 });

@@ -177,7 +177,7 @@ export async function promotedNodeSeenBy(node: LabNode): Promise<string | null> 
  * name.
  */
 export async function awaitSyncStandby(node: LabNode, bound: number): Promise<string> {
-  return await until("somebody follows in sync", bound, async () => {
+  return await until("a standby replicates synchronously", bound, async () => {
     const nodes = (await node.status())?.snapshot.nodes ?? [];
     const first = nodes.find(({ attributes }) =>
       attributes.transient["db-status"] === "HS:sync" && attributes.transient["master-db"] === "100"

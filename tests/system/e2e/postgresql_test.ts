@@ -54,15 +54,15 @@ scenario(
     const died = await primary.crash();
     const left = lab.nodes.filter((node) => node !== primary);
     const second = await awaitPrimary(lab, left, TAKEOVER);
-    assertEquals(second.name, successor, "whoever followed in sync has all that was committed");
+    assertEquals(second.name, successor, "the synchronous standby has all committed rows");
     const before = writer.committed.length;
-    await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
+    await until("writes resume", TAKEOVER, () => writer.committed.length > before + 5);
     const took = labNow() - died;
-    console.log(`postgres: writing went on ${Math.round(took)} ms after the primary's death`);
+    console.log(`postgres: writes resumed ${Math.round(took)} ms after the primary failed`);
     assertLess(took, 2 * TAKEOVER);
 
     await primary.powerOn();
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     await until("the old primary refuses to run on its old data", AGENTS, async () => {
       const here = await databaseOn(second, primary.name);
       return here?.failcount === INFINITY && here.state === "stopped" && here.busy === null;
@@ -70,7 +70,7 @@ scenario(
     await takeBaseBackup(primary, SERVICE_ADDRESS);
     assertEquals((await second.hb("cleanup", "db")).code, 0);
     await until(
-      "it follows",
+      "the old primary replicates as a standby",
       AGENTS,
       async () =>
         (await second.status())?.snapshot.nodes.some(({ name, attributes }) =>
@@ -83,8 +83,8 @@ scenario(
     assert(writer.committed.length > before);
     assertEquals(await writer.lost(), []);
     assertEquals(await promotedNodeSeenBy(second), second.name);
-    await awaitSoleActiveNode(holding, second.name, EVENTUAL_TIMEOUT_MS);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    await awaitSoleActiveNode(addressMonitor, second.name, EVENTUAL_TIMEOUT_MS);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -95,7 +95,7 @@ scenario("the synchronous standby takes over if the primary's processes are kill
 }, async (lab) => {
   await createDatabases(lab);
   await lab.configure(postgresClusterToml(lab));
-  const holding = monitorAddresses(lab);
+  const addressMonitor = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
   const primary = await awaitPrimary(lab, lab.nodes, AGENTS);
   const successor = await awaitSyncStandby(primary, AGENTS);
@@ -103,17 +103,17 @@ scenario("the synchronous standby takes over if the primary's processes are kill
   await until("rows are written", EVENTUAL_TIMEOUT_MS, () => writer.committed.length > 10);
 
   assert(primary.killAll("postgres") > 1, "there was no database to kill");
-  await until("another one is promoted", TAKEOVER, async () => {
+  await until("another instance is promoted", TAKEOVER, async () => {
     const now = await promotedNodeSeenBy(primary);
     return now !== null && now !== primary.name;
   }, () => primary.diagnostics());
   assertEquals((await awaitPrimary(lab, lab.nodes, EVENTUAL_TIMEOUT_MS)).name, successor);
   const before = writer.committed.length;
-  await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
+  await until("writes resume", TAKEOVER, () => writer.committed.length > before + 5);
   await writer.stop();
   assertEquals(await writer.lost(), []);
-  await awaitSoleActiveNode(holding, successor, EVENTUAL_TIMEOUT_MS);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  await awaitSoleActiveNode(addressMonitor, successor, EVENTUAL_TIMEOUT_MS);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });
 
 /** Waits until all of `nodes` report the same one of them as promoted, and returns it. */
@@ -123,7 +123,7 @@ async function awaitPrimary(
   bound: number,
 ): Promise<LabNode> {
   const [first] = nodes as [LabNode];
-  const name = await until("one is promoted", bound, async () => {
+  const name = await until("an instance is promoted", bound, async () => {
     const seen = await Promise.all(nodes.map(promotedNodeSeenBy));
     const alive = nodes.some((node) => node.name === seen[0]);
     return alive && seen.every((each) => each === seen[0]) ? seen[0] as string : null;

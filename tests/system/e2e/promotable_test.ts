@@ -79,7 +79,7 @@ then = "vip:start"
 interface Stage {
   readonly lab: DemoLab;
   readonly marks: StateFileWatcher;
-  readonly holding: AddressMonitor;
+  readonly addressMonitor: AddressMonitor;
 }
 
 /**
@@ -93,13 +93,13 @@ function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void 
     async (lab) => {
       await lab.configure(promotableFile(lab));
       using marks = new StateFileWatcher(lab, [ROLE]);
-      const stage = { lab, marks, holding: monitorAddresses(lab) };
+      const stage = { lab, marks, addressMonitor: monitorAddresses(lab) };
       lab.nodes.forEach((node) => node.start());
       await isPromoted(stage, "n1", EVENTUAL_TIMEOUT_MS);
       await marks.only(["n2", "n3"], ROLE, "Unpromoted", EVENTUAL_TIMEOUT_MS);
       await play(stage);
       assertEquals(marks.overlaps(ROLE, "Promoted"), []);
-      assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);
+      assertEquals(stage.addressMonitor.overlaps(SERVICE_ADDRESS), []);
     },
   );
 }
@@ -112,7 +112,7 @@ promotedOn1(
     assertEquals(
       await scores(stage),
       { n1: "10", n2: "5", n3: "5" },
-      "as the agents said by crm_attribute",
+      "the values that the agents set with crm_attribute",
     );
 
     const set = await n1.hb("attribute", "--transient", "n3", "master-db", "100");
@@ -124,7 +124,11 @@ promotedOn1(
     const moved = await n2.hb("move", "dbs", "n1");
     assertEquals(moved.code, 0, moved.output);
     await isPromoted(stage, "n1", AGENTS);
-    assertEquals(marks.where(ROLE), ["n1", "n2", "n3"], "a move of the promoted one stops none");
+    assertEquals(
+      marks.where(ROLE),
+      ["n1", "n2", "n3"],
+      "moving the promoted role stops no instance",
+    );
     assertEquals(lab.nodes.map((node) => stateChangingActions(node, CALLS)), [
       ["start", "promote", "demote", "promote"],
       ["start"],
@@ -135,7 +139,7 @@ promotedOn1(
     assertEquals(standby.code, 0, standby.output);
     await marks.only(["n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
     const [second] = await until(
-      "another is promoted",
+      "another instance is promoted",
       EVENTUAL_TIMEOUT_MS,
       () => marks.where(ROLE, "Promoted").length === 1 && marks.where(ROLE, "Promoted"),
     );
@@ -161,11 +165,11 @@ promotedOn1(
 promotedOn1(
   "a restarted daemon adopts its promoted instance without demoting it",
   async (stage) => {
-    const { lab, marks, holding } = stage;
+    const { lab, marks, addressMonitor } = stage;
     const before = lab.nodes.map((node) => stateChangingActions(node, CALLS));
     await lab.node(1).killDaemon();
     lab.node(1).start();
-    await until("all see it where it was", EVENTUAL_TIMEOUT_MS, async () => {
+    await until("all nodes report the same placement as before", EVENTUAL_TIMEOUT_MS, async () => {
       const seen = await Promise.all(lab.nodes.map((node) => node.status()));
       return seen.every((document) =>
         document?.snapshot.coordinator !== null &&
@@ -175,17 +179,17 @@ promotedOn1(
     await settled(lab);
     const callCount = loggedAgentActions(lab.node(1), CALLS).length;
     await until(
-      "n1 looks after it",
+      "n1 monitors the resource again",
       EVENTUAL_TIMEOUT_MS,
       () => loggedAgentActions(lab.node(1), CALLS).length > callCount + 1,
     );
     assertEquals(
       lab.nodes.map((node) => stateChangingActions(node, CALLS)),
       before,
-      "something was done",
+      "a state-changing action ran",
     );
     assertEquals(marks.where(ROLE, "Promoted"), ["n1"]);
-    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
+    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), ["n1"]);
   },
 );
 
@@ -196,7 +200,7 @@ promotedOn1(
     const cut = labNow();
     await lab.node(1).disconnectSilently();
     await until(
-      "n1 releases all",
+      "n1 stops all resources",
       DEADTIME + TIMING_SLACK,
       () => !marks.where(ROLE, "Promoted").includes("n1"),
     );
@@ -217,7 +221,7 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
   const { lab, marks } = stage;
   const bound = DEADTIME + AGENTS;
   const [second] = await until(
-    "another is promoted",
+    "another instance is promoted",
     bound,
     () => {
       const promoted = marks.where(ROLE, "Promoted");
@@ -226,9 +230,9 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
     () => lab.node(2).diagnostics(),
   ) as [string];
   await until(
-    "the address is there too",
+    "the virtual IP is on the promoted node",
     bound,
-    () => stage.holding.holders(SERVICE_ADDRESS).includes(second),
+    () => stage.addressMonitor.nodesWith(SERVICE_ADDRESS).includes(second),
   );
   assertLess((marks.since(ROLE, { text: "Promoted" }) ?? Infinity) - lost, bound);
   return second;
@@ -236,12 +240,12 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
 
 /** Waits until only `node` is promoted and only it has the address. */
 async function isPromoted(
-  { lab, marks, holding }: Stage,
+  { lab, marks, addressMonitor }: Stage,
   node: string,
   bound: number,
 ): Promise<void> {
   await marks.only([node], ROLE, "Promoted", bound, () => lab.node(1).diagnostics());
-  await awaitSoleActiveNode(holding, node, bound);
+  await awaitSoleActiveNode(addressMonitor, node, bound);
 }
 
 /** Returns each node's promotion score, as reported by n2. */
@@ -254,7 +258,7 @@ async function scores({ lab }: Stage): Promise<Readonly<Record<string, string | 
 
 /** Waits until no operation is in progress and the state of every instance is known. */
 async function settled(lab: DemoLab): Promise<void> {
-  await until("nothing is under way", EVENTUAL_TIMEOUT_MS, async () => {
+  await until("no action is in progress", EVENTUAL_TIMEOUT_MS, async () => {
     const units = (await lab.node(2).status())?.snapshot.units ?? [];
     const on = units.flatMap(({ resources }) => resources.flatMap((resource) => resource.on));
     return on.every(({ busy, state }) => busy === null && state !== "unknown");

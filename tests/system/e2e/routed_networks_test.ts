@@ -98,7 +98,7 @@ scenario(
       '"10.77.0.2"': '"10.255.0.2"',
     }));
     await route(1);
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     const probe = lab.probe(SERVICE_ADDRESS);
     const [n1, n2] = await startPair(lab, probe);
     await route(0);
@@ -106,7 +106,7 @@ scenario(
     assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(
-      [(await eventKindsOf(n2)).includes("peerDead"), holding.overlaps(SERVICE_ADDRESS)],
+      [(await eventKindsOf(n2)).includes("peerDead"), addressMonitor.overlaps(SERVICE_ADDRESS)],
       [
         false,
         [],

@@ -43,7 +43,7 @@ export interface ServingCluster {
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly probe: LabHttpPoller;
-  readonly holding: AddressMonitor;
+  readonly addressMonitor: AddressMonitor;
 }
 
 export interface ScenarioOptions {
@@ -125,7 +125,7 @@ export function scenarioServedByN1(
 ): void {
   scenario(name, wanted, async (lab) => {
     const probe = lab.probe(SERVICE_ADDRESS);
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     lab.nodes.forEach((node) => node.start());
     await until(
       "an answer",
@@ -135,7 +135,7 @@ export function scenarioServedByN1(
     );
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await until("the client is served by n1", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
-    await play({ lab, n1: lab.node(1), n2: lab.node(2), probe, holding });
+    await play({ lab, n1: lab.node(1), n2: lab.node(2), probe, addressMonitor });
   });
 }
 
@@ -150,22 +150,22 @@ export async function awaitAllReportActive(
 
 /** Waits until the virtual IP is assigned on `activeNode` and on no other node. */
 export async function awaitSoleActiveNode(
-  holding: AddressMonitor,
+  addressMonitor: AddressMonitor,
   activeNode: string,
   bound: number,
 ): Promise<void> {
   await until(
-    `only ${activeNode} holds ${SERVICE_ADDRESS}`,
+    `only ${activeNode} has ${SERVICE_ADDRESS}`,
     bound,
-    () => holding.holders(SERVICE_ADDRESS).join() === activeNode,
-    () => `Holders: ${holding.holders(SERVICE_ADDRESS).join(" ") || "none"}`,
+    () => addressMonitor.nodesWith(SERVICE_ADDRESS).join() === activeNode,
+    () => `Holders: ${addressMonitor.nodesWith(SERVICE_ADDRESS).join(" ") || "none"}`,
   );
 }
 
 /** Waits until the node's status contains an event of this kind. It does not read the log. */
 export async function awaitEvent(node: LabNode, kind: string, bound: number): Promise<void> {
   await until(
-    `${node.name} tells of ${kind}`,
+    `${node.name} reports the event ${kind}`,
     bound,
     async () => (await eventKindsOf(node)).includes(kind),
     () => node.diagnostics(),
@@ -183,7 +183,7 @@ async function generalSkipReason(): Promise<string | null> {
   try {
     await Deno.stat(HB[0]);
   } catch {
-    return "dist/hb is not there; deno task build makes it";
+    return "dist/hb is missing; deno task build makes it";
   }
   return await explainWhyHostCannotRunDemo();
 }
@@ -193,9 +193,9 @@ function missing(needs: Readonly<Record<string, string>>): string | null {
     const directories = what.startsWith("/")
       ? [""]
       : ["/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/"];
-    const found = directories.some((room) => {
+    const found = directories.some((directory) => {
       try {
-        return Deno.statSync(`${room}${what}`) !== null;
+        return Deno.statSync(`${directory}${what}`) !== null;
       } catch {
         return false;
       }

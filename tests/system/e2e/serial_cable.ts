@@ -24,14 +24,22 @@ export class SerialCable {
     const process = new HelperProcess<Pick<NullModem, "devices">>(
       withRealTimePriority([Deno.execPath(), "run", "-A", import.meta.filename!, String(baud)]),
     );
-    const { devices } = await until("the cable exists", TIMEOUT, () => process.messages[0] ?? null);
+    const { devices } = await until(
+      "the serial link exists",
+      TIMEOUT,
+      () => process.messages[0] ?? null,
+    );
     return new SerialCable(process, devices);
   }
 
   async setCut(isCut: boolean): Promise<void> {
     const replies = this.process.messages.length;
     await this.process.write(isCut ? "1" : "0");
-    await until("the cable has switched", TIMEOUT, () => this.process.messages.length > replies);
+    await until(
+      "the serial link has changed state",
+      TIMEOUT,
+      () => this.process.messages.length > replies,
+    );
   }
 
   close(): Promise<void> {

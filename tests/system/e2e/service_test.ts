@@ -26,7 +26,7 @@ scenarioServedByN1("a killed nginx is restarted on the same node", {
   needs: NGINX,
   cluster: { defaults: MONITOR_SETTING },
 }, async (stage) => {
-  const { lab, n1, probe, holding } = stage;
+  const { lab, n1, probe, addressMonitor } = stage;
   const killedPids = n1.processes("nginx");
   const died = kill(stage);
   let restarted = null as number | null;
@@ -40,16 +40,16 @@ scenarioServedByN1("a killed nginx is restarted on the same node", {
     () => n1.diagnostics(),
   );
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-  assertEquals(probe.firstFrom("n2", died), null, "it moved");
+  assertEquals(probe.firstFrom("n2", died), null, "the virtual IP moved");
   assertEquals(await failures(stage, "n1"), 1);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });
 
 scenarioServedByN1("with migration_threshold = 1, nginx moves after its first failure", {
   needs: NGINX,
   cluster: { defaults: `${MONITOR_SETTING}\nmigration_threshold = 1` },
 }, async (stage) => {
-  const { lab, n2, probe, holding } = stage;
+  const { lab, n2, probe, addressMonitor } = stage;
   const died = kill(stage);
   await until(
     "n2 answers",
@@ -59,7 +59,7 @@ scenarioServedByN1("with migration_threshold = 1, nginx moves after its first fa
   );
   console.log(`nginx death, moved: the client waited ${Math.round(probe.longestGap(died))} ms`);
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
   const cleaned = await n2.hb("cleanup");
   assertEquals(cleaned.code, 0, cleaned.output);
@@ -74,7 +74,7 @@ scenarioServedByN1("nginx can return to a node after its fail count expires with
     defaults: `${MONITOR_SETTING}\nmigration_threshold = 1\nfailure_timeout = "3s"`,
   },
 }, async (stage) => {
-  const { lab, n1, probe, holding } = stage;
+  const { lab, n1, probe, addressMonitor } = stage;
   const died = kill(stage);
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
   await until("n1 serves again", FAILURE_TIMEOUT + EVENTUAL_TIMEOUT_MS, () => {
@@ -84,7 +84,7 @@ scenarioServedByN1("nginx can return to a node after its fail count expires with
   assertLess(FAILURE_TIMEOUT - 500, labNow() - died, "it came back too early");
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   assert((await eventKindsOf(n1)).includes("failuresForgotten"));
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });
 
 scenarioServedByN1("nginx moves if it cannot restart, and the status shows the failure", {
@@ -98,7 +98,7 @@ scenarioServedByN1("nginx moves if it cannot restart, and the status shows the f
   const status = await n2.hb("status", "-1");
   assert(/n1/.test(status.output) && /nginx|service/.test(status.output), status.output);
   const ready = await n1.get(`/standby/${GROUP_NAME}`);
-  assertEquals(ready?.status, 503, `n1 could not take it over, but says ${ready?.body}`);
+  assertEquals(ready?.status, 503, `n1 cannot take over, but reports ${ready?.body}`);
 });
 
 /** Kills all nginx processes on n1 with SIGKILL, and returns the time. */

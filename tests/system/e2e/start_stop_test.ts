@@ -40,7 +40,7 @@ scenario(
   {},
   async (lab) => {
     const probe = lab.probe(SERVICE_ADDRESS);
-    const holding = monitorAddresses(lab);
+    const addressMonitor = monitorAddresses(lab);
     const began = labNow();
     lab.nodes.forEach((node) => node.start());
     await until(
@@ -52,7 +52,7 @@ scenario(
     console.log(`cold start: ${Math.round((probe.last?.at ?? 0) - began)} ms`);
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(probe.last?.from, "n1");
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -72,27 +72,27 @@ scenario(
 scenarioServedByN1(
   "a daemon that is shut down moves its resources to the peer before it exits",
   LONG,
-  async ({ n1, n2, probe, holding }) => {
+  async ({ n1, n2, probe, addressMonitor }) => {
     const began = labNow();
     assertEquals(await n1.stop(), 0);
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
     assertLess(probe.longestGap(began), PLANNED);
     assertEquals(n1.processes(), [], "something still runs on n1");
-    await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
 scenarioServedByN1("without auto_failback, a returning node causes no move", {}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
+  const { lab, n1, n2, probe, addressMonitor } = stage;
   await n1.stop();
   await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
   await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
   const began = labNow();
   n1.start();
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-  await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
+  await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
   assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
 });
 
@@ -101,13 +101,13 @@ scenarioServedByN1(
   {
     cluster: { autoFailback: true },
   },
-  async ({ lab, n1, n2, probe, holding }) => {
+  async ({ lab, n1, n2, probe, addressMonitor }) => {
     await n1.stop();
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     n1.start();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await until("n1 answers", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -115,7 +115,7 @@ scenarioServedByN1(
   "hb standby moves all resources off a node, and hb online lets them return",
   LONG,
   async (stage) => {
-    const { lab, n1, n2, probe, holding } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const began = labNow();
     const standby = await n2.hb("standby", "n1");
     assertEquals(standby.code, 0, standby.output);
@@ -129,7 +129,7 @@ scenarioServedByN1(
     const back = await n1.hb("move", GROUP_NAME, "n1");
     assertEquals(back.code, 0, back.output);
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -145,17 +145,17 @@ scenarioServedByN1("standby survives a restart of the daemon", {}, async ({ n1, 
 scenarioServedByN1(
   "the service returns after the whole cluster stops and starts again",
   {},
-  async ({ lab, probe, holding }) => {
+  async ({ lab, probe, addressMonitor }) => {
     const codes = await Promise.all(lab.nodes.map((node) => node.stop()));
     assertEquals(codes, [0, 0]);
     await until(
-      "nobody holds it",
+      "no node has the virtual IP",
       TIMING_SLACK,
-      () => holding.holders(SERVICE_ADDRESS).length === 0,
+      () => addressMonitor.nodesWith(SERVICE_ADDRESS).length === 0,
     );
     const began = labNow();
     lab.nodes.forEach((node) => node.start());
     await until("an answer", COLD + TIMING_SLACK, () => (probe.last?.at ?? 0) > began);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

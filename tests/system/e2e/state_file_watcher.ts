@@ -64,13 +64,13 @@ export class StateFileWatcher implements Disposable {
   /** Returns the periods in which several nodes had `file`. The last period may still continue. */
   overlaps(file: string, text?: string): readonly AddressOverlap[] {
     const changes = this.#changes.filter((each) => each.file === file);
-    const holders = new Set<string>();
+    const activeNodes = new Set<string>();
     return changes.flatMap((each, index) => {
-      if (matchesContent(each.text, text)) holders.add(each.node);
-      else holders.delete(each.node);
+      if (matchesContent(each.text, text)) activeNodes.add(each.node);
+      else activeNodes.delete(each.node);
       if (changes[index + 1]?.sample === each.sample) return [];
       const to = changes[index + 1]?.at ?? labNow();
-      return holders.size > 1 ? { from: each.at, to, nodes: [...holders].sort() } : [];
+      return activeNodes.size > 1 ? { from: each.at, to, nodes: [...activeNodes].sort() } : [];
     });
   }
 

@@ -50,47 +50,47 @@ function partsOf(executable: string): readonly string[] {
 /** The access time set on every decoy file. If hb read the file, the time would change. */
 const LONG_AGO = new Date("2001-01-01");
 
-async function inPlantedField(act: (room: string, env: Env) => Promise<void>): Promise<void> {
-  const room = await Deno.makeTempDir();
-  const named = `${room}/here/named`;
+async function inPlantedField(act: (directory: string, env: Env) => Promise<void>): Promise<void> {
+  const directory = await Deno.makeTempDir();
+  const named = `${directory}/here/named`;
   const parts = partsOf(COMPILED_HB[0]).flatMap((
     name,
   ) => [`tmp/deno-compile-hb/${name}`, `here/${name}`]);
   const planted = [...PLANTED, ...parts];
   try {
     for (const path of planted) {
-      await Deno.mkdir(`${room}/${path}`.replace(/\/[^/]*$/, ""), { recursive: true });
-      await Deno.writeTextFile(`${room}/${path}`, "{ planted");
-      await Deno.utime(`${room}/${path}`, LONG_AGO, new Date());
+      await Deno.mkdir(`${directory}/${path}`.replace(/\/[^/]*$/, ""), { recursive: true });
+      await Deno.writeTextFile(`${directory}/${path}`, "{ planted");
+      await Deno.utime(`${directory}/${path}`, LONG_AGO, new Date());
     }
-    await act(room, {
+    await act(directory, {
       PATH: "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-      TMPDIR: `${room}/tmp`,
-      HOME: `${room}/home`,
-      XDG_CACHE_HOME: `${room}/home/.cache`,
-      DENO_DIR: `${room}/deno`,
+      TMPDIR: `${directory}/tmp`,
+      HOME: `${directory}/home`,
+      XDG_CACHE_HOME: `${directory}/home/.cache`,
+      DENO_DIR: `${directory}/deno`,
       DENO_CERT: named,
       DENO_CONFIG: named,
-      DENO_COVERAGE_DIR: `${room}/tmp`,
+      DENO_COVERAGE_DIR: `${directory}/tmp`,
       DENO_SERVE_ADDRESS: "tcp:127.0.0.1:1",
       DENO_TLS_CA_STORE: "system",
       DENO_V8_FLAGS: "--no-such-flag",
       NODE_EXTRA_CA_CERTS: named,
       NODE_OPTIONS: `--require=${named}`,
-      NODE_V8_COVERAGE: `${room}/tmp`,
+      NODE_V8_COVERAGE: `${directory}/tmp`,
     });
     const found: string[] = [];
-    for await (const path of filesBelow(room)) found.push(path.slice(room.length + 1));
+    for await (const path of filesBelow(directory)) found.push(path.slice(directory.length + 1));
     assertEquals(found.sort(), planted.toSorted(), "something was written or removed");
     for (const path of planted) {
-      const { atime } = await Deno.stat(`${room}/${path}`);
+      const { atime } = await Deno.stat(`${directory}/${path}`);
       assertEquals(atime, LONG_AGO, `${path} was read`);
-      assertEquals(await Deno.readTextFile(`${room}/${path}`), "{ planted");
+      assertEquals(await Deno.readTextFile(`${directory}/${path}`), "{ planted");
     }
-    const read = await Deno.stat(`${room}/here/named`);
+    const read = await Deno.stat(`${directory}/here/named`);
     assert(read.atime! > LONG_AGO, "this file system does not note reads, so nothing was tested");
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 }
 
@@ -124,21 +124,21 @@ Deno.test("commands and the daemon read no file from the working directory or De
     `${outside}/${name}`
   );
   try {
-    await inPlantedField(async (room, env) => {
+    await inPlantedField(async (directory, env) => {
       const command = (...args: readonly string[]) => {
         const [hb, ...first] = COMPILED_HB;
-        const options = { cwd: `${room}/here`, clearEnv: true, env: { ...env } };
+        const options = { cwd: `${directory}/here`, clearEnv: true, env: { ...env } };
         return { hb, options: { ...options, args: [...first, ...args] } };
       };
       const run = async (...args: readonly string[]) => {
         const { hb, options } = command(...args);
         const { stdout, code } = await new Deno.Command(hb!, options).output();
-        return { said: new TextDecoder().decode(stdout), code };
+        return { output: new TextDecoder().decode(stdout), code };
       };
-      assertMatch((await run("version")).said, /^hb \d/);
-      await Deno.writeTextFile(keys!, (await run("keygen")).said, { mode: 0o600 });
+      assertMatch((await run("version")).output, /^hb \d/);
+      await Deno.writeTextFile(keys!, (await run("keygen")).output, { mode: 0o600 });
       await Deno.writeTextFile(file!, CLUSTER(keys!), { mode: 0o600 });
-      assertMatch((await run("check", file!, "--node", "n1")).said, /: \d+ warnings?\n$|: good/);
+      assertMatch((await run("check", file!, "--node", "n1")).output, /: \d+ warnings?\n$|: good/);
       const { hb, options } = command();
       const daemon = `ip link set lo up && exec "$0" run --config ${file} --node n1 ` +
         `--state ${outside}/state --socket ${socket}`;
@@ -150,8 +150,8 @@ Deno.test("commands and the daemon read no file from the working directory or De
       }).spawn();
       try {
         await until("the daemon answers", EVENTUAL_TIMEOUT_MS, async () => {
-          const { code, said } = await run("status", "--socket", socket!);
-          return code === 0 && /n1/.test(said);
+          const { code, output } = await run("status", "--socket", socket!);
+          return code === 0 && /n1/.test(output);
         });
       } finally {
         child.kill("SIGTERM");

@@ -70,7 +70,7 @@ function withVersions(
  */
 async function awaitProtocolLevel(lab: DemoLab, level: number, isMixed: boolean): Promise<void> {
   for (const node of lab.nodes) {
-    await until(`${node.name} speaks level ${level}`, EVENTUAL_TIMEOUT_MS, async () => {
+    await until(`${node.name} uses protocol level ${level}`, EVENTUAL_TIMEOUT_MS, async () => {
       const text = (await node.hb("status")).output;
       return (await node.status())?.snapshot.level === level &&
         text.includes("MIXED-VERSION") === isMixed;
@@ -78,14 +78,14 @@ async function awaitProtocolLevel(lab: DemoLab, level: number, isMixed: boolean)
   }
 }
 
-for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
+for (const [activeExecutable, other] of [[HB, NEXT], [NEXT, HB]] as const) {
   withVersions(
-    `${versionOf(holder)} hb with ${
+    `${versionOf(activeExecutable)} hb with ${
       versionOf(other)
     } as standby survives a move, a crash and a partition`,
-    [holder, other],
+    [activeExecutable, other],
     ROLLING,
-    async ({ lab, n1, n2, probe, holding }) => {
+    async ({ lab, n1, n2, probe, addressMonitor }) => {
       await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, true);
       // Each version's `hb status` command must work with a daemon of the other version.
       for (const node of lab.nodes) {
@@ -96,7 +96,7 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
           assertMatch(output, new RegExp(`MIXED-VERSION: .*hb ${FUTURE_VERSION}`));
         }
       }
-      n1.executable = holder;
+      n1.executable = activeExecutable;
       n2.executable = other;
 
       const switched = labNow();
@@ -119,7 +119,7 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
       await n2.powerOn();
       await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
       assertLess(probe.longestGap(returned), MAX_UNDISTURBED_GAP);
-      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+      assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
       const cut = labNow();
       await n1.disconnectSilently();
@@ -130,15 +130,18 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
       );
       const healed = labNow();
       await n1.reconnectSilently();
-      const kept = await until("one holder", HEAL + TIMING_SLACK, () => {
-        const [one, ...others] = holding.holders(SERVICE_ADDRESS);
+      const kept = await until("exactly one node is active", HEAL + TIMING_SLACK, () => {
+        const [one, ...others] = addressMonitor.nodesWith(SERVICE_ADDRESS);
         return one !== undefined && others.length === 0 ? one : null;
       });
       await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
-      await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
+      await until("the service responds", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
       assertLessOrEqual(probe.longestGap(healed), HEAL);
       await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, true);
-      await onlyKnownKindsAreUnderstood(holder === HB ? n1 : n2, holder === HB ? n2 : n1);
+      await onlyKnownKindsAreUnderstood(
+        activeExecutable === HB ? n1 : n2,
+        activeExecutable === HB ? n2 : n1,
+      );
     },
   );
 }
@@ -169,7 +172,11 @@ async function createLastingState({ n1, n2, probe }: ServingCluster): Promise<vo
     EVENTUAL_TIMEOUT_MS,
     async () => await failcount(n1) === 1,
   );
-  await until("it answers again", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > labNow() - 50);
+  await until(
+    "the service responds again",
+    EVENTUAL_TIMEOUT_MS,
+    () => (probe.last?.at ?? 0) > labNow() - 50,
+  );
   await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
 }
 
@@ -200,20 +207,20 @@ async function awaitLastingState(lab: DemoLab): Promise<void> {
  * new daemon adopts them.
  */
 async function replaceByKill(
-  { lab, probe, holding }: ServingCluster,
+  { lab, probe, addressMonitor }: ServingCluster,
   next: HbExecutableArgv,
 ): Promise<void> {
   for (const node of lab.nodes) {
-    const [holder = ""] = holding.holders(SERVICE_ADDRESS);
+    const [activeNode = ""] = addressMonitor.nodesWith(SERVICE_ADDRESS);
     const service = node.processes("nginx");
     const killed = labNow();
     await node.killDaemon();
     node.executable = next;
     node.start();
     await until(`${node.name} is back`, EVENTUAL_TIMEOUT_MS, async () => await isBack(lab, node));
-    await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
+    await awaitAllReportActive(lab, activeNode, EVENTUAL_TIMEOUT_MS);
     assertEquals(node.processes("nginx"), service, `nginx was restarted on ${node.name}`);
-    assertEquals((await eventKindsOf(node)).includes("adopted"), node.name === holder);
+    assertEquals((await eventKindsOf(node)).includes("adopted"), node.name === activeNode);
     assertLess(probe.longestGap(killed), MAX_UNDISTURBED_GAP);
   }
 }
@@ -223,7 +230,7 @@ async function replaceByKill(
  * over first.
  */
 async function replaceByStop(
-  { lab, probe, holding }: ServingCluster,
+  { lab, probe, addressMonitor }: ServingCluster,
   next: HbExecutableArgv,
 ): Promise<void> {
   for (const node of lab.nodes) {
@@ -232,8 +239,8 @@ async function replaceByStop(
     node.executable = next;
     node.start();
     await until(`${node.name} is back`, EVENTUAL_TIMEOUT_MS, async () => await isBack(lab, node));
-    const [holder = ""] = holding.holders(SERVICE_ADDRESS);
-    await awaitAllReportActive(lab, holder, EVENTUAL_TIMEOUT_MS);
+    const [activeNode = ""] = addressMonitor.nodesWith(SERVICE_ADDRESS);
+    await awaitAllReportActive(lab, activeNode, EVENTUAL_TIMEOUT_MS);
     assertLess(probe.longestGap(stopped), PLANNED);
   }
 }
@@ -264,7 +271,7 @@ for (
     [HB, HB, HB],
     ROLLING,
     async (stage) => {
-      const { lab, holding } = stage;
+      const { lab, addressMonitor } = stage;
       await createLastingState(stage);
       await up(stage, NEXT);
       await awaitLastingState(lab);
@@ -281,9 +288,9 @@ for (
           /Newer state format: .*state\.json has format 2/,
         );
       }
-      const [holder = ""] = holding.holders(SERVICE_ADDRESS);
-      await awaitSoleActiveNode(holding, holder, TIMING_SLACK);
-      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+      const [activeNode = ""] = addressMonitor.nodesWith(SERVICE_ADDRESS);
+      await awaitSoleActiveNode(addressMonitor, activeNode, TIMING_SLACK);
+      assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     },
   );
 }

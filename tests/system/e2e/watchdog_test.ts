@@ -50,7 +50,11 @@ function watched(name: string, play: (lab: DemoLab, softdog: Softdog) => Promise
     await lab.configure(labClusterToml({ ...cluster, initdead: "5s" }) + watchdog);
     lab.nodes.forEach((node) => node.start());
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    await until("it is armed", EVENTUAL_TIMEOUT_MS, async () => (await report(n1))?.armed === true);
+    await until(
+      "the watchdog is armed",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await report(n1))?.armed === true,
+    );
     await play(lab, softdog);
   });
 }
@@ -59,16 +63,20 @@ watched(
   "the watchdog resets a hung active node before another node takes over",
   async (lab, softdog) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const holding = monitorAddresses(lab);
-    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    const addressMonitor = monitorAddresses(lab);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
     const before = softdog.events.length;
     n1.signal("SIGSTOP");
     await softdog.until((events) => events.slice(before).includes("reset"));
-    assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"], "another took over before the reset");
+    assertEquals(
+      addressMonitor.nodesWith(SERVICE_ADDRESS),
+      ["n1"],
+      "another node took over before the reset",
+    );
     await n1.crash();
-    await awaitSoleActiveNode(holding, "n2", LATE_DEATH + TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", LATE_DEATH + TIMING_SLACK);
     await n2.sees(GROUP_NAME, "n2", TIMING_SLACK);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -81,7 +89,7 @@ watched(
     assert(!softdog.events.includes("stopped"));
     n1.start();
     await until(
-      "it is armed again",
+      "the watchdog is armed again",
       EVENTUAL_TIMEOUT_MS,
       async () => (await report(n1))?.armed === true,
     );

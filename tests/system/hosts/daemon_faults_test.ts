@@ -24,7 +24,7 @@ hostScenario(
   "if systemctl reload fails on an invalid cluster.toml or hb executable, a killed daemon can still restart",
   CLUSTER,
   async (hosts) => {
-    const { n1, probe, holding } = hosts;
+    const { n1, probe, addressMonitor } = hosts;
     await n1.shell(`cp ${FILE} /root/good && echo 'monitr = "5s"' >>${FILE}`);
     await assertReloadFails(n1, "Configuration file refused");
     await restartsAfter(hosts, KILL);
@@ -48,7 +48,7 @@ hostScenario(
     assertStringIncludes((await n1.run("cp", "/dev/zero", "/run/filler")).output, "No space left");
     await restartsAfter(hosts, KILL);
     assertEquals(probe.firstFrom("n2", 0), null, "the service moved");
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -81,7 +81,7 @@ hostScenario(
   "under systemd, a node's resources stop if its daemon ends and cannot be started again",
   CLUSTER,
   async (hosts) => {
-    const { n1, n2, holding } = hosts;
+    const { n1, n2, addressMonitor } = hosts;
     for (const host of [n1, n2]) await host.shell("cp -p /etc/hb/keys /root/keys");
     let [active, standby] = [n1, n2];
     for (const [fault, command] of Object.entries(FAULTS)) {
@@ -101,7 +101,7 @@ hostScenario(
       await awaitBothReportActive(hosts, standby.name);
       [active, standby] = [standby, active];
     }
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 

@@ -63,7 +63,7 @@ hostScenario(
 );
 
 async function staysWhile(hosts: BootedCluster, what: string, command: string): Promise<void> {
-  const { n1, probe, holding } = hosts;
+  const { n1, probe, addressMonitor } = hosts;
   const generation = (await n1.status())?.snapshot.generation;
   const began = labNow();
   await n1.shell(command);
@@ -73,6 +73,6 @@ async function staysWhile(hosts: BootedCluster, what: string, command: string): 
   });
   await awaitBothReportActive(hosts, "n1");
   assertLess(printDowntime(probe, began, what), MAX_UNDISTURBED_GAP);
-  assertEquals(probe.firstFrom("n2", began), null, "it moved");
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(probe.firstFrom("n2", began), null, "the virtual IP moved");
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 }

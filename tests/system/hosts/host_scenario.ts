@@ -18,7 +18,7 @@ export interface BootedCluster {
   readonly n1: BootedHost;
   readonly n2: BootedHost;
   readonly probe: LabHttpPoller;
-  readonly holding: AddressMonitor;
+  readonly addressMonitor: AddressMonitor;
 }
 
 const problem = await generalSkipReason();
@@ -34,7 +34,7 @@ export function hostScenario(
 ): void {
   bareHostScenario(name, async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
     await setUpWebCluster([n1, n2], cluster);
     await until(
       "n1 serves",
@@ -43,7 +43,7 @@ export function hostScenario(
       () => n1.diagnostics(),
     );
     await awaitBothReportActive({ n1, n2 }, "n1");
-    await play({ n1, n2, probe, holding });
+    await play({ n1, n2, probe, addressMonitor });
   });
 }
 

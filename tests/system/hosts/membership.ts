@@ -42,7 +42,7 @@ function scenario(
       await host.copy(HB[0], "/opt/hb", 0o755);
       await host.shell(`ip route replace default via ${labAddress(100)}`);
     }));
-    const holding = lab.watchHolding();
+    const addressMonitor = lab.monitorAddresses();
     await hb(hosts[0], `setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --yes`);
     const serves = ({ name }: BootedHost): Promise<unknown> =>
       until(
@@ -54,7 +54,7 @@ function scenario(
             `${name}\n`,
       );
     await play(hosts, serves, lab);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   }, 3);
 }
 

@@ -37,7 +37,7 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>)
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await enableNetworkManager(lab.hosts);
   await moveClientBehindRouter(lab, SERVICE_ADDRESS);
-  const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
   await setUpWebCluster(lab.hosts, { keepalive: "250ms", deadtime: "2s", ...cluster });
 
   const statuses = () => Promise.all(lab.hosts.map((host) => host.status()));
@@ -55,8 +55,10 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>)
       "the cluster is healthy",
       EVENTUAL_TIMEOUT_MS,
       async () =>
-        holding.holders(SERVICE_ADDRESS).length === 1 &&
-        lab.hosts.every(({ vethLinks }) => holding.holders(vethLinks[0]!.address).length === 1) &&
+        addressMonitor.nodesWith(SERVICE_ADDRESS).length === 1 &&
+        lab.hosts.every(({ vethLinks }) =>
+          addressMonitor.nodesWith(vethLinks[0]!.address).length === 1
+        ) &&
         (await statuses()).every((status) =>
           status?.snapshot.nodes.every(({ standing, attributes }) =>
             standing === "online" && Object.keys(attributes.transient).length === 0
@@ -68,13 +70,15 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>)
   };
   await awaitBothReportActive({ n1, n2 }, "n1");
   await serves(n1);
-  return { n1, n2, probe, holding, serves, recovered };
+  return { n1, n2, probe, addressMonitor, serves, recovered };
 }
 
 bareHostScenario(
   "if the active node loses its own IP address or its default route, the service moves to the other node",
   async (lab) => {
-    const { n1, n2, probe, holding, serves, recovered } = await startCluster(lab, { more: PING });
+    const { n1, n2, probe, addressMonitor, serves, recovered } = await startCluster(lab, {
+      more: PING,
+    });
 
     console.log("a reactivated profile moves nothing");
     await n1.shell(`nmcli connection up ${NM_PROFILE}`);
@@ -98,7 +102,7 @@ bareHostScenario(
     await runOrThrow(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
     await n1.shell(`ip address del ${n1.vethLinks[0]?.address}/24 dev eth0`);
     await serves(n2);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 

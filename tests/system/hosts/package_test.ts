@@ -19,7 +19,7 @@ hostScenario(
   "the RPM and the deb install over a running hb, and removing the package moves the service to the other node",
   { deadtime: "10s", initdead: "20s" },
   async (hosts) => {
-    const { n1, n2, probe, holding } = hosts;
+    const { n1, n2, probe, addressMonitor } = hosts;
     const pids = () => n1.shell("systemctl show -P MainPID hb nginx");
     const before = await pids();
     for (const [host, manager] of [[n1, RPM_PACKAGE_MANAGER], [n2, DEB_PACKAGE_MANAGER]] as const) {
@@ -34,6 +34,6 @@ hostScenario(
     await until("n2 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
     await runAndAssertNoWarnings(n2, DEB_PACKAGE_MANAGER.remove);
     for (const host of [n1, n2]) await assertPackageRemoved(host);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

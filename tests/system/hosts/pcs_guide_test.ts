@@ -12,7 +12,7 @@ bareHostScenario(
   "the pcs commands in Red Hat's guide set up a web cluster from scratch, and that cluster fails over",
   async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
     const serves = ({ name }: BootedHost): Promise<unknown> => {
       const since = labNow();
       return until(
@@ -48,6 +48,6 @@ bareHostScenario(
     await runPcs(n2, "cluster start n1 --wait=60");
     await runPcs(n2, "node standby n2");
     await serves(n1);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

@@ -11,7 +11,7 @@ const script = (commands: string): string => `set -e; cd /root\n${commands}`;
 
 bareHostScenario("pcs commands build a web cluster that survives a power loss", async (lab) => {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-  const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
   const serves = (host: BootedHost): Promise<unknown> => {
     const since = labNow();
     return until(
@@ -69,5 +69,5 @@ bareHostScenario("pcs commands build a web cluster that survives a power loss", 
 
   await n2.powerOff();
   await serves(n1);
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });

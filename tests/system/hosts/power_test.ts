@@ -14,7 +14,7 @@ hostScenario(
   "systemctl reboot hands the resources over first, and the host rejoins",
   {},
   async (hosts) => {
-    const { n1, n2, probe, holding } = hosts;
+    const { n1, n2, probe, addressMonitor } = hosts;
     await n1.write("/run/systemd/system/san.service", STORAGE);
     await n1.shell("systemctl start san");
     const began = labNow();
@@ -32,7 +32,7 @@ hostScenario(
       (await n1.hb("history")).output,
       /hb left the cluster: handover complete[^]*hb started/,
     );
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
@@ -40,7 +40,7 @@ hostScenario(
   "if the active node loses power, the standby takes over, and the failed node rejoins after it boots",
   {},
   async (hosts) => {
-    const { n1, n2, probe, holding } = hosts;
+    const { n1, n2, probe, addressMonitor } = hosts;
     const began = await n1.powerOff();
     await n2.sees("web", "n2", 60_000);
     printDowntime(probe, began, "power loss of the active host");
@@ -49,6 +49,6 @@ hostScenario(
     const takeover = probe.firstFrom("n2", began);
     assert(takeover !== null, "n2 never responded");
     assertEquals(probe.firstFrom("n1", takeover), null, "n1 responded after the takeover");
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

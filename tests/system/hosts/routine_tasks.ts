@@ -40,7 +40,7 @@ bareHostScenario(
       "/root/web.toml",
       withLabNamesAndAddresses(readPage("config/minimal.toml")),
     );
-    const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
 
     console.log("an example is deployed, although n1 has a neighbor entry for its address");
     await n1.shell(
@@ -103,7 +103,7 @@ bareHostScenario(
     await expectExit(sh(workstation, `${restore.trim()} --yes`), 0, /status 200/);
     assertEquals(await keys(), after);
     await until("a node serves again", EVENTUAL_TIMEOUT_MS, () => probe.last?.at !== lost?.at);
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
   3,
 );

@@ -24,7 +24,7 @@ hostScenario(
   "hb recovers nginx without hb cleanup after failed health checks, failed starts or a misspelled systemd unit name",
   CLUSTER,
   async (hosts) => {
-    const { n1, n2, probe, holding } = hosts;
+    const { n1, n2, probe, addressMonitor } = hosts;
     const serves = (...names: readonly string[]) => {
       const before = probe.last;
       const isServed = () => probe.last !== before && names.includes(probe.last?.from ?? "");
@@ -88,6 +88,6 @@ hostScenario(
     assertEquals(await Promise.all([n1, n2].map(mainPid)), pids);
     assertMatch((await n1.hb("move", GROUP_NAME)).output, /runs on/);
     await serves(pids[0] === "0\n" ? "n1" : "n2");
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

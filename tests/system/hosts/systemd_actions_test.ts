@@ -19,7 +19,7 @@ hostScenario(
   "hb recovers a systemd service that is killed or masked, but does not treat systemctl daemon-reexec as a failure",
   {},
   async (hosts) => {
-    const { n1, n2, probe, holding } = hosts;
+    const { n1, n2, probe, addressMonitor } = hosts;
     const reexec = labNow();
     for (let round = 0; round < 3; round += 1) await n1.shell("systemctl daemon-reexec");
     assertLess(printDowntime(probe, reexec, "systemctl daemon-reexec"), MAX_UNDISTURBED_GAP);
@@ -29,12 +29,12 @@ hostScenario(
     const killed = labNow();
     await killNginx(n1);
     await until(
-      "hb has seen it",
+      "hb has counted the failure",
       EVENTUAL_TIMEOUT_MS,
       async () => await failCountOnN1(hosts) === 1,
     );
     await until(
-      "it answers again",
+      "the service responds again",
       EVENTUAL_TIMEOUT_MS,
       () => (probe.last?.at ?? 0) > killed + 500,
     );
@@ -57,7 +57,7 @@ hostScenario(
     await n2.run("systemctl", "poweroff");
     await n1.sees("web", "n1", EVENTUAL_TIMEOUT_MS);
     printDowntime(probe, off, "poweroff of the active host");
-    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 

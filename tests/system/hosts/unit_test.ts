@@ -20,11 +20,11 @@ hostScenario(
   "a killed systemd service is restarted, and systemctl restart does not count as a failure",
   SELDOM,
   async (hosts) => {
-    const { n1, probe, holding } = hosts;
+    const { n1, probe, addressMonitor } = hosts;
     for (let round = 0; round < 2; round += 1) await n1.shell("systemctl restart nginx");
     for (const deaths of [1, 2]) {
       await until(
-        "it runs",
+        "the service runs",
         EVENTUAL_TIMEOUT_MS,
         async () => (await serviceStateOnN1(hosts))?.state === "started",
       );
@@ -32,19 +32,19 @@ hostScenario(
       await killNginx(n1);
       const died = labNow();
       await until(
-        "that is known",
+        "the fail count has changed",
         EVENTUAL_TIMEOUT_MS,
         async () => await failCountOnN1(hosts) !== deaths - 1,
       );
       assertEquals(await failCountOnN1(hosts), deaths);
       await until(
-        "it answers again",
+        "the service responds again",
         EVENTUAL_TIMEOUT_MS,
         () => (probe.last?.at ?? 0) > died + 500,
       );
       printDowntime(probe, before, "nginx killed, monitor every hour");
     }
-    assertEquals([probe.last?.from, holding.overlaps(SERVICE_ADDRESS)], ["n1", []]);
+    assertEquals([probe.last?.from, addressMonitor.overlaps(SERVICE_ADDRESS)], ["n1", []]);
   },
 );
 
@@ -89,7 +89,7 @@ hostScenario(
     await n1.shell("systemctl stop nginx");
     const stopped = labNow();
     await until(
-      "it answers again",
+      "the service responds again",
       EVENTUAL_TIMEOUT_MS,
       () => (probe.last?.at ?? 0) > stopped + 500,
     );

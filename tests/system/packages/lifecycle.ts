@@ -56,7 +56,7 @@ for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
     `${manager.name}: the package can be installed over the last release, upgraded, downgraded and removed`,
     async (lab) => {
       const [n1, n2] = lab.hosts as Pair;
-      const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];
+      const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
       await setUpWebCluster([n1, n2], TIMERS, OLD);
       await serves(probe, "n1");
       await n1.shell(`${SECOND_CLUSTER}; echo '# local' >>/etc/systemd/system/hb.service`);
@@ -97,7 +97,7 @@ for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
       await serves(probe, "n2");
       await assertPackageRemoved(n1);
       await n1.shell("firewall-cmd --reload");
-      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+      assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
       if (manager === DEB_PACKAGE_MANAGER) {
         await runAndAssertNoWarnings(n1, "dpkg --purge hb");
         assertEquals(await n1.shell("find /etc /var/lib -maxdepth 2 -name hb -o -name hb-two"), "");

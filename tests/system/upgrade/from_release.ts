@@ -142,7 +142,7 @@ function fromRelease(
     const hosts = lab.hosts as Hosts;
     const [n1] = hosts;
     try {
-      const holding = lab.watchHolding();
+      const addressMonitor = lab.monitorAddresses();
       await setUpWebCluster(
         hosts,
         { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' },
@@ -170,8 +170,8 @@ function fromRelease(
       console.log(`The longest gap between two responses was ${gap} ms`);
       assertLess(gap, MAX_UNDISTURBED_GAP);
       assertEquals(await nginxPid(n1), pid, "nginx was restarted");
-      await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
-      assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+      await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
+      assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     } catch (cause) {
       for (const host of hosts) console.error(await host.diagnostics());
       throw cause;

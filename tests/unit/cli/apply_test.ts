@@ -15,28 +15,28 @@ deadtime = "10s"
 ${TWO_NODES}`;
 
 async function hb(args: readonly string[], scene: FakeIoSetup = {}) {
-  const io = fakeIo({ documents: [statusDocumentOf()], inForce: BEFORE, ...scene });
+  const io = fakeIo({ documents: [statusDocumentOf()], activeConfig: BEFORE, ...scene });
   const code = await main(args, io);
   const { complaints, printed, requests } = io;
-  return { code, said: [...printed, ...complaints].join("\n"), requests };
+  return { code, output: [...printed, ...complaints].join("\n"), requests };
 }
 
 Deno.test("hb apply sends nothing if the file has an error", async () => {
   const files = { "/new.toml": BEFORE.replace("10s", "10 apples") };
-  const { code, said, requests } = await hb(["apply", "/new.toml"], { files });
+  const { code, output, requests } = await hb(["apply", "/new.toml"], { files });
   assertEquals([code, requests], [78, []]);
-  assertStringIncludes(said, "/new.toml:4:12: error:");
-  assertStringIncludes(said, "nothing was changed");
+  assertStringIncludes(output, "/new.toml:4:12: error:");
+  assertStringIncludes(output, "nothing was changed");
 });
 
 Deno.test("hb apply --check exits with 0 for an unchanged file and with 2 for a changed one", async () => {
   const files = { "/same.toml": BEFORE, "/new.toml": BEFORE.replace("10s", "20s") };
   const same = await hb(["apply", "/same.toml", "--check"], { files });
   assertEquals([same.code, same.requests], [0, []]);
-  assertStringIncludes(same.said, "No changes");
+  assertStringIncludes(same.output, "No changes");
   const other = await hb(["apply", "/new.toml", "--check"], { files });
   assertEquals([other.code, other.requests], [2, []]);
-  assertStringIncludes(other.said, "deadtime 10s -> 20s");
+  assertStringIncludes(other.output, "deadtime 10s -> 20s");
   assertEquals((await hb(["apply", "/new.toml", "--dry-run"], { files })).code, 0);
 });
 
@@ -58,8 +58,8 @@ Deno.test("hb set reports a missing value, an unknown node and an unknown key", 
   assertEquals((await hb(["set", "cluster.deadtime"])).code, 64);
   const wrong = await hb(["set", "node.n3.votes", "2"]);
   assertEquals(wrong.code, 1);
-  assertStringIncludes(wrong.said, "Cannot set node.n3.votes: there is no node n3");
+  assertStringIncludes(wrong.output, "Cannot set node.n3.votes: there is no node n3");
   const unknown = await hb(["set", "cluster.deadtim", "5s"]);
   assertEquals(unknown.code, 78);
-  assertStringIncludes(unknown.said, "deadtime");
+  assertStringIncludes(unknown.output, "deadtime");
 });

@@ -19,14 +19,14 @@ const DOCUMENT = statusDocumentOf({
 async function typed(words: string) {
   const io = fakeIo({ documents: [DOCUMENT] });
   const code = await main(words.split(" "), io);
-  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
+  return { code, printed: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 Deno.test("hb attribute prints one attribute, or all attributes with their kinds", async () => {
-  assertEquals((await typed("attribute n1 site")).said, ["north"]);
-  assertEquals((await typed("attribute n1 pingd -t")).said, ["100"]);
-  assertEquals((await typed("attribute n1 cpu --utilization")).said, ["4"]);
-  assertEquals((await typed("attribute n1")).said, [
+  assertEquals((await typed("attribute n1 site")).printed, ["north"]);
+  assertEquals((await typed("attribute n1 pingd -t")).printed, ["100"]);
+  assertEquals((await typed("attribute n1 cpu --utilization")).printed, ["4"]);
+  assertEquals((await typed("attribute n1")).printed, [
     "  site   north  permanent",
     "  pingd  100    transient",
     "  cpu    4      utilization",
@@ -57,12 +57,12 @@ Deno.test("hb attribute fails for an unknown attribute or node, and for invalid 
 });
 
 Deno.test("the command hb tool passes its arguments unchanged to the imitated tool, and rejects an unknown tool name", async () => {
-  assertEquals((await typed("tool crm_node -l")).said, ["1 n1 member", "2 n2 member"]);
-  assertEquals((await typed("tool crm_attribute -N n1 -n site -Gq")).said, ["north"]);
+  assertEquals((await typed("tool crm_node -l")).printed, ["1 n1 member", "2 n2 member"]);
+  assertEquals((await typed("tool crm_attribute -N n1 -n site -Gq")).printed, ["north"]);
   const set = await typed("tool crm_attribute -N n1 -n db -l reboot -v -INFINITY");
   assertEquals(set.requests as unknown, [
     { kind: "attribute", node: "n1", name: "db", value: "-INFINITY", scope: "reboot" },
   ]);
   assertEquals((await typed("tool crm_nothing -1")).code, 64);
-  assertStringIncludes((await typed("tool --help")).said.join(), "Usage: hb tool NAME");
+  assertStringIncludes((await typed("tool --help")).printed.join(), "Usage: hb tool NAME");
 });

@@ -13,7 +13,7 @@ async function called(
   args: string,
   documents: readonly StatusDocument[] = [statusDocumentOf()],
 ): Promise<FakeIo & { readonly status: number }> {
-  const io = fakeIo({ documents, inForce: TOOL_CONFIG, changes: { calledAs: as } });
+  const io = fakeIo({ documents, activeConfig: TOOL_CONFIG, changes: { calledAs: as } });
   const status = await main(args === "" ? [] : args.split(" "), io);
   return { ...io, status };
 }

@@ -25,7 +25,7 @@ async function run(
   document = statusDocumentOf(),
 ) {
   const files = { "/new.toml": BEFORE.replace("10s", "20s") };
-  const scene = { documents: [document], inForce: BEFORE, files };
+  const scene = { documents: [document], activeConfig: BEFORE, files };
   const io = fakeIo(scene);
   const sent: ConfigChangeRequest[] = [];
   const request: typeof io.request = (socket, method, path, body) => {
@@ -43,7 +43,7 @@ async function run(
         discarded: null,
       };
       Object.assign(document, { snapshot: { ...document.snapshot, revisions } });
-      scene.inForce = CONCURRENT;
+      scene.activeConfig = CONCURRENT;
       sent.push(change);
     }
     return io.request(socket, method, path, body);
@@ -94,10 +94,10 @@ Deno.test("hb set fails if its change is committed but a node then loads a diffe
 
 Deno.test("hb apply --dry-run --without-quorum reports removing lost nodes as safe, but renaming the cluster as unsafe", async () => {
   const preview = async (text: string, ...flags: readonly string[]): Promise<[number, boolean]> => {
-    const inForce = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
+    const activeConfig = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
     const io = fakeIo({
       documents: [statusDocumentOf()],
-      inForce,
+      activeConfig,
       files: { "/new.toml": text },
     });
     const code = await main(["apply", "/new.toml", "--dry-run", ...flags], io);

@@ -57,7 +57,7 @@ async function check(before: string, after: string, scene: FakeIoSetup = {}) {
   const running = scene.documents !== undefined;
   const io = fakeIo({
     files: { "/new.toml": after, "/old.toml": before, "/keys": KEYS },
-    inForce: before,
+    activeConfig: before,
     ...scene,
   });
   const against = running ? "running" : "/old.toml";

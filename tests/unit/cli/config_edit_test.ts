@@ -26,7 +26,7 @@ async function edit(
 ) {
   const scene = {
     documents: [statusDocumentOf()],
-    inForce: BEFORE,
+    activeConfig: BEFORE,
     environment,
     refusal: "no quorum",
   };
@@ -39,7 +39,7 @@ async function edit(
     createDraft: async (name, text) => {
       const draft = await createEditableTempFile(name, text);
       if (draft.ok) drafts.push(draft.value);
-      scene.inForce = activeLater;
+      scene.activeConfig = activeLater;
       return draft;
     },
   });

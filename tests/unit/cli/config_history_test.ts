@@ -31,7 +31,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   addConfigRevisionRoutes(app, history, 0);
   const io = fakeIo({
     documents: [statusDocumentOf()],
-    inForce: revisions.at(-1)?.[1],
+    activeConfig: revisions.at(-1)?.[1],
     files: { "/c.toml": file },
   });
   const code = await main(["config", ...line.split(" ")], {

@@ -5,7 +5,7 @@ import { statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, fakeIo } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
-const IN_FORCE = `[cluster]
+const ACTIVE_CONFIG = `[cluster]
 name = "shop"
 ${TWO_NODES}[[resource]]
 name = "db"
@@ -41,7 +41,7 @@ const METADATA = `<resource-agent name="Dummy"><parameters>
 async function config(...more: readonly string[]) {
   const io = fakeIo({
     documents: [statusDocumentOf()],
-    inForce: IN_FORCE,
+    activeConfig: ACTIVE_CONFIG,
     changes: { queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)) },
   });
   const code = await main(["config", ...more], io);
@@ -76,7 +76,7 @@ Deno.test("hb config --secrets prints a file that is equivalent to the active co
 Deno.test("hb config fails and prints no configuration if the active configuration has a key that this version does not support", async () => {
   const io = fakeIo({
     documents: [statusDocumentOf()],
-    inForce: `${IN_FORCE}tomorrow = 1\n`,
+    activeConfig: `${ACTIVE_CONFIG}tomorrow = 1\n`,
   });
   assertEquals(await main(["config"], io), 1);
   assertEquals(io.printed, []);

@@ -20,7 +20,7 @@ import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 async function order(typed: string, scene: FakeIoSetup) {
   const io = fakeIo(scene);
   const code = await main(typed.split(" "), io);
-  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
+  return { code, printed: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 const set: Partial<NodeView> = { standing: "standby", standby: true };
@@ -55,9 +55,9 @@ Deno.test("hb standby defaults to the local node and waits until its resources h
     withNodes(moving, nodes),
     withNodes(onN2, nodes),
   ];
-  const { code, said, requests } = await order("standby", { documents });
+  const { code, printed, requests } = await order("standby", { documents });
   assertEquals(code, 0);
-  assertEquals(said, ["n1 is in standby after 0.1 s; web now runs on n2 (vip, nginx)"]);
+  assertEquals(printed, ["n1 is in standby after 0.1 s; web now runs on n2 (vip, nginx)"]);
   assertEquals(requests, [{ kind: "standby", node: n1, on: true }]);
 });
 
@@ -74,24 +74,24 @@ Deno.test("hb standby reports the resources that can no longer run on any node",
       ],
     }),
   ];
-  const { code, said } = await order("standby n1", { documents });
+  const { code, printed } = await order("standby n1", { documents });
   assertEquals(code, 0);
-  assertEquals(said, ["n1 is in standby after 0 ms; web is not running: no node may run it"]);
+  assertEquals(printed, ["n1 is in standby after 0 ms; web is not running: no node may run it"]);
 });
 
 Deno.test("hb online waits until the node has left standby", async () => {
   const documents = [withNodes(onN2, [localNodeView(set), peerView()]), onN2];
-  const { code, said, requests } = await order("online n1", { documents });
-  assertEquals([code, said], [0, ["n1 is online and may run resources again after 0 ms"]]);
+  const { code, printed, requests } = await order("online n1", { documents });
+  assertEquals([code, printed], [0, ["n1 is online and may run resources again after 0 ms"]]);
   assertEquals(requests, [{ kind: "standby", node: n1, on: false }]);
 });
 
 Deno.test("hb move of a resource moves its group and prints the new node", async () => {
-  const { code, said, requests } = await order("move nginx n2", {
+  const { code, printed, requests } = await order("move nginx n2", {
     documents: [onN1, onN1, moving, onN2],
   });
   assertEquals(code, 0);
-  assertEquals(said, ["web now runs on n2 (vip, nginx) after 0.1 s"]);
+  assertEquals(printed, ["web now runs on n2 (vip, nginx) after 0.1 s"]);
   assertEquals(requests, [{ kind: "move", unit: web, to: n2 }]);
 });
 
@@ -105,8 +105,8 @@ Deno.test("if a resource fails to stop and fencing is unavailable, hb move fails
 });
 
 Deno.test("hb move succeeds without a request if the resource already runs on the target", async () => {
-  const { code, said, requests } = await order("move web n1", { documents: [onN1] });
-  assertEquals([code, said, requests], [0, ["web already runs on n1 (vip, nginx)"], []]);
+  const { code, printed, requests } = await order("move web n1", { documents: [onN1] });
+  assertEquals([code, printed, requests], [0, ["web already runs on n1 (vip, nginx)"], []]);
 });
 
 Deno.test("if a resource fails on the target node and moves back, hb move fails and prints the cause", async () => {
@@ -131,8 +131,8 @@ Deno.test("hb move succeeds even if a stop from an earlier move is still in prog
     ],
   });
   const documents = [late, late, onN1, moving, onN2];
-  const { code, said } = await order("move web n2", { documents });
-  assertEquals([code, said], [0, ["web now runs on n2 (vip, nginx) after 0.1 s"]]);
+  const { code, printed } = await order("move web n2", { documents });
+  assertEquals([code, printed], [0, ["web now runs on n2 (vip, nginx) after 0.1 s"]]);
 });
 
 Deno.test("hb move prints the reason if the engine refuses the request", async () => {
@@ -171,8 +171,8 @@ Deno.test("if hb move times out, it prints why the resource is blocked", async (
 });
 
 Deno.test("hb move --no-wait returns immediately", async () => {
-  const { code, said } = await order("move web --no-wait", { documents: [onN1] });
-  assertEquals([code, said], [0, ["move requested for web"]]);
+  const { code, printed } = await order("move web --no-wait", { documents: [onN1] });
+  assertEquals([code, printed], [0, ["move requested for web"]]);
 });
 
 Deno.test("hb cleanup waits until the failures are cleared, then prints the resource and the node", async () => {
@@ -180,11 +180,11 @@ Deno.test("hb cleanup waits until the failures are cleared, then prints the reso
   const before = statusDocumentOf({
     units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), failed))],
   });
-  const { code, said, requests } = await order("cleanup nginx --node n2", {
+  const { code, printed, requests } = await order("cleanup nginx --node n2", {
     documents: [before, before, onN1],
   });
   assertEquals(code, 0);
-  assertEquals(said, ["cleared the failures of nginx on n2 after 50 ms"]);
+  assertEquals(printed, ["cleared the failures of nginx on n2 after 50 ms"]);
   assertEquals(requests, [{ kind: "cleanup", resource: asResourceId("nginx"), node: n2 }]);
 });
 
@@ -206,5 +206,5 @@ Deno.test("without a resource name, hb takeover moves all resources from other n
   assertEquals(named.code, 1);
   const none = await order("takeover", { documents: [onN1] });
   assertEquals([none.code, none.requests], [0, []]);
-  assertMatch(none.said.join(), /No resources on other nodes/);
+  assertMatch(none.printed.join(), /No resources on other nodes/);
 });

@@ -17,8 +17,8 @@ interface Outcome {
   readonly sent: string | undefined;
 }
 
-async function hb(inForce: string, args: readonly string[]): Promise<Outcome> {
-  const io = fakeIo({ documents: [statusDocumentOf()], inForce });
+async function hb(activeConfig: string, args: readonly string[]): Promise<Outcome> {
+  const io = fakeIo({ documents: [statusDocumentOf()], activeConfig });
   const code = await main(args, io);
   const [sent] = io.requests.flatMap((request) => "text" in request ? String(request.text) : []);
   return { code, output: [...io.printed, ...io.complaints].join("\n"), sent };

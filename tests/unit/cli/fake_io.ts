@@ -31,7 +31,7 @@ export interface FakeIoSetup {
    */
   readonly documents?: readonly StatusDocument[];
   /** The text of the active configuration. */
-  readonly inForce?: string;
+  readonly activeConfig?: string;
   /**
    * The cluster state that the fake daemon returns to commands that compute a plan. If it is
    * absent, the daemon returns no state.
@@ -59,7 +59,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
       return Promise.resolve(scene.refusal ?? null);
     },
     {
-      config: () => scene.inForce ?? "",
+      config: () => scene.activeConfig ?? "",
       clusterState: () => scene.clusterState ?? null,
       uid: null,
     },

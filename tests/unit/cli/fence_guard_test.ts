@@ -10,10 +10,10 @@ const withPlugs = (second: number): string =>
   `${EMPTY}[[fence]]\nname = "pdu"\nagent = "fence_apc"\nnodes = { n1 = 7, n2 = ${second} }\n`;
 const ADD = "fence add pdu fence_apc --set nodes.n1=7 --set nodes.n2=7";
 
-async function hb(inForce: string, command: string) {
+async function hb(activeConfig: string, command: string) {
   const io = fakeIo({
     documents: [statusDocumentOf()],
-    inForce,
+    activeConfig,
     files: { shared: withPlugs(7) },
   });
   const code = await main(command.split(" "), io);

@@ -22,7 +22,7 @@ import { TWO_NODES } from "../../support/cluster_config.ts";
 async function type(typed: string, scene: FakeIoSetup) {
   const io = fakeIo(scene);
   const code = await main(typed.split(" "), io);
-  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
+  return { code, printed: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 const PENDING = FENCING.pending.map((one) => ({ ...one, problem: null }));
@@ -35,7 +35,7 @@ function fencing(changes: Partial<FencingView>, age = 0): StatusDocument {
 const before = fencing({});
 
 Deno.test("hb fence keeps waiting after a failed fencing attempt, and succeeds when a later attempt fences the node", async () => {
-  const { code, said, requests } = await type("fence n2 --action off", {
+  const { code, printed, requests } = await type("fence n2 --action off", {
     documents: [
       before,
       before,
@@ -54,7 +54,7 @@ Deno.test("hb fence keeps waiting after a failed fencing attempt, and succeeds w
     ],
   });
   assertEquals(requests, [{ kind: "fence", node: n2, action: "off" }]);
-  assertEquals([code, said], [0, ["n2 is fenced (off) by ipmi-n2 on n1 after 0.2 s"]]);
+  assertEquals([code, printed], [0, ["n2 is fenced (off) by ipmi-n2 on n1 after 0.2 s"]]);
 });
 
 Deno.test("hb fence ignores a successful fencing attempt that happened before the command", async () => {
@@ -152,11 +152,11 @@ Deno.test("hb fence confirm lists a resource that an online node has not probed 
 });
 
 Deno.test("hb fence confirm returns only when the status shows that the node is no longer unclean", async () => {
-  const { code, said, requests } = await type("fence confirm n2 --yes", {
+  const { code, printed, requests } = await type("fence confirm n2 --yes", {
     documents: [unclean(), unclean(), unclean(), clean],
   });
   assertEquals(requests, [{ kind: "fenceConfirm", node: n2 }]);
-  assertEquals([code, said], [0, ["n2 is confirmed off after 0.1 s"]]);
+  assertEquals([code, printed], [0, ["n2 is confirmed off after 0.1 s"]]);
 });
 
 Deno.test("hb fence confirm fails if the cluster never records the node as fenced", async () => {
@@ -200,13 +200,13 @@ Deno.test("hb fence confirm fails for a node that is sending heartbeats", async 
 
 Deno.test("hb fence list shows the devices and attempts of one node or of all nodes", async () => {
   const documents = [statusDocumentOf({ fencing: FENCING })];
-  const all = (await type("fence list", { documents })).said.join();
-  const own = (await type("fence list n1", { documents })).said.join();
+  const all = (await type("fence list", { documents })).printed.join();
+  const own = (await type("fence list n1", { documents })).printed.join();
   for (const part of ["ipmi-n2", "reboot of n2", "off of n3"]) assertStringIncludes(all, part);
   assertStringIncludes(own, "pdu");
   assertEquals(own.includes("ipmi-n2") || own.includes("reboot of n2"), false);
-  const { said } = await type("fence list n1 --json", { documents });
-  const { devices } = JSON.parse(said.join("\n"));
+  const { printed } = await type("fence list n1 --json", { documents });
+  const { devices } = JSON.parse(printed.join("\n"));
   assertEquals(devices.map(({ name }: { name: string }) => name), ["pdu"]);
   const { code, complaints } = await type("fence list n9", { documents });
   assertEquals([code, complaints], [1, [
@@ -243,9 +243,9 @@ async function tryOut(device: string, answers: Readonly<Record<string, FenceAgen
 }
 
 Deno.test("hb fence test monitors the device and queries the power state of each node", async () => {
-  const { code, said, asked } = await tryOut("ipmi", { "status of n2": { kind: "isOff" } });
+  const { code, printed, asked } = await tryOut("ipmi", { "status of n2": { kind: "isOff" } });
   assertEquals(asked, ["monitor", "status of n1", "status of n2"]);
-  assertEquals([code, said.join().split("\n").map((line) => line.trim().split(/ {2,}/))], [0, [
+  assertEquals([code, printed.join().split("\n").map((line) => line.trim().split(/ {2,}/))], [0, [
     ["STEP", "TIME", "RESULT"],
     ["monitor", "0 ms", "ok"],
     ["status of n1", "0 ms", "powered on"],
@@ -254,11 +254,11 @@ Deno.test("hb fence test monitors the device and queries the power state of each
 });
 
 Deno.test("if a query of the fence device fails, hb fence test prints the reason and exits with 1", async () => {
-  const { code, said, complaints } = await tryOut("ipmi", {
+  const { code, printed, complaints } = await tryOut("ipmi", {
     "status of n1": { kind: "failed", why: "no route" },
   });
   assertEquals([code, complaints], [1, ["1 of 3 steps failed"]]);
-  assertStringIncludes(said.join(), "failed: no route");
+  assertStringIncludes(printed.join(), "failed: no route");
 });
 
 Deno.test("if a fence device uses a STONITH plugin, hb fence test runs only the monitor action", async () => {

@@ -32,7 +32,7 @@ Deno.test("hb history --since accepts a duration, a time of day or a date", asyn
   assertEquals(
     (await historyLines("--since", tomorrow)).length,
     3,
-    "a time to come is yesterday's",
+    "a future time of day refers to yesterday",
   );
   assertEquals(await historyLines("--since", new Date(NOW - 100 * 60_000).toISOString()), [
     "error: two",

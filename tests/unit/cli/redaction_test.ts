@@ -90,7 +90,7 @@ function parsed(text: string): ClusterConfig {
 async function hb(line: string, scene: FakeIoSetup = {}): Promise<string> {
   const io = fakeIo({
     documents: [statusDocumentOf()],
-    inForce: TOML,
+    activeConfig: TOML,
     files: { "/etc/hb/cluster.toml": TOML, "/c.toml": TOML },
     changes: {
       queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)),
@@ -153,19 +153,22 @@ Deno.test("the Pacemaker tools print unredacted parameters if a resource agent o
 });
 
 Deno.test("crm_resource --get-parameter prints the real value", async () => {
-  const inForce = TOML.replaceAll('"db"', '"nginx"');
-  assertEquals(await hb("tool crm_resource -r nginx -g password", { inForce }), "HushTemplate");
+  const activeConfig = TOML.replaceAll('"db"', '"nginx"');
+  assertEquals(
+    await hb("tool crm_resource -r nginx -g password", { activeConfig }),
+    "HushTemplate",
+  );
 });
 
 Deno.test("hb config and its diff redact secrets unless --secrets is given", async () => {
   for (
-    const [line, inForce] of [["config", TOML], ["config diff", EMPTY], [
+    const [line, activeConfig] of [["config", TOML], ["config diff", EMPTY], [
       "config diff 1 2",
       TOML,
     ]] as const
   ) {
-    assertEquals(secretsIn(await hb(line, { inForce })), [], line);
-    assertEquals(secretsIn(await hb(`${line} --secrets`, { inForce })), secretsIn(TOML), line);
+    assertEquals(secretsIn(await hb(line, { activeConfig })), [], line);
+    assertEquals(secretsIn(await hb(`${line} --secrets`, { activeConfig })), secretsIn(TOML), line);
   }
 });
 
@@ -203,8 +206,8 @@ Deno.test("the archive of hb report contains no secret", async () => {
 
 Deno.test("hb check --against reports a change to any secret without printing the secret", async () => {
   for (const secret of secretsIn(TOML)) {
-    const inForce = TOML.replace(new RegExp(`${secret}\\b`), "HushOld");
-    const preview = await hb("check /etc/hb/cluster.toml --against running", { inForce });
+    const activeConfig = TOML.replace(new RegExp(`${secret}\\b`), "HushOld");
+    const preview = await hb("check /etc/hb/cluster.toml --against running", { activeConfig });
     assertStringIncludes(preview, "Applied on each node as soon as it reloads:", secret);
     assertEquals(secretsIn(preview), []);
   }
@@ -223,7 +226,7 @@ Deno.test("hb reports an error if the redaction placeholder **** is used as a co
     problems.map(({ message }) => message).join(),
     "Redacted secret: **** occurs in",
   );
-  const io = fakeIo({ documents: [statusDocumentOf()], inForce: TOML });
+  const io = fakeIo({ documents: [statusDocumentOf()], activeConfig: TOML });
   for (
     const line of ["pcs resource update db", "crm configure primitive new ocf:heartbeat:Dummy"]
   ) {

@@ -12,7 +12,7 @@ import {
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
-const IN_FORCE = `[cluster]
+const ACTIVE_CONFIG = `[cluster]
 name = "shop"
 ${TWO_NODES}[[resource]]
 name = "vip"
@@ -36,17 +36,20 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
   ];
   const io = fakeIo({
     documents: [statusDocumentOf({ units: [unitViewOf(resources)] })],
-    inForce: IN_FORCE,
+    activeConfig: ACTIVE_CONFIG,
     changes: { runOperation },
   });
   const code = await main(["reload", name], io);
-  return { code, begun, said: [...io.printed, ...io.complaints].join("\n") };
+  return { code, begun, output: [...io.printed, ...io.complaints].join("\n") };
 }
 
 Deno.test("hb reload runs the agent's reload action on the local node only, and lists other nodes that run the resource", async () => {
-  const { code, begun, said } = await reload("nginx", [n1, n2]);
+  const { code, begun, output } = await reload("nginx", [n1, n2]);
   assertEquals([code, begun], [0, ["reload nginx"]]);
-  assertMatch(said, /^nginx was reloaded on n1 after .*\nIt runs on n2 too; run hb reload there$/);
+  assertMatch(
+    output,
+    /^nginx was reloaded on n1 after .*\nIt runs on n2 too; run hb reload there$/,
+  );
 });
 
 Deno.test("hb reload finds a numbered clone instance by its resource name", async () => {
@@ -62,7 +65,7 @@ Deno.test("hb reload reports why it cannot reload a resource, and runs no other 
   ) => {
     const done = await reload(...what);
     assertEquals([done.code, done.begun], [1, begun]);
-    assertMatch(done.said, want);
+    assertMatch(done.output, want);
   };
   await refused(/^Cannot reload nginx: it runs on n2; run hb reload there$/, [], "nginx", [n2]);
   await refused(/^Cannot reload nginx: it is not running$/, [], "nginx", []);

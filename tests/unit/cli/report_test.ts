@@ -56,7 +56,7 @@ function unpacked(bytes: Uint8Array): ReadonlyMap<string, string> {
 async function report(scene: FakeIoSetup = {}) {
   const io = fakeIo({
     documents: [statusDocumentOf()],
-    inForce: TOML,
+    activeConfig: TOML,
     files: {
       "/etc/hb/cluster.toml": TOML,
       "/keys": `key-1 ${SECRETS.key}\n`,
@@ -146,7 +146,7 @@ for (
     const log = [...COMMANDS, "wrong password Hush8", SECRETS.fence, error];
     const history = log.map((text) => JSON.stringify({ at: 1, text, event: { kind: "left" } }));
     const { files } = await report({
-      inForce: WITH_COMMANDS,
+      activeConfig: WITH_COMMANDS,
       files: { "/etc/hb/cluster.toml": file, "/var/lib/hb/history.jsonl": history.join("\n") },
       changes: { runTool: () => Promise.resolve({ status: 0, output: log.join("\n") }) },
     });

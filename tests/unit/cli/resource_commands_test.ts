@@ -25,7 +25,7 @@ import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 async function order(typed: string, scene: FakeIoSetup) {
   const io = fakeIo(scene);
   const code = await main(typed.split(" "), io);
-  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
+  return { code, printed: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 /**
@@ -61,10 +61,10 @@ const idle = statusDocumentOf({
 });
 
 Deno.test("hb stop waits until all members of the group have stopped", async () => {
-  const { code, said, requests } = await order("stop web", {
+  const { code, printed, requests } = await order("stop web", {
     documents: [running, running, stopping, stopped],
   });
-  assertEquals([code, said], [0, ["web is stopped (vip, nginx) after 0.1 s"]]);
+  assertEquals([code, printed], [0, ["web is stopped (vip, nginx) after 0.1 s"]]);
   assertEquals(requests, [{ kind: "target", name: "web", role: "stopped" }]);
 });
 
@@ -76,10 +76,10 @@ Deno.test("hb stop lists the other resources that stopped as a result", async ()
     });
   const beside = (document: StatusDocument, state: "started" | "stopped") =>
     statusDocumentOf({ units: [...document.snapshot.units, app(state)] });
-  const { said } = await order("stop web", {
+  const { printed } = await order("stop web", {
     documents: [beside(running, "started"), beside(stopped, "stopped")],
   });
-  assertEquals(said, ["web is stopped (vip, nginx) after 0 ms; also stopped: app"]);
+  assertEquals(printed, ["web is stopped (vip, nginx) after 0 ms; also stopped: app"]);
 });
 
 Deno.test("hb stop reports a failed stop immediately", async () => {
@@ -98,29 +98,29 @@ Deno.test("hb stop reports a failed stop immediately", async () => {
 Deno.test("hb stop returns immediately, with the reason, if the resource is unmanaged or in maintenance", async () => {
   const places: readonly ResourceStatusOnNode[] = [reportOnNode(n1, "started")];
   const alone = statusDocumentOf({ units: [web(places, { ...STOPPED, managed: false })] });
-  assertEquals((await order("stop web", { documents: [running, alone] })).said, [
+  assertEquals((await order("stop web", { documents: [running, alone] })).printed, [
     "stop requested for web after 0 ms; it is not managed (hb manage web)",
   ]);
   const all = statusDocumentOf({
     maintenance: true,
     units: [web(places, { ...STOPPED, managed: false, maintenance: true })],
   });
-  assertEquals((await order("stop web", { documents: [running, all] })).said, [
+  assertEquals((await order("stop web", { documents: [running, all] })).printed, [
     "stop requested for web after 0 ms; the cluster is in maintenance (hb maintenance off)",
   ]);
 });
 
 Deno.test("hb start waits until the resource runs, and prints the node", async () => {
-  const { code, said, requests } = await order("start web", {
+  const { code, printed, requests } = await order("start web", {
     documents: [stopped, stopped, idle, running],
   });
-  assertEquals([code, said], [0, ["web runs on n1 (vip, nginx) after 0.1 s"]]);
+  assertEquals([code, printed], [0, ["web runs on n1 (vip, nginx) after 0.1 s"]]);
   assertEquals(requests, [{ kind: "target", name: "web", role: "started" }]);
 });
 
 Deno.test("hb start sends no request if the resource is already running", async () => {
-  const { code, said, requests } = await order("start nginx", { documents: [running] });
-  assertEquals([code, said, requests], [0, ["nginx runs on n1 already"], []]);
+  const { code, printed, requests } = await order("start nginx", { documents: [running] });
+  assertEquals([code, printed, requests], [0, ["nginx runs on n1 already"], []]);
 });
 
 Deno.test("hb start prints the promoted node of a promotable clone", async () => {
@@ -142,8 +142,8 @@ Deno.test("hb start prints the promoted node of a promotable clone", async () =>
     units: [{ ...PROMOTABLE_CLONE_VIEW, resources: busy }],
   });
   const after = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [PROMOTABLE_CLONE_VIEW] });
-  const { said } = await order("start dbs", { documents: [before, promoting, after] });
-  assertEquals(said, ["dbs runs on n1, n2, promoted on n2 (db) after 50 ms"]);
+  const { printed } = await order("start dbs", { documents: [before, promoting, after] });
+  assertEquals(printed, ["dbs runs on n1, n2, promoted on n2 (db) after 50 ms"]);
 });
 
 Deno.test("hb restart waits for the stop and the start", async () => {
@@ -159,11 +159,11 @@ Deno.test("hb restart waits for the stop and the start", async () => {
       ]),
     ],
   });
-  const { code, said, requests } = await order("restart web", {
+  const { code, printed, requests } = await order("restart web", {
     documents: [running, under, running, idle, again],
   });
   assertEquals(code, 0);
-  assertEquals(said, ["web has restarted after 0.1 s; web runs on n1 (vip, nginx)"]);
+  assertEquals(printed, ["web has restarted after 0.1 s; web runs on n1 (vip, nginx)"]);
   assertEquals(requests, [{ kind: "restart", name: "web" }]);
 });
 
@@ -178,18 +178,18 @@ Deno.test("hb unmanage waits for running operations to finish, but hb manage ret
   const off = await order("unmanage web", {
     documents: [running, unmanaged("start"), unmanaged(null)],
   });
-  assertEquals([off.code, off.said], [0, [
+  assertEquals([off.code, off.printed], [0, [
     "web is unmanaged after 0.1 s; its monitors keep running",
   ]]);
   assertEquals(off.requests, [{ kind: "manage", name: "web", on: false }]);
   const again = await order("manage web", { documents: [unmanaged(null), running] });
-  assertEquals([again.code, again.said], [0, ["web is managed again after 50 ms"]]);
+  assertEquals([again.code, again.printed], [0, ["web is managed again after 50 ms"]]);
 });
 
 Deno.test("hb maintenance on applies to the whole cluster, and hb maintenance off waits until the resources have been probed", async () => {
   const all = statusDocumentOf({ maintenance: true });
   const start = await order("maintenance on", { documents: [running, all] });
-  assertEquals(start.said, [
+  assertEquals(start.printed, [
     "the cluster is in maintenance after 50 ms; hb will not start, stop or monitor its resources",
   ]);
   assertEquals(start.requests, [{ kind: "maintenance", on: true, node: null }]);
@@ -197,15 +197,15 @@ Deno.test("hb maintenance on applies to the whole cluster, and hb maintenance of
     units: [web([reportOnNode(n1, "started", { busy: "probe" })])],
   });
   const end = await order("maintenance off", { documents: [all, looking, running] });
-  assertEquals(end.said, ["the cluster is no longer in maintenance after 0.1 s"]);
+  assertEquals(end.printed, ["the cluster is no longer in maintenance after 0.1 s"]);
 });
 
 Deno.test("hb maintenance on NODE puts one node in maintenance", async () => {
   const set = statusDocumentOf({
     nodes: [localNodeView(), peerView({ standing: "maintenance", maintenance: true })],
   });
-  const { said, requests } = await order("maintenance on n2", { documents: [running, set] });
-  assertEquals(said, [
+  const { printed, requests } = await order("maintenance on n2", { documents: [running, set] });
+  assertEquals(printed, [
     "n2 is in maintenance after 50 ms; hb will not start, stop or monitor its resources",
   ]);
   assertEquals(requests, [{ kind: "maintenance", on: true, node: n2 }]);
@@ -217,13 +217,13 @@ Deno.test("hb standby and hb maintenance on accept a time limit with --for, and 
     nodes: [localNodeView(), peerView({ standby: true })],
   });
   const documents = [running, set];
-  const { said, requests } = await order("maintenance on --for 1.5h", { documents });
-  assertEquals(said, [
+  const { printed, requests } = await order("maintenance on --for 1.5h", { documents });
+  assertEquals(printed, [
     "the cluster is in maintenance after 50 ms; hb will not start, stop or monitor its resources; this setting expires in 90m",
   ]);
   assertEquals(requests, [{ kind: "maintenance", on: true, node: null, lasts: 5_400_000 }]);
   const standby = await order("standby n2 --for 30m", { documents: [running, set] });
-  assertEquals(standby.said, ["n2 is in standby after 0 ms; this setting expires in 30m"]);
+  assertEquals(standby.printed, ["n2 is in standby after 0 ms; this setting expires in 30m"]);
   assertEquals(standby.requests, [{ kind: "standby", on: true, node: n2, lasts: 1_800_000 }]);
   for (const typed of ["maintenance off --for 1h", "standby n2 --for soon", "standby --for 0s"]) {
     assertEquals((await order(typed, { documents: [running] })).code, 64, typed);
@@ -269,36 +269,36 @@ const failed = statusDocumentOf({
 });
 
 Deno.test("hb failcount lists the count, limit and expiry of each failed operation", async () => {
-  const { code, said } = await order("failcount", { documents: [failed] });
+  const { code, printed } = await order("failcount", { documents: [failed] });
   assertEquals(code, 0);
-  const rows = said.map((line) => line.split(/\s{2,}/).slice(0, 5).join(" | "));
+  const rows = printed.map((line) => line.split(/\s{2,}/).slice(0, 5).join(" | "));
   assertEquals(rows, [
     "RESOURCE | NODE | OPERATION | COUNT | LIMIT",
     "nginx | n1 | 10s-interval monitor | 2 | INFINITY",
     "nginx | n2 | 10s-interval monitor | 1 | INFINITY",
     "nginx | n2 | start | INFINITY | INFINITY",
   ]);
-  assertMatch(said.at(-1) ?? "", / never$/);
+  assertMatch(printed.at(-1) ?? "", / never$/);
   const soon = structuredClone(failed);
   for (const { resources } of soon.snapshot.units) {
     for (const each of resources) Object.assign(each, { failureTimeout: 600_000 });
   }
-  const [, first = ""] = (await order("failcount", { documents: [soon] })).said;
+  const [, first = ""] = (await order("failcount", { documents: [soon] })).printed;
   const [last, forgotten] = first.split(/\s{2,}/).slice(-2).map((moment) => Date.parse(moment));
   assertEquals(forgotten! - last!, 600_000);
 });
 
 Deno.test("hb failcount filters by resource, group and node, and rejects an unknown name", async () => {
-  const { said } = await order("failcount web --node n1", { documents: [failed] });
-  assertEquals(said.length, 2);
+  const { printed } = await order("failcount web --node n1", { documents: [failed] });
+  assertEquals(printed.length, 2);
   const json = JSON.parse(
-    (await order("failcount web --node n1 --json", { documents: [failed] })).said.join("\n"),
+    (await order("failcount web --node n1 --json", { documents: [failed] })).printed.join("\n"),
   );
   assertEquals(json.map((one: Record<string, unknown>) => [one["resource"], one["count"]]), [[
     "nginx",
     2,
   ]]);
-  assertEquals((await order("failcount vip", { documents: [failed] })).said, [
+  assertEquals((await order("failcount vip", { documents: [failed] })).printed, [
     "there are no failures",
   ]);
   const unknown = await order("failcount nginy", { documents: [failed] });

@@ -38,13 +38,13 @@ const FILES = {
 async function why(...args: readonly string[]) {
   const io = fakeIo({ files: FILES });
   const code = await main(["why", ...STATE, ...args], io);
-  return { code, said: io.printed.join("\n"), complaints: io.complaints.join("\n") };
+  return { code, output: io.printed.join("\n"), complaints: io.complaints.join("\n") };
 }
 
 Deno.test("hb why without an argument prints the timeline of the last failure", async () => {
-  const { code, said } = await why();
+  const { code, output } = await why();
   assertEquals(code, 0);
-  const lines = said.split("\n").map((one) => one.replace(/\d\d:\d\d:\d\d\.\d{3}/, "TIME"));
+  const lines = output.split("\n").map((one) => one.replace(/\d\d:\d\d:\d\d\.\d{3}/, "TIME"));
   assertMatch(lines[0] ?? "", /^2020-09-1\d, as recorded on n1:$/);
   assertEquals(lines.slice(1), [
     " 1. TIME  mysql failed on n1: monitor returned 'not running'.",
@@ -56,9 +56,9 @@ Deno.test("hb why without an argument prints the timeline of the last failure", 
 
 Deno.test("hb why TIME explains the incident nearest that time, and hb why RESOURCE explains that resource's last incident", async () => {
   for (const asked of ["web", "nginx", "2h", new Date(NOW - 91 * MINUTE).toISOString()]) {
-    assertMatch((await why(asked)).said, /web runs on n1 again/, asked);
+    assertMatch((await why(asked)).output, /web runs on n1 again/, asked);
   }
-  assertMatch((await why("10m")).said, /db runs on n1 again/);
+  assertMatch((await why("10m")).output, /db runs on n1 again/);
   const { code, complaints } = await why("wbe");
   assertEquals([code, complaints], [
     1,
@@ -90,7 +90,7 @@ Deno.test("if a node has had no quorum since it started, hb why gives that as th
 });
 
 Deno.test("hb why --json includes the steps and the downtime of each unit", async () => {
-  const { gaps, steps } = JSON.parse((await why("--json")).said);
+  const { gaps, steps } = JSON.parse((await why("--json")).output);
   assertEquals(gaps, [
     {
       unit: "db",

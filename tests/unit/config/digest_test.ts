@@ -11,7 +11,7 @@ const BASE = Deno.readTextFileSync(new URL("faults/base.toml", import.meta.url))
 
 function read(text: string): ClusterConfig {
   const { config } = parseConfig(text, "cluster.toml");
-  if (config === null) throw new Error("the text of this test is not good");
+  if (config === null) throw new Error("the test's configuration is invalid");
   return config;
 }
 

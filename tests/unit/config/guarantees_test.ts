@@ -23,7 +23,7 @@ function cluster(shape: ClusterShape & { readonly witness?: true }): ClusterConf
 
 function guaranteeFor(config: ClusterConfig, fault: FailureScenarioKind) {
   const found = guaranteesOf(config).find((each) => each.fault === fault);
-  assert(found !== undefined, `${fault} can befall this cluster`);
+  assert(found !== undefined, `${fault} is possible in this cluster`);
   return found;
 }
 

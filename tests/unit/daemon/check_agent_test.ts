@@ -22,7 +22,7 @@ interface CheckFixture {
    * Returns all values that the check agent has written to its node attribute so far, separated by
    * spaces.
    */
-  readonly told: () => string;
+  readonly reportedValues: () => string;
   readonly dir: string;
 }
 
@@ -44,16 +44,16 @@ async function withCheck(play: (stage: CheckFixture) => Promise<void>): Promise<
     const { verdict, reason } = interpretAgentOutcome(check.agent, action, outcome);
     return `${verdict} ${reason}`.trim();
   };
-  const told = () => values.join(" ");
+  const reportedValues = () => values.join(" ");
   try {
-    await play({ act, told, dir });
+    await play({ act, reportedValues, dir });
   } finally {
     await Deno.remove(dir, { recursive: true });
   }
 }
 
 Deno.test("the check agent changes its node attribute only after `fall` consecutive failures or `rise` consecutive successes", async () => {
-  await withCheck(async ({ act, told, dir }) => {
+  await withCheck(async ({ act, reportedValues, dir }) => {
     const params = { fall: "2", rise: "2" };
     assertEquals(await act("probe", params), "stopped");
     await Deno.writeTextFile(`${dir}/well`, "");
@@ -66,22 +66,22 @@ Deno.test("the check agent changes its node attribute only after `fall` consecut
     await act("monitor", params);
     assertEquals(await act("probe", params), "running");
     assertEquals(await act("stop", params), "done");
-    assertEquals(told(), "1 1 0 0 1 1 deleted");
+    assertEquals(reportedValues(), "1 1 0 0 1 1 deleted");
   });
 });
 
 Deno.test("if the check command fails during the start action, the start succeeds and the node attribute is set to 0 immediately", async () => {
-  await withCheck(async ({ act, told }) => {
+  await withCheck(async ({ act, reportedValues }) => {
     assertEquals(await act("start", { fall: "5" }), "done");
-    assertEquals(told(), "0");
+    assertEquals(reportedValues(), "0");
   });
 });
 
 Deno.test("a check whose command hangs times out and sets its attribute to 0", async () => {
-  await withCheck(async ({ act, told }) => {
+  await withCheck(async ({ act, reportedValues }) => {
     await act("start", { command: "true" });
     await act("monitor", { command: "sleep 30", timeout: "" });
-    assertEquals(told(), "1 0");
+    assertEquals(reportedValues(), "1 0");
   });
 });
 
@@ -122,35 +122,35 @@ Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
 });
 
 Deno.test("a check command that uses pgrep -f does not match its own shell", async () => {
-  await withCheck(async ({ act, told }) => {
+  await withCheck(async ({ act, reportedValues }) => {
     await act("start", { command: `pgrep -f ${crypto.randomUUID()}; test $? = 1` });
-    assertEquals(told(), "1");
+    assertEquals(reportedValues(), "1");
   });
 });
 
 Deno.test("after an upgrade, the check agent resumes counting failures from the state file that the previous release wrote", async () => {
-  await withCheck(async ({ act, told, dir }) => {
+  await withCheck(async ({ act, reportedValues, dir }) => {
     await Deno.writeTextFile(`${dir}/check-r1`, "1 1\n");
     assertEquals(await act("probe"), "running");
     await act("monitor", { fall: "3" });
     await act("monitor", { fall: "3" });
-    assertEquals(told(), "1 1 0");
+    assertEquals(reportedValues(), "1 1 0");
     assertEquals(await Deno.readTextFile(`${dir}/check-r1`), "0 0\n");
   });
 });
 
 Deno.test("with init_fail, the check agent reports failure until its command has succeeded `rise` times", async () => {
-  await withCheck(async ({ act, told }) => {
+  await withCheck(async ({ act, reportedValues }) => {
     const params = { command: "true", init_fail: "true", rise: "2" };
     await act("start", params);
     await act("monitor", params);
     assertEquals(await act("start", { user: "hb-absent" }), "failed user hb-absent does not exist");
-    assertEquals(told(), "0 1");
+    assertEquals(reportedValues(), "0 1");
   });
 });
 
 Deno.test("with the `file` parameter, the check agent computes its node attribute from the number in the file and the weight", async () => {
-  await withCheck(async ({ act, told, dir }) => {
+  await withCheck(async ({ act, reportedValues, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);
     await act("start", { ...params, init_file: "3" });
@@ -163,7 +163,7 @@ Deno.test("with the `file` parameter, the check agent computes its node attribut
     }
     await act("monitor", { ...params, weight: "0" });
     await act("monitor", { ...params, file: dir });
-    assertEquals(told(), "0 60 60 80 0 -100 320 160 2530 -2540 0 0 1 -2540");
+    assertEquals(reportedValues(), "0 60 60 80 0 -100 320 160 2530 -2540 0 0 1 -2540");
   });
 });
 
@@ -173,13 +173,13 @@ Deno.test(
     ignore: Deno.uid() !== 0,
   },
   async () => {
-    await withCheck(async ({ act, told }) => {
+    await withCheck(async ({ act, reportedValues }) => {
       const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
       await act("start", { ...runsAs("daemon"), default_user: "daemon" });
       await act("monitor", { ...runsAs("daemon"), default_user: "daemon" });
       await act("monitor", { ...runsAs("root"), default_user: "hb-absent" });
       await act("monitor", { ...runsAs("root"), default_user: "daemon", user: "root" });
-      assertEquals(told(), "1 1 1 1");
+      assertEquals(reportedValues(), "1 1 1 1");
     });
   },
 );

@@ -80,7 +80,9 @@ export class NamespaceChild implements AsyncDisposable {
     for (;;) {
       const found = this.messages.slice(from).find(fits);
       if (found !== undefined) return found;
-      if (Date.now() > deadline) throw new Error(`not said: ${JSON.stringify(this.messages)}`);
+      if (Date.now() > deadline) {
+        throw new Error(`expected message not received; got ${JSON.stringify(this.messages)}`);
+      }
       let timer;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;

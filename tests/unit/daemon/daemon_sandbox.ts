@@ -130,9 +130,9 @@ export const isDummyActive = ({ snapshot }: StatusDocument) => snapshot.units[0]
 /** Waits until the daemon exits. Returns its exit status and its standard error. */
 export async function waitForDaemonExit(
   child: Deno.ChildProcess,
-): Promise<{ code: number; said: string }> {
+): Promise<{ code: number; output: string }> {
   const output = await new Response(child.stderr).text();
-  return { code: (await child.status).code, said: output };
+  return { code: (await child.status).code, output };
 }
 
 /**

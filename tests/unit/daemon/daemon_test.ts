@@ -26,8 +26,8 @@ daemonTest(
     const users = events.flatMap(({ event }) => event.kind === "setting" ? [event.user] : []);
     assertEquals(users, [formatUserNameAndUid(Deno.uid()!)]);
     child.kill("SIGTERM");
-    const { code, said } = await waitForDaemonExit(child);
-    assertEquals([code, sandbox.hasDummyStateFile], [0, false], said);
+    const { code, output } = await waitForDaemonExit(child);
+    assertEquals([code, sandbox.hasDummyStateFile], [0, false], output);
     assertEquals((await sendControlRequest(sandbox.socket, "GET", "/")).ok, false);
   },
 );
@@ -42,7 +42,7 @@ daemonTest(
     assert(sandbox.hasDummyStateFile);
     const { mtime } = Deno.statSync(`${sandbox.dir}/run/agents/Dummy-dummy.state`);
     const second = sandbox.start();
-    const after = await sandbox.until("it is adopted", isDummyActive);
+    const after = await sandbox.until("the resource is adopted", isDummyActive);
     assert(after.snapshot.generation > before.snapshot.generation);
     assertEquals(Deno.statSync(`${sandbox.dir}/run/agents/Dummy-dummy.state`).mtime, mtime);
     second.kill("SIGTERM");
@@ -62,7 +62,7 @@ daemonTest(
     child.kill("SIGHUP");
     await awaitLog((text) => text.includes("active configuration is unchanged"));
     await awaitLog((text) => text.includes("deadtyme") && text.includes('"soon"'));
-    assertEquals((await sandbox.until("it still runs", isDummyActive)).deadtime, 1000);
+    assertEquals((await sandbox.until("the resource still runs", isDummyActive)).deadtime, 1000);
     await sandbox.write(SINGLE_NODE_CONFIG.replace('deadtime = "1s"', 'deadtime = "1500ms"'));
     child.kill("SIGHUP");
     await sandbox.until("the new deadtime is active", ({ deadtime }) => deadtime === 1500);
@@ -78,10 +78,10 @@ daemonTest(
     await sandbox.write(
       SINGLE_NODE_CONFIG.replace("keepalive", "keepalife").replace('"1s"', '"soon"'),
     );
-    const { code, said } = await waitForDaemonExit(sandbox.start());
+    const { code, output } = await waitForDaemonExit(sandbox.start());
     assertEquals(code, 78);
-    assertMatch(said, /cluster\.toml:\d+:\d+: error: .*keepalife/);
-    assertStringIncludes(said, "soon");
+    assertMatch(output, /cluster\.toml:\d+:\d+: error: .*keepalife/);
+    assertStringIncludes(output, "soon");
   },
 );
 
@@ -90,10 +90,10 @@ daemonTest(
   async (sandbox) => {
     const first = sandbox.start();
     await sandbox.until("the resource runs", isDummyActive);
-    const { code, said } = await waitForDaemonExit(sandbox.start(`${sandbox.dir}/other.sock`));
+    const { code, output } = await waitForDaemonExit(sandbox.start(`${sandbox.dir}/other.sock`));
     assertEquals(code, 1);
-    assertStringIncludes(said, "another hb daemon is using state directory");
-    await sandbox.until("the first still runs it", isDummyActive);
+    assertStringIncludes(output, "another hb daemon is using state directory");
+    await sandbox.until("the first daemon still runs the resource", isDummyActive);
     first.kill("SIGTERM");
     assertEquals((await waitForDaemonExit(first)).code, 0);
   },
@@ -118,7 +118,10 @@ daemonTest(
     const score = ({ snapshot }: StatusDocument) =>
       snapshot.nodes[0]?.attributes.transient["master-st"];
     // The Stateful agent sets the score 5 after a start and 10 after a promotion.
-    await sandbox.until("it is promoted for its score", (status) => score(status) === "10");
+    await sandbox.until(
+      "the instance is promoted because of its score",
+      (status) => score(status) === "10",
+    );
     const call = async (tool: string, ...args: readonly string[]) => {
       const { code, stdout } = await new Deno.Command(`${sandbox.dir}/run/bin/${tool}`, {
         args: [...args],
@@ -140,7 +143,7 @@ daemonTest(
     );
     child.kill("SIGTERM");
     assertEquals((await waitForDaemonExit(child)).code, 0);
-    assertEquals(await call("crm_node", "-l"), " [102]", "nobody answers");
+    assertEquals(await call("crm_node", "-l"), " [102]", "no daemon responds");
   },
 );
 

@@ -314,11 +314,11 @@ Deno.test("each request receives its own reply, even if the replies are out of o
 Deno.test("an exception in the engine stops the driver immediately", () =>
   withDriver((fixture) => {
     fixture.answers = () => {
-      throw new Bug("two holders");
+      throw new Bug("split brain");
     };
     fixture.driver.turn({ kind: "wake" });
     fixture.driver.turn({ kind: "wake" });
-    assertEquals(fixture.log, ["0 wake", "crash two holders"]);
+    assertEquals(fixture.log, ["0 wake", "crash split brain"]);
   }));
 
 Deno.test("once the engine has requested an exit, the driver passes it no more inputs and rejects pending requests", () =>

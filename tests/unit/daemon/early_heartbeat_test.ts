@@ -21,7 +21,7 @@ const WALL = 1_790_000_000_000;
 const SECRET = "00112233445566778899aabbccddeeff";
 
 interface Scene {
-  readonly room: string;
+  readonly directory: string;
   /**
    * Returns true if a daemon that starts with these options may send a heartbeat before it has
    * parsed its configuration.
@@ -36,9 +36,14 @@ interface Scene {
  * daemon's generation number equals `WALL`.
  */
 async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<void> {
-  const room = await Deno.makeTempDir();
-  const usual = { config: `${room}/c.toml`, node: "n1", version: "1", state: `${room}/state` };
-  const optionsOf = (more = {}) => ({ ...usual, socket: `${room}/run/hb.sock`, ...more });
+  const directory = await Deno.makeTempDir();
+  const usual = {
+    config: `${directory}/c.toml`,
+    node: "n1",
+    version: "1",
+    state: `${directory}/state`,
+  };
+  const optionsOf = (more = {}) => ({ ...usual, socket: `${directory}/run/hb.sock`, ...more });
   const paths = daemonPathsOf(optionsOf());
   const lease: Scene["lease"] = (generation, boot = bootId()) => {
     const file = new LeaseFile(paths.runtime, boot);
@@ -49,11 +54,14 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   try {
     await Deno.mkdir(paths.runtime);
     await Deno.writeTextFile(usual.config, "one");
-    await Deno.writeTextFile(`${room}/keys`, `# keys\nk1 ${SECRET}\nk2 ${SECRET}00\n`);
+    await Deno.writeTextFile(`${directory}/keys`, `# keys\nk1 ${SECRET}\nk2 ${SECRET}00\n`);
     const opened = await openStateDirectory(paths.state, WALL);
     assert(opened.ok);
     const generation = await opened.value.store.reserveNextGeneration();
-    const [config, keys] = [fileFingerprintOf(usual.config), fileFingerprintOf(`${room}/keys`)];
+    const [config, keys] = [
+      fileFingerprintOf(usual.config),
+      fileFingerprintOf(`${directory}/keys`),
+    ];
     assert(generation !== null && config !== null && keys !== null);
     const from = { version: "1", cluster: "c", self: asNodeName("n1"), configDigest: "d" };
     const numbers = { generation, succeeds: WALL, encrypt: false };
@@ -61,7 +69,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
     lease(WALL);
     await opened.value.store.close();
     await act({
-      room,
+      directory,
       lease,
       speaks: (more) => {
         const heritage = claimEarlyHeartbeatData(optionsOf(more), paths);
@@ -72,24 +80,24 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
       },
     });
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 }
 
 Deno.test("after a daemon is killed, the next daemon may send one early heartbeat before parsing cluster.toml", () =>
-  afterKill(({ room, speaks }) => {
-    const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
+  afterKill(({ directory, speaks }) => {
+    const options = { config: `${directory}/c.toml`, node: "n1", version: "1" };
     const paths = daemonPathsOf({
       ...options,
-      state: `${room}/state`,
-      socket: `${room}/run/hb.sock`,
+      state: `${directory}/state`,
+      socket: `${directory}/run/hb.sock`,
     });
     const heritage = claimEarlyHeartbeatData(options, paths);
     assert(heritage !== null);
     assertEquals(heritage.hint.generation, WALL + 1);
     assertEquals(heritage.hint.succeeds, WALL);
     assertEquals([heritage.key.id, heritage.key.secret.length], ["k1", SECRET.length / 2]);
-    assert(!lockStateDirectory(paths.state).ok, "the state directory is not its own");
+    assert(!lockStateDirectory(paths.state).ok, "the state directory was not locked");
     heritage.unlock();
     assertEquals(speaks(), false);
   }));
@@ -98,16 +106,18 @@ const CHANGES: Readonly<Record<string, (scene: Scene) => void | Promise<void>>> 
   "a reboot": ({ lease }) => lease(WALL, "another boot"),
   "a clean stop": ({ lease }) => lease(null),
   "an in-process restart as a new generation": ({ lease }) => lease(WALL + 400),
-  "a later generation that left no restart hint": ({ room }) =>
-    Deno.writeTextFile(`${room}/state/generation`, `${WALL + 2}\n`),
-  "the loss of the generation file": ({ room }) => Deno.remove(`${room}/state/generation`),
-  "an edit of cluster.toml": ({ room }) => Deno.writeTextFile(`${room}/c.toml`, "another"),
-  "the replacement of cluster.toml": async ({ room }) => {
-    await Deno.writeTextFile(`${room}/new`, "one");
-    await Deno.rename(`${room}/new`, `${room}/c.toml`);
+  "a later generation that left no restart hint": ({ directory }) =>
+    Deno.writeTextFile(`${directory}/state/generation`, `${WALL + 2}\n`),
+  "the loss of the generation file": ({ directory }) =>
+    Deno.remove(`${directory}/state/generation`),
+  "an edit of cluster.toml": ({ directory }) =>
+    Deno.writeTextFile(`${directory}/c.toml`, "another"),
+  "the replacement of cluster.toml": async ({ directory }) => {
+    await Deno.writeTextFile(`${directory}/new`, "one");
+    await Deno.rename(`${directory}/new`, `${directory}/c.toml`);
   },
-  "the keys file becomes world-readable": ({ room }) => Deno.chmod(`${room}/keys`, 0o666),
-  "the removal of the keys file": ({ room }) => Deno.remove(`${room}/keys`),
+  "the keys file becomes world-readable": ({ directory }) => Deno.chmod(`${directory}/keys`, 0o666),
+  "the removal of the keys file": ({ directory }) => Deno.remove(`${directory}/keys`),
 };
 
 for (const [what, change] of Object.entries(CHANGES)) {
@@ -125,8 +135,8 @@ Deno.test("after a change of node name, version or configuration path, a restart
 });
 
 Deno.test("if another daemon has locked the state directory, a restarted daemon does not send an early heartbeat before parsing cluster.toml", () =>
-  afterKill(({ room, speaks }) => {
-    const other = lockStateDirectory(`${room}/state`);
+  afterKill(({ directory, speaks }) => {
+    const other = lockStateDirectory(`${directory}/state`);
     assert(other.ok);
     assertEquals(speaks(), false);
     other.value();

@@ -20,7 +20,7 @@ Deno.test(
     try {
       const first = new EventLog(directory, asNodeName("n1"), () => {});
       assertEquals(first.add({ kind: "left" }, 1).level, "info");
-      await eventually(async () => (await linesIn(path)).length === 1, "it is written");
+      await eventually(async () => (await linesIn(path)).length === 1, "the log is written");
       assertEquals(JSON.parse((await linesIn(path))[0]!).event, { kind: "left" });
 
       await Deno.truncate(path, 5_000_000);

@@ -37,7 +37,7 @@ const describeOutcome = (
  * Each case has a defect, the script, its mode and the expected message. F stands for the script's
  * path.
  */
-const BROKEN: readonly (readonly [fault: string, text: string, mode: number, said: string])[] = [
+const BROKEN: readonly (readonly [fault: string, text: string, mode: number, problem: string])[] = [
   ["no execute permission", "#!/bin/sh\n", 0o644, "4 F is not executable; run: chmod 755 F"],
   ["no interpreter", "#!/no/sh -e\n", 0o755, "5 F needs /no/sh, which is missing; install it"],
   [

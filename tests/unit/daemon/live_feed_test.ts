@@ -81,7 +81,7 @@ class Listener {
 Deno.test("the status stream sends each status change once, and only keep-alive events while nothing changes", () =>
   withFeed(async (fixture) => {
     const listener = await Listener.open(fixture.port);
-    await eventually(() => listener.count("alive") >= 2, "signs of life");
+    await eventually(() => listener.count("alive") >= 2, "two alive events");
     assertEquals(listener.count("status"), 1);
     assertMatch(
       listener.text,
@@ -98,7 +98,7 @@ Deno.test("if only time counters in the status change, the status stream sends n
     const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("status") === 1, "the status");
     const growing = setInterval(() => fixture.main = `silent for 1m ${fixture.made}s`, 5);
-    await eventually(() => fixture.made > 60, "some looks");
+    await eventually(() => fixture.made > 60, "more than 60 status polls");
     clearInterval(growing);
     assert(listener.count("status") < fixture.made / 3, listener.text);
     listener.close();
@@ -107,7 +107,10 @@ Deno.test("if only time counters in the status change, the status stream sends n
 Deno.test("the status is rendered once for all clients of the status stream, and not at all if there are no clients", () =>
   withFeed(async (fixture) => {
     const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(fixture.port)));
-    await eventually(() => listeners.every(({ text }) => text.includes("event")), "all have it");
+    await eventually(
+      () => listeners.every(({ text }) => text.includes("event")),
+      "all listeners have received an event",
+    );
     const times = listeners.map(({ text }) => /"time":"(\d+)"/.exec(text)?.[1]);
     assertEquals(new Set(times).size, 1);
     for (const listener of listeners) listener.close();
@@ -116,17 +119,20 @@ Deno.test("the status is rendered once for all clients of the status stream, and
       before = fixture.made;
       await new Promise((resolve) => setTimeout(resolve, 200));
       return fixture.made === before;
-    }, "nothing is made any more");
+    }, "the status is no longer polled");
   }));
 
 Deno.test("if the status server is at its connection limit, it closes one status stream to accept a new request", () =>
   withFeed(async (fixture) => {
     const listeners = [await Listener.open(fixture.port), await Listener.open(fixture.port)];
-    await eventually(() => listeners.every(({ text }) => text.includes("event")), "both listen");
+    await eventually(
+      () => listeners.every(({ text }) => text.includes("event")),
+      "both listeners are connected",
+    );
     assertEquals(await (await fetch(`http://127.0.0.1:${fixture.port}/`)).text(), "well");
-    await eventually(() => listeners[0]!.isOver, "the first has gone");
+    await eventually(() => listeners[0]!.isOver, "the first listener has disconnected");
     assertEquals(listeners[1]!.isOver, false);
     await fixture.close();
-    await eventually(() => listeners[1]!.isOver, "the other, too");
+    await eventually(() => listeners[1]!.isOver, "the second listener has disconnected");
     for (const listener of listeners) listener.close();
   }, 2));

@@ -45,7 +45,9 @@ export class TestNamespaces implements AsyncDisposable {
     const reader = anchor.stdout.getReader();
     const { value } = await reader.read();
     reader.releaseLock();
-    if (value === undefined) throw new Error("the namespaces' holder did not start");
+    if (value === undefined) {
+      throw new Error("the process that keeps the namespaces open did not start");
+    }
     const made = new TestNamespaces(anchor);
     await made.sh(names.map((name) => `ip netns add ${name}; ip -n ${name} link set lo up`));
     await made.sh([setup]);

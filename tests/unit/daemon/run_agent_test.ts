@@ -208,7 +208,7 @@ Deno.test("an agent's start finishes even if the started service keeps the agent
     try {
       await eventually(async () => {
         return await Deno.stat(`${dir}/refused`).then(() => true, () => false);
-      }, "what it writes is refused");
+      }, "the child's write is refused");
       assert(alive(pid));
       assertEquals(Deno.statSync(`/proc/${pid}/fd/1`).size, 0);
     } finally {
@@ -371,7 +371,7 @@ Deno.test("if an agent's monitor times out, hb also kills a child process that h
     );
     assertEquals(outcome.kind, "timedOut");
     assert(strayOf(dir) > 0, "there was no stray");
-    await eventually(() => !alive(strayOf(dir)), "it is dead");
+    await eventually(() => !alive(strayOf(dir)), "the process has exited");
   }));
 
 Deno.test("if an agent's start times out, hb kills the agent's detached processes only after the stop action has run", () =>
@@ -381,9 +381,9 @@ Deno.test("if an agent's start times out, hb kills the agent's detached processe
     const runner = new AgentRunner(host, (_, outcome) => ended.push(outcome));
     runner.run(operation("lsb:strayer", "start", { id: 1, timeout: 500 }));
     await eventually(() => ended.length === 1, "the start has ended");
-    assert(alive(strayOf(dir)), "it did not live until the stop");
+    assert(alive(strayOf(dir)), "the process exited before the stop");
     runner.run(operation("lsb:strayer", "stop", { id: 2 }));
     await eventually(() => ended.length === 2, "the stop has ended");
-    await eventually(() => !alive(strayOf(dir)), "it is dead");
+    await eventually(() => !alive(strayOf(dir)), "the process has exited");
     assertEquals(ended.map(({ kind }) => kind), ["timedOut", "exited"]);
   }));

@@ -19,9 +19,9 @@ const run = (name: string, script: string, user = SELF): SupervisedProgramConfig
 });
 
 interface Fixture {
-  readonly said: string[];
+  readonly logged: string[];
   /** Creates a supervisor, as a newly started daemon would. It is closed when the test ends. */
-  readonly life: () => ProgramSupervisor;
+  readonly newSupervisor: () => ProgramSupervisor;
   readonly file: string;
   readonly read: () => readonly string[];
 }
@@ -33,10 +33,10 @@ const supervisorTest = (name: string, act: (fixture: Fixture) => Promise<void>, 
     fn: async () => {
       const directory = await Deno.makeTempDir();
       await Deno.chmod(directory, 0o777);
-      const [said, supervisors]: [string[], ProgramSupervisor[]] = [[], []];
-      const file = `${directory}/said`;
-      const life = () => {
-        const made = new ProgramSupervisor(`${directory}/run`, (_, text) => said.push(text));
+      const [logged, supervisors]: [string[], ProgramSupervisor[]] = [[], []];
+      const file = `${directory}/output`;
+      const newSupervisor = () => {
+        const made = new ProgramSupervisor(`${directory}/run`, (_, text) => logged.push(text));
         supervisors.push(made);
         return made;
       };
@@ -48,7 +48,7 @@ const supervisorTest = (name: string, act: (fixture: Fixture) => Promise<void>, 
         }
       };
       try {
-        await act({ said, life, file, read });
+        await act({ logged, newSupervisor, file, read });
       } finally {
         await Promise.all(supervisors.map((each) => each.close()));
         await Deno.remove(directory, { recursive: true });
@@ -61,12 +61,15 @@ const isAlive = (pid: string | undefined): boolean => processStartTimeOf(Number(
 supervisorTest(
   "a program's output is logged, and closing the supervisor kills the program and its children",
   async (fixture) => {
-    const { said, life, file, read } = fixture;
-    const programs = life();
+    const { logged, newSupervisor, file, read } = fixture;
+    const programs = newSupervisor();
     // The program's child ignores SIGTERM.
     const script = `sh -c 'trap "" TERM; echo $$ >${file}; sleep 1000; sleep 1000' & echo up; wait`;
     programs.start([run("watch", script)]);
-    await eventually(() => said.includes("watch: up") && read().length === 1, "both run");
+    await eventually(
+      () => logged.includes("watch: up") && read().length === 1,
+      "both programs run",
+    );
     assertEquals(programs.views.map(({ name, state, ends }) => [name, state, ends]), [[
       "watch",
       "runs",
@@ -81,16 +84,16 @@ supervisorTest(
 
 supervisorTest(
   "excessive output is truncated in the log, but the last lines are kept",
-  async ({ said, life }) => {
-    life().start([run("loud", "seq 20000; printf 'the end'; exit 100")]);
+  async ({ logged, newSupervisor }) => {
+    newSupervisor().start([run("loud", "seq 20000; printf 'the end'; exit 100")]);
     await eventually(
-      () => said.some((text) => text.includes("will not be restarted")),
-      "its last words",
+      () => logged.some((text) => text.includes("will not be restarted")),
+      "the program's exit is logged",
     );
-    assertEquals(said.slice(-3, -1), ["loud: 20000", "loud: the end"]);
-    assertEquals(said[0], "loud: 1");
+    assertEquals(logged.slice(-3, -1), ["loud: 20000", "loud: the end"]);
+    assertEquals(logged[0], "loud: 1");
     assert(
-      said.length < 5000 && said.some((text) => /^loud: … \d+ more lines$/.test(text)),
+      logged.length < 5000 && logged.some((text) => /^loud: … \d+ more lines$/.test(text)),
     );
   },
 );
@@ -98,15 +101,15 @@ supervisorTest(
 supervisorTest(
   "a program that exits is restarted, unless it exits with status 100",
   async (fixture) => {
-    const { said, life, file, read } = fixture;
-    const programs = life();
+    const { logged, newSupervisor, file, read } = fixture;
+    const programs = newSupervisor();
     programs.start([
       run("watch", `echo x >>${file}; [ $(wc -l <${file}) = 1 ] && exit 3; exit 100`),
     ]);
-    await eventually(() => programs.views[0]?.state === "over", "the second end");
+    await eventually(() => programs.views[0]?.state === "over", "the second exit");
     assertEquals(read(), ["x", "x"]);
     assertMatch(
-      said.join("\n"),
+      logged.join("\n"),
       /^\S+ program watch exited: exit status 3; restarting in 1 s\n\S+ program watch .*will not be restarted: exit status 100$/,
     );
   },
@@ -114,7 +117,7 @@ supervisorTest(
 
 supervisorTest(
   "after a [[run]] program exits, its supervisor leaks no AbortSignal listener",
-  async ({ life }) => {
+  async ({ newSupervisor }) => {
     const listeners = new Set<unknown>();
     const { prototype } = AbortSignal;
     const { addEventListener, removeEventListener } = prototype;
@@ -127,7 +130,7 @@ supervisorTest(
       removeEventListener.apply(this, args);
     };
     try {
-      const programs = life();
+      const programs = newSupervisor();
       programs.start([run("once", "exit 100")]);
       await eventually(() => programs.views[0]?.state === "over", "the program exits");
       assertEquals(listeners.size, 0);
@@ -139,14 +142,14 @@ supervisorTest(
 
 supervisorTest(
   "a reconfiguration restarts changed programs, keeps unchanged ones and stops removed ones",
-  async ({ life, file, read }) => {
-    const programs = life();
+  async ({ newSupervisor, file, read }) => {
+    const programs = newSupervisor();
     const scriptFor = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;
     programs.start([run("one", scriptFor("one")), run("two", scriptFor("two"))]);
     await eventually(() => read().length === 2, "both");
     const before = new Map(read().map((line) => line.split(" ") as [string, string]));
     programs.configure([run("one", scriptFor("new")), run("two", scriptFor("two"))]);
-    await eventually(() => read().length === 3, "the new one");
+    await eventually(() => read().length === 3, "the new program");
     assertEquals([isAlive(before.get("one")), isAlive(before.get("two"))], [false, true]);
     programs.configure([]);
     await eventually(() => !isAlive(before.get("two")), "none");
@@ -156,15 +159,15 @@ supervisorTest(
 supervisorTest(
   "a restarted daemon stops the [[run]] programs that the previous daemon left running before it starts them again",
   async (fixture) => {
-    const { life, file, read } = fixture;
+    const { newSupervisor, file, read } = fixture;
     const script = `trap 'echo end $$ >>${file}; exit' TERM; echo begin $$ >>${file}
     while :; do sleep 0.1; done`;
     // Simulate a daemon crash: leave the first supervisor open, and start a second one.
-    life().start([run("watch", script), run("gone", "exec sleep 1000")]);
-    await eventually(() => read().length === 1, "it runs");
-    const second = life();
+    newSupervisor().start([run("watch", script), run("gone", "exec sleep 1000")]);
+    await eventually(() => read().length === 1, "the program runs");
+    const second = newSupervisor();
     second.start([run("watch", script)]);
-    await eventually(() => read().length >= 3, "the new one runs");
+    await eventually(() => read().length >= 3, "the new program runs");
     const words = read().map((line) => line.split(" ")[0]);
     assertEquals(words.slice(0, 3), ["begin", "end", "begin"]);
   },
@@ -172,12 +175,12 @@ supervisorTest(
 
 supervisorTest(
   "a program runs as its configured user, with that user's groups and home",
-  async ({ life, said }) => {
+  async ({ newSupervisor, logged }) => {
     const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
     const unknownUser = run("typo", "exec sleep 1000", "no-such-user");
-    life().start([program, unknownUser]);
-    await eventually(() => said.length >= 4, "it says who it is");
-    const text = said.join("\n");
+    newSupervisor().start([program, unknownUser]);
+    await eventually(() => logged.length >= 4, "the program prints its user and groups");
+    const text = logged.join("\n");
     assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);
     assertMatch(text, /watch: \/usr\/sbin daemon/);
     assertMatch(

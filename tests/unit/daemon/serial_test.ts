@@ -70,7 +70,7 @@ Deno.test("after noise on a serial link, the receiver loses at most one datagram
 
 interface End {
   readonly link: SerialLink;
-  readonly heard: string[];
+  readonly received: string[];
   readonly states: string[];
 }
 
@@ -87,7 +87,7 @@ function endOf(device: string, baud: number): End {
     },
   );
   link.review();
-  return { link, heard: received!, states: states! };
+  return { link, received: received!, states: states! };
 }
 
 async function withNullModem(
@@ -127,26 +127,26 @@ Deno.test({
       }
       sendText(one, "keepalive 1", "keepalive");
       sendText(one, "keepalive 2", "keepalive");
-      await eventually(() => Promise.resolve(other.heard.includes("keepalive 2")));
-      assert(!other.heard.includes("keepalive 1"));
-      assertLess(other.heard.length, 4, "only what was under way came before it");
+      await eventually(() => Promise.resolve(other.received.includes("keepalive 2")));
+      assert(!other.received.includes("keepalive 1"));
+      assertLess(other.received.length, 4, "only messages already in transit arrived earlier");
       assert(one.link.counters.entries().some(([name]) => name === "sendErrors.ENOBUFS"));
 
       sendText(one, long());
       sendText(one, "keepalive 3", "keepalive");
       sendText(one, "beat 1", "beat");
       sendText(one, "beat 2", "beat");
-      await eventually(() => Promise.resolve(other.heard.includes("beat 2")));
+      await eventually(() => Promise.resolve(other.received.includes("beat 2")));
       assertEquals(
-        other.heard.slice(-2),
+        other.received.slice(-2),
         ["keepalive 3", "beat 2"],
-        "a beat refers to a keepalive",
+        "a short heartbeat refers to a full heartbeat",
       );
 
       modem.disturb(randomBytes(random, 100));
       await eventually(() => {
         sendText(other, "after the noise", "keepalive");
-        return Promise.resolve(one.heard.includes("after the noise"));
+        return Promise.resolve(one.received.includes("after the noise"));
       });
     }),
 });
@@ -154,7 +154,7 @@ Deno.test({
 Deno.test("a link with a missing serial device is reported as down and counts send errors", () => {
   const { link, states } = endOf("/dev/ttyNONE", 9600);
   assertEquals(states, ["down cannot open /dev/ttyNONE: No such file or directory (ENOENT)"]);
-  sendText({ link, heard: [], states: [] }, "nothing");
+  sendText({ link, received: [], states: [] }, "nothing");
   assertEquals(link.counters.entries().find(([name]) => name === "sendErrors.ENODEV")?.[1], 1);
   link.close();
 });
@@ -176,7 +176,7 @@ Deno.test({
       while (queued.length === 0 && performance.now() < deadline) {
         queued.push(...one.link.waiting());
       }
-      assertEquals([queued.map(text), one.heard], [["heartbeat"], []]);
+      assertEquals([queued.map(text), one.received], [["heartbeat"], []]);
       return Promise.resolve();
     }),
 });
@@ -188,7 +188,7 @@ Deno.test({
   fn: () =>
     withNullModem(9600, async (one, other) => {
       for (const kind of ["getEvents", "events", "want"] as const) sendText(one, kind, kind);
-      await eventually(() => Promise.resolve(other.heard.includes("want")));
-      assertEquals(other.heard, ["want"]);
+      await eventually(() => Promise.resolve(other.received.includes("want")));
+      assertEquals(other.received, ["want"]);
     }),
 });

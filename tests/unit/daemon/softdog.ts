@@ -28,7 +28,7 @@ export const whyNoSoftdog: string | null = await (async () => {
   if (Deno.uid() !== 0) return "mounting a file system needs root";
   const fuse = await Deno.open("/dev/fuse", { read: true, write: true }).catch(() => null);
   fuse?.close();
-  return fuse === null ? "/dev/fuse is not there" : null;
+  return fuse === null ? "/dev/fuse is missing" : null;
 })();
 
 /** The test's handle on the process that serves the fake device. */
@@ -82,7 +82,7 @@ export class Softdog implements AsyncDisposable {
   async until(fits: (events: readonly SoftdogEvent[]) => boolean): Promise<void> {
     while (!fits(this.events)) {
       const { value, done } = await this.#lines.read();
-      if (done) throw new Error(`softdog ended; it said ${this.events.join(" ")}`);
+      if (done) throw new Error(`softdog exited; its events were ${this.events.join(" ")}`);
       const lines = (this.#rest + value).split("\n");
       this.#rest = lines.pop() ?? "";
       this.events.push(...lines as SoftdogEvent[]);

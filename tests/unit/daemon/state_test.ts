@@ -321,7 +321,7 @@ Deno.test("after the daemon is killed, a lost or outdated state file is recovere
     await Deno.mkdir(directory);
     await Deno.writeTextFile(`${directory}/state.json`, late);
     const afterBusyDisk = await openWithCopies();
-    assertEquals(afterBusyDisk.saved, STATE, "the disk was not done with the last state");
+    assertEquals(afterBusyDisk.saved, STATE, "the last state had not reached the disk");
     await Deno.remove(directory, { recursive: true });
     const next = await openWithCopies();
     assertEquals(next.saved, STATE);
@@ -332,6 +332,10 @@ Deno.test("after the daemon is killed, a lost or outdated state file is recovere
     await next.store.close();
     await Deno.remove(directory, { recursive: true });
     const afterStop = await openWithCopies();
-    assertEquals([afterStop.saved, afterStop.problems], [null, []], "a clean stop leaves none");
+    assertEquals(
+      [afterStop.saved, afterStop.problems],
+      [null, []],
+      "a clean stop leaves no copy of the state",
+    );
     await afterStop.store.close();
   }));

@@ -16,7 +16,7 @@ const TOKEN = "0123456789abcdef";
 
 interface Port {
   readonly made: TestCertificate;
-  readonly said: readonly string[];
+  readonly problems: readonly string[];
   readonly tokenFile: string;
   readonly url: string;
   readonly port: number;
@@ -26,7 +26,7 @@ interface Port {
 
 const withPort = (act: (port: Port) => Promise<void>) =>
   withCertificate(async (made) => {
-    const said: string[] = [];
+    const problems: string[] = [];
     const tokenFile = `${made.certificate}.token`;
     await Deno.writeTextFile(tokenFile, `${TOKEN}\n`, { mode: 0o600 });
     const port = freePort();
@@ -36,12 +36,12 @@ const withPort = (act: (port: Port) => Promise<void>) =>
       tokenFile,
     };
     const app = createStatusHttpApp(() => statusDocumentOf());
-    const endpoint = new StatusHttpServer(app.fetch, (problem) => said.push(problem));
+    const endpoint = new StatusHttpServer(app.fetch, (problem) => problems.push(problem));
     const reload = () => endpoint.configure(config, ["n1"]);
     try {
       await reload();
       const url = `https://127.0.0.1:${port}`;
-      await act({ made, said, tokenFile, url, port, reload, endpoint });
+      await act({ made, problems, tokenFile, url, port, reload, endpoint });
     } finally {
       await endpoint.close();
     }
@@ -73,12 +73,12 @@ Deno.test("if a token is configured, the status page, API and metrics require it
     assertEquals(await ask(port, "/active/web"), [200, "ok\n"]);
     assertEquals(await ask(port, "/standby?verbose"), [503, "no\n"]);
     assertEquals(await ask(port, "/active/other"), [404, "no\n"]);
-    assertEquals(port.said, []);
+    assertEquals(port.problems, []);
   }));
 
 Deno.test("a reload loads a renewed certificate and token, and keeps the old ones if the new are invalid", () =>
   withPort(async (port) => {
-    const { made, reload, said, tokenFile } = port;
+    const { made, reload, problems, tokenFile } = port;
     await made.renew();
     await Deno.writeTextFile(tokenFile, `${TOKEN}new\n`);
     await reload();
@@ -88,14 +88,14 @@ Deno.test("a reload loads a renewed certificate and token, and keeps the old one
     await Deno.writeTextFile(made.keyFile, "none");
     await reload();
     assertMatch(
-      said.join("\n"),
+      problems.join("\n"),
       /cannot use certificate .* with key .*key\.pem: .*; the previously loaded settings remain in use$/,
     );
     assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
     await Deno.writeTextFile(made.keyFile, good);
     await Deno.chmod(tokenFile, 0o640);
     await reload();
-    assertMatch(said.join("\n"), /its mode is 0640, which is too permissive/);
+    assertMatch(problems.join("\n"), /its mode is 0640, which is too permissive/);
   }));
 
 const sockets = (): number =>
@@ -123,7 +123,10 @@ testInOwnProcess(
       // Allow for the test's own client sockets, which are in the same process as the server. Also
       // allow for eight server sockets, because the server keeps up to eight connections per client
       // host.
-      await eventually(() => sockets() <= before + idle.length + 8, "the others are gone");
+      await eventually(
+        () => sockets() <= before + idle.length + 8,
+        "the excess connections are closed",
+      );
       assert(port.endpoint.rejected >= 32);
       for (const connection of idle) connection.close();
     }),

@@ -23,15 +23,18 @@ const running = ({ dir }: DaemonSandbox): readonly string[] =>
     .flatMap(({ name }) => /^Dummy-(.*)\.state$/.exec(name)?.[1] ?? []).toSorted();
 
 async function startAndKill(
-  room: DaemonSandbox,
+  sandbox: DaemonSandbox,
   command?: readonly [string, unknown],
 ): Promise<void> {
-  const daemon = room.start();
-  await room.until("all run", ({ snapshot }) => snapshot.units.every((u) => u.holder === "n1"));
+  const daemon = sandbox.start();
+  await sandbox.until(
+    "all resources run",
+    ({ snapshot }) => snapshot.units.every((u) => u.holder === "n1"),
+  );
   if (command !== undefined) {
-    await sendControlRequest(room.socket, "POST", `/control/${command[0]}`, command[1]);
+    await sendControlRequest(sandbox.socket, "POST", `/control/${command[0]}`, command[1]);
     await until("the setting is saved", 30_000, async () => {
-      const text = await Deno.readTextFile(`${room.dir}/run/kept/state.json`).catch(() => null);
+      const text = await Deno.readTextFile(`${sandbox.dir}/run/kept/state.json`).catch(() => null);
       return text !== null && Object.keys(JSON.parse(text).settings).length > 0;
     });
   }
@@ -47,99 +50,101 @@ const BAD_FILES: Readonly<Record<string, string>> = {
 for (const [fault, text] of Object.entries(BAD_FILES)) {
   daemonTest(
     `a restarted daemon uses the last accepted configuration if cluster.toml ${fault}`,
-    async (room) => {
-      await startAndKill(room);
-      await room.write(text);
-      const daemon = room.start();
+    async (sandbox) => {
+      await startAndKill(sandbox);
+      await sandbox.write(text);
+      const daemon = sandbox.start();
       const { code, line } = nagiosResultOf(
-        await room.until("the resource is adopted", isDummyActive),
+        await sandbox.until("the resource is adopted", isDummyActive),
       );
       assertEquals(code, 1);
       assertStringIncludes(line, "Configuration file refused on n1");
-      await room.write(SINGLE_NODE_CONFIG);
+      await sandbox.write(SINGLE_NODE_CONFIG);
       daemon.kill("SIGHUP");
-      await room.until("the warning is gone", ({ rejected }) => rejected?.length === 0);
-      await room.write(text);
+      await sandbox.until("the warning is gone", ({ rejected }) => rejected?.length === 0);
+      await sandbox.write(text);
       daemon.kill("SIGHUP");
-      await room.until(
+      await sandbox.until(
         "the reload is refused",
         ({ rejected }) => rejected?.[0] === "configuration",
       );
-      assertEquals(running(room), ["dummy"]);
+      assertEquals(running(sandbox), ["dummy"]);
     },
   );
 }
 
-daemonTest("a daemon that cannot start stops the managed resources in order", async (room) => {
+daemonTest("a daemon that cannot start stops the managed resources in order", async (sandbox) => {
   const order = '[[order]]\nfirst = "dummy"\nthen = "db"\n';
-  await room.write(SINGLE_NODE_CONFIG + dummy("db") + dummy("manual") + order);
-  await startAndKill(room, ["unmanage", { resource: "manual" }]);
-  await Deno.remove(`${room.dir}/keys`);
-  await Deno.remove(`${room.dir}/cluster.toml`);
-  const { code, said } = await waitForDaemonExit(room.start());
-  assertEquals([code, running(room)], [78, ["manual"]], said);
-  assertEquals(said.match(/\b(db|dummy)\b/g), ["db", "dummy"], said);
+  await sandbox.write(SINGLE_NODE_CONFIG + dummy("db") + dummy("manual") + order);
+  await startAndKill(sandbox, ["unmanage", { resource: "manual" }]);
+  await Deno.remove(`${sandbox.dir}/keys`);
+  await Deno.remove(`${sandbox.dir}/cluster.toml`);
+  const { code, output } = await waitForDaemonExit(sandbox.start());
+  assertEquals([code, running(sandbox)], [78, ["manual"]], output);
+  assertEquals(output.match(/\b(db|dummy)\b/g), ["db", "dummy"], output);
 });
 
 daemonTest(
   "hb run --cleanup=local stops resources despite maintenance mode if no peer has acknowledged the maintenance setting",
-  async (room) => {
-    await startAndKill(room, ["maintenance", { on: true }]);
-    const file = `${room.dir}/run/kept/state.json`;
+  async (sandbox) => {
+    await startAndKill(sandbox, ["maintenance", { on: true }]);
+    const file = `${sandbox.dir}/run/kept/state.json`;
     const saved = JSON.parse(await Deno.readTextFile(file));
     await Deno.writeTextFile(file, JSON.stringify({ ...saved, unacknowledged: ["dummy"] }));
-    const { code, said } = await waitForDaemonExit(room.start(room.socket, "--cleanup=local"));
-    assertEquals([code, running(room)], [0, []], said);
+    const { code, output } = await waitForDaemonExit(
+      sandbox.start(sandbox.socket, "--cleanup=local"),
+    );
+    assertEquals([code, running(sandbox)], [0, []], output);
   },
 );
 
 for (const mode of ["handover", "local"]) {
-  const cleanUp = (room: DaemonSandbox) =>
-    waitForDaemonExit(room.start(room.socket, `--cleanup=${mode}`));
+  const cleanUp = (sandbox: DaemonSandbox) =>
+    waitForDaemonExit(sandbox.start(sandbox.socket, `--cleanup=${mode}`));
 
   daemonTest(
     `hb run --cleanup=${mode} stops the resources that a killed daemon left running, and a second run does nothing`,
-    async (room) => {
-      await startAndKill(room);
-      const { code, said } = await cleanUp(room);
-      assertEquals([code, running(room)], [0, []], said);
-      assertEquals(await cleanUp(room), { code: 0, said: "" });
+    async (sandbox) => {
+      await startAndKill(sandbox);
+      const { code, output } = await cleanUp(sandbox);
+      assertEquals([code, running(sandbox)], [0, []], output);
+      assertEquals(await cleanUp(sandbox), { code: 0, output: "" });
     },
   );
 
-  daemonTest(`--cleanup ${mode} leaves resources running in maintenance mode`, async (room) => {
-    await startAndKill(room, ["maintenance", { on: true }]);
-    const { code, said } = await cleanUp(room);
-    assertEquals([code, running(room)], [0, ["dummy"]], said);
+  daemonTest(`--cleanup ${mode} leaves resources running in maintenance mode`, async (sandbox) => {
+    await startAndKill(sandbox, ["maintenance", { on: true }]);
+    const { code, output } = await cleanUp(sandbox);
+    assertEquals([code, running(sandbox)], [0, ["dummy"]], output);
   });
 }
 
 daemonTest(
   "if a daemon is already running, a second hb run exits with 1 and stops no resource, even with --cleanup",
-  async (room) => {
-    room.start();
-    await room.until("the resource runs", isDummyActive);
+  async (sandbox) => {
+    sandbox.start();
+    await sandbox.until("the resource runs", isDummyActive);
     for (const options of [[], ["--cleanup=local"]]) {
-      const { code, said } = await waitForDaemonExit(room.start(room.socket, ...options));
-      assertEquals([code, running(room)], [1, ["dummy"]], said);
+      const { code, output } = await waitForDaemonExit(sandbox.start(sandbox.socket, ...options));
+      assertEquals([code, running(sandbox)], [1, ["dummy"]], output);
     }
   },
 );
 
 daemonTest(
   "if a daemon receives SIGTERM during start-up, it stops the resources that the previous daemon left running",
-  async (room) => {
-    await startAndKill(room);
+  async (sandbox) => {
+    await startAndKill(sandbox);
     // Detect that start-up has begun: create the file `next-life`, and wait until it is gone. The
     // daemon deletes that file early, before it loads most of its code.
-    const file = `${room.dir}/run/next-life`;
+    const file = `${sandbox.dir}/run/next-life`;
     await Deno.writeTextFile(file, "");
-    const daemon = room.start();
+    const daemon = sandbox.start();
     const isRemoved = () => Deno.stat(file).then(() => false, () => true);
     await until("start-up has begun", 30_000, isRemoved, () => "", 1);
-    assert(room.hasDummyStateFile);
+    assert(sandbox.hasDummyStateFile);
     daemon.kill("SIGTERM");
-    const { code, said } = await waitForDaemonExit(daemon);
-    assertEquals([code, running(room)], [0, []], said);
+    const { code, output } = await waitForDaemonExit(daemon);
+    assertEquals([code, running(sandbox)], [0, []], output);
   },
 );

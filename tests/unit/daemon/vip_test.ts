@@ -87,7 +87,7 @@ namespaceTest(
     assertEquals((await ask(host, "monitor", named)).status, 1);
     await spaces.sh(["ip -n host1 link del eth0"]);
     assertEquals((await ask(host, "monitor", named)).status, 7);
-    assertEquals((await ask(host, "stop", named)).status, 0, "what is gone is stopped");
+    assertEquals((await ask(host, "stop", named)).status, 0, "a missing address counts as stopped");
     const started = await ask(host, "start", named);
     assertEquals(started.status, 1);
     assertStringIncludes(started.output, "interface eth0 does not exist");
@@ -206,7 +206,11 @@ namespaceTest(
     assertEquals((await ask(two, "start", params)).status, 0);
     const expectedNotes = [{ kind: "addressAnswered", address: "10.9.0.100", mac }];
     assertEquals(await waitForNotes(two, params), expectedNotes);
-    assertEquals((await ask(two, "monitor", params)).notes, [], "it is told once");
+    assertEquals(
+      (await ask(two, "monitor", params)).notes,
+      [],
+      "the conflict is reported only once",
+    );
     await ask(one, "stop", params);
     assertEquals(await waitForNotes(two, params), [{ ...expectedNotes[0], mac: null }]);
   },
@@ -219,8 +223,8 @@ namespaceTest(
     await using one = new NamespaceChild(spaces, "host1");
     await using two = new NamespaceChild(spaces, "host2");
     const params = { address: "10.9.0.100", interface: "eth0", conflict: "refuse" };
-    assertEquals((await ask(one, "start", params)).status, 0, "nobody has it");
-    assertEquals((await ask(one, "start", params)).status, 0, "this host itself has it");
+    assertEquals((await ask(one, "start", params)).status, 0, "no host has the address");
+    assertEquals((await ask(one, "start", params)).status, 0, "this host itself has the address");
 
     const refused = await ask(two, "start", params);
     assertEquals(refused.status, 1);
@@ -233,7 +237,11 @@ namespaceTest(
     assertEquals((await ask(two, "monitor", params)).status, 7);
 
     await ask(one, "stop", params);
-    assertEquals((await ask(two, "start", params)).status, 0, "it has been given up");
+    assertEquals(
+      (await ask(two, "start", params)).status,
+      0,
+      "the other host has removed the address",
+    );
   },
 );
 
@@ -371,7 +379,7 @@ namespaceTest(
     await using one = new NamespaceChild(spaces, "host1");
     await using two = new NamespaceChild(spaces, "host2");
     const strict = { ...FLOATING, conflict: "refuse" };
-    assertEquals((await ask(one, "start", strict)).status, 0, "nobody has it");
+    assertEquals((await ask(one, "start", strict)).status, 0, "no host has the address");
     const mac = await macOf(spaces, "host1");
 
     const refused = await ask(two, "start", strict);
@@ -389,7 +397,11 @@ namespaceTest(
 
     await ask(two, "stop", FLOATING);
     await ask(one, "stop", FLOATING);
-    assertEquals((await ask(two, "start", strict)).status, 0, "it has been given up");
+    assertEquals(
+      (await ask(two, "start", strict)).status,
+      0,
+      "the other host has removed the address",
+    );
   },
 );
 

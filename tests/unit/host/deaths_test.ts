@@ -33,7 +33,7 @@ testInOwnProcess(
     const held = libc().fcntl(own, F_DUPFD, 0);
     process.kill("SIGKILL");
     await process.status;
-    await until("the end is told", 10_000, () => ended > 0);
+    await until("the exit is reported", 10_000, () => ended > 0);
     // Reuse the descriptor's number for another open file.
     const next = libc().fcntl(held, F_DUPFD, own);
     assertEquals(next, own);
@@ -42,9 +42,9 @@ testInOwnProcess(
     deaths.watch(more.pid, () => isOver = true);
     more.kill("SIGKILL");
     await more.status;
-    await until("the next end is told", 10_000, () => isOver);
+    await until("the next exit is reported", 10_000, () => isOver);
     assertEquals(ended, 1);
-    assert(watched().includes(next), "it was closed");
+    assert(watched().includes(next), "the descriptor was closed");
     libc().close(next);
     libc().close(held);
   },

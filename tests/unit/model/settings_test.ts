@@ -39,7 +39,7 @@ Deno.test("mergeRuntimeSettings is commutative, associative and idempotent", () 
     assertStrictEquals(
       mergeRuntimeSettings(merged, b),
       merged,
-      "nothing new is told by being the same",
+      "a merge without changes returns the same object",
     );
   }));
 });

@@ -72,7 +72,7 @@ interface Contestant {
   readonly rate: number;
   readonly offset: Millis;
   lease: ArbiterLease;
-  life: number;
+  generation: number;
   wanted: boolean;
   pausedUntil: Millis;
   answeredHeldAt: Instant | null;
@@ -116,7 +116,7 @@ export class ArbiterSimulation {
       name,
       rate: this.#drawRate(),
       offset: this.#random.between(0, 1_000_000),
-      life: 0,
+      generation: 0,
       wanted: false,
       pausedUntil: 0,
       answeredHeldAt: null,
@@ -144,13 +144,13 @@ export class ArbiterSimulation {
 
   /** Crashes the node. Its requests that are in transit still reach the store. */
   crash(node: Contestant): void {
-    node.life += 1;
+    node.generation += 1;
     node.pausedUntil = Infinity;
     this.#checkExclusion(node);
   }
 
   restart(node: Contestant): void {
-    node.life += 1;
+    node.generation += 1;
     node.pausedUntil = 0;
     node.lease = new ArbiterLease(CONFIG, asNodeName(node.name), null, this.clockOf(node));
     node.answeredHeldAt = null;
@@ -216,8 +216,8 @@ export class ArbiterSimulation {
    * the lease, then it updates the key that records the vote, and then the response arrives.
    */
   #send(node: Contestant, request: ArbiterRequest): void {
-    const { life } = node;
-    const answer = (answer: ArbiterResponse) => this.#answer(node, life, request.id, answer);
+    const { generation } = node;
+    const answer = (answer: ArbiterResponse) => this.#answer(node, generation, request.id, answer);
     // Always schedule a timeout for the request, as the daemon does. The node ignores the timeout
     // if the response arrives first. Sometimes the timeout fires late.
     const givenUpAt = this.time + CONFIG.timeout * this.#random.pick([1, 1, 1.9]);
@@ -236,13 +236,13 @@ export class ArbiterSimulation {
     });
   }
 
-  #answer(node: Contestant, life: number, id: number, answer: ArbiterResponse): void {
-    if (node.life !== life) return;
+  #answer(node: Contestant, generation: number, id: number, answer: ArbiterResponse): void {
+    if (node.generation !== generation) return;
     // A paused process receives the response when it resumes.
     if (node.pausedUntil > this.time) {
       this.#queue.push({
         at: node.pausedUntil,
-        happens: () => this.#answer(node, life, id, answer),
+        happens: () => this.#answer(node, generation, id, answer),
       });
       return;
     }

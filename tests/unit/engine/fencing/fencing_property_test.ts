@@ -90,16 +90,16 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
 class Power {
   readonly off = new Map<NodeName, Set<FenceDeviceName>>();
   /**
-   * The fence actions that the devices performed and confirmed. `life` is the generation of the
+   * The fence actions that the devices performed and confirmed. `generation` is the generation of the
    * target's daemon at that time.
    */
   readonly confirmed: {
     device: FenceDeviceName;
     action: string;
     target: NodeName;
-    life: number;
+    generation: number;
   }[] = [];
-  constructor(private readonly lives: ReadonlyMap<NodeName, number>) {}
+  constructor(private readonly generations: ReadonlyMap<NodeName, number>) {}
 
   obey(
     { device: { name }, action, target }: FenceAgentOperation,
@@ -119,7 +119,12 @@ class Power {
         if (action === "on") off.delete(name);
         if (behaviour === "doesAndFails") return fails("connection lost");
         if (action === "status" && !off.has(name)) return done();
-        this.confirmed.push({ device: name, action, target, life: this.lives.get(target) ?? 0 });
+        this.confirmed.push({
+          device: name,
+          action,
+          target,
+          generation: this.generations.get(target) ?? 0,
+        });
         return action === "status" ? isOff() : done();
     }
   }
@@ -132,8 +137,8 @@ function play(
   seed: number,
   judge: (result: ConfirmedFenceResult, power: Power) => void,
 ): FencingSimulation {
-  const lives = new Map<NodeName, number>();
-  const power = new Power(lives);
+  const generations = new Map<NodeName, number>();
+  const power = new Power(generations);
   const cluster = new FencingSimulation(
     configured,
     (operation) => power.obey(operation, behaviour.next().value ?? "does"),
@@ -141,7 +146,7 @@ function play(
   );
   let judged = 0;
   const checkResults = () => {
-    for (const [node, generation] of cluster.generations) lives.set(node, generation);
+    for (const [node, generation] of cluster.generations) generations.set(node, generation);
     for (; judged < cluster.results.length; judged += 1) {
       const result = cluster.results[judged];
       if (result !== undefined) judge(result, power);
@@ -187,7 +192,7 @@ Deno.test("a node counts as fenced only after every device of one fencing level 
             const last = asked === "off" && verify ? "status" : asked;
             const generation = confirmed.findLast((each) =>
               each.device === name && each.target === result.target && each.action === last
-            )?.life ?? -1;
+            )?.generation ?? -1;
             assert(
               generation >= result.generation,
               `${name} ended ${generation}, not ${result.generation}`,
@@ -198,7 +203,7 @@ Deno.test("a node counts as fenced only after every device of one fencing level 
     ),
     { numRuns: 400 },
   );
-  assert(confirmations > 20, `${confirmations} proofs`);
+  assert(confirmations > 20, `${confirmations} fence confirmations`);
 });
 
 Deno.test("a fence device runs one operation at a time, only allowed nodes use it, and no node fences itself", () => {

@@ -116,7 +116,7 @@ export class FencingSimulation {
   run(length: Millis): this {
     const end = instantAfter(this.now, length);
     for (let steps = 0;; steps += 1) {
-      if (steps > 10_000) throw new Error(`no rest at ${this.now}`);
+      if (steps > 10_000) throw new Error(`not idle at ${this.now}`);
       this.#settle();
       const next = earliestInstant(
         this.fencer.deadline(),
@@ -213,7 +213,7 @@ export class FencingSimulation {
 
   #executorOf(node: NodeName): FenceExecutor {
     const fenceExecutor = this.executors.get(node);
-    if (fenceExecutor === undefined) throw new Error(`no desk ${node}`);
+    if (fenceExecutor === undefined) throw new Error(`unknown node ${node}`);
     return fenceExecutor;
   }
 }

@@ -125,9 +125,9 @@ Deno.test("if two hosts use the same node name, a peer reports the duplicate onc
 });
 
 Deno.test("if a peer acknowledges a message that this node never sent, this node detects that it was restored from a VM snapshot", () => {
-  for (const [heard, isRolledBack] of [[echo(10), false], [echo(11), true]] as const) {
+  for (const [peerEcho, isRolledBack] of [[echo(10), false], [echo(11), true]] as const) {
     const identity = newCheck();
-    identity.detectRollback(keepalive(heard));
+    identity.detectRollback(keepalive(peerEcho));
     assertEquals(identity.isRolledBack, isRolledBack);
   }
   const admission = newCheck();
@@ -165,7 +165,7 @@ Deno.test("if a third node confirms that a peer is alive, a node accepts that pe
   assertEquals(
     withoutEcho(vouching({ seq: 6 })),
     false,
-    "an older message than the peer has heard",
+    "an older message than the peer has received",
   );
   assertEquals(withoutEcho(vouching({ generation: 4 })), false, "another generation");
   assertEquals(withoutEcho(vouching({ alive: false })), false, "the peer has not verified it");
@@ -175,7 +175,7 @@ Deno.test("if a third node confirms that a peer is alive, a node accepts that pe
     false,
     "the peer itself may be a replay",
   );
-  assertEquals(withoutEcho(vouching(), { at: 1001 + LEASE }), false, "the peer is silent");
+  assertEquals(withoutEcho(vouching(), { at: 1001 + LEASE }), false, "the peer is unreachable");
   assertEquals(withoutEcho(vouching(), { known: alive(2) }), false, "another generation is alive");
 });
 

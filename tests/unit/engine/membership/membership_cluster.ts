@@ -18,7 +18,7 @@ export const ETH0 = asLinkName("bcast:eth0");
  * get default values.
  */
 export const keepalive = (
-  hears: FullHeartbeatMessage["hears"],
+  echoes: FullHeartbeatMessage["hears"],
   phase: SenderLifecyclePhase = "ready",
   listening = 0,
 ): FullHeartbeatMessage => ({
@@ -30,7 +30,7 @@ export const keepalive = (
   leads: null,
   configDigest: "d",
   report: 0,
-  hears,
+  hears: echoes,
   listening,
   succeeds: null,
   isolated: false,

@@ -43,12 +43,12 @@ interface SimulatedNode {
   membership: Membership;
   generation: number;
   /** The latest generation received from each peer. */
-  readonly lives: Map<NodeName, number>;
+  readonly peerGenerations: Map<NodeName, number>;
   /**
    * While the node's daemon is down, this holds the lease that the next daemon will inherit. Null
    * while the daemon is running.
    */
-  nextLife: { readonly left: InheritedLease } | null;
+  pendingRestart: { readonly left: InheritedLease } | null;
   absences: UnreachableNodeEvidenceTracker;
   /**
    * The node has the arbiter's vote until this time, measured on its own clock. Its peers may also
@@ -99,8 +99,8 @@ export class SkewedCluster {
       this.#nodes.set(name, {
         membership,
         generation: 1,
-        lives: new Map(),
-        nextLife: null,
+        peerGenerations: new Map(),
+        pendingRestart: null,
         absences: new UnreachableNodeEvidenceTracker(membership),
         lendsUntil: now,
         rate: rates[index] ?? 1,
@@ -144,7 +144,7 @@ export class SkewedCluster {
    */
   kill(name: NodeName, downFor: number): void {
     const one = this.#of(name);
-    one.nextLife ??= { left: one.membership.inheritableLease };
+    one.pendingRestart ??= { left: one.membership.inheritableLease };
     this.sleep(name, downFor);
   }
 
@@ -183,8 +183,8 @@ export class SkewedCluster {
       const now = this.#now(one);
       if (this.#sleeps(one) || !hasQuorum(one.membership.votes(this.#members(one), now))) return [];
       return this.names.filter((other) => {
-        const holder = this.#of(other);
-        return other !== name && holder.holds && !this.#sleeps(holder) &&
+        const peer = this.#of(other);
+        return other !== name && peer.holds && !this.#sleeps(peer) &&
           judge(one.absences, other, one.membership);
       }).map((other) => `${name} from ${other}`);
     });
@@ -196,7 +196,7 @@ export class SkewedCluster {
       this.time += STEP;
       const due = this.#underWay.filter(({ at }) => at <= this.time);
       for (const each of due) this.#underWay.splice(this.#underWay.indexOf(each), 1);
-      for (const { to, run } of due) if (to.nextLife === null) to.inbox.push(run);
+      for (const { to, run } of due) if (to.pendingRestart === null) to.inbox.push(run);
       for (const name of this.names) this.#turn(name);
       afterEach();
     }
@@ -210,7 +210,7 @@ export class SkewedCluster {
     const one = this.#of(name);
     if (this.#sleeps(one)) return;
     const now = this.#now(one);
-    if (one.nextLife !== null) this.#restart(name, one, one.nextLife.left, now);
+    if (one.pendingRestart !== null) this.#restart(name, one, one.pendingRestart.left, now);
     this.#noticeSleep(one, now);
     this.#settle(one, now);
     for (const deliver of one.inbox.splice(0)) deliver();
@@ -224,9 +224,9 @@ export class SkewedCluster {
     const { leasePart } = this.#shape;
     one.membership = new Membership(this.#config, name, one.generation, now, left, leasePart);
     one.absences = new UnreachableNodeEvidenceTracker(one.membership);
-    one.nextLife = null;
+    one.pendingRestart = null;
     one.inbox.length = 0;
-    one.lives.clear();
+    one.peerGenerations.clear();
     one.seq = 0;
     one.lastKeepaliveAt = now;
     one.nextAt = now;
@@ -292,8 +292,8 @@ export class SkewedCluster {
     const one = this.#of(to);
     const { from, generation } = received;
     const run = () => {
-      if (generation < (one.lives.get(from) ?? 0)) return;
-      one.lives.set(from, generation);
+      if (generation < (one.peerGenerations.get(from) ?? 0)) return;
+      one.peerGenerations.set(from, generation);
       one.membership.receive(received, ETH0, this.#now(one));
     };
     const delay = this.#random.between(1, this.#shape.slowest);

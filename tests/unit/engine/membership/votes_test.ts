@@ -115,7 +115,7 @@ Deno.test("with an arbiter, the survivor of two nodes has quorum only while it h
   assertEquals(
     one.hasQuorum([N2], 1000),
     true,
-    "the nodes hear each other: the arbiter may be off",
+    "the nodes reach each other, so the arbiter may be down",
   );
   one.membership.tick(asInstant(4000));
   assertEquals(one.membership.off(N2), true);

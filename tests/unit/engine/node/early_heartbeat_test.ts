@@ -42,7 +42,7 @@ function afterEchoOf(seq: number) {
     wall: NOW,
   });
   const first = node.step({ kind: "wake" }, NOW);
-  const hears = [{
+  const echoes = [{
     node: N1,
     generation: GENERATION,
     seq,
@@ -63,7 +63,7 @@ function afterEchoOf(seq: number) {
         leads: null,
         configDigest: "same",
         report: 0,
-        hears,
+        hears: echoes,
         listening: 60_000,
         succeeds: null,
         isolated: false,
@@ -83,13 +83,13 @@ function afterEchoOf(seq: number) {
   });
   return {
     node,
-    said: sent,
+    sent,
     events: then.flatMap((each) => each.kind === "report" ? [each.event.kind] : []),
   };
 }
 
 Deno.test("the engine continues the generation and sequence numbers of the heartbeat that the daemon sent at startup", () => {
-  const { said: sent } = afterEchoOf(1);
+  const { sent } = afterEchoOf(1);
   assertEquals(sent.map(({ seq }) => seq), sent.map((_, index) => index + 2));
   assertEquals(new Set(sent.map(({ generation }) => generation)), new Set([GENERATION]));
 });

@@ -111,17 +111,17 @@ Deno.test("failed fencing is retried until it succeeds, and nothing starts meanw
 
 Deno.test("every node reports an unreachable node as unclean until it is confirmed off", () => {
   const rig = fenced(3);
-  const told = (name: NodeName) =>
+  const uncleanNodesOf = (name: NodeName) =>
     rig.daemons.get(name)!.node.snapshot(rig.now).nodes
       .filter(({ unclean }) => unclean !== null).map((node) => node.name);
-  assertEquals(rig.names.map(told), [[], [], []]);
+  assertEquals(rig.names.map(uncleanNodesOf), [[], [], []]);
   behaviour(rig, "fails");
   rig.crash(N1);
   rig.run(5000);
-  assertEquals([told(N2), told(N3)], [[N1], [N1]]);
+  assertEquals([uncleanNodesOf(N2), uncleanNodesOf(N3)], [[N1], [N1]]);
   assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
   rig.run(1000);
-  assertEquals([told(N2), told(N3)], [[], []]);
+  assertEquals([uncleanNodesOf(N2), uncleanNodesOf(N3)], [[], []]);
 });
 
 Deno.test("hb fence confirm lets the peer take over if fencing fails, but is refused while the target node sends heartbeats", () => {
@@ -319,6 +319,6 @@ Deno.test("the status and messages expose no agent parameters or fence command a
   assertEquals(agents.map((agent) => agent.class === "heartbeat" ? agent.args : []), [
     ...[[], [], ["a", "user=x,password=****"]],
   ]);
-  const told = rig.names.flatMap((name) => rig.messagesSentBy(name));
-  assertEquals(JSON.stringify([snapshot, told]).includes("hush"), false);
+  const messages = rig.names.flatMap((name) => rig.messagesSentBy(name));
+  assertEquals(JSON.stringify([snapshot, messages]).includes("hush"), false);
 });

@@ -35,6 +35,6 @@ for (const { resources, loss } of CASES) {
           name === other && resources !== null
         ) === true;
     const waited = rig.until(known, 20_000);
-    assert(waited !== null, "it does not join in 20 s");
+    assert(waited !== null, "the node does not join within 20 s");
   });
 }

@@ -73,7 +73,7 @@ export class LossyRig extends Rig {
       }
     };
     play();
-    for (const key of since.keys()) found.push(`${key}, and goes on`);
+    for (const key of since.keys()) found.push(`${key}, still ongoing`);
     return found;
   }
 }

@@ -65,7 +65,7 @@ function limitedOutbox(maxLength: number, delay = 0) {
     executor as unknown as Executor,
     { now: NOW },
   );
-  return { said: sent, made };
+  return { sent, made };
 }
 
 const OWN_STATE = {
@@ -90,7 +90,7 @@ const ordersOf = (message: DecodedPeerMessage): readonly number[] =>
   message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];
 
 Deno.test("if the DC's actions for a node do not fit in one message, it sends several messages in sequence", () => {
-  const { said, made } = limitedOutbox(500);
+  const { sent, made } = limitedOutbox(500);
   const order = (serial: number): DispatchedAction => ({
     serial,
     resource: asResourceId("vip"),
@@ -100,18 +100,18 @@ Deno.test("if the DC's actions for a node do not fit in one message, it sends se
   const orders = Array.from({ length: 10 }, (_, serial) => order(serial));
   const epoch = { counter: 1, node: N1, generation: 1 };
   made.sendOrders({ kind: "instruct", epoch, orders }, N2, NOW);
-  assertEquals(said.flatMap(ordersOf), orders.map(({ serial }) => serial));
-  assertEquals(said.length > 1, true);
+  assertEquals(sent.flatMap(ordersOf), orders.map(({ serial }) => serial));
+  assertEquals(sent.length > 1, true);
 });
 
 Deno.test("if a report exceeds the message size limit, the node omits the operation history from the report", () => {
   const enough = limitedOutbox(5000);
   enough.made.sendFullReport(OWN_STATE, null, NOW);
-  assertEquals(enough.said.length, 1);
+  assertEquals(enough.sent.length, 1);
   assertEquals(enough.made.tooLong(N1, NOW), []);
   const short = limitedOutbox(1500);
   short.made.sendFullReport(OWN_STATE, null, NOW);
-  const [message] = short.said;
+  const [message] = short.sent;
   const vip = message?.kind === "report"
     ? message.report.resources[asResourceId("vip")]
     : undefined;
@@ -134,10 +134,10 @@ Deno.test("if twenty nodes start simultaneously, a node sends fewer than 80 mess
 });
 
 Deno.test("a node requests a peer's missing report only after waiting long enough for a report in transit to arrive", () => {
-  const { said, made } = limitedOutbox(500, 600);
+  const { sent, made } = limitedOutbox(500, 600);
   const asked = (at: number): number => {
     made.noteMissingReport(N2, 200, asInstant(at));
-    return said.length;
+    return sent.length;
   };
   assertEquals([asked(0), asked(200), asked(599), asked(600), asked(800)], [0, 0, 0, 1, 1]);
   assertEquals([asked(1200), asked(1300)], [2, 2]);

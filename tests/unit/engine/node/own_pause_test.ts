@@ -51,7 +51,7 @@ Deno.test("after a long pause in a two-node cluster, a node starts no resource t
       rig.resume(pausedNode);
       assert(
         rig.until(() => rig.runsOn(pausedNode).length === 0, 20_000) !== null,
-        "it has not stopped its resources",
+        "the node has not stopped its resources",
       );
       rig.run(10_000);
     });
@@ -75,7 +75,7 @@ Deno.test("if a daemon is paused for almost initdead while its only peer is offl
   rig.resume(pausedNode);
   assert(
     rig.reports(pausedNode).some(({ kind }) => kind === "releasing"),
-    "it keeps its resources",
+    "the node keeps its resources",
   );
 });
 

@@ -114,7 +114,7 @@ Deno.test("a virtual machine detects a snapshot rollback, stops its resources an
   rig.daemons.set(activeNode, daemon);
   rig.deliver(activeNode, daemon, { kind: "wake" });
   const alone = rig.until(() => rig.activeNodesOf("vip").length === 1, 2000);
-  assert(alone !== null && alone < 500, `two hold it for ${alone} ms`);
+  assert(alone !== null && alone < 500, `split brain lasted ${alone} ms`);
   rig.run(20_000);
   const { phase, coordinator } = rig.daemons.get(activeNode)!.node.snapshot(rig.now);
   assertEquals([phase, coordinator !== null, rig.activeNodesOf("vip").length], ["joined", true, 1]);
@@ -129,7 +129,7 @@ Deno.test("if the active node's virtual machine is copied with its memory, only 
   const alone = rig.until(() => rig.activeNodesOf("vip").length < 2, 20_000);
   // Allow 10 s to detect the duplicate node. Detection is slower than on real hosts, because the
   // two simulated copies send identical messages at first.
-  assert(alone !== null && alone < 10_000, `two hold it for ${alone} ms`);
+  assert(alone !== null && alone < 10_000, `split brain lasted ${alone} ms`);
   assertEquals(rig.splitBrainsDuring(() => rig.run(20_000)), []);
   assertEquals(rig.activeNodesOf("vip").length, 1);
 });

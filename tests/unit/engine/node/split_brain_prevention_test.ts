@@ -32,7 +32,7 @@ function coordinatorComesBack(silence: number): readonly string[] {
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const activeNode = rig.names.find((name) => rig.runsOn(name).length > 0)!;
   const third = rig.names.find((name) => name !== coordinator && name !== activeNode);
-  if (third === undefined) throw new Error("the holder coordinates");
+  if (third === undefined) throw new Error("the active node is the DC");
   return splitBrainsDuring(rig, () => {
     rig.network.cut(activeNode, coordinator);
     for (const name of [activeNode, third]) rig.network.cut(coordinator, name);
@@ -59,7 +59,7 @@ function memberRegainsActiveNode(silence: number): readonly string[] {
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const activeNode = rig.names.find((name) => rig.runsOn(name).length > 0)!;
   const third = rig.names.find((name) => name !== coordinator && name !== activeNode);
-  if (third === undefined) throw new Error("the holder coordinates");
+  if (third === undefined) throw new Error("the active node is the DC");
   return splitBrainsDuring(rig, () => {
     rig.network.cut(activeNode, third);
     rig.run(5000);

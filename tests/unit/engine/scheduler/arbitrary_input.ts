@@ -173,10 +173,10 @@ export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInpu
             ...more,
             config: placed,
           });
-          const holders = isSeveral ? nodesWithActiveUnitMember(unit, more.nodes) : [];
-          return holders.length === 0
+          const activeNodes = isSeveral ? nodesWithActiveUnitMember(unit, more.nodes) : [];
+          return activeNodes.length === 0
             ? []
-            : [[unit.name, holders[keeps % holders.length]!] as const];
+            : [[unit.name, activeNodes[keeps % activeNodes.length]!] as const];
         });
         return withWitnesses({
           ...DEFAULT_CLUSTER_STATE,

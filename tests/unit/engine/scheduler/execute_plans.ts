@@ -138,5 +138,5 @@ export function executeUntilIdle(
     if (picks.length > 0) planNext(during(input, begun));
     input = after(input, begun, plan.actions, round + 1);
   }
-  throw new Error(`it does not end: ${planTexts.slice(-4).join("\n")}`);
+  throw new Error(`the plans do not converge: ${planTexts.slice(-4).join("\n")}`);
 }

@@ -28,13 +28,13 @@ type NodeSpecs = readonly (readonly [
   Readonly<Record<string, ResourceReport>>,
 ])[];
 
-function cluster(config: ClusterConfig, told: NodeSpecs): ScheduleInput {
+function cluster(config: ClusterConfig, specs: NodeSpecs): ScheduleInput {
   const names = config.nodes.map(({ name }) => name);
   return {
     ...DEFAULT_CLUSTER_STATE,
     config: { ...config, fencing: fencingConfigFor(names) },
     units: unitsOf(config),
-    nodes: told.map(([nodeState, runs], index): ClusterNodeState => ({
+    nodes: specs.map(([nodeState, runs], index): ClusterNodeState => ({
       ...DEFAULT_NODE,
       name: names[index]!,
       standing: nodeState,
@@ -83,10 +83,10 @@ Deno.test("a clone with max = 1 starts only after every node has reported that i
     alone: ["db"],
     more: [CLONE("dbs", "db", "max = 1")],
   });
-  const told = cluster(config, [["joining", {}], ["online", {}]]);
-  const [first, second] = told.nodes as [ClusterNodeState, ClusterNodeState];
-  assertEquals(plan({ ...told, nodes: [{ ...first, resources: null }, second] }), []);
-  assertEquals(plan(told), ["start db on n2"]);
+  const input = cluster(config, [["joining", {}], ["online", {}]]);
+  const [first, second] = input.nodes as [ClusterNodeState, ClusterNodeState];
+  assertEquals(plan({ ...input, nodes: [{ ...first, resources: null }, second] }), []);
+  assertEquals(plan(input), ["start db on n2"]);
 });
 
 Deno.test("while fencing delays the start of a clone instance, resources that depend on the clone keep running", () => {

@@ -64,8 +64,13 @@ function cluster(
         : STOPPED_RESOURCE_REPORT,
     },
   }));
-  const lastHolders = Object.fromEntries(active === null ? [] : [["vip", asNodeName(active)]]);
-  return initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes, lastHolders });
+  const lastActiveNodes = Object.fromEntries(active === null ? [] : [["vip", asNodeName(active)]]);
+  return initialScheduleInput({
+    ...DEFAULT_CLUSTER_STATE,
+    config,
+    nodes,
+    lastHolders: lastActiveNodes,
+  });
 }
 
 const vipActions = (...given: Parameters<typeof cluster>): readonly string[] =>

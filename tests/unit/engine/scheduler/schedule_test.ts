@@ -209,7 +209,7 @@ Deno.test("if each plan is only partly executed, the scheduler still produces va
         const fenced = plan.actions.length === 0 || picks.length === 1 ? plan.fences : [];
         input = withoutMovesDone(after(input, prefix(plan, picks), fenced));
       }
-      throw new Error(`it does not end: ${planTexts.slice(-3).join("\n")}`);
+      throw new Error(`the plans do not converge: ${planTexts.slice(-3).join("\n")}`);
     }),
     RUNS,
   );

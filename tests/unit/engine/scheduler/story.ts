@@ -89,11 +89,11 @@ export function aResourceConfig(
 
 export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
   const units: Unit[] = [];
-  const told: { name: NodeName; words: string[]; runs: string }[] = [];
+  const nodeLines: { name: NodeName; words: string[]; runs: string }[] = [];
   const moves = new Map<UnitName, PendingMoveTarget>();
   const kept = new Map<UnitName, NodeName>();
   const announce = new Set<UnitName>();
-  const lastHolders = new Map<ResourceId, NodeName>();
+  const lastActiveNodes = new Map<ResourceId, NodeName>();
   const changes = new Map<string, Partial<ResourceConfig>>();
   const change = (id: string, more: Partial<ResourceConfig>) =>
     changes.set(id, {
@@ -141,7 +141,7 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
         coordinator = asNodeName(second);
         break;
       case "last":
-        lastHolders.set(asResourceId(second), asNodeName(third));
+        lastActiveNodes.set(asResourceId(second), asNodeName(third));
         break;
       case "had":
         hadQuorum = true;
@@ -181,7 +181,7 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
       default: {
         const [head = "", runs = ""] = line.split(":");
         const [name = "", ...words] = head.split(" ");
-        told.push({ name: asNodeName(name), words, runs });
+        nodeLines.push({ name: asNodeName(name), words, runs });
       }
     }
   }
@@ -193,7 +193,7 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
     })),
   }));
   const members = changed.flatMap((unit) => unit.members);
-  const nodes = told.map(({ name, words, runs }) => readNode(name, words, runs, members));
+  const nodes = nodeLines.map(({ name, words, runs }) => readNode(name, words, runs, members));
   const names = nodes.map(({ name }) => name);
   return withWitnesses({
     config: {
@@ -215,7 +215,7 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
     moves: Object.fromEntries(moves),
     kept: Object.fromEntries(kept),
     announce: [...announce],
-    lastHolders: Object.fromEntries(lastHolders),
+    lastHolders: Object.fromEntries(lastActiveNodes),
   });
 }
 
@@ -312,8 +312,8 @@ function readNode(
     (silent || words.includes("pending") ? "joining" : "online");
   const reach = words.find((word) => word.startsWith("reach="))?.slice("reach=".length);
   const idle = members.map(({ id }) => [id, STOPPED] as const);
-  const told = (runs.match(REPORT) ?? []).map(readReport);
-  const resources = Object.fromEntries<ResourceReport>([...idle, ...told]);
+  const reports = (runs.match(REPORT) ?? []).map(readReport);
+  const resources = Object.fromEntries<ResourceReport>([...idle, ...reports]);
   return {
     name,
     standing: nodeState,
@@ -368,7 +368,7 @@ export function formatPlan({ actions, fences, blocked, placements }: TransitionP
       }${why}`;
     }),
   ]);
-  const told = actions.flatMap(({ id, after, because }) => [
+  const actionLines = actions.flatMap(({ id, after, because }) => [
     `${id}${after.length === 0 ? "" : ` after ${after.join(", ")}`}`,
     `    because ${formatReasonClause(because)}`,
   ]);
@@ -381,6 +381,6 @@ export function formatPlan({ actions, fences, blocked, placements }: TransitionP
   const stuck = blocked.map(({ unit, reason, passing }) =>
     `${passing ? "for now" : "blocked"}: ${unit}: ${formatReasonClause(reason)}`
   );
-  const begun = [...fenced, ...told];
+  const begun = [...fenced, ...actionLines];
   return [...lines, "", ...begun.length === 0 ? ["nothing to do"] : begun, ...stuck, ""].join("\n");
 }

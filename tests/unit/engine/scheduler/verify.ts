@@ -44,7 +44,7 @@ export function planViolations(
       reason.kind === "unsafePlan" ? `the final check rejected ${reason.action}` : []
     ),
     ...falseCycles(transition, input),
-    ...(plan.byId.size === transition.actions.length ? [] : ["an action is there twice"]),
+    ...(plan.byId.size === transition.actions.length ? [] : ["duplicate action"]),
     ...transition.actions.flatMap((action) => dangling(action, plan)),
     ...(isCyclic(plan) ? ["the actions wait for each other in a circle"] : []),
     ...transition.actions.flatMap((action) => misplaced(action, input)),
@@ -93,7 +93,9 @@ class Plan {
 }
 
 const dangling = (action: PlannedAction, { byId }: Plan): readonly string[] =>
-  action.after.filter((id) => !byId.has(id)).map((id) => `${action.id} waits for no-one: ${id}`);
+  action.after.filter((id) => !byId.has(id)).map((id) =>
+    `${action.id} waits for an unknown action: ${id}`
+  );
 
 function isCyclic({ byId }: Plan): boolean {
   const left = new Map([...byId.values()].map(({ id, after }) => [id, after.length]));
@@ -127,7 +129,7 @@ const ACTIVATIONS: ReadonlySet<PlannedAction["kind"]> = new Set([
 function misplaced(action: PlannedAction, input: ScheduleInput): readonly string[] {
   const { nodes, quorum, config } = input;
   const node = nodes.find(({ name }) => name === action.node);
-  if (node === undefined || !isMember(node)) return [`${action.id}: the node takes no orders`];
+  if (node === undefined || !isMember(node)) return [`${action.id}: the node is not a member`];
   if (node.standing === "witness") return [`${action.id}: the node is a witness`];
   if (node.standing === "maintenance") return [`${action.id}: the node is in maintenance`];
   if (!ACTIVATIONS.has(action.kind)) return [];
@@ -188,7 +190,7 @@ function unfencedStartViolations(action: PlannedAction, input: ScheduleInput): r
   const held = requires !== "fencing" && unitOf(action.resource, input)?.clone === null;
   return input.nodes.flatMap(({ name, standing }) => {
     if (standing !== "unclean" || (held && last !== undefined && last !== name)) return [];
-    return [`${action.id}: ${name} is to be fenced before`];
+    return [`${action.id}: ${name} must be fenced first`];
   });
 }
 
@@ -203,7 +205,9 @@ function fencingViolations(
 ): readonly string[] {
   const { config, quorum } = input;
   const node = input.nodes.find((one) => one.name === name);
-  if (node === undefined || !config.fencing.enabled) return [`fence ${name}: nobody may`];
+  if (node === undefined || !config.fencing.enabled) {
+    return [`fence ${name}: the node is unknown or fencing is disabled`];
+  }
   const lost = !quorum && config.noQuorum === "fence" && isMember(node);
   const failed = Object.entries(node.resources ?? {}).some(([id, { state }]) =>
     (state === "stopFailed" || state === "failed") && metaIn(id, input).managed !== false
@@ -214,7 +218,7 @@ function fencingViolations(
     ...(quorum || config.noQuorum === "ignore" || node.standing !== "unclean"
       ? []
       : [`fence ${name}: there is no quorum`]),
-    ...begun.map(({ id }) => `${id}: the node is to be fenced`),
+    ...begun.map(({ id }) => `${id}: the node will be fenced`),
   ];
 }
 
@@ -374,8 +378,12 @@ function colocationViolations(
       colocation.resourceRole === null && colocation.nodeAttribute === "#uname";
     if (!plain || other === undefined || other.clone !== null) return [];
     const together = isThere(other, here, actions);
-    if (colocation.score >= INFINITY && !together) return [`${id}: ${other.name} is not there`];
-    if (colocation.score <= -INFINITY && together) return [`${id}: ${other.name} is there`];
+    if (colocation.score >= INFINITY && !together) {
+      return [`${id}: the colocated ${other.name} does not run on that node`];
+    }
+    if (colocation.score <= -INFINITY && together) {
+      return [`${id}: the anti-colocated ${other.name} runs on that node`];
+    }
     return [];
   });
 }

@@ -24,7 +24,7 @@ Deno.test("the assembler evicts the oldest message when its fragment limit is re
   const assembler = new FragmentAssembler(10);
   for (let part = 0; part < 6; part++) assembler.add(piece(100, part, 7));
   for (let part = 0; part < 6; part++) assembler.add(piece(200, part, 7));
-  assertEquals(assembler.add(piece(100, 6, 7)), null, "it was given up");
+  assertEquals(assembler.add(piece(100, 6, 7)), null, "the incomplete message was discarded");
   assertEquals(assembler.add(piece(200, 6, 7))?.length, 7);
 });
 

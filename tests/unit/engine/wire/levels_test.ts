@@ -31,8 +31,8 @@ const anyLevels: fc.Arbitrary<SupportedProtocolLevels> = fc.tuple(
   .map(([lowest, more]) => ({ lowest, highest: lowest + more }));
 
 Deno.test("a node uses the highest protocol level that it and all its peers are known to support", () => {
-  const heard = fc.array(fc.tuple(fc.constantFrom(...NAMES), anyLevels, fc.boolean()));
-  fc.assert(fc.property(anyLevels, heard, (own, heartbeats) => {
+  const echoes = fc.array(fc.tuple(fc.constantFrom(...NAMES), anyLevels, fc.boolean()));
+  fc.assert(fc.property(anyLevels, echoes, (own, heartbeats) => {
     const peers = others(N1);
     const common = new ProtocolLevelNegotiation(own, peers);
     const last = new Map<NodeName, number>();

@@ -12,10 +12,12 @@ import { callTool, type ToolTestOptions } from "./call_tool.ts";
  * Summarizes a call: its output, the hb commands and requests that it caused, and its exit status.
  */
 async function summarize(typed: string, around: ToolTestOptions = {}): Promise<string> {
-  const { status, hb, said, asked } = await callTool(typed, around);
+  const { status, hb, printed, asked } = await callTool(typed, around);
   const instead = hb.map((words) => `hb ${words}`);
   const changes = asked.map(([path, body]) => `${path} ${JSON.stringify(body)}`);
-  return [...said, ...instead, ...changes, ...status === null ? [] : [`[${status}]`]].join(" | ");
+  return [...printed, ...instead, ...changes, ...status === null ? [] : [`[${status}]`]].join(
+    " | ",
+  );
 }
 
 async function check(table: readonly (readonly [typed: string, answer: string])[]): Promise<void> {
@@ -129,8 +131,8 @@ Deno.test("crm subcommands map to hb commands and control requests", async () =>
 });
 
 Deno.test("crm configure show prints crm's syntax and redacts secrets", async () => {
-  const { said } = await callTool("crm configure show");
-  const text = said.join("\n");
+  const { printed } = await callTool("crm configure show");
+  const text = printed.join("\n");
   for (
     const part of [
       "node 1: n1 \\\n        attributes site=north\n",
@@ -143,7 +145,7 @@ Deno.test("crm configure show prints crm's syntax and redacts secrets", async ()
       "property cib-bootstrap-options: \\\n",
     ]
   ) assertStringIncludes(text, part);
-  assertEquals((await callTool("crm configure show first-vip")).said.length, 1);
+  assertEquals((await callTool("crm configure show first-vip")).printed.length, 1);
   assertEquals(await summarize("crm configure show none"), "[1]");
 });
 
@@ -184,7 +186,7 @@ Deno.test("crm_simulate, crm_verify and stonith_admin map to hb commands", async
   ]);
   const device = FENCING.devices[0]!;
   const devices = await callTool("stonith_admin -L", { scene: { fencing: FENCING } });
-  assertEquals([devices.said[0], devices.status], [device.name, 0]);
+  assertEquals([devices.printed[0], devices.status], [device.name, 0]);
 });
 
 Deno.test("crm_resource prints the resource list, parameter values, operation history and whether a resource is running", async () => {
@@ -203,10 +205,10 @@ Deno.test("crm_resource prints the resource list, parameter values, operation hi
   ]);
   const operations = await callTool("crm_resource --list-operations -N n1 -r vip");
   assertMatch(
-    operations.said.join(),
+    operations.printed.join(),
     /^vip \(hb:vip\): Started: vip_start_0 \(node=n1, .* rc=0, .*: complete$/,
   );
-  assertEquals((await callTool("crm_resource -L")).said[0], "Full List of Resources:");
+  assertEquals((await callTool("crm_resource -L")).printed[0], "Full List of Resources:");
 });
 
 Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a resource", async () => {
@@ -215,12 +217,12 @@ Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a
     await summarize("cibadmin --upgrade --force"),
     /^There is nothing to upgrade: .* \[0\]$/,
   );
-  const { said } = await callTool("cibadmin -Q -o resources");
-  assertEquals([said[0], said.at(-1)], ["<resources>", "</resources>"]);
-  assertStringIncludes(said.join("\n"), '<primitive id="pg" class="ocf" provider="heartbeat"');
-  assertEquals(said.join().includes("Geheim1"), false);
+  const { printed } = await callTool("cibadmin -Q -o resources");
+  assertEquals([printed[0], printed.at(-1)], ["<resources>", "</resources>"]);
+  assertStringIncludes(printed.join("\n"), '<primitive id="pg" class="ocf" provider="heartbeat"');
+  assertEquals(printed.join().includes("Geheim1"), false);
   assertMatch(
-    (await callTool("cibadmin -Q --xpath //primitive[@id='vip']")).said[0]!,
+    (await callTool("cibadmin -Q --xpath //primitive[@id='vip']")).printed[0]!,
     /^<primitive id="vip"/,
   );
 });
@@ -228,8 +230,8 @@ Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a
 Deno.test("if an imitated Pacemaker or Heartbeat tool rejects its arguments, it always prints a message", async () => {
   for (const name of IMITATED_TOOL_NAMES) {
     for (const args of ["", " --zork", " -x", " --help", " status"]) {
-      const { status, hb, said, complaints } = await callTool(`${name}${args}`);
-      const hasResponded = hb.length > 0 || status === 0 || said.length + complaints.length > 0;
+      const { status, hb, printed, complaints } = await callTool(`${name}${args}`);
+      const hasResponded = hb.length > 0 || status === 0 || printed.length + complaints.length > 0;
       assertEquals(hasResponded, true, `${name}${args}`);
     }
   }

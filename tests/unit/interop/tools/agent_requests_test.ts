@@ -9,7 +9,7 @@ Deno.test("crm_resource returns a clone's notify attribute when queried for its 
     clone: unit.clone && { ...unit.clone, notify: true },
   }));
   const typed = "crm_resource --resource pg --meta --get-parameter notify";
-  assertEquals((await callTool(typed, { scene: { units } })).said, ["true"]);
+  assertEquals((await callTool(typed, { scene: { units } })).printed, ["true"]);
 });
 
 Deno.test("a primitive inherits meta attributes from its group, its clone and the defaults", async () => {
@@ -19,7 +19,7 @@ Deno.test("a primitive inherits meta attributes from its group, its clone and th
       '[[group]]\nname = "both"\nmembers = ["pg"]\npriority = 3',
   );
   const meta = async (resource: string, name: string): Promise<readonly string[]> =>
-    (await callTool(`crm_resource -r ${resource} --meta -g ${name}`, { config })).said;
+    (await callTool(`crm_resource -r ${resource} --meta -g ${name}`, { config })).printed;
   assertEquals(await meta("pg", "interleave"), ["true"]);
   assertEquals(await meta("pg", "priority"), ["3"]);
   assertEquals(await meta("pg-clone", "priority"), ["2"]);

@@ -116,7 +116,7 @@ export interface ToolResult {
   readonly hb: readonly string[];
   /** cluster.toml after the requested edit, or null if there is none. */
   readonly edited: string | null;
-  readonly said: readonly string[];
+  readonly printed: readonly string[];
   readonly complaints: readonly string[];
   /** The path and body of each request to the daemon. */
   readonly asked: readonly (readonly [string, unknown])[];
@@ -135,12 +135,12 @@ export interface ToolTestOptions {
 
 /** Runs a tool's command line, which is split at spaces. */
 export async function callTool(typed: string, options: ToolTestOptions = {}): Promise<ToolResult> {
-  const said: string[] = [];
+  const printed: string[] = [];
   const complaints: string[] = [];
   const asked: (readonly [string, unknown])[] = [];
   const [name = "", ...args] = typed.split(" ");
   const outcome = await runImitatedTool(name, args, {
-    print: (text) => void said.push(...text.split("\n")),
+    print: (text) => void printed.push(...text.split("\n")),
     printError: (text) => void complaints.push(text),
     environment: (variable) => ({ HB_NODE: "n1", ...options.env })[variable],
     status: () =>
@@ -166,7 +166,7 @@ export async function callTool(typed: string, options: ToolTestOptions = {}): Pr
     status: typeof outcome === "number" ? outcome : null,
     hb: instead.map((words) => words.join(" ")),
     edited: edited?.ok ? edited.value : null,
-    said,
+    printed,
     complaints,
     asked,
   };

@@ -82,7 +82,7 @@ Deno.test("a crm configuration edit also removes any runtime setting that would 
 Deno.test("crm resource ban, clear and param work on an hb:vip resource, using IPaddr2's parameter names", async () => {
   assertEquals((await callTool("crm resource ban vip n2 PT5M")).hb, ["ban vip n2 --for 5m"]);
   assertEquals((await callTool("crm resource clear vip")).hb, ["clear vip"]);
-  assertEquals((await callTool("crm resource param vip show ip")).said, ["10.0.0.100"]);
+  assertEquals((await callTool("crm resource param vip show ip")).printed, ["10.0.0.100"]);
 });
 
 Deno.test("the clear commands of pcs, crm and crm_resource remove a cli-ban constraint that was converted from Pacemaker", async () => {

@@ -42,7 +42,7 @@ const SCENE = {
 };
 
 const printed = async (typed: string): Promise<string> =>
-  (await callTool(typed, { scene: SCENE })).said.join("\n");
+  (await callTool(typed, { scene: SCENE })).printed.join("\n");
 
 Deno.test("crm_mon's XML reports a failed operation with its task, result and time", async () => {
   const xml = await printed("crm_mon -1X");
@@ -111,7 +111,7 @@ Deno.test("crm_mon on a terminal keeps updating, unless -1 or XML output is requ
 
 Deno.test("crm_mon shows a resource as Unknown rather than Stopped while an unclean node may run it", async () => {
   const scene = { nodes: STATUS_WITH_FAILING_SAFEGUARDS.snapshot.nodes, fencing: FENCING };
-  const text = (await callTool("crm_mon -1rR", { scene })).said.join("\n");
+  const text = (await callTool("crm_mon -1rR", { scene })).printed.join("\n");
   assertStringIncludes(text, "* Node n2 (2): UNCLEAN (offline)\n");
   assertStringIncludes(text, "* gone\t(ocf:heartbeat:Dummy):\t Unknown\n");
   assertStringIncludes(text, "* pg\t(ocf:heartbeat:pgsql):\t Unknown\n");
@@ -120,20 +120,20 @@ Deno.test("crm_mon shows a resource as Unknown rather than Stopped while an uncl
     /Failed Fencing Actions:\n {2}\* reboot of n2 failed \(no answer within 60 s\)/,
   );
   assertMatch(text, /Pending Fencing Actions:\n {2}\* reboot of n2 pending: /);
-  const { status, said } = await callTool("crm_mon -s", { scene });
-  assertEquals([status, said], [1, ["CLUSTER WARN: offline node: n2"]]);
+  const { status, printed } = await callTool("crm_mon -s", { scene });
+  assertEquals([status, printed], [1, ["CLUSTER WARN: offline node: n2"]]);
 });
 
 Deno.test("pcs stonith status shows a fence device as FAILED only if the device fails on every node", async () => {
   const stateWith = async (first: "works" | "failed", second: "works" | "failed") => {
     const on = [{ node: n1, state: first, why: "" }, { node: n2, state: second, why: "" }];
     const fencing = { ...FENCING, devices: [{ ...FENCING.devices[0]!, on }] };
-    return (await callTool("pcs stonith status", { scene: { fencing } })).said;
+    return (await callTool("pcs stonith status", { scene: { fencing } })).printed;
   };
   const device = "  * ipmi-n2\t(stonith:fence_ipmilan):\t";
   assertEquals(await stateWith("failed", "works"), [`${device} Started n2`]);
   assertEquals(await stateWith("failed", "failed"), [`${device} FAILED n1`]);
-  assertEquals((await callTool("pcs stonith status")).said, ["NO stonith devices configured"]);
+  assertEquals((await callTool("pcs stonith status")).printed, ["NO stonith devices configured"]);
 });
 
 Deno.test("crm_mon shows a monitor that timed out as 'could not be executed (Timed Out)'", async () => {
@@ -151,7 +151,7 @@ Deno.test("crm_mon shows a monitor that timed out as 'could not be executed (Tim
     ]),
   ];
   assertMatch(
-    (await callTool("crm_mon -1", { scene: { units } })).said.at(-1) ?? "",
+    (await callTool("crm_mon -1", { scene: { units } })).printed.at(-1) ?? "",
     /\* web 1m30s-interval monitor on n1 could not be executed \(Timed Out\) at .* after 20\.003s$/,
   );
 });

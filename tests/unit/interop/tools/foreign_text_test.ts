@@ -99,8 +99,8 @@ Deno.test("the Pacemaker tools do not mistake JavaScript property names such as 
     for (
       const words of [`-n ${name} -G -q`, `-n ${name} -N n2 -l reboot`, `-n ${name} -l forever`]
     ) {
-      const { status, said } = await callTool(`crm_attribute ${words}`);
-      assertEquals([status, said], [105, []]);
+      const { status, printed } = await callTool(`crm_attribute ${words}`);
+      assertEquals([status, printed], [105, []]);
     }
     assertEquals((await callTool(`attrd_updater -n ${name} -Q`)).status, 105);
     assertEquals((await callTool(`crm_attribute --${name}`)).status, 64);

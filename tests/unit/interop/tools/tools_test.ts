@@ -9,8 +9,8 @@ import { callTool } from "./call_tool.ts";
 
 /** Returns a tool's output, followed by its exit status in brackets. */
 async function outputOf(typed: string, env: Record<string, string> = {}): Promise<string> {
-  const { status, said } = await callTool(typed, { env });
-  return [...said, `[${status}]`].join(" ");
+  const { status, printed } = await callTool(typed, { env });
+  return [...printed, `[${status}]`].join(" ");
 }
 
 Deno.test("crm_attribute queries node attributes and cluster properties, and exits with 105 if unset", async () => {
@@ -72,7 +72,7 @@ Deno.test("crm_attribute sends updates and deletions to the daemon, and reports 
     ] as const
   ) {
     const answer = await callTool(`crm_attribute ${typed}`, { env });
-    assertEquals([answer.status, answer.said, answer.asked], [0, [], asked], typed);
+    assertEquals([answer.status, answer.printed, answer.asked], [0, [], asked], typed);
   }
   const refused = await callTool("crm_attribute -N n9 -n x -v 5", {
     refusal: "There is no node n9",
@@ -125,7 +125,7 @@ Deno.test("crm_node prints node names, IDs, membership and quorum", async () => 
   assertEquals(await outputOf("crm_node -i"), "1 [0]");
   assertEquals(await outputOf("crm_node --name-for-id 2"), "n2 [0]");
   const alone = await callTool("crm_node -n", { noDaemon: true });
-  assertEquals([alone.status, alone.said], [0, ["n1"]], "it knows that by itself");
+  assertEquals([alone.status, alone.printed], [0, ["n1"]], "crm_node -n needs no daemon");
 });
 
 Deno.test("crm_resource shows where a resource runs, reads its parameters, and sends start, stop and cleanup requests to the daemon", async () => {
@@ -180,8 +180,8 @@ Deno.test("crm_failcount -v 0 clears the failures, and any other value only caus
   assertEquals((await callTool("crm_failcount -r pg -N n2 -v 0")).asked, [
     ["/control/cleanup", { resource: "pg", node: "n2" }],
   ]);
-  const { asked, said, complaints } = await callTool("crm_failcount -Gq -r pg -N n2 -v 7");
-  assertEquals([asked, said], [[], ["3"]]);
+  const { asked, printed, complaints } = await callTool("crm_failcount -Gq -r pg -N n2 -v 7");
+  assertEquals([asked, printed], [[], ["3"]]);
   assertMatch(complaints.join(), /ignoring deprecated option '-v' with nonzero value/);
 });
 
@@ -194,7 +194,7 @@ Deno.test("crm_standby -l reboot warns that the standby will outlast a reboot", 
 
 Deno.test("crm_mon's XML has each resource and node on one line, as agents grep for them", async () => {
   for (const form of ["-1 --output-as=xml", "-1X", "-n1X", "-r --as-xml"]) {
-    const lines = (await callTool(`crm_mon ${form}`)).said;
+    const lines = (await callTool(`crm_mon ${form}`)).printed;
     const count = (pattern: RegExp) => lines.filter((line) => pattern.test(line)).length;
     assertEquals(count(/<resource id="pg" .* role="Promoted".* active="true".* failed="false"/), 1);
     assertEquals(count(/<resource id="pg" .* role="Unpromoted"/), 1);
@@ -202,9 +202,12 @@ Deno.test("crm_mon's XML has each resource and node on one line, as agents grep 
     assertEquals(count(/<node name="n\d" .*type="member"/), 2);
     assertEquals(count(/<attribute name="master-pg" value="1000"/), 1);
   }
-  assertMatch((await callTool("crm_mon -1X")).said[0]!, /^<crm_mon version=/);
-  assertMatch((await callTool("crm_mon -1 --output-as=xml")).said.at(-1)!, /^<\/pacemaker-result>/);
-  assertStringIncludes((await callTool("crm_mon -1")).said.join("\n"), "Node List");
+  assertMatch((await callTool("crm_mon -1X")).printed[0]!, /^<crm_mon version=/);
+  assertMatch(
+    (await callTool("crm_mon -1 --output-as=xml")).printed.at(-1)!,
+    /^<\/pacemaker-result>/,
+  );
+  assertStringIncludes((await callTool("crm_mon -1")).printed.join("\n"), "Node List");
   assertEquals((await callTool("crm_mon --daemonize")).status, 64);
 });
 
@@ -212,13 +215,13 @@ Deno.test("crm_mon shows an unclean node and the attempts to fence it, and crm_n
   const unclean = {
     scene: { nodes: STATUS_WITH_FAILING_SAFEGUARDS.snapshot.nodes, fencing: FENCING },
   };
-  const xml = (await callTool("crm_mon -1 --output-as=xml", unclean)).said.join("\n");
+  const xml = (await callTool("crm_mon -1 --output-as=xml", unclean)).printed.join("\n");
   assertMatch(xml, /<node name="n2" .* online="false" .* unclean="true"/);
   assertMatch(xml, /<node name="n1" .* online="true" .* unclean="false"/);
   assertMatch(xml, /<fence_event action="reboot" target="n2" .* status="pending"/);
   assertMatch(xml, /<fence_event .* status="failed" exit-reason="no answer within 60 s"/);
-  assertEquals((await callTool("crm_node -p", unclean)).said, ["n1 n3 "]);
-  const text = async (typed: string) => (await callTool(typed, unclean)).said.join("\n");
+  assertEquals((await callTool("crm_node -p", unclean)).printed, ["n1 n3 "]);
+  const text = async (typed: string) => (await callTool(typed, unclean)).printed.join("\n");
   assertStringIncludes(await text("crm_mon -1"), "* Node n2: UNCLEAN (offline)");
   assertNotMatch(await text("crm_mon -1m1"), /Fencing History/);
   assertStringIncludes(await text("crm_mon -1m3"), "Fencing History");
@@ -228,7 +231,7 @@ Deno.test("crm_mon shows an unclean node and the attempts to fence it, and crm_n
 Deno.test("cibadmin answers the XPath queries for attributes that agents use", async () => {
   const pair = (node: string, value: string) =>
     `<nvpair id="status-${node}-master-pg" name="master-pg" value="${value}"/>`;
-  const query = async (path: string) => (await callTool(`cibadmin -Q --xpath ${path}`)).said;
+  const query = async (path: string) => (await callTool(`cibadmin -Q --xpath ${path}`)).printed;
   assertEquals(await query("//node_state[@crmd='online']//nvpair[@name='master-pg']"), [
     "<xpath-query>",
     `  ${pair("n1", "1000")}`,
@@ -244,11 +247,14 @@ Deno.test("cibadmin answers the XPath queries for attributes that agents use", a
   );
   assertEquals((await callTool("cibadmin -Q --xpath //primitive")).status, 3);
   assertEquals((await callTool("cibadmin --delete")).status, 3);
-  assertStringIncludes((await callTool("cibadmin -Q")).said.join(""), '<node id="2" uname="n2">');
+  assertStringIncludes(
+    (await callTool("cibadmin -Q")).printed.join(""),
+    '<node id="2" uname="n2">',
+  );
 });
 
 Deno.test("pacemakerd -$ prints the Pacemaker version that agents use to detect features", async () => {
-  assertEquals((await callTool("pacemakerd -$")).said[0]?.split(" ").slice(0, 2), [
+  assertEquals((await callTool("pacemakerd -$")).printed[0]?.split(" ").slice(0, 2), [
     "Pacemaker",
     "2.1.5",
   ]);

@@ -141,7 +141,7 @@ Deno.test("in Heartbeat 3 mode, after a network partition heals, each group runs
     assertEquals(pair.activeNodes(), OWN);
     const gone = pair.now;
     pair.run(2000);
-    assert((pair.host(N1).announcedAt ?? 0) > gone, "nobody knows which of two hosts it is on");
+    assert((pair.host(N1).announcedAt ?? 0) > gone, "n1 sent no gratuitous ARP afterwards");
   }
 });
 
@@ -272,7 +272,9 @@ Deno.test("under random faults and packet loss, no resource runs twice and all e
         }
         pair.run(70_000);
         assertEquals(pair.splitBrains, []);
-        for (const holder of Object.values(pair.activeNodes())) assertMatch(holder, /^n[12]$/);
+        for (const activeNode of Object.values(pair.activeNodes())) {
+          assertMatch(activeNode, /^n[12]$/);
+        }
       },
     ),
     fuzzRuns(25),

@@ -174,7 +174,7 @@ export class HeartbeatPair {
     for (let steps = 0;; steps++) {
       if (steps > 20 * length + 10_000) {
         const parts = [N1, N2].map((name) => this.host(name).member?.nextPart);
-        throw new Error(`it turns without end, for ${parts.join(" and ")}`);
+        throw new Error(`endless loop, caused by ${parts.join(" and ")}`);
       }
       const wakes = [N1, N2].flatMap((name): ScheduledEvent[] => {
         const at = this.host(name).member?.deadline();
