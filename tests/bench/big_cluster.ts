@@ -19,7 +19,7 @@ import {
   aPrimitive,
   DEFAULT_CLUSTER_OPTIONS,
 } from "../unit/engine/scheduler/small_cluster.ts";
-import { parseScheduleScenario } from "../unit/engine/scheduler/story.ts";
+import { parseScheduleScenario } from "../unit/engine/scheduler/schedule_scenario.ts";
 
 export type BigClusterState = "started" | "failed" | "cold";
 

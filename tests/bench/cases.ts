@@ -14,7 +14,7 @@ import {
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { DatagramRecorder } from "../support/lab/datagrams.ts";
-import { type AddressMonitor, monitorAddresses } from "../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../support/lab/address_monitor.ts";
 
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";

@@ -1,6 +1,6 @@
 /** A lab of systemd containers, with a client on their network. */
 import { type LabCommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
-import { AddressMonitor } from "./holding.ts";
+import { AddressMonitor } from "./address_monitor.ts";
 import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
 import type { HbExecutableArgv } from "../../../src/cli/demo/lab/child_process.ts";
 import { PowerSwitch, type SwitchedNode } from "./power_switch.ts";

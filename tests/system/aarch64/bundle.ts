@@ -10,7 +10,7 @@ import { labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts"
 import { bundleDirectory, RUNTIME_FLAGS } from "../../../tools/executable.ts";
 import { ROOT } from "../../../tools/suite.ts";
 import { awaitAllReportActive, GROUP_NAME, scenario, SERVICE_ADDRESS } from "../e2e/scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const SYSROOT = "/usr/aarch64-linux-gnu";
 const CACHE = `${ROOT}/.cache/deno-${Deno.version.deno}-arm64`;

@@ -31,7 +31,7 @@ import {
   SERVICE_ADDRESS,
   TIMING_SLACK,
 } from "./scenario.ts";
-import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const TTL = 2000;
 /**

@@ -6,7 +6,7 @@ import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "./scenario.ts";
-import type { AddressMonitor } from "../../support/lab/holding.ts";
+import type { AddressMonitor } from "../../support/lab/address_monitor.ts";
 
 /** A fault on one node. `repair` runs later, and must be harmless if the fault is already gone. */
 interface Fault {

@@ -21,7 +21,7 @@ import {
   type ScenarioOptions,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const SECONDS = Number(Deno.env.get("HB_CHAOS_SECONDS") ?? 15);

@@ -6,7 +6,7 @@
 import { assertEquals } from "@std/assert";
 import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { awaitSoleActiveNode, EVENTUAL_TIMEOUT_MS, scenario, SERVICE_ADDRESS } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";

@@ -12,7 +12,7 @@ import {
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 scenario(
   "hb resource commands can add a service with a virtual IP to an empty cluster and remove it again",

@@ -29,7 +29,7 @@ import {
   SERVICE_ADDRESS,
   TIMING_SLACK,
 } from "./scenario.ts";
-import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 import { installPowerSwitch, type PowerSwitch } from "../../support/lab/power_switch.ts";
 
 /**

@@ -27,7 +27,7 @@ import {
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
-import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 /**
  * The deadtime in seconds. It is long enough that a busy machine causes no node to be declared

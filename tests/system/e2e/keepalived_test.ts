@@ -15,7 +15,7 @@ import {
   SERVICE_ADDRESS,
   TIMING_SLACK,
 } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const DEADTIME = 4000;
 const CHECKS = 3000;

@@ -7,7 +7,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const NODES = 5;
 const GROUPS = 20;

@@ -16,7 +16,7 @@ import {
   SERVICE_ADDRESS,
 } from "./scenario.ts";
 import { SerialCable } from "./serial_cable.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 /**
  * For each kind of network link, a function that returns the TOML lines of its [[link]] table,

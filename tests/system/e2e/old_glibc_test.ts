@@ -12,7 +12,7 @@ import {
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const CACHE = new URL("../../../.cache/glibc-2.28", import.meta.url).pathname;
 

@@ -27,7 +27,7 @@ import {
   SERVICE_ADDRESS,
   TIMING_SLACK,
 } from "./scenario.ts";
-import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const MAX_STOP_DELAY = 500;
 

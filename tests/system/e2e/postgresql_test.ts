@@ -25,7 +25,7 @@ import {
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const INFINITY = 1_000_000;
 const AGENTS = 240_000;

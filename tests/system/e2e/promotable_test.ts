@@ -19,7 +19,7 @@ import {
   SERVICE_ADDRESS,
   TIMING_SLACK,
 } from "./scenario.ts";
-import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Stateful";
 /** The state file to which the agent writes its role. */

@@ -26,7 +26,7 @@ import {
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
-import { monitorAddresses } from "../../support/lab/holding.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const PAGE = readPage("docs/operate/routed-networks.md");
 const NGINX = { nginx: "nginx-light" };

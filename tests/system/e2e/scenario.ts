@@ -14,7 +14,7 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER } from "../../../tools/uncompiled.ts";
-import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
+import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 export const COMPILED_HB: HbExecutableArgv = [
   new URL("../../../dist/hb", import.meta.url).pathname,

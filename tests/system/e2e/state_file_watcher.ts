@@ -3,7 +3,7 @@
  * reads a node's /run through the process that keeps the node's namespaces open.
  */
 import { type DemoLab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import type { AddressOverlap } from "../../support/lab/holding.ts";
+import type { AddressOverlap } from "../../support/lab/address_monitor.ts";
 
 const INTERVAL = 4;
 

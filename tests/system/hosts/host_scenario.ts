@@ -12,7 +12,7 @@ import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, HB, SERVICE_ADDRESS } from "../e2e/sce
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { installCluster } from "./install_cluster.ts";
-import type { AddressMonitor } from "../../support/lab/holding.ts";
+import type { AddressMonitor } from "../../support/lab/address_monitor.ts";
 
 export interface BootedCluster {
   readonly n1: BootedHost;

@@ -10,7 +10,7 @@ import {
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
 import type { ReportMessage } from "../../../../src/engine/wire/mod.ts";
-import { STOPPED } from "../scheduler/story.ts";
+import { STOPPED } from "../scheduler/schedule_scenario.ts";
 
 const N1 = asNodeName("n1");
 

@@ -8,7 +8,7 @@ import {
   type SplitBrainWinnerCandidate,
 } from "../../../../src/engine/coordinator/mod.ts";
 import { asNodeName, asUnitName } from "../../../../src/model/mod.ts";
-import { aResourceConfig, STOPPED } from "../scheduler/story.ts";
+import { aResourceConfig, STOPPED } from "../scheduler/schedule_scenario.ts";
 
 const WEB = {
   name: asUnitName("web"),

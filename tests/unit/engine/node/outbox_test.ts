@@ -23,7 +23,7 @@ import type {
 import { Outbox } from "../../../../src/engine/node/messaging/outbox.ts";
 import type { PublishedNodeState } from "../../../../src/engine/node/messaging/own_state.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { STOPPED } from "../scheduler/story.ts";
+import { STOPPED } from "../scheduler/schedule_scenario.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const N1 = asNodeName("n1");

@@ -14,7 +14,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import type { Node } from "../../../../src/engine/node/mod.ts";
 import { computePlan, type TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
-import { parseScheduleScenario } from "../scheduler/story.ts";
+import { parseScheduleScenario } from "../scheduler/schedule_scenario.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const NOW = asInstant(1000);

@@ -10,7 +10,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { buildUnitViews } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { STOPPED } from "../scheduler/story.ts";
+import { STOPPED } from "../scheduler/schedule_scenario.ts";
 
 const STARTED: ResourceReport = { ...STOPPED, state: "started" };
 

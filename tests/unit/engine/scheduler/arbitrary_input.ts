@@ -23,7 +23,7 @@ import {
   fencingConfigFor,
   STOPPED,
   withWitnesses,
-} from "./story.ts";
+} from "./schedule_scenario.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>

@@ -6,7 +6,7 @@ import { assertEquals } from "@std/assert";
 import { formatReasonClause, INFINITY } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
-import { parseScheduleScenario } from "./story.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
 
 /** A cluster in which the cache has a mandatory colocation with the group web. */
 function tied(...lines: readonly string[]): ScheduleInput {

@@ -14,7 +14,7 @@ import { computePlan, type ScheduleInput } from "../../../../src/engine/schedule
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { randomCluster } from "./random_cluster.ts";
 import { executeUntilIdle } from "./execute_plans.ts";
-import { aResourceConfig, parseScheduleScenario, STOPPED } from "./story.ts";
+import { aResourceConfig, parseScheduleScenario, STOPPED } from "./schedule_scenario.ts";
 
 /** Asserts that the random cluster for `seed` converges. */
 function assertConverges(seed: number, picks: readonly number[]): void {

@@ -12,7 +12,7 @@ import {
   type ScheduleInput,
   type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
-import { parseScheduleScenario } from "./story.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
 
 const GROUP = "group web: vip nginx prefer n1";
 const BASE = parseScheduleScenario([GROUP, "n1:", "n2:"]);

@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import { asResourceId, type OrderConstraint } from "../../../../src/model/mod.ts";
 import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
-import { parseScheduleScenario } from "./story.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
 
 const order = (first: string, then: string): OrderConstraint => ({
   id: `${first}-${then}`,

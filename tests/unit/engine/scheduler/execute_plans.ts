@@ -15,7 +15,7 @@ import {
   type ScheduleInput,
   type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
-import { formatPlan, STOPPED } from "./story.ts";
+import { formatPlan, STOPPED } from "./schedule_scenario.ts";
 import { planViolations } from "./verify.ts";
 
 /** The resource's report after a successful action. */

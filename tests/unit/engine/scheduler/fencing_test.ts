@@ -13,7 +13,7 @@ import { computePlan, type ScheduleInput } from "../../../../src/engine/schedule
 import { planViolations } from "./verify.ts";
 import { renderSimulationLines, simulateHbCluster } from "../../../../src/views/simulation/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { fencingConfigFor, STOPPED } from "./story.ts";
+import { fencingConfigFor, STOPPED } from "./schedule_scenario.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 const CLONE = (name: string, of: string, ...more: readonly string[]) =>

@@ -12,7 +12,7 @@ import {
   type PlannedAction,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
-import { parseScheduleScenario } from "./story.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
 import { planViolations } from "./verify.ts";
 
 const cluster = (...lines: readonly string[]): ScheduleInput =>

@@ -10,7 +10,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
-import { parseScheduleScenario, STOPPED } from "./story.ts";
+import { parseScheduleScenario, STOPPED } from "./schedule_scenario.ts";
 
 const VM = asResourceId("vm");
 const N1 = asNodeName("n1");

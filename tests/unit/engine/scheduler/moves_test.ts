@@ -21,7 +21,7 @@ import { pendingMoves, setPendingMove } from "../../../../src/engine/settings/mo
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { executeUntilIdle } from "./execute_plans.ts";
 import { randomCluster } from "./random_cluster.ts";
-import { parseScheduleScenario } from "./story.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
 
 /**
  * Returns the node on which all resources of a group, clone or standalone resource are started. For

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { parseScheduleScenario } from "./story.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
 
 Deno.test('the score breakdown does not mistake a location constraint named "move" for the result of hb move', () => {
   const scenario = parseScheduleScenario(["resource web", "n1: web", "n2:"]);

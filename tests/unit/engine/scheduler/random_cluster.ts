@@ -8,7 +8,7 @@ import { Random } from "../../../../src/base/mod.ts";
 import { type ClusterNodeState, type ResourceReport, unitsOf } from "../../../../src/model/mod.ts";
 import type { ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { generateMixtureToml, withOverlaps } from "../../../sim/generate/mixture.ts";
-import { STOPPED } from "./story.ts";
+import { STOPPED } from "./schedule_scenario.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 const STARTED: ResourceReport = { ...STOPPED, state: "started", definition: "new" };

@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
-import { parseScheduleScenario } from "./story.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
 
 /**
  * Returns a scheduler input with the resources `big`, `fresh` and `chat`. Each node has capacity

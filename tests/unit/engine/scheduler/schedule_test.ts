@@ -22,7 +22,7 @@ import {
 } from "../../../../src/engine/scheduler/planner/rules/overlap.ts";
 import { planViolations } from "./verify.ts";
 import { arbitraryHealthyInput, arbitraryScheduleInput } from "./arbitrary_input.ts";
-import { formatPlan, STOPPED } from "./story.ts";
+import { formatPlan, STOPPED } from "./schedule_scenario.ts";
 
 const RUNS = { numRuns: 500 };
 

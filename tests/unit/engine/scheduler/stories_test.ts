@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
 import { replayGoldenCases } from "../../../support/replay.ts";
-import { formatPlan, parseScheduleScenario } from "./story.ts";
+import { formatPlan, parseScheduleScenario } from "./schedule_scenario.ts";
 
 replayGoldenCases("golden/scheduler", (given) => {
   const input = parseScheduleScenario(given);

@@ -13,7 +13,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import type { PlannedAction, TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { CloneNotificationTracker } from "../../../../src/engine/transition/mod.ts";
-import { STOPPED } from "../scheduler/story.ts";
+import { STOPPED } from "../scheduler/schedule_scenario.ts";
 
 const [N1, N2] = [asNodeName("n1"), asNodeName("n2")] as const;
 const DB = asResourceId("db");

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { asNodeName, asResourceId, type Epoch } from "../../../../src/model/mod.ts";
 import type { PlannedAction, TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { InFlightActions } from "../../../../src/engine/transition/mod.ts";
-import { STOPPED } from "../scheduler/story.ts";
+import { STOPPED } from "../scheduler/schedule_scenario.ts";
 
 const N1 = asNodeName("n1");
 const N2 = asNodeName("n2");

@@ -19,7 +19,7 @@ import {
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { arbitraryScheduleInput } from "../../engine/scheduler/arbitrary_input.ts";
 import { randomCluster } from "../../engine/scheduler/random_cluster.ts";
-import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/story.ts";
+import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/schedule_scenario.ts";
 
 const simulated = (input: ScheduleInput): SimulatedTransition =>
   simulatedClusterFromState(input).simulate([], true);
