@@ -10,6 +10,9 @@ export interface HostUtilityResult {
   readonly output: string;
 }
 
+/** The status of a utility that timed out, as in timeout(1). */
+export const TIMED_OUT_EXIT_STATUS = 124;
+
 /**
  * How long hb keeps trying to start a program while the host is out of memory or file descriptors.
  */
@@ -36,6 +39,6 @@ export async function runHostUtility(
     case "notSpawned":
       return { status: 127, output: outcome.why };
     case "timedOut":
-      return { status: 124, output: `timed out after ${timeout / 1000} s` };
+      return { status: TIMED_OUT_EXIT_STATUS, output: `timed out after ${timeout / 1000} s` };
   }
 }

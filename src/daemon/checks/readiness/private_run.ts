@@ -7,7 +7,11 @@
  * resolv.conf from the command, so each existing entry is bind-mounted.
  */
 import { readTextSync } from "../../../host/file/text_file.ts";
-import { runHostUtility } from "../../../host/process/run_tool.ts";
+import {
+  type HostUtilityResult,
+  runHostUtility,
+  TIMED_OUT_EXIT_STATUS,
+} from "../../../host/process/run_tool.ts";
 
 type Command = readonly [string, ...string[]];
 
@@ -51,30 +55,45 @@ export function isPrivateRunDirSetupFailure(output: string): boolean {
 }
 
 export class PrivateRunDirectory {
-  #isAvailable: Promise<boolean> | null = null;
+  #hasWorked = false;
+  #hasWarned = false;
 
-  constructor(private readonly warn: (problem: string) => void) {}
+  constructor(
+    private readonly warn: (problem: string) => void,
+    private readonly trial: () => Promise<HostUtilityResult> = tryMounts,
+  ) {}
 
   /**
    * Returns the command line that runs `command` with a private /run. If this host cannot provide
    * one, returns the command unchanged and warns once.
    */
   async wrap(command: readonly string[]): Promise<readonly string[]> {
-    this.#isAvailable ??= whyUnavailable().then((why) => {
-      if (why !== null) this.warn(`Preflight not isolated: it can leave files in /run: ${why}`);
-      return why === null;
-    });
-    return await this.#isAvailable ? [...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command] : command;
+    return await this.#isSupported() ? [...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command] : command;
+  }
+
+  /** Remembers only a successful trial, because a failure may be temporary. */
+  async #isSupported(): Promise<boolean> {
+    if (this.#hasWorked) return true;
+    const { status, output } = await this.trial();
+    this.#hasWorked ||= status === 0;
+    // A timeout shows only that the host is slow. That does not justify a preflight which can
+    // break the service's next start.
+    if (this.#hasWorked || status === TIMED_OUT_EXIT_STATUS) return true;
+    if (!this.#hasWarned) {
+      this.warn(`Preflight not isolated: it can leave files in /run: ${output}`);
+    }
+    this.#hasWarned = true;
+    return false;
   }
 }
 
-async function whyUnavailable(): Promise<string | null> {
+/** Builds a private /run for a command that does nothing. */
+async function tryMounts(): Promise<HostUtilityResult> {
   // The root must be a shared mount, so that unmounts propagate. Otherwise the private namespace
   // would keep a shared disk mounted after its resource has stopped.
   const mounts = readTextSync("/proc/self/mountinfo");
   if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
-    return "/ is not a shared mount, as it is under systemd";
+    return { status: 1, output: "/ is not a shared mount, as it is under systemd" };
   }
-  const { status, output } = await runHostUtility([...PRIVATE_RUN_DIR_WRAPPER_ARGV, "true"]);
-  return status === 0 ? null : output;
+  return await runHostUtility([...PRIVATE_RUN_DIR_WRAPPER_ARGV, "true"]);
 }
