@@ -114,7 +114,7 @@ class FaultPairRun {
   }
 
   /**
-   * Sets up the initial state: the test case's `coordinator` node becomes the DC, and its `activeNode` node
+   * Sets up the initial state: the test case's `coordinator` becomes the DC, and its `activeNode`
    * runs the resource. Returns true on success.
    */
   #setUp(): boolean {

@@ -61,7 +61,7 @@ interface Case {
 const CASES: readonly Case[] = [
   {
     name: "well",
-    about: "hb status: all is well on two nodes",
+    about: "hb status: a healthy two-node cluster",
     flags: {},
     document: statusDocumentOf(),
   },
@@ -125,7 +125,7 @@ const CASES: readonly Case[] = [
   },
   {
     name: "two_holders",
-    about: "hb status -r: the partition has healed, both nodes run the group, one releases all",
+    about: "hb status -r: the partition has healed, both nodes run the group, and one stops it",
     flags: { inactive: true },
     document: statusDocumentOf(
       {
@@ -156,7 +156,7 @@ const CASES: readonly Case[] = [
   },
   {
     name: "overlapping_move",
-    about: "hb status: nginx starts on n2, and the address goes there after that",
+    about: "hb status: nginx starts on n2, before the virtual IP moves there",
     flags: {},
     document: statusDocumentOf({
       units: [
@@ -178,7 +178,7 @@ const CASES: readonly Case[] = [
   },
   {
     name: "no_quorum",
-    about: "hb status -r: one of three nodes, cut off; what the others run it cannot know",
+    about: "hb status -r: an isolated node does not know the resource states of its two peers",
     flags: { inactive: true },
     document: statusDocumentOf({
       phase: "apart",
@@ -241,7 +241,7 @@ const CASES: readonly Case[] = [
   },
   {
     name: "starting",
-    about: "hb status -r: this node has just started and knows nothing yet",
+    about: "hb status -r: this node has just started and has no cluster state yet",
     flags: { inactive: true },
     document: statusDocumentOf({
       phase: "starting",
@@ -273,13 +273,13 @@ const CASES: readonly Case[] = [
   },
   {
     name: "clones",
-    about: "hb status -r: clones of each kind; one instance failed, one is on its way up",
+    about: "hb status -r: clones of each kind; one instance failed, one is starting",
     flags: { inactive: true },
     document: statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
   },
   {
     name: "clones_active",
-    about: "hb status: the same clones without what is stopped",
+    about: "hb status: the same clones without stopped instances",
     flags: {},
     document: statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
   },
@@ -315,7 +315,7 @@ const CASES: readonly Case[] = [
   },
   {
     name: "fencing",
-    about: "hb status -m: a node is to be fenced, its first device does not answer",
+    about: "hb status -m: a node must be fenced, but its first device does not respond",
     flags: { fencing: true },
     document: statusDocumentOf({
       nodes: [localNodeView(), {
@@ -328,13 +328,13 @@ const CASES: readonly Case[] = [
   },
   {
     name: "safeguards",
-    about: "hb status -A: every safeguard there is, and all is well",
+    about: "hb status -A: a healthy cluster with every safeguard",
     flags: { attributes: true },
     document: STATUS_WITH_HEALTHY_SAFEGUARDS,
   },
   {
     name: "safeguards_failing",
-    about: "hb status -A: a node is unclean, the witness has no watchdog and a ping node less",
+    about: "hb status -A: a node is unclean, the witness has no watchdog and has lost a ping node",
     flags: { attributes: true },
     document: STATUS_WITH_FAILING_SAFEGUARDS,
   },

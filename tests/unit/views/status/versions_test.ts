@@ -31,7 +31,7 @@ const MIXED_WARNING =
   "version";
 
 Deno.test("the text status matches its golden file during a rolling upgrade", async () => {
-  const about = "hb status: a rolling upgrade has come half way";
+  const about = "hb status: a rolling upgrade is in progress";
   await assertGolden("mixed_version", about, statusTextOf(MIXED, {}, { zone: "UTC" }));
 });
 
