@@ -60,7 +60,7 @@ interface Case {
 
 const CASES: readonly Case[] = [
   {
-    name: "well",
+    name: "healthy",
     about: "hb status: a healthy two-node cluster",
     flags: {},
     document: statusDocumentOf(),
@@ -124,7 +124,7 @@ const CASES: readonly Case[] = [
     }),
   },
   {
-    name: "two_holders",
+    name: "split_brain",
     about: "hb status -r: the partition has healed, both nodes run the group, and one stops it",
     flags: { inactive: true },
     document: statusDocumentOf(
@@ -290,7 +290,7 @@ const CASES: readonly Case[] = [
     document: statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),
   },
   {
-    name: "left_by_operators",
+    name: "runtime_settings",
     about: "hb status -r: a stopped group, an unmanaged clone, a node in maintenance",
     flags: { inactive: true },
     document: STATUS_WITH_OVERRIDES,
