@@ -33,5 +33,7 @@ export function setInterval(callback: () => unknown, interval: number): Timer {
   return timer;
 }
 
-/** Timeouts and intervals share their IDs, so one function cancels both. */
-export const clearInterval: (timer: Timer | undefined) => void = clearTimeout;
+export function clearInterval(timer: Timer | undefined): void {
+  if (timer !== undefined) active.delete(timer);
+  globalThis.clearInterval(timer);
+}
