@@ -41,3 +41,23 @@ namespaceTest(
     }
   },
 );
+
+namespaceTest(
+  "a preflight runs although a file in /run is replaced while hb mounts it",
+  async () => {
+    const directory = await Deno.makeTempDir();
+    // Each bind mount fails once, as it does if its source is missing at that moment.
+    const mount = `#!/bin/sh
+if [ "$2" = --rbind ] && mkdir "/tmp/.failed-\${3##*/}" 2>/dev/null; then exit 32; fi
+exec /bin/mount "$@"\n`;
+    await Deno.writeTextFile(`${directory}/mount`, mount, { mode: 0o755 });
+    // The fake must be outside /tmp, which hb covers while it builds the private /run.
+    const withFakeMount = `mount --bind ${directory} /mnt && PATH=/mnt:$PATH exec "$@"`;
+    try {
+      const prefix = ["--map-root-user", "--mount", "sh", "-c", withFakeMount, "sh"];
+      assertMatch(await verdict(prefix, "sh", "-c", "exit 7"), /^preflight: .*exit status 7$/);
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);

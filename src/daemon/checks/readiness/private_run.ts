@@ -19,7 +19,8 @@ const MOUNTS_FAILED = "hb-preflight: cannot mount a private /run";
 
 /**
  * A shell script that builds a private /run. It assembles the copy in a tmpfs on /tmp and then
- * moves it to /run. Files that disappear from /run meanwhile are skipped.
+ * moves it to /run. Files that disappear from /run meanwhile are skipped. A failed mount is
+ * repeated, because a file can also disappear and return, as pam_motd's does at each login.
  */
 const SCRIPT = `set -e
 trap 'echo "${MOUNTS_FAILED}" >&2' EXIT
@@ -29,21 +30,19 @@ for entry in /run/*; do
   copy=/tmp/\${entry#/run/}
   if [ -L "$entry" ]; then cp -a "$entry" "$copy" || :; continue; fi
   if [ -d "$entry" ]; then mkdir "$copy"; else : >"$copy"; fi
-  mount -n --rbind "$entry" "$copy" || [ ! -e "$entry" ]
+  for attempt in 1 2 3; do
+    if mount -n --rbind "$entry" "$copy" || [ ! -e "$entry" ]; then continue 2; fi
+  done
+  echo "cannot mount $entry" >&2
+  exit 1
 done
 mount -n --move /tmp /run
 trap - EXIT
 exec "$@"`;
 
-export const PRIVATE_RUN_DIR_WRAPPER_ARGV: Command = [
-  "unshare",
-  "--mount",
-  "--propagation=slave",
-  "sh",
-  "-c",
-  SCRIPT,
-  "hb",
-];
+const UNSHARE: Command = ["unshare", "--mount", "--propagation=slave"];
+
+export const PRIVATE_RUN_DIR_WRAPPER_ARGV: Command = [...UNSHARE, "sh", "-c", SCRIPT, "hb"];
 
 /**
  * True if the output shows that setting up the private /run failed, so the command itself never
@@ -60,7 +59,7 @@ export class PrivateRunDirectory {
 
   constructor(
     private readonly warn: (problem: string) => void,
-    private readonly trial: () => Promise<HostUtilityResult> = tryMounts,
+    private readonly trial: () => Promise<HostUtilityResult> = tryMountNamespace,
   ) {}
 
   /**
@@ -87,13 +86,16 @@ export class PrivateRunDirectory {
   }
 }
 
-/** Builds a private /run for a command that does nothing. */
-async function tryMounts(): Promise<HostUtilityResult> {
+/**
+ * Tests whether hb can create a mount namespace. It does not build a private /run, because that
+ * can fail temporarily. Such a failure must skip the preflight instead of its isolation.
+ */
+async function tryMountNamespace(): Promise<HostUtilityResult> {
   // The root must be a shared mount, so that unmounts propagate. Otherwise the private namespace
   // would keep a shared disk mounted after its resource has stopped.
   const mounts = readTextSync("/proc/self/mountinfo");
   if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
     return { status: 1, output: "/ is not a shared mount, as it is under systemd" };
   }
-  return await runHostUtility([...PRIVATE_RUN_DIR_WRAPPER_ARGV, "true"]);
+  return await runHostUtility([...UNSHARE, "true"]);
 }
