@@ -37,7 +37,7 @@ do {
   const seed = Math.floor(Math.random() * 2 ** 31);
   console.log(`Running with SEED=${seed}`);
   const tally = await runSuite("explore", ["--parallel", ...tests], { SEED: String(seed) });
-  if (tally.failed > 0) {
+  if (tally.failures.length > 0) {
     const fuzz = Deno.env.has("FUZZ") ? `FUZZ=${Deno.env.get("FUZZ")} ` : "";
     const failed = tally.failedFiles.length > 0 ? tally.failedFiles : tests;
     exitWithError(

@@ -3,9 +3,15 @@ import { exitWithError, runCommand } from "./command.ts";
 
 export const ROOT: string = new URL("..", import.meta.url).pathname.replace(/\/$/, "");
 
+export interface TestFailure {
+  /** The test's file and name. */
+  readonly title: string;
+  readonly error: string;
+}
+
 export interface TestCounts {
   readonly passed: number;
-  readonly failed: number;
+  readonly failures: readonly TestFailure[];
   readonly failedFiles: readonly string[];
   /** The names of the skipped tests. Each test gives the reason in its name or in its output. */
   readonly skippedTests: readonly string[];
@@ -62,24 +68,32 @@ export async function runSuite(
   const tally = parseJunitCounts(xml);
   // Count one failure if `deno test` failed although no test case did. That happens if a file does
   // not compile or a test leaks resources.
-  return code !== 0 && tally.failed === 0 ? { ...tally, failed: 1 } : tally;
+  if (code === 0 || tally.failures.length > 0) return tally;
+  const error = `deno test exited with status ${code}, but reported no failed test`;
+  return { ...tally, failures: [{ title: `suite ${name}`, error }] };
 }
 
 /** Counts the results in a JUnit report. Steps count as tests, and ignored tests as skipped. */
-export function parseJunitCounts(xml: string): TestCounts {
-  const cases = [...xml.matchAll(/<testcase name="([^"]*)"[^>]*>([\s\S]*?)<\/testcase>/g)];
-  const skippedTests = cases.filter(([, , body]) => body?.includes("<skipped"));
-  const failed = cases.filter(hasFailure);
-  const suites = [...xml.matchAll(/<testsuite name="([^"]*)"[^>]*>([\s\S]*?)<\/testsuite>/g)];
+function parseJunitCounts(xml: string): TestCounts {
+  const cases = elementsOf("testsuite", xml).flatMap((suite) =>
+    elementsOf("testcase", suite.body).map((test) => ({ ...test, file: suite.name }))
+  );
+  const skipped = cases.filter(({ body }) => body.includes("<skipped"));
+  const failed = cases.filter(({ body }) => /<(failure|error)\b/.test(body));
   return {
-    passed: cases.length - skippedTests.length - failed.length,
-    failed: failed.length,
-    failedFiles: suites.filter(hasFailure).map(([, path = ""]) => unescape(path)),
-    skippedTests: skippedTests.map(([, name]) => unescape(name ?? "")),
+    passed: cases.length - skipped.length - failed.length,
+    failures: failed.map(({ file, name, body }) => ({
+      title: `${file}: ${name}`,
+      error: unescape(body.replace(/<[^>]*>/g, "").trim() || body.trim()),
+    })),
+    failedFiles: [...new Set(failed.map(({ file }) => file))],
+    skippedTests: skipped.map(({ name }) => name),
   };
 }
 
-const hasFailure = ([, , body = ""]: RegExpMatchArray): boolean => /<(failure|error)\b/.test(body);
+const elementsOf = (tag: string, xml: string): readonly { name: string; body: string }[] =>
+  [...xml.matchAll(new RegExp(`<${tag} name="([^"]*)"[^>]*>(.*?)</${tag}>`, "gs"))]
+    .map(([, name = "", body = ""]) => ({ name: unescape(name), body }));
 
 const unescape = (text: string): string =>
   text.replace(
@@ -87,16 +101,26 @@ const unescape = (text: string): string =>
     (_, name) => ({ gt: ">", lt: "<", quot: '"', apos: "'", amp: "&" })[name as string] ?? "",
   );
 
-/** Prints the summary line that CI reads, and exits with status 1 if any test failed, or else 0. */
+/** How much of each error the summary repeats. An error can contain whole daemon logs. */
+const ERROR_CHARACTERS = 3000;
+
+/**
+ * Prints the summary line that CI reads, and exits with status 1 if any test failed, or else 0. It
+ * first repeats the failures of all suites, because CI may keep only the end of the output.
+ */
 export function printSummaryAndExit(tallies: readonly TestCounts[]): never {
   const passed = tallies.reduce((sum, tally) => sum + tally.passed, 0);
-  const failed = tallies.reduce((sum, tally) => sum + tally.failed, 0);
+  const failures = tallies.flatMap((tally) => tally.failures);
   const skippedTests = tallies.flatMap((tally) => tally.skippedTests);
   console.log("");
   for (const name of skippedTests) console.log(`skipped: ${name}`);
+  for (const { title, error } of failures) {
+    console.log(`${title}\n${error.slice(0, ERROR_CHARACTERS)}\n`);
+  }
+  for (const { title } of failures) console.log(`failed: ${title}`);
   const skipped = skippedTests.length === 0 ? "" : `, ${skippedTests.length} skipped`;
-  console.log(`${passed} passed, ${failed} failed${skipped}`);
-  Deno.exit(failed === 0 ? 0 : 1);
+  console.log(`${passed} passed, ${failures.length} failed${skipped}`);
+  Deno.exit(failures.length === 0 ? 0 : 1);
 }
 
 /**
