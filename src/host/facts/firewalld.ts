@@ -17,6 +17,8 @@ export interface FirewalldHostIo {
 }
 
 const OUTPUT_BYTES = 512 * 1024;
+/** The exit status of timeout(1) after it has ended the command. */
+const TIMEOUT_EXPIRED = 124;
 
 /**
  * Runs firewall-cmd with a time limit. Without the limit, a hung firewalld could make `hb check`
@@ -30,7 +32,7 @@ export async function runFirewallCmd(
   const argv = buildFirewallCmdArgv(scope, ...options);
   const { status, output } = await host.runTool(["timeout", "25", ...argv], OUTPUT_BYTES);
   if (status === 0) return ok(output);
-  return refuse(`${argv.join(" ")}: ${status === 124 ? "timed out" : output}`);
+  return refuse(`${argv.join(" ")}: ${status === TIMEOUT_EXPIRED ? "timed out" : output}`);
 }
 
 /** Reads firewalld's runtime and permanent zones. Returns null if firewalld is not running. */
