@@ -11,7 +11,7 @@ export interface HostUtilityResult {
 }
 
 /** The status of a utility that timed out, as in timeout(1). */
-export const TIMED_OUT_EXIT_STATUS = 124;
+const TIMED_OUT_EXIT_STATUS = 124;
 
 /**
  * How long hb keeps trying to start a program while the host is out of memory or file descriptors.

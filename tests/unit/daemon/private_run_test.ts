@@ -3,13 +3,16 @@
  * as `nginx -t`. The tests assume that an earlier check found such namespaces to be supported.
  */
 import { assertMatch } from "@std/assert";
+import { ok } from "../../../src/base/mod.ts";
 import { runPreflightCommand } from "../../../src/daemon/checks/readiness/preflight.ts";
 import { PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { namespaceTest } from "./namespaces.ts";
 
 async function verdict(prefix: readonly string[], ...command: readonly string[]): Promise<string> {
   const wrap = () =>
-    Promise.resolve(["unshare", "--user", ...prefix, ...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command]);
+    Promise.resolve(
+      ok(["unshare", "--user", ...prefix, ...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command]),
+    );
   const problem = await runPreflightCommand(
     command,
     new Set(),

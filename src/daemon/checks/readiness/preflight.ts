@@ -19,7 +19,16 @@ export async function runPreflightCommand(
   privateRun: Pick<PrivateRunDirectory, "wrap">,
   signal: AbortSignal,
 ): Promise<StandbyReadinessProblem | null> {
-  const check = { command: await privateRun.wrap(command), timeout: TIMEOUT };
+  // Name only the program. Its arguments may contain a password, and every user can read this
+  // message in the cluster status.
+  const name = `preflight ${command[0]}`;
+  const skipped = (why: string): StandbyReadinessProblem => ({
+    kind: "inconclusive",
+    reason: `${name} did not run: ${why}`,
+  });
+  const wrapped = await privateRun.wrap(command);
+  if (!wrapped.ok) return skipped(wrapped.problem);
+  const check = { command: wrapped.value, timeout: TIMEOUT };
   let output = "";
   const { verdict, detail } = await runHealthCheckOnce(check, {
     signal,
@@ -29,12 +38,7 @@ export async function runPreflightCommand(
     },
   });
   if (verdict === "passed") return null;
-  // Name only the program. Its arguments may contain a password, and every user can read this
-  // message in the cluster status.
-  const name = `preflight ${command[0]}`;
-  if (isPrivateRunDirSetupFailure(output)) {
-    return { kind: "inconclusive", reason: `${name} did not run: ${detail}` };
-  }
+  if (isPrivateRunDirSetupFailure(output)) return skipped(detail);
   const address = unassignedAddresses(detail).find((one) => lateAddresses.has(one));
   if (address === undefined) {
     const kind = verdict === "failed" ? "preflight" : "inconclusive";

@@ -6,12 +6,9 @@
  * not write, and the next start fails. An empty /run or an overlay would hide sockets and
  * resolv.conf from the command, so each existing entry is bind-mounted.
  */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { readTextSync } from "../../../host/file/text_file.ts";
-import {
-  type HostUtilityResult,
-  runHostUtility,
-  TIMED_OUT_EXIT_STATUS,
-} from "../../../host/process/run_tool.ts";
+import { type HostUtilityResult, runHostUtility } from "../../../host/process/run_tool.ts";
 
 type Command = readonly [string, ...string[]];
 
@@ -53,49 +50,58 @@ export function isPrivateRunDirSetupFailure(output: string): boolean {
   return last === MOUNTS_FAILED || last.startsWith("unshare: ");
 }
 
+const MOUNT_TABLE = "/proc/self/mountinfo";
+
+/** How unshare reports EPERM and EACCES. Its exit status is 1 for every error. */
+const UNSHARE_REFUSAL = /^unshare: .*(Operation not permitted|Permission denied)$/m;
+
+type NamespaceSupport =
+  | { readonly kind: "supported" }
+  | { readonly kind: "unsupported" | "unknown"; readonly reason: string };
+
 export class PrivateRunDirectory {
   #hasWorked = false;
   #hasWarned = false;
 
   constructor(
     private readonly warn: (problem: string) => void,
-    private readonly trial: () => Promise<HostUtilityResult> = tryMountNamespace,
+    private readonly run: (command: Command) => Promise<HostUtilityResult> = runHostUtility,
+    private readonly read: (path: string) => Result<string, string> = readTextSync,
   ) {}
 
   /**
-   * Returns the command line that runs `command` with a private /run. If this host cannot provide
-   * one, returns the command unchanged and warns once.
+   * Returns the command line that runs `command` with a private /run. If this host does not allow
+   * one, returns the command unchanged and warns once. Fails after any other error, because a
+   * temporary fault does not justify a preflight that can break the service's next start.
    */
-  async wrap(command: readonly string[]): Promise<readonly string[]> {
-    return await this.#isSupported() ? [...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command] : command;
-  }
-
-  /** Remembers only a successful trial, because a failure may be temporary. */
-  async #isSupported(): Promise<boolean> {
-    if (this.#hasWorked) return true;
-    const { status, output } = await this.trial();
-    this.#hasWorked ||= status === 0;
-    // A timeout shows only that the host is slow. That does not justify a preflight which can
-    // break the service's next start.
-    if (this.#hasWorked || status === TIMED_OUT_EXIT_STATUS) return true;
+  async wrap(command: readonly string[]): Promise<Result<readonly string[], string>> {
+    const support = await this.#detectSupport();
+    if (support.kind === "supported") return ok([...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command]);
+    if (support.kind === "unknown") return refuse(support.reason);
     if (!this.#hasWarned) {
-      this.warn(`Preflight not isolated: it can leave files in /run: ${output}`);
+      this.warn(`Preflight not isolated: it can leave files in /run: ${support.reason}`);
     }
     this.#hasWarned = true;
-    return false;
+    return ok(command);
   }
-}
 
-/**
- * Tests whether hb can create a mount namespace. It does not build a private /run, because that
- * can fail temporarily. Such a failure must skip the preflight instead of its isolation.
- */
-async function tryMountNamespace(): Promise<HostUtilityResult> {
-  // The root must be a shared mount, so that unmounts propagate. Otherwise the private namespace
-  // would keep a shared disk mounted after its resource has stopped.
-  const mounts = readTextSync("/proc/self/mountinfo");
-  if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
-    return { status: 1, output: "/ is not a shared mount, as it is under systemd" };
+  /** Tests whether hb can create a mount namespace, unless an earlier test has succeeded. */
+  async #detectSupport(): Promise<NamespaceSupport> {
+    if (this.#hasWorked) return { kind: "supported" };
+    const mounts = this.read(MOUNT_TABLE);
+    if (!mounts.ok) {
+      return { kind: "unknown", reason: `cannot read ${MOUNT_TABLE}: ${mounts.problem}` };
+    }
+    // The root must be a shared mount, so that unmounts propagate. Otherwise the private namespace
+    // would keep a shared disk mounted after its resource has stopped.
+    if (!/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
+      return { kind: "unsupported", reason: "/ is not a shared mount, as it is under systemd" };
+    }
+    const { status, output } = await this.run([...UNSHARE, "true"]);
+    this.#hasWorked ||= status === 0;
+    if (this.#hasWorked) return { kind: "supported" };
+    return UNSHARE_REFUSAL.test(output)
+      ? { kind: "unsupported", reason: output }
+      : { kind: "unknown", reason: `cannot create a mount namespace: ${output}` };
   }
-  return await runHostUtility([...UNSHARE, "true"]);
 }
