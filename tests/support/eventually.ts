@@ -6,11 +6,12 @@ const POLL_INTERVAL = 10;
 
 /**
  * Polls until the condition is true. The timeout error quotes `what`, which defaults to the
- * condition's source code.
+ * condition's source code, and the result of `diagnose`.
  */
 export async function eventually(
   condition: () => boolean | Promise<boolean>,
   what: string = String(condition),
+  diagnose?: () => string | Promise<string>,
 ): Promise<void> {
-  await until(what, TIMEOUT, condition, undefined, POLL_INTERVAL);
+  await until(what, TIMEOUT, condition, diagnose, POLL_INTERVAL);
 }

@@ -57,7 +57,12 @@ export class EtcdMembers implements AsyncDisposable {
     }));
     const all = new EtcdMembers(directory, members, tls, flags);
     members.forEach((_, index) => all.revive(index));
-    await eventually(() => all.isHealthy(), "etcd answers");
+    // A majority already accepts writes, but a test that stops one member needs all the others.
+    for (const endpoint of all.endpoints) {
+      const acceptsWrite = async () =>
+        (await all.ctl(["put", "/ready", "yes"], [endpoint])).includes("OK");
+      await eventually(acceptsWrite, `etcd accepts a write at ${endpoint}`);
+    }
     return all;
   }
 
@@ -123,15 +128,17 @@ export class EtcdMembers implements AsyncDisposable {
     this.#members[index]!.process?.kill("SIGCONT");
   }
 
-  /** Returns the index of the current leader. */
+  /** Waits until all members name the same leader, and returns its index. */
   async leader(): Promise<number> {
     let found = -1;
     await eventually(async () => {
       const output = await this.ctl(["endpoint", "status", "--write-out=fields"]);
       const ids = [...output.matchAll(/"MemberID" : (\d+)\n[\s\S]*?"Leader" : (\d+)\n/g)];
       found = ids.findIndex(([, id, leader]) => id === leader);
-      return found >= 0;
-    }, "a leader");
+      // The output omits a member that does not answer, which would shift the indexes.
+      return ids.length === this.#members.length &&
+        ids.every(([, , leader]) => leader === ids[found]?.[1]);
+    }, "all members name the same leader");
     return found;
   }
 
@@ -152,12 +159,9 @@ export class EtcdMembers implements AsyncDisposable {
     await Promise.all(this.#members.map((_, index) => this.kill(index)));
     await Deno.remove(this.#directory, { recursive: true });
   }
-
-  async isHealthy(): Promise<boolean> {
-    return (await this.ctl(["put", "/ready", "yes"])).includes("OK");
-  }
 }
 
+/** By default, no request times out and no etcd lease expires during a test. */
 export const arbiterConfig = (
   endpoints: readonly string[],
   more: Partial<ArbiterConfig> = {},
@@ -165,8 +169,8 @@ export const arbiterConfig = (
   kind: "etcd",
   endpoints,
   key: "/hb/test",
-  ttl: 4000,
-  timeout: 1000,
+  ttl: 600_000,
+  timeout: 30_000,
   username: null,
   passwordFile: null,
   caFile: null,

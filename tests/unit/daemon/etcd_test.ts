@@ -14,11 +14,11 @@ const n1 = asNodeName("n1");
 const n2 = asNodeName("n2");
 const READ: ArbiterRequest = { id: 1, kind: "read" };
 
-const acquire = (by = n1, after = "0"): ArbiterRequest => ({
+const acquire = (by = n1, after = "0", keep = 600_000): ArbiterRequest => ({
   id: 2,
   kind: "acquire",
   by,
-  keep: 2000,
+  keep,
   ttl: 4000,
   after,
 });
@@ -46,11 +46,21 @@ async function retryUntilSuccess(
   request: ArbiterRequest,
 ): Promise<ArbiterResponse> {
   let answer: ArbiterResponse = { kind: "failed", why: "" };
-  await eventually(async () => {
-    answer = await store.ask(request);
-    return answer.kind !== "failed";
-  }, "an answer");
+  await eventually(
+    async () => {
+      answer = await store.ask(request);
+      return answer.kind !== "failed";
+    },
+    "etcd answers the request",
+    () => JSON.stringify(answer),
+  );
   return answer;
+}
+
+/** Acquires the vote for a test whose own client has too short a timeout to do so reliably. */
+async function acquireWithLongTimeout(etcd: EtcdMembers) {
+  const client = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints));
+  return assertHeld(await client.ask(acquire()).finally(() => client.close()));
 }
 
 function assertHeld(
@@ -64,9 +74,6 @@ function failureReason(answer: ArbiterResponse): string {
   assert(answer.kind === "failed", JSON.stringify(answer));
   return answer.why;
 }
-
-/** Timeouts so long that no request times out and no etcd lease expires during a test. */
-const LONG_TIMEOUTS: Partial<ArbiterConfig> = { timeout: 30_000, ttl: 600_000 };
 
 const ENABLE_AUTH = ["user add root:rootword", "user grant-role root root", "auth enable"];
 
@@ -110,7 +117,7 @@ etcdTest(
   "the arbiter's vote expires only after its etcd lease is no longer renewed, and etcd then still records the last owner",
   () =>
     withStore(async (store) => {
-      const held = assertHeld(await store.ask(acquire()));
+      const held = assertHeld(await store.ask(acquire(n1, "0", 2000)));
       const end = performance.now() + 3500;
       await eventually(async () => {
         const { lease, revision } = held;
@@ -156,7 +163,7 @@ etcdTest(
   "requests fail within the timeout while etcd is paused or killed, and succeed after it recovers",
   () =>
     withStore(async (store, etcd) => {
-      const held = assertHeld(await store.ask(acquire()));
+      const held = await acquireWithLongTimeout(etcd);
       await etcd.pause(0);
       const began = performance.now();
       assertMatch(
@@ -180,7 +187,7 @@ etcdTest(
   "EtcdArbiterVoteClient keeps working if one of three etcd members is paused or killed, but not if two are killed",
   () =>
     withStore(async (store, etcd) => {
-      const { lease, revision } = assertHeld(await store.ask(acquire()));
+      const { lease, revision } = await acquireWithLongTimeout(etcd);
       const first = await etcd.leader();
       await etcd.pause(first);
       assertHeld(await retryUntilSuccess(store, { id: 3, kind: "renew", lease, revision }));
@@ -281,7 +288,7 @@ etcdTest(
       const missing = await ask({ caFile: `${directory}/none.crt` });
       assertMatch(failureReason(missing), /none\.crt: there is no such file/);
       assertHeld(await ask({ caFile: server.ca, ...own }));
-      const patient = arbiterConfig(etcd.endpoints, { ...own, ...LONG_TIMEOUTS });
+      const patient = arbiterConfig(etcd.endpoints, own);
       const bySystem = new EtcdArbiterVoteClient(patient, [`${directory}/none.crt`, server.ca]);
       assertEquals((await bySystem.ask(READ)).kind, "found");
       await administer(etcd, ...ENABLE_AUTH);
@@ -297,7 +304,7 @@ etcdTest(
   "checking write permission, or failing to acquire the arbiter's vote, creates no revision or lease in etcd",
   () =>
     withStore(async (store, etcd) => {
-      const request = { ...acquire(), keep: 600_000 };
+      const request = acquire();
       assertHeld(await store.ask(request));
       const content = async (): Promise<readonly string[]> => [
         await administer(etcd, "get --prefix / --write-out=json"),
@@ -309,7 +316,7 @@ etcdTest(
       assertEquals(await content(), before);
       assertEquals(await store.checkWrite(), { problem: null });
       assertEquals(await content(), before);
-    }, { config: LONG_TIMEOUTS }),
+    }),
 );
 
 etcdTest(
@@ -319,7 +326,7 @@ etcdTest(
     const lines: string[] = [];
     const checker = new ArbiterWriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
     try {
-      checker.configure(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
+      checker.configure(arbiterConfig(etcd.endpoints));
       await eventually(() => checker.result?.problem === null, "the first check");
       await administer(etcd, `put /large ${"x".repeat(125_000)}`);
       await eventually(() => lines.length === 1, "the warning");
@@ -353,7 +360,7 @@ etcdTest(
     for (const key of ["/a", "/b", "/c"]) {
       const user = { username: "hb", passwordFile };
       const store = new EtcdArbiterVoteClient(
-        arbiterConfig(etcd.endpoints, { ...LONG_TIMEOUTS, ...user, key }),
+        arbiterConfig(etcd.endpoints, { ...user, key }),
       );
       const problem = key === "/c" ? null : `${etcd.endpoints[0]}: etcdserver: permission denied`;
       assertEquals(await store.checkWrite(), { problem });
@@ -369,7 +376,7 @@ etcdTest(
   "EtcdArbiterVoteClient's error message names the cause if etcd's gRPC gateway is disabled",
   async () => {
     await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
-    const store = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
+    const store = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints));
     assertMatch(failureReason(await store.ask(READ)), /404 page not found.*enable-grpc-gateway/);
     await store.close();
   },
