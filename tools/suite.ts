@@ -1,7 +1,8 @@
 /** Runs test suites and counts their results. */
+import { fileURLToPath } from "node:url";
 import { exitWithError, runCommand } from "./command.ts";
 
-export const ROOT: string = new URL("..", import.meta.url).pathname.replace(/\/$/, "");
+export const ROOT: string = fileURLToPath(new URL("..", import.meta.url)).replace(/\/$/, "");
 
 export interface TestFailure {
   /** The test's file and name. */

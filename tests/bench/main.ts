@@ -15,6 +15,7 @@
  * - `memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled` does the same
  *   with the bundle of dist/hb, on the Deno that runs this task.
  */
+import { fileURLToPath } from "node:url";
 import { explainWhyHostCannotRunDemo, type HbExecutableArgv } from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { compareWithBaseline } from "./against_baseline.ts";
@@ -37,7 +38,7 @@ import { compareSystemdMoves } from "./systemd_move.ts";
 import { type BenchmarkRow, formatMedianAndRange, printTable } from "./table.ts";
 import { compareVirtualIps, countStartsWithFalseNodeDeaths } from "./virtual_ips.ts";
 
-const HB: HbExecutableArgv = [new URL("../../dist/hb", import.meta.url).pathname];
+const HB: HbExecutableArgv = [fileURLToPath(new URL("../../dist/hb", import.meta.url))];
 const ROUNDS = 5;
 /**
  * Benchmarks on booted hosts run fewer rounds, because each round boots and installs four hosts.

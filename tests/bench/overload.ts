@@ -2,6 +2,7 @@
  * `deno task bench overload [MINUTES]` runs short deadtimes on an overloaded host. It counts how
  * often a live node is declared dead, and measures the client's downtime.
  */
+import { fileURLToPath } from "node:url";
 import {
   DemoLab,
   type HbExecutableArgv,
@@ -99,7 +100,7 @@ async function watch(lab: DemoLab, length: number): Promise<string> {
 }
 
 function startControl(): Deno.ChildProcess {
-  const script = new URL("./standstill.ts", import.meta.url).pathname;
+  const script = fileURLToPath(new URL("./standstill.ts", import.meta.url));
   const args = [...DIE_WITH_PARENT_ARGS, Deno.execPath(), "run", "--no-check", "-A", script];
   return new Deno.Command("setpriv", { args, stdout: "piped" }).spawn();
 }

@@ -1,4 +1,5 @@
 /** Measures how much spawning many agents delays the daemon's event loop on a busy host. */
+import { fileURLToPath } from "node:url";
 import { V8_FLAGS } from "../../tools/v8_flags.ts";
 import { CPU_HOG_SCRIPT, withBackgroundLoad } from "./hogs.ts";
 import type { BenchmarkRow } from "./table.ts";
@@ -19,7 +20,7 @@ export async function measureSpawnDelay(rounds: number): Promise<readonly Benchm
 }
 
 async function measure(): Promise<number> {
-  const script = new URL("./begin_agents.ts", import.meta.url).pathname;
+  const script = fileURLToPath(new URL("./begin_agents.ts", import.meta.url));
   const args = ["run", "--no-check", "-A", V8_FLAGS, script];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args, stderr: "inherit" }).output();
   return JSON.parse(new TextDecoder().decode(stdout)).worst;

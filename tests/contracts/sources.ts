@@ -1,5 +1,7 @@
 /** Reads the repository's files and finds their imports, including type declaration files. */
-const ROOT = new URL("../..", import.meta.url).pathname;
+import { fileURLToPath } from "node:url";
+
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** Matches an import, an `export … from`, a dynamic import or a `@ts-types` directive. */
 const LINKS = new RegExp(

@@ -14,6 +14,7 @@
  *   cluster.toml, and the removal of a running node;
  * - in a configuration transaction: the wait until a quorum has saved the accepted change.
  */
+import { fileURLToPath } from "node:url";
 import type { ScheduledLoad } from "./generate/config.ts";
 
 export interface SourceMutation {
@@ -256,7 +257,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
 ];
 
-const ROOT = new URL("../..", import.meta.url).pathname;
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const HUNTER = "tests/sim/hunt.ts";
 const COPIED = [
   "src",

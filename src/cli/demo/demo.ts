@@ -2,6 +2,7 @@
  * `hb demo`: runs a real two-node cluster in network namespaces, and measures a client's downtime
  * during failovers.
  */
+import { fileURLToPath } from "node:url";
 import {
   DemoLab,
   DemoLabError,
@@ -86,7 +87,7 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
 /** Returns the command that runs this hb again: the executable, or Deno with the sources. */
 function hbCommand(): HbExecutableArgv {
   if (BUILD.commit !== "source") return [Deno.execPath()];
-  const root = new URL("../../../", import.meta.url).pathname;
+  const root = fileURLToPath(new URL("../../../", import.meta.url));
   return [
     Deno.execPath(),
     "run",

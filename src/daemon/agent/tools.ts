@@ -11,6 +11,7 @@
  * stored elsewhere, because the kernel applies `noexec` to a link's target.
  */
 import { createHash } from "node:crypto";
+import { fileURLToPath } from "node:url";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
@@ -184,7 +185,7 @@ exit($status);
 function ownCommand(): readonly string[] {
   const program = Deno.execPath();
   if (Deno.build.standalone) return [program];
-  return [program, "run", "-A", "--no-check", new URL(Deno.mainModule).pathname];
+  return [program, "run", "-A", "--no-check", fileURLToPath(Deno.mainModule)];
 }
 
 const perlQuoted = (word: string): string => `'${word.replace(/[\\']/g, "\\$&")}'`;

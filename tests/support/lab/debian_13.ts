@@ -2,6 +2,7 @@
  * Builds a Debian 13 root file system for the test containers. It is the closest available
  * substitute for RHEL 10: it has systemd 257, cgroup v2, and current firewalld and NetworkManager.
  */
+import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 
 /**
@@ -10,7 +11,7 @@ import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
  */
 export const HOST_ROOT = "HB_HOST_ROOT";
 
-const ROOT = new URL("../../../.cache/debian-13", import.meta.url).pathname;
+const ROOT = fileURLToPath(new URL("../../../.cache/debian-13", import.meta.url));
 
 const PACKAGES =
   "systemd-sysv dbus nginx haproxy iproute2 iputils-ping procps psmisc curl openssl " +

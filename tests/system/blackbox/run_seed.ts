@@ -2,6 +2,7 @@
  * Runs the black-box test for one random seed. It boots a cluster, runs the rounds of faults that
  * the seed generates, and saves the logs if the test fails.
  */
+import { fileURLToPath } from "node:url";
 import { installCluster } from "../hosts/install_cluster.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -11,7 +12,7 @@ import { generatePlan } from "./plan.ts";
 import { RoundRunner } from "./trial.ts";
 import { CONFIG_PATH, installWorkload, workloadConfig } from "./workload.ts";
 
-const EVIDENCE = new URL("../../../.cache/blackbox", import.meta.url).pathname;
+const EVIDENCE = fileURLToPath(new URL("../../../.cache/blackbox", import.meta.url));
 
 export interface SeedOptions {
   readonly seed: number;

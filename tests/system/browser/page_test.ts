@@ -4,12 +4,13 @@
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
+import { fileURLToPath } from "node:url";
 import { BROKEN_STANDBY_STATUS, CRITICAL_STATUS, HEALTHY_STATUS } from "./status_fixtures.ts";
 import { eventually } from "../../support/eventually.ts";
 import { BrowserFixture, CHROMIUM } from "./browser_fixture.ts";
 import { FIND_LOW_CONTRAST_SCRIPT, FIND_UNLABELLED_CONTROLS_SCRIPT } from "./legibility.ts";
 
-const SCREENSHOT_DIRECTORY = new URL("../../../docs/", import.meta.url).pathname;
+const SCREENSHOT_DIRECTORY = fileURLToPath(new URL("../../../docs/", import.meta.url));
 
 const SCHEMES = ["light", "dark"] as const;
 

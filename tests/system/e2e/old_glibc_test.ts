@@ -1,5 +1,6 @@
 /** The daemon runs on RHEL 8's version of glibc, in a chroot that has no other libraries. */
 import { assertEquals, assertMatch } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { UNCOMPILED_COMMAND, UNCOMPILED_DIRECTORY } from "../../../tools/uncompiled.ts";
 import {
@@ -14,7 +15,7 @@ import {
 } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
-const CACHE = new URL("../../../.cache/glibc-2.28", import.meta.url).pathname;
+const CACHE = fileURLToPath(new URL("../../../.cache/glibc-2.28", import.meta.url));
 
 const DOWNLOAD = `[ ! -e "$0/complete" ] || exit 0
 rm -rf "$0"

@@ -3,6 +3,7 @@
  * executable, and query each node's kernel to find the virtual IP.
  */
 import { assertEquals } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import {
   DemoLab,
   explainWhyHostCannotRunDemo,
@@ -17,7 +18,7 @@ import { LAUNCHER } from "../../../tools/uncompiled.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 export const COMPILED_HB: HbExecutableArgv = [
-  new URL("../../../dist/hb", import.meta.url).pathname,
+  fileURLToPath(new URL("../../../dist/hb", import.meta.url)),
 ];
 /**
  * The hb command under test: dist/hb, or the uncompiled bundle if `deno task e2e --uncompiled` has

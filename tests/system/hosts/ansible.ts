@@ -3,6 +3,7 @@
  * is the control node.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, ROOT } from "../../contracts/docs/markdown.ts";
@@ -35,7 +36,7 @@ bareHostScenario(
       "sh",
       "-c",
       'tar -cC "$0" config/ansible | base64',
-      ROOT.pathname,
+      fileURLToPath(ROOT),
     ]);
     await control.write("/srv/role.tar", role);
     await control.shell("cd /srv; base64 -d role.tar | tar -x; mkdir dist");

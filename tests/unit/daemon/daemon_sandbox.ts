@@ -1,5 +1,6 @@
 /** Runs the daemon from source as a single node, in a temporary directory. */
 import { assert } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import { sendControlRequest } from "../../../src/daemon/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { until } from "../../../src/cli/demo/lab/until.ts";
@@ -46,7 +47,7 @@ export class DaemonSandbox {
   }
 
   start(socket = this.socket, ...options: readonly string[]): Deno.ChildProcess {
-    const script = new URL("../../../main.ts", import.meta.url).pathname;
+    const script = fileURLToPath(new URL("../../../main.ts", import.meta.url));
     const child = new Deno.Command("setpriv", {
       // Drop CAP_SYS_BOOT, so that the daemon cannot reboot the machine that runs the tests.
       args: [

@@ -1,5 +1,6 @@
 /** Runs real agents: those of the package resource-agents, and scripts that the tests write. */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import {
   type AgentExecutionEnvironment,
   interpretAgentOutcome,
@@ -311,7 +312,7 @@ async function runWithoutDescriptors(
   asked: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
 ): Promise<RawAgentRunResult> {
-  const child = new URL("./scarce_child.ts", import.meta.url).pathname;
+  const child = fileURLToPath(new URL("./scarce_child.ts", import.meta.url));
   const run = `ulimit -n 100; exec "$0" run -A ${child} "$@"`;
   const args = [
     "-c",

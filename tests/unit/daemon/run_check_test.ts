@@ -1,5 +1,6 @@
 /** Single health check attempts against real sockets and programs. */
 import { assertEquals, assertMatch } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import { createOneOffOperation } from "../../../src/engine/executor/mod.ts";
 import { resumeSuspendedService } from "../../../src/daemon/agent/resume_service.ts";
 import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
@@ -199,7 +200,7 @@ namespaceTest(
       ["a"],
       "ip -n a addr add 192.0.2.1/32 dev lo",
     );
-    const child = new URL("./local_check_child.ts", import.meta.url).pathname;
+    const child = fileURLToPath(new URL("./local_check_child.ts", import.meta.url));
     const output = await namespaces.sh([
       `ip netns exec a '${Deno.execPath()}' run -A --no-check '${child}'`,
     ]);

@@ -1,4 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import { systemErrorFromErrno } from "../../../src/host/system/libc.ts";
 import { Watchdog } from "../../../src/daemon/fence/watchdog.ts";
 import type {
@@ -176,7 +177,7 @@ class Feeder implements AsyncDisposable {
   readonly #lines: ReadableStreamDefaultReader<string>;
 
   constructor(softdog: Softdog) {
-    const script = new URL("./watchdog_child.ts", import.meta.url).pathname;
+    const script = fileURLToPath(new URL("./watchdog_child.ts", import.meta.url));
     const child = [Deno.execPath(), "run", "--no-check", "-A", script];
     const [command = "", ...args] = [...softdog.prefix, ...child];
     this.#process = new Deno.Command(command, { args, stdin: "piped", stdout: "piped" }).spawn();

@@ -1,4 +1,5 @@
 /** One QEMU guest. Guest N has eth0 192.168.1.N, eth1 192.168.2.N and a BMC at 192.168.9.N. */
+import { fileURLToPath } from "node:url";
 import {
   DemoLabError,
   type LabCommandResult,
@@ -8,7 +9,7 @@ import {
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import type { LinuxNamespaceSet } from "../../../../src/cli/demo/lab/namespace.ts";
 
-export const POWER_SCRIPT = new URL("power.sh", import.meta.url).pathname;
+export const POWER_SCRIPT = fileURLToPath(new URL("power.sh", import.meta.url));
 /**
  * How long a test waits for an expected condition. It is long because emulated virtual machines are
  * slow.

@@ -1,12 +1,13 @@
 /** The cached disk image, and saved copies of booted guests that resume in seconds. */
+import { fileURLToPath } from "node:url";
 import { DemoLabError, runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import { type Guest, VM_EVENTUAL_TIMEOUT_MS } from "./guest.ts";
 import { VmLab } from "./vm_lab.ts";
 
-const RECIPE = new URL("build_image.sh", import.meta.url).pathname;
+const RECIPE = fileURLToPath(new URL("build_image.sh", import.meta.url));
 export const VM_IMAGE_DIRECTORY = Deno.env.get("HB_VM_IMAGE") ??
-  new URL("../../../../.cache/vms", import.meta.url).pathname;
+  fileURLToPath(new URL("../../../../.cache/vms", import.meta.url));
 
 export const savedGuestPaths = (number: number) => ({
   disk: `${VM_IMAGE_DIRECTORY}/guest${number}.qcow2`,

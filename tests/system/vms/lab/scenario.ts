@@ -3,6 +3,7 @@
  * clusters from the example configurations.
  */
 import { assert } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import { startBmc } from "./bmc.ts";
@@ -10,7 +11,7 @@ import { type Guest, VM_EVENTUAL_TIMEOUT_MS } from "./guest.ts";
 import { savedGuestPaths, VM_IMAGE_DIRECTORY } from "./image.ts";
 import { VmLab } from "./vm_lab.ts";
 
-const HB = new URL("../../../../dist/hb", import.meta.url).pathname;
+const HB = fileURLToPath(new URL("../../../../dist/hb", import.meta.url));
 export const VIP = "192.168.1.100";
 
 interface Options {
