@@ -20,6 +20,7 @@ import {
   type StatusDocumentProvider,
   type StatusHttpApp,
 } from "./app.ts";
+import { pictureOf } from "./picture.ts";
 
 /**
  * The reply to an operator's request: null if it was accepted, an object if it was accepted with a
@@ -40,7 +41,9 @@ export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
  * each resource could fail over. Commands that poll the status do not use this path.
  */
 export const RECHECK_FAILOVER_STATUS_URL_PATH = "/api/v1/status?failover=current";
-export const CLUSTER_STATE_URL_PATH = "/control/picture";
+const PICTURE_URL_PATH = "/control/picture";
+/** Daemons up to 0.3.0 ignore the query, and have no internal fields. */
+export const CLUSTER_STATE_URL_PATH = `${PICTURE_URL_PATH}?fields=internal`;
 
 /** Daemon state that only the control socket exposes, because it contains secrets. */
 export interface ControlSocketOnlyState {
@@ -239,7 +242,8 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
  * Creates the HTTP routes of the control socket, in addition to the status routes of
  * `createStatusHttpApp`:
  * - `GET /control/config` returns the active configuration, including secrets.
- * - `GET /control/picture` returns the planner's input, including secrets.
+ * - `GET /control/picture` returns the public part of the planner's input, including secrets.
+ *   `?fields=internal` adds the rest for hb's own commands; any version may change those fields.
  * - `POST /control/…` submits a JSON request, which takes effect later.
  *
  * A POST returns 200 if accepted, 400 for an invalid body, 403 for an unprivileged caller, and 409
@@ -256,10 +260,13 @@ export function createControlApp(
     CONFIG_URL_PATH,
     (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
   );
-  app.get(
-    CLUSTER_STATE_URL_PATH,
-    (context) => answerJson(context, { picture: inside.clusterState() }),
-  );
+  app.get(PICTURE_URL_PATH, (context) => {
+    const state = inside.clusterState();
+    // The public surface is derived from the types of the responses, and skips `unknown`.
+    return context.req.query("fields") === "internal"
+      ? answerJson(context, { picture: state as unknown })
+      : answerJson(context, { picture: state && pictureOf(state) });
+  });
   for (const [path, { form, isOwn = false, read }] of Object.entries(CONTROL_ROUTES)) {
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};

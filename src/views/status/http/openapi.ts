@@ -1,17 +1,13 @@
 /**
  * The OpenAPI 3.1 description of the HTTP API, served at `/api/v1/openapi.json`.
  *
- * This file defines which fields of `hb status --json` and `/api/v1/status` are stable. Scripts may
- * rely on the fields described here as long as `format` is unchanged. Any version may change other
- * fields or add new ones.
+ * It describes the fields that most scripts need. Every released field is stable, whether or not it
+ * is described here: `tests/contracts/public_surface` lists them all.
  */
 import type { NodeStatus } from "../../../engine/node/mod.ts";
 import type { StatusWarning } from "../document.ts";
 
-/**
- * The format version of the JSON status. Increment it when a documented field is removed or changes
- * its meaning.
- */
+/** The format version of the JSON status. Added fields do not change it. */
 export const STATUS_FORMAT_VERSION = 1;
 
 type Schema = Readonly<Record<string, unknown>>;
@@ -224,8 +220,8 @@ export const openApiDocument = (version: string): Schema => ({
     title: "hb",
     version,
     description:
-      "Read-only API. Documented fields are stable as long as `format` is unchanged. Other " +
-      "fields may change in any version.",
+      "Read-only API. Released fields are not removed or renamed, including those that are not " +
+      "described here. Any version may add fields and values.",
   },
   security: [{ bearer: [] }, { password: [] }, {}],
   components: {
