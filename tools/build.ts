@@ -1,13 +1,15 @@
 /**
  * `deno task build [--target=ARCHITECTURE]`: builds `dist/hb`, or `dist/hb-ARCHITECTURE` for
- * another architecture.
+ * another architecture or on macOS.
  */
 import { parseArgs } from "@std/cli";
 import type { BuildInfo } from "../src/cli/build_info.ts";
 import { exitWithError, runCommand } from "./command.ts";
 import { makeExecutable } from "./executable.ts";
 import { ROOT } from "./suite.ts";
-import { crossBuildSuffixOf, targetNamed } from "./target.ts";
+import { crossBuildSuffixOf, isNative, targetNamed } from "./target.ts";
+
+if (Deno.build.os === "windows") exitWithError("Cannot build on Windows; use WSL or a Linux host");
 
 const options = parseArgs(Deno.args, {
   string: ["target"],
@@ -21,9 +23,9 @@ const binary = `${ROOT}/dist/${name}`;
 const way = await makeExecutable({ name, sources: ROOT, info: await buildInfo(), target });
 
 const megabytes = ((await Deno.stat(binary)).size / 1e6).toFixed(1);
-const { code, output } = crossBuildSuffixOf(target) === ""
+const { code, output } = isNative(target)
   ? await runCommand([binary, "version"])
-  : { code: 0, output: `Not started, because this host is not ${target.name}` };
+  : { code: 0, output: `Not started, because this host is not ${target.name} Linux` };
 if (code !== 0) exitWithError(`dist/${name} was built but does not run:\n${output}`);
 console.log(`Built dist/${name} (${megabytes} MB)\nRuntime: ${way}\n${output.trim()}`);
 

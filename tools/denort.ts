@@ -66,6 +66,10 @@ async function fetchCarrier(cache: string): Promise<Uint8Array> {
     [
       "npm",
       "install",
+      // Without a prefix, npm installs into the nearest project above, and prunes its packages.
+      `--prefix=${directory}`,
+      // Accept a package for another platform, for a cross-build.
+      "--force",
       "--ignore-scripts",
       "--no-save",
       "--no-audit",

@@ -7,6 +7,7 @@
  *    task downloads its own denort, or uses $DENORT_BIN. If the download fails, the build uses the
  *    fallback runtime from npm, with the Deno of the same version.
  */
+import { pathToFileURL } from "node:url";
 import type { BuildInfo } from "../src/cli/build_info.ts";
 import { exitWithError, runCommand } from "./command.ts";
 import {
@@ -92,9 +93,9 @@ async function bundle({ name, sources, info }: ExecutableOptions): Promise<strin
   const { imports } = JSON.parse(await Deno.readTextFile(`${sources}/deno.json`));
   const rooted = Object.entries(imports as Record<string, string>).map(([given, target]) => [
     given,
-    target.startsWith("./") ? `file://${sources}/${target.slice(2)}` : target,
+    target.startsWith("./") ? pathToFileURL(`${sources}/${target}`).href : target,
   ]);
-  const replaced = `file://${sources}/src/cli/build_info.ts`;
+  const replaced = pathToFileURL(`${sources}/src/cli/build_info.ts`).href;
   const own = bundleDirectory(name);
   await Deno.writeTextFile(
     `${own}.build_info.ts`,
@@ -103,7 +104,10 @@ async function bundle({ name, sources, info }: ExecutableOptions): Promise<strin
   await Deno.writeTextFile(
     `${own}.import_map.json`,
     JSON.stringify({
-      imports: { ...Object.fromEntries(rooted), [replaced]: `file://${own}.build_info.ts` },
+      imports: {
+        ...Object.fromEntries(rooted),
+        [replaced]: pathToFileURL(`${own}.build_info.ts`).href,
+      },
     }),
   );
   await Deno.remove(own, { recursive: true }).catch(() => {});

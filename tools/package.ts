@@ -18,6 +18,10 @@ const FORMATS = [
 ] as const;
 const USAGE = "Usage: deno task package [rpm|deb] [--release=N] [--target=ARCHITECTURE]";
 
+if (Deno.build.os !== "linux") {
+  exitWithError("Cannot build the packages on this operating system; use a Linux host");
+}
+
 const refuse = (argument: string): never =>
   exitWithError(`Invalid argument: ${argument}\n${USAGE}`);
 const given = parseArgs(Deno.args, {

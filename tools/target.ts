@@ -27,12 +27,13 @@ export const targetNamed = (given: string = ARCHITECTURE): BuildTarget =>
       `Invalid target: ${given}; expected ${TARGETS.map(({ name }) => name).join(" or ")}`,
     );
 
-/**
- * Returns the file name suffix for a build in dist/. It is `-ARCHITECTURE` for a cross-build, and
- * empty for this host's architecture.
- */
-export const crossBuildSuffixOf = ({ name }: BuildTarget): string =>
-  name === ARCHITECTURE ? "" : `-${name}`;
+/** True if this host can run an executable for the target. */
+export const isNative = ({ name }: BuildTarget): boolean =>
+  Deno.build.os === "linux" && name === ARCHITECTURE;
+
+/** Returns the file name suffix in dist/: `-ARCHITECTURE` for a cross-build, and otherwise none. */
+export const crossBuildSuffixOf = (target: BuildTarget): string =>
+  isNative(target) ? "" : `-${target.name}`;
 
 /**
  * Returns the architecture of an executable, or undefined if it is not an ELF file for a supported

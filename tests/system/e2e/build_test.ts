@@ -1,0 +1,83 @@
+/** The build in a user's home directory, and on other operating systems. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { type ProgramResult, runCommand } from "../../../tools/command.ts";
+import { FALLBACK_DENO_VERSION, FALLBACK_NPM_PACKAGE } from "../../../tools/denort.ts";
+import { ROOT } from "../../../tools/suite.ts";
+import { withCheckout } from "./checkout.ts";
+
+/** Runs a script in a Deno that reports the operating system `os`. */
+function runOn(os: string, cwd: string, script: string, ...args: string[]): Promise<ProgramResult> {
+  const code = `Object.defineProperty(Deno, "build", { value: { ...Deno.build, os: "${os}" } });
+    await import("./${script}");`;
+  return runCommand([Deno.execPath(), "eval", code, ...args], { cwd });
+}
+
+Deno.test("a build on macOS cross-compiles, also in a path that a URL must escape", () =>
+  withCheckout(async (home) => {
+    const runtime = `.cache/denort-${FALLBACK_DENO_VERSION}`;
+    await Deno.mkdir(`${home}/hb/.cache`);
+    await Deno.symlink(`${ROOT}/${runtime}`, `${home}/hb/${runtime}`);
+    const { code, output } = await runOn("darwin", `${home}/hb`, "tools/build.ts");
+    assertEquals(code, 0, output);
+    assertStringIncludes(output, `Not started, because this host is not ${Deno.build.arch} Linux`);
+    // The commit is "unknown" outside git, and "source" if the build information was not replaced.
+    assertStringIncludes(
+      await runOrThrow([`${home}/hb/dist/hb-${Deno.build.arch}`, "version"]),
+      "unknown",
+    );
+  }));
+
+Deno.test("a task that cannot run on an operating system names the alternative", async () => {
+  for (
+    const [os, remedy, script, ...args] of [
+      ["windows", "use WSL", "tools/build.ts"],
+      ["darwin", "use a Linux host", "tools/package.ts"],
+      ["darwin", "use a Linux virtual machine", "main.ts", "demo"],
+    ] as const
+  ) {
+    const { code, output } = await runOn(os, ROOT, script, ...args);
+    assertEquals(code, 1, output);
+    assertStringIncludes(output, remedy);
+  }
+});
+
+/** Serves the fallback package for a foreign platform, with a wrong program in it. */
+async function serveRegistry(directory: string): Promise<Deno.HttpServer<Deno.NetAddr>> {
+  const [name, version = ""] = FALLBACK_NPM_PACKAGE.split(/\b@/);
+  const manifest = { name, version, os: ["aix"] };
+  await Deno.mkdir(`${directory}/package`);
+  await Deno.writeTextFile(`${directory}/package/package.json`, JSON.stringify(manifest));
+  await Deno.copyFile("/bin/true", `${directory}/package/vlt`);
+  await runOrThrow(["tar", "-C", directory, "-czf", `${directory}/package.tgz`, "package"]);
+  return Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    ({ url }) =>
+      url.endsWith(".tgz")
+        ? new Response(Deno.readFileSync(`${directory}/package.tgz`))
+        : Response.json({
+          name,
+          versions: { [version]: { ...manifest, dist: { tarball: new URL("/package.tgz", url) } } },
+        }),
+  );
+}
+
+Deno.test("the fallback download keeps the user's npm packages, and refuses a wrong runtime", () =>
+  withCheckout(async (home) => {
+    await using registry = await serveRegistry(home);
+    await Deno.writeTextFile(`${home}/package.json`, "{}");
+    await Deno.mkdir(`${home}/node_modules/unlisted`, { recursive: true });
+    const download = `import { denortFromNpm } from "./tools/denort.ts";
+      Deno.env.set("npm_config_registry", "http://127.0.0.1:${registry.addr.port}");
+      Deno.env.delete("NPM_CONFIG_REGISTRY");
+      await denortFromNpm(Deno.cwd() + "/.cache");`;
+    const { code, output } = await runCommand([Deno.execPath(), "eval", download], {
+      cwd: `${home}/hb`,
+      env: { npm_config_cache: `${home}/.npm` },
+    });
+    assertEquals([...Deno.readDirSync(`${home}/node_modules`)].map(({ name }) => name), [
+      "unlisted",
+    ]);
+    assertEquals(code, 1, output);
+    assertStringIncludes(output, "Checksum mismatch");
+  }));
