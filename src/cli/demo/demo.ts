@@ -50,12 +50,12 @@ export const demoCommand: Command = {
  */
 async function runDemo(isKept: boolean): Promise<ExitCode> {
   if (await runLabChildProgram()) return ExitCode.done;
-  const problem = await explainWhyHostCannotRunDemo();
+  const hb = hbCommand();
+  const problem = await explainWhyHostCannotRunDemo([...hb, "demo", ...(isKept ? ["--keep"] : [])]);
   if (problem !== null) {
-    console.error(`Cannot run the demo: ${problem}.`);
+    console.error(`Cannot run the demo: ${problem}`);
     return ExitCode.couldNot;
   }
-  const hb = hbCommand();
   let lab: DemoLab | null = null;
   // Catch SIGINT and SIGTERM to shut down the demo cluster in order. If this process is killed
   // instead, the process that owns the cluster's namespaces cleans up.

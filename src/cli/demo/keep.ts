@@ -1,5 +1,6 @@
 /** `hb demo --keep`: leaves the cluster running so that the user can explore it. */
-import { type DemoLab, type LabNode, PortForwarder } from "./lab/mod.ts";
+import { quoteShellArgument } from "../../base/mod.ts";
+import { type DemoLab, type LabNode, PortForwarder, shellCommand } from "./lab/mod.ts";
 import { boldText, type DemoScreen, dimText } from "./screen.ts";
 
 /**
@@ -30,9 +31,10 @@ export async function keepDemoRunning(
     screen.result(`${site.url}  the web site, through the virtual IP`);
     for (const { node, relay } of pages) screen.result(`${relay.url}  ${node.name}'s status page`);
     screen.print("\nTry these commands in another terminal:");
-    screen.result(`export HB_SOCKET=${lab.node(1).socket} STATE_DIRECTORY=${lab.node(1).state}`);
+    const { socket, state } = lab.node(1);
+    screen.result(`export HB_SOCKET=${socket} STATE_DIRECTORY=${quoteShellArgument(state)}`);
     // Suggest an alias, because `hb` is not on the PATH if the demo runs from a source checkout.
-    screen.result(`alias hb='${lab.hb.join(" ")}'`);
+    screen.result(`alias hb=${quoteShellArgument(shellCommand(lab.hb))}`);
     for (const command of ["status", "standby n1", "online n1", "move web n2", "why web"]) {
       screen.result(`hb ${command}`);
     }

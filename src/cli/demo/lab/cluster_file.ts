@@ -52,7 +52,7 @@ name = "lab"
 keepalive = "${keepalive}"
 deadtime = "${deadtime}"
 initdead = "${initdead}"
-keys = "${directory}/keys"
+keys = ${JSON.stringify(`${directory}/keys`)}
 auto_failback = ${cluster.autoFailback ?? false}
 no_quorum = "${cluster.noQuorum ?? "stop"}"
 `,

@@ -118,7 +118,7 @@ async function makeNode(
     script: MOUNT_NAMESPACE_SETUP_SCRIPT,
   });
   const { name, directory } = labHost;
-  const service = buildLabWebService(
+  const service = await buildLabWebService(
     name,
     directory,
     labHelperCommandLine(hb, "web", [name, WEB_SERVER_PID_FILE]),

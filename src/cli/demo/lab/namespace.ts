@@ -2,7 +2,7 @@
  * A set of Linux network, mount and UTS namespaces. An idle shell process runs in them to keep them
  * alive. Root creates them directly; an unprivileged user creates them inside a user namespace.
  */
-import { DemoLabError, runLabCommand } from "./command.ts";
+import { DemoLabError, runLabCommand, shellCommand } from "./command.ts";
 
 export class LinuxNamespaceSet {
   /** The link target of `/proc/PID/ns/net`, which identifies the processes in this namespace. */
@@ -106,20 +106,37 @@ const AS_USER = ["--user", "--map-root-user"];
 const mayUnshare = async (user: readonly string[]): Promise<boolean> =>
   (await runLabCommand(["unshare", ...user, ...FLAGS, "true"])).code === 0;
 
-/** Returns the reason why this machine cannot run a lab, or null if it can. */
-export async function explainWhyHostCannotRunDemo(): Promise<string | null> {
-  for (const program of ["unshare", "nsenter", "ip"]) {
-    if (
-      (await runLabCommand([program, "--version"])).code === 127 &&
-      (await runLabCommand([program, "-V"])).code !== 0
-    ) {
-      return `the program ${program} is not installed (packages util-linux, iproute2)`;
+/** The programs that a lab runs, and their packages. */
+const PROGRAMS: Readonly<Record<string, string>> = {
+  unshare: "util-linux",
+  nsenter: "util-linux",
+  setpriv: "util-linux",
+  ip: "iproute (RHEL) or iproute2 (Debian)",
+  hostname: "hostname",
+};
+
+/**
+ * Returns the reason why this machine cannot run a lab, or null if it can.
+ * @param command the command line to suggest if the lab needs root.
+ */
+export async function explainWhyHostCannotRunDemo(
+  command?: readonly string[],
+): Promise<string | null> {
+  if (Deno.build.os !== "linux") {
+    return "network namespaces require Linux; use a Linux virtual machine";
+  }
+  for (const [program, from] of Object.entries(PROGRAMS)) {
+    if ((await runLabCommand([program, "-V"])).code === 127) {
+      return `the program ${program} is not on the PATH; install the package ${from}`;
     }
   }
   const user = await mayUnshare([]) ? [] : AS_USER;
   const bridge = "ip link add name sw type bridge && ip link add name a type veth peer name b";
   const { code, output } = await runLabCommand(["unshare", ...user, ...FLAGS, "sh", "-c", bridge]);
   if (code === 0) return null;
-  return `network namespaces cannot be created (${output.trim().split("\n")[0]}); ` +
-    "run it as root, or allow unprivileged user namespaces";
+  const remedy = Deno.uid() === 0
+    ? "use a host or a privileged container with the kernel modules bridge and veth"
+    : "allow unprivileged user namespaces, or run it as root" +
+      (command === undefined ? "" : `:\n  sudo ${shellCommand(command)}`);
+  return `network namespaces cannot be created (${output.trim().split("\n")[0]}); ${remedy}`;
 }

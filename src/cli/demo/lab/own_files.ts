@@ -20,21 +20,21 @@ mkdir -m 1777 /run/lock /run/resource-agents
  * - It mounts a regular file over /proc/sysrq-trigger.
  */
 export const MOUNT_NAMESPACE_SETUP_SCRIPT = `
-mkdir $1/init.d $1/state
+mkdir "$1"/init.d "$1"/state
 if [ ! -d /etc/init.d ]; then
-  mkdir $1/etc $1/etc.host
-  mount --bind /etc $1/etc.host
-  for entry in $1/etc.host/*; do ln -s $entry $1/etc/; done
-  rm -f $1/etc/init.d; mkdir $1/etc/init.d
-  mount --bind $1/etc /etc
+  mkdir "$1"/etc "$1"/etc.host
+  mount --rbind /etc "$1"/etc.host
+  for entry in "$1"/etc.host/*; do ln -s "$entry" "$1"/etc/; done
+  rm -f "$1"/etc/init.d; mkdir "$1"/etc/init.d
+  mount --bind "$1"/etc /etc
 fi
-mount --bind $1/init.d /etc/init.d
+mount --bind "$1"/init.d /etc/init.d
 for written in /var/lib/nginx /var/log/nginx; do
   if [ -d $written ]; then mount -t tmpfs tmpfs $written; fi
 done
 if [ -e /proc/sysrq-trigger ]; then
-  touch $1/sysrq
-  mount --bind $1/sysrq /proc/sysrq-trigger
+  touch "$1"/sysrq
+  mount --bind "$1"/sysrq /proc/sysrq-trigger
 fi
 mount -t sysfs sysfs /sys 2>/dev/null || true
 ${MOUNT_EMPTY_RUN}`;

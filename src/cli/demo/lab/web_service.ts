@@ -3,7 +3,7 @@
  * script. It is nginx if that is installed, and otherwise a server built into hb.
  */
 import { quoteShellArgument } from "../../../base/mod.ts";
-import { findProgram } from "./command.ts";
+import { findProgram, runLabCommand, shellCommand } from "./command.ts";
 import { readChildProcessArguments, withInheritableRealTimePriority } from "./child_process.ts";
 
 export interface LabWebService {
@@ -22,45 +22,57 @@ export const WEB_SERVER_PID_FILE = "/run/web.pid";
  * Returns the init script and configuration of the web server for `node`: nginx if it is installed,
  * and otherwise hb's built-in server. The configuration and logs go into the node's directory.
  */
-export function buildLabWebService(
+export async function buildLabWebService(
   node: string,
   directory: string,
   own: readonly string[],
   realTime: boolean,
-): LabWebService {
+): Promise<LabWebService> {
   const nginx = findProgram("nginx");
   return nginx === null
     ? ownService(directory, own)
-    : nginxService(nginx, node, directory, realTime);
+    : await nginxService(nginx, node, directory, realTime);
 }
 
-function nginxService(
+/**
+ * Returns directives that move nginx's temporary directories to the node's /run. At its start, nginx
+ * creates them and changes their owner, which would fail or affect the host's own nginx.
+ */
+async function tempPaths(nginx: string): Promise<readonly string[]> {
+  const { output } = await runLabCommand([nginx, "-V"]);
+  return ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+    .filter((name) => !output.includes(`--without-http_${name}_module`))
+    .map((name) => `${name}_temp_path /run/nginx-${name};`);
+}
+
+async function nginxService(
   nginx: string,
   node: string,
   directory: string,
   realTime: boolean,
-): LabWebService {
-  const server = realTime
-    ? withInheritableRealTimePriority([nginx]).map(quoteShellArgument).join(" ")
-    : nginx;
+): Promise<LabWebService> {
   const config = `${directory}/nginx.conf`;
+  // RHEL 8 has nginx 1.14, which lacks the option -e.
+  const argv = [nginx, "-p", directory, "-c", config];
   const pid = "/run/nginx.pid";
   return {
     name: "nginx",
     script: initScript({
       pid,
-      start: `${server} -e ${directory}/nginx.log -c ${config} || exit 1`,
+      start: `${shellCommand(realTime ? withInheritableRealTimePriority(argv) : argv)} || exit 1`,
+      starting: "[ $((tries += 1)) -le 500 ]",
       // `nginx -s stop` signals the process in the PID file, and returns before nginx has exited.
-      stop: `${nginx} -e ${directory}/nginx.log -c ${config} -s stop`,
+      stop: `${shellCommand(argv)} -s stop`,
     }),
     files: {
       [config]: `user root;
 worker_processes 1;
 pid ${pid};
-error_log ${directory}/nginx.log;
+error_log nginx.log;
 events { worker_connections 512; }
 http {
   access_log off;
+  ${(await tempPaths(nginx)).join("\n  ")}
   keepalive_timeout 0;
   default_type text/plain;
   server {
@@ -73,24 +85,40 @@ http {
   };
 }
 
+/**
+ * The variables by which Deno finds its cached packages if hb runs from source. Agents do not
+ * inherit them, and a node cannot download anything.
+ */
+const CACHE_VARIABLES: readonly string[] = [
+  "HOME",
+  "XDG_CACHE_HOME",
+  "DENO_DIR",
+  "NPM_CONFIG_REGISTRY",
+];
+
 function ownService(directory: string, own: readonly string[]): LabWebService {
   const pid = WEB_SERVER_PID_FILE;
+  const cache = CACHE_VARIABLES.filter((name) => Deno.env.has(name))
+    .map((name) => `${name}=${Deno.env.get(name)}`);
+  const log = quoteShellArgument(`${directory}/web.log`);
   return {
     name: "web-server",
     script: initScript({
       pid,
       // The server writes its own PID file once it is listening.
-      start: `setsid ${
-        own.map(quoteShellArgument).join(" ")
-      } >${directory}/web.log 2>&1 </dev/null &`,
+      start: `setsid env ${shellCommand([...cache, ...own])} >${log} 2>&1 </dev/null &`,
+      starting: "alive $!",
       stop: `kill $(cat ${pid})`,
     }),
     files: {},
   };
 }
 
-/** Generates an init script with LSB status codes: 0 running, 1 dead with a PID file, 3 stopped. */
-function initScript(parts: { pid: string; start: string; stop: string }): string {
+/**
+ * Generates an init script with LSB status codes: 0 running, 1 dead with a PID file, 3 stopped. A
+ * start waits for the PID file as long as the command `starting` succeeds.
+ */
+function initScript(parts: { pid: string; start: string; starting: string; stop: string }): string {
   return `#!/bin/sh
 # pidfile: ${parts.pid}
 PATH=/usr/sbin:/sbin:/usr/bin:/bin:$PATH
@@ -101,9 +129,8 @@ case "$1" in
 start)
   runs && exit 0
   ${parts.start}
-  tries=0
   until runs; do
-    tries=$((tries + 1)); [ $tries -gt 500 ] && exit 1
+    ${parts.starting} || exit 1
     sleep 0.01
   done
   ;;
