@@ -64,16 +64,17 @@ async function serveRegistry(directory: string): Promise<Deno.HttpServer<Deno.Ne
 
 Deno.test("the fallback download keeps the user's npm packages, and refuses a wrong runtime", () =>
   withCheckout(async (home) => {
-    await using registry = await serveRegistry(home);
+    await using server = await serveRegistry(home);
     await Deno.writeTextFile(`${home}/package.json`, "{}");
     await Deno.mkdir(`${home}/node_modules/unlisted`, { recursive: true });
     const download = `import { denortFromNpm } from "./tools/denort.ts";
-      Deno.env.set("npm_config_registry", "http://127.0.0.1:${registry.addr.port}");
-      Deno.env.delete("NPM_CONFIG_REGISTRY");
       await denortFromNpm(Deno.cwd() + "/.cache");`;
-    const { code, output } = await runCommand([Deno.execPath(), "eval", download], {
+    const { code, output } = await runCommand([Deno.execPath(), "eval", "--no-config", download], {
       cwd: `${home}/hb`,
-      env: { npm_config_cache: `${home}/.npm` },
+      env: {
+        npm_config_cache: `${home}/.npm`,
+        npm_config_registry: `http://127.0.0.1:${server.addr.port}`,
+      },
     });
     assertEquals([...Deno.readDirSync(`${home}/node_modules`)].map(({ name }) => name), [
       "unlisted",
