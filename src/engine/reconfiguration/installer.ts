@@ -21,7 +21,7 @@ import {
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
-const RETRY_INSTALL: Millis = 3000;
+export const RETRY_INSTALL: Millis = 3000;
 
 export class ConfigRevisionInstaller {
   #running: {

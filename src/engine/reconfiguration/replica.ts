@@ -28,6 +28,8 @@ import {
 } from "./records.ts";
 import type { ReplicatedJsonRegister } from "./register.ts";
 
+type OneTimeRequest = { readonly key: string; readonly counter: number };
+
 export interface ConfigReplicaDependencies extends ProposedHealthCheckContext {
   readonly self: NodeName;
   readonly generation: number;
@@ -37,6 +39,8 @@ export interface ConfigReplicaDependencies extends ProposedHealthCheckContext {
   readonly runtimeSettings: ProposedHealthCheckContext["runtimeSettings"] & {
     readonly settings: RuntimeSettingsByKey;
     adopt(settings: RuntimeSettingsByKey): readonly Event[];
+    hasCarriedOut(request: OneTimeRequest): boolean;
+    noteCarriedOut(request: OneTimeRequest): void;
   };
 }
 

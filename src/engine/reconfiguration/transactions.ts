@@ -22,6 +22,7 @@ import type { ProposedHealthChecksReport } from "./check_trials.ts";
 import type { ConfigFileTaskResult } from "./config_io.ts";
 import { ConfigFileTaskRunner } from "./file_tasks.ts";
 import { ConfigRevisionInstaller } from "./installer.ts";
+import { LegacyFile } from "./legacy_file.ts";
 import { LoadedConfigRevisionTracker, type SavedConfigRevision } from "./loaded_revision.ts";
 import { ConfigChangeProposer } from "./proposer.ts";
 import {
@@ -99,6 +100,7 @@ export class ConfigTransactions {
   readonly #loaded: LoadedConfigRevisionTracker;
   readonly #tasks: ConfigFileTaskRunner;
   readonly #installer: ConfigRevisionInstaller;
+  readonly #legacyFile: LegacyFile;
   readonly #acceptor: ConfigPaxosAcceptor;
   readonly #proposer: ConfigChangeProposer;
   readonly #requests: ConfigChangeRequestHandler;
@@ -119,6 +121,7 @@ export class ConfigTransactions {
     const loaded = this.#loaded = new LoadedConfigRevisionTracker(replica, text, saved, now);
     const tasks = this.#tasks = new ConfigFileTaskRunner(replica);
     this.#installer = new ConfigRevisionInstaller(replica, loaded, tasks);
+    this.#legacyFile = new LegacyFile(replica, loaded, tasks);
     this.#acceptor = new ConfigPaxosAcceptor(replica, loaded, tasks);
     this.#proposer = new ConfigChangeProposer(replica);
     this.#requests = new ConfigChangeRequestHandler(
@@ -244,6 +247,7 @@ export class ConfigTransactions {
       // Install the last committed cluster.toml before checking any proposed one, because a
       // proposal builds on the committed file.
       this.#installer.settle(now);
+      this.#legacyFile.settle(now);
       this.#acceptor.settle(written, now);
       this.#proposer.settle(now);
       this.#reloadCommit.settle(now);
