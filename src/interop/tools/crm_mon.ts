@@ -3,6 +3,8 @@ import type { XmlElement } from "../../base/xml/mod.ts";
 import { escapeUnprintableInData, getOwnProperty } from "../../base/mod.ts";
 import {
   countWithNoun,
+  type NagiosResult,
+  nagiosResultOf,
   renderStatusPageHtml,
   type StatusDocument,
 } from "../../views/status/mod.ts";
@@ -136,7 +138,7 @@ function disconnected(cause: string, format: Format, call: ImitatedToolInvocatio
 
 /**
  * Implements `crm_mon -s`, a Nagios plugin that prints one line and exits with 0, 1 or 2. Pacemaker
- * 2.1.5 differs in two ways: it prints an extra line first, and it exits with 0 after a warning.
+ * checks only the nodes and the DC, so hb's own line replaces Pacemaker's if it is more severe.
  */
 async function simple(call: ImitatedToolInvocation): Promise<number> {
   const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
@@ -145,15 +147,24 @@ async function simple(call: ImitatedToolInvocation): Promise<number> {
     call.printError(`error: ${document.problem}`);
     return 2;
   }
-  const { snapshot, nodes, counts } = buildCrmMonView(document.value);
+  const { code, line } = simpleResult(document.value);
+  call.print(line);
+  return code;
+}
+
+function simpleResult(document: StatusDocument): NagiosResult {
+  const { snapshot, nodes, counts } = buildCrmMonView(document);
   const problems = [
     ...snapshot.coordinator === null ? ["No DC"] : [],
     ...nodes.flatMap(({ name, online }) => online ? [] : `offline node: ${name}`),
   ];
-  if (problems.length > 0) {
-    call.print(`CLUSTER WARN: ${problems.join(" ")}`);
-    return 1;
+  // Existing checks expect OK during a planned standby, and after a split brain has ended.
+  const { failover: _, ...rest } = document;
+  const own = nagiosResultOf({ ...rest, snapshot: { ...snapshot, splitBrains: [] } }, problems);
+  if (problems.length > 0 && own.code < 2) {
+    return { code: 1, line: `CLUSTER WARN: ${problems.join(" ")}` };
   }
+  if (own.code > 0) return own;
   const standby = nodes.filter((node) => node.standby).length;
   const maintenance = nodes.filter((node) => node.maintenance && !node.standby).length;
   const parts = [
@@ -162,8 +173,7 @@ async function simple(call: ImitatedToolInvocation): Promise<number> {
     ...maintenance === 0 ? [] : [countWithNoun(maintenance, "maintenance node")],
     `${countWithNoun(counts.instances, "resource instance")} configured`,
   ];
-  call.print(`CLUSTER OK: ${parts.join(", ")}`);
-  return 0;
+  return { code: 0, line: `CLUSTER OK: ${parts.join(", ")}` };
 }
 
 type Format = "text" | "html" | "cgi" | "xml" | "old xml" | "none";

@@ -1,4 +1,4 @@
-/** The output line and exit status for Nagios. Unlike `crm_mon -s`, it also checks resources. */
+/** The output line and exit status for Nagios. */
 import { escapeUnprintable } from "../../../base/mod.ts";
 import type { ClusterStatusSnapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument, StatusWarning } from "../document.ts";
@@ -17,7 +17,11 @@ export interface NagiosResult {
   readonly line: string;
 }
 
-export function nagiosResultOf(document: StatusDocument): NagiosResult {
+/** @param details texts to append if the result is critical. */
+export function nagiosResultOf(
+  document: StatusDocument,
+  details: readonly string[] = [],
+): NagiosResult {
   const { snapshot } = document;
   const warnings = statusWarningsOf(document);
   const idle = inactiveUnits(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
@@ -27,7 +31,9 @@ export function nagiosResultOf(document: StatusDocument): NagiosResult {
   const critical = [...textsOf("critical"), ...idle];
   const lesser = textsOf("warning");
   const figures = performanceData(snapshot);
-  if (critical.length > 0) return { code: 2, line: lineOf("CRIT", critical, figures) };
+  if (critical.length > 0) {
+    return { code: 2, line: lineOf("CRIT", [...critical, ...details], figures) };
+  }
   if (lesser.length > 0) return { code: 1, line: lineOf("WARN", lesser, figures) };
   return { code: 0, line: lineOf("OK", [okSummary(snapshot), ...textsOf("notice")], figures) };
 }

@@ -120,8 +120,7 @@ Deno.test("crm_mon shows a resource as Unknown rather than Stopped while an uncl
     /Failed Fencing Actions:\n {2}\* reboot of n2 failed \(no answer within 60 s\)/,
   );
   assertMatch(text, /Pending Fencing Actions:\n {2}\* reboot of n2 pending: /);
-  const { status, printed } = await callTool("crm_mon -s", { scene });
-  assertEquals([status, printed], [1, ["CLUSTER WARN: offline node: n2"]]);
+  assertEquals((await callTool("crm_mon -s", { scene })).status, 2);
 });
 
 Deno.test("pcs stonith status shows a fence device as FAILED only if the device fails on every node", async () => {
