@@ -1,20 +1,17 @@
 /**
- * `deno task upgrade [EXECUTABLE]` tests the procedure of docs/operate/upgrade.md on booted hosts.
- * It upgrades from the last release, and then downgrades again. CI does not run it, because
- * building that release needs the git history.
+ * Tests the procedure of docs/operate/upgrade.md on booted hosts. It upgrades from the latest release
+ * under test, and then downgrades again. CI does not run it, because building that release needs
+ * the git history.
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";
-import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
-import { requireBinary } from "../../../tools/suite.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";
 import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  HB,
   MAX_UNDISTURBED_GAP,
   SERVICE_ADDRESS,
 } from "../e2e/scenario.ts";
@@ -22,17 +19,12 @@ import { setUpWebCluster } from "../hosts/host_scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
-import { buildLastRelease, RELEASE_COMMITS } from "./release.ts";
+import { executableOf, NEW, RELEASES, upgradeTest } from "./options.ts";
 
 const problem = await bootProblem();
 if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
-await requireBinary();
-const [NEW] = HB;
-const OLD = Deno.args[0] ?? await buildLastRelease();
-const oldVersion = await runOrThrow([OLD, "version"]);
-const [RELEASE] =
-  Object.entries(RELEASE_COMMITS).find(([, commit]) => oldVersion.includes(commit)) ?? [];
-assert(RELEASE !== undefined, `not a release: ${oldVersion}`);
+const RELEASE = RELEASES.at(-1)!;
+const OLD = await executableOf(RELEASE);
 
 const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
 const nginxPid = (host: BootedHost): Promise<string> =>
@@ -134,11 +126,11 @@ type Hosts = readonly [BootedHost, BootedHost, BootedHost];
 function fromRelease(
   name: string,
   play: (admin: Administrator, hosts: Hosts) => Promise<void>,
-  onlyFrom = RELEASE,
+  applies = true,
 ): void {
-  if (onlyFrom !== RELEASE) return;
-  Deno.test(name, async () => {
-    const lab = await BootedLab.open(HB, 3);
+  if (!applies) return;
+  upgradeTest(name, async () => {
+    const lab = await BootedLab.open([NEW], 3);
     const hosts = lab.hosts as Hosts;
     const [n1] = hosts;
     try {
@@ -235,7 +227,7 @@ fromRelease(
     await n1.shell(`hb ban ${GROUP_NAME} n2`);
     assertStringIncludes(await n3.shell("hb status"), `hb clear ${GROUP_NAME}`);
   },
-  "0.1.0",
+  RELEASE === "0.1.0",
 );
 
 const JOB = `[[resource]]
@@ -275,7 +267,7 @@ fromRelease(
       return code === 0 ? null : output;
     });
   },
-  "0.2.0",
+  RELEASE !== "0.1.0",
 );
 
 fromRelease(
@@ -307,5 +299,5 @@ fromRelease(
       await assertKept();
     }
   },
-  "0.2.0",
+  RELEASE !== "0.1.0",
 );

@@ -1,20 +1,28 @@
-/** Provides the executable of the last release. */
+/** Provides the executables of the releases. */
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { ROOT } from "../../../tools/suite.ts";
 
-/** The commit of each release. */
-export const RELEASE_COMMITS = { "0.1.0": "0af3ec1", "0.2.0": "958691f" } as const;
-const RELEASE = RELEASE_COMMITS["0.2.0"];
+/** The commit of each release, oldest first. */
+export const RELEASE_COMMITS = {
+  "0.1.0": "0af3ec1",
+  "0.2.0": "958691f",
+  "0.3.0": "d265533",
+} as const;
+export type Release = keyof typeof RELEASE_COMMITS;
+export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
+
+export const buildLastRelease = (): Promise<string> => buildRelease(ALL_RELEASES.at(-1)!);
 
 /** Builds the release from the repository's history, once, with the release's own build script. */
-export async function buildLastRelease(): Promise<string> {
-  const directory = `${ROOT}/.cache/release-${RELEASE}`;
+export async function buildRelease(release: Release): Promise<string> {
+  const commit = RELEASE_COMMITS[release];
+  const directory = `${ROOT}/.cache/release-${commit}`;
   const executable = `${directory}/dist/hb`;
   if (await Deno.stat(executable).then(() => true, () => false)) return executable;
   console.log(`Building ${executable} …`);
   await runOrThrow(["rm", "-rf", directory]);
   await runOrThrow(["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, directory]);
-  await runOrThrow(["git", "-C", directory, "checkout", "--quiet", RELEASE]);
+  await runOrThrow(["git", "-C", directory, "checkout", "--quiet", commit]);
   await runOrThrow([Deno.execPath(), "task", "--config", `${directory}/deno.json`, "build"]);
   return executable;
 }

@@ -1,0 +1,94 @@
+/**
+ * Runs administrators' scripts on each release and on the new executable. The public surface lists
+ * only names, so it misses a command that still exists but behaves differently.
+ */
+import { assertEquals } from "@std/assert";
+import { fileURLToPath } from "node:url";
+import { DemoLab, labClusterToml, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
+import { EVENTUAL_TIMEOUT_MS } from "../e2e/scenario.ts";
+import { executableOf, NEW, RELEASES, upgradeTest } from "./options.ts";
+import type { Release } from "./release.ts";
+
+/**
+ * The releases on which each script fails, because they lack a command or have a regression. A
+ * script must pass on all others. Never adapt a script to a new version; add another.
+ */
+const FAILS_ON: Readonly<Record<string, readonly Release[]>> = {
+  monitor: [],
+  monitor_crm_mon: ["0.3.0"],
+  monitor_pacemaker_text: ["0.1.0", "0.2.0"],
+  restore_file: [],
+  restore_cib: ["0.1.0", "0.3.0"],
+  edit_cib: ["0.1.0"],
+  edit_cib_toml: ["0.1.0", "0.3.0"],
+  edit_cib_xml: ["0.1.0", "0.2.0"],
+  edit_batch: ["0.1.0"],
+  edit_crm: ["0.1.0", "0.3.0"],
+  edit_crm_secrets: ["0.1.0", "0.2.0"],
+};
+
+const SCRIPTS = fileURLToPath(new URL("scripts", import.meta.url));
+
+const RESOURCE = `
+[[resource]]
+name = "app"
+agent = "ocf:test:App"
+params = { colour = "crimson", options = "user=shop,password=example" }
+prefer = ["n1"]
+`;
+
+/** The service is a file with its parameters. It cannot start while the file `broken` exists. */
+const agent = (broken: string): string =>
+  `#!/bin/sh
+case $1 in
+meta-data) echo '<resource-agent name="App"><parameters>
+  <parameter name="colour"/><parameter name="options"/></parameters></resource-agent>' ;;
+start) [ ! -e ${broken} ] && echo "$OCF_RESKEY_colour $OCF_RESKEY_options" >/run/app ;;
+stop) rm -f /run/app ;;
+monitor) [ -e /run/app ] || exit 7 ;;
+esac
+`;
+
+/** Runs a script on the active node of a new cluster. */
+async function checkScript(script: string, executable: string, passes: boolean): Promise<void> {
+  const lab = await DemoLab.open({ hb: [executable], nodes: 2 });
+  try {
+    const { directory, names: nodes } = lab;
+    const broken = `${directory}/broken`;
+    await Deno.mkdir(`${directory}/agents/test`, { recursive: true });
+    await Deno.writeTextFile(`${directory}/agents/test/App`, agent(broken), { mode: 0o755 });
+    await Deno.mkdir(`${directory}/tools`);
+    for (const tool of ["hb", "crm", "crm_mon", "pcs"]) {
+      await Deno.symlink(executable, `${directory}/tools/${tool}`);
+    }
+    const timers = { deadtime: "10s", initdead: "20s", defaults: 'monitor = "1s"' };
+    await lab.configure(labClusterToml({ nodes, directory, groups: [], ...timers }) + RESOURCE);
+    for (const node of lab.nodes) {
+      await node.shell(`mount --bind ${directory}/agents /usr/lib/ocf/resource.d`);
+      await Deno.chmod(`${node.directory}/cluster.toml`, 0o600);
+      node.start();
+    }
+    const n1 = lab.node(1);
+    await n1.sees("app", "n1", EVENTUAL_TIMEOUT_MS);
+    const { code, output } = await runLabCommand(n1.space.enter([
+      ...["env", "-C", n1.directory, `BASH_ENV=${SCRIPTS}/lib.sh`, `BROKEN=${broken}`],
+      `PATH=${directory}/tools:/usr/sbin:/usr/bin`,
+      ...["bash", "-euxo", "pipefail", `${SCRIPTS}/${script}.sh`],
+    ]));
+    const trace = output.trimEnd().split("\n").slice(-20).join("\n");
+    assertEquals(code === 0, passes, `${script}.sh exited with status ${code}:\n${trace}`);
+  } finally {
+    await lab.close();
+  }
+}
+
+for (const [script, failsOn] of Object.entries(FAILS_ON)) {
+  for (const release of RELEASES) {
+    const passes = !failsOn.includes(release);
+    upgradeTest(
+      `script ${script} ${passes ? "passes" : "fails"} on ${release}`,
+      async () => await checkScript(script, await executableOf(release), passes),
+    );
+  }
+  upgradeTest(`script ${script} passes on the new version`, () => checkScript(script, NEW, true));
+}

@@ -1,0 +1,5 @@
+# Edits an export that was redirected from pcs.
+pcs cluster cib >batch
+sed -i s/crimson/blue/ batch
+pcs cluster cib-push batch
+eventually runs_with blue

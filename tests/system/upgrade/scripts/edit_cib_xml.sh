@@ -1,0 +1,5 @@
+# Edits the XML in an export that was redirected from pcs.
+pcs cluster cib >batch
+sed -i 's/value="crimson"/value="blue"/' batch
+pcs cluster cib-push batch
+eventually runs_with blue
