@@ -22,6 +22,7 @@ const env: Record<string, string> = problem === null ? {} : { HB_NO_BINARY: prob
 printSummaryAndExit([
   unit,
   browser,
+  await runSuite("integration", ["--parallel", "tests/system/daemon", "tests/system/conformance"]),
   ...await runEndToEnd(env),
   await runSuite("hosts", HOST_TEST_ARGS, env),
 ]);

@@ -7,7 +7,7 @@ import { fetchUrlAsText } from "../../../src/host/net/client.ts";
 import { selectProxyForUrl } from "../../../src/host/net/proxy.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
-import { arbiterConfig } from "./etcd_members.ts";
+import { arbiterConfig } from "../../system/daemon/etcd_members.ts";
 
 testInOwnProcess(
   import.meta,

@@ -8,7 +8,7 @@ import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
 import type { SingleHealthCheckRunSettings } from "../../../src/model/mod.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";
-import { namespaceTest, TestNamespaces } from "./namespaces.ts";
+import { namespaceTest, TestNamespaces } from "../../system/daemon/namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const timeout = 30_000;
@@ -200,7 +200,9 @@ namespaceTest(
       ["a"],
       "ip -n a addr add 192.0.2.1/32 dev lo",
     );
-    const child = fileURLToPath(new URL("./local_check_child.ts", import.meta.url));
+    const child = fileURLToPath(
+      new URL("../../system/daemon/local_check_child.ts", import.meta.url),
+    );
     const output = await namespaces.sh([
       `ip netns exec a '${Deno.execPath()}' run -A --no-check '${child}'`,
     ]);

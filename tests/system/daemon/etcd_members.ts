@@ -1,6 +1,6 @@
 /** Runs a real etcd cluster on the loopback interface for a test, with one process per member. */
 import type { ArbiterConfig } from "../../../src/model/mod.ts";
-import { freePort } from "./free_port.ts";
+import { freePort } from "../../unit/daemon/free_port.ts";
 import { eventually } from "../../support/eventually.ts";
 import { ETCD_REQUIRED_PROGRAMS, spawnEtcd } from "../../support/etcd_process.ts";
 import { statOrNull } from "../../../src/host/file/stat.ts";

@@ -7,7 +7,7 @@ import { removeVipRoutes } from "../../../src/daemon/vip/vip_routes.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import { NamespaceChild } from "./child.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
-import { stubProperty } from "./replaced.ts";
+import { stubProperty } from "../../unit/daemon/replaced.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const LAN = `

@@ -3,7 +3,7 @@
  * two files run in parallel.
  */
 import { assertEquals } from "@std/assert";
-import { simulateSeed } from "./run/simulate.ts";
+import { simulateSeed } from "../run/simulate.ts";
 
 /** Each simulator workload, and the first of the four consecutive seeds that are run for it. */
 const SPREAD = [

@@ -11,7 +11,7 @@ import {
   fenceOperationFor,
   powerStateFile,
   STONITH_PLUGIN_DEVICES,
-} from "./fence_devices.ts";
+} from "../../unit/daemon/fence_devices.ts";
 import { until } from "../../../src/cli/demo/lab/until.ts";
 
 type Case = (kind: FenceDeviceKind, host: FenceAgentPathsAndNames, dir: string) => Promise<void>;

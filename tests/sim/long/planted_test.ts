@@ -3,9 +3,9 @@
  * with the bug and pass without it.
  */
 import { assert, assertEquals } from "@std/assert";
-import { findDetectingSeed, PLANTED_BUGS } from "./planted.ts";
-import { executeRun } from "./run/execute.ts";
-import { generateRun } from "./generate/by_load.ts";
+import { findDetectingSeed, PLANTED_BUGS } from "../planted.ts";
+import { executeRun } from "../run/execute.ts";
+import { generateRun } from "../generate/by_load.ts";
 
 /**
  * The maximum number of seeds to try for each planted bug. The first seed usually detects the bug.

@@ -3,7 +3,7 @@
  * installed.
  */
 import { assertEquals } from "@std/assert";
-import { fuzzAgainstPacemaker } from "./fuzz.ts";
+import { fuzzAgainstPacemaker } from "../../contracts/conformance/fuzz.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
 const SEEDS = Array.from({ length: 150 }, (_, at) => at + 1);

@@ -9,7 +9,7 @@ import {
   type AgentResultStep,
   hbPlan,
   pacemakerPlan,
-} from "./agent_results.ts";
+} from "../../contracts/conformance/agent_results.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
 /** All exit statuses of OCF 1.1, and one status (99) that it does not define. */

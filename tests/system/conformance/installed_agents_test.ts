@@ -3,14 +3,14 @@
  * unsupported.
  */
 import { assert, assertEquals } from "@std/assert";
-import { statOrNull } from "../../../../src/host/file/stat.ts";
+import { statOrNull } from "../../../src/host/file/stat.ts";
 import {
   didToolCallFailWithMessage,
   TOOL_NAMES_ON_AGENT_PATH,
-} from "../../../../src/interop/tools/mod.ts";
-import { callTool } from "./call_tool.ts";
+} from "../../../src/interop/tools/mod.ts";
+import { callTool } from "../../unit/interop/tools/call_tool.ts";
 import { extractToolCalls } from "./extract_calls.ts";
-import { readPage, sectionText } from "../../../contracts/docs/markdown.ts";
+import { readPage, sectionText } from "../../contracts/docs/markdown.ts";
 
 const ROOT: string = Deno.env.get("OCF_ROOT") ?? "/usr/lib/ocf";
 

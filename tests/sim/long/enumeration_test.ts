@@ -8,9 +8,9 @@ import {
   type NamedSequenceResult,
   replaySequence,
   runRandomSequence,
-} from "./enumeration/explore.ts";
-import { INITIAL_CLUSTERS } from "./enumeration/shapes.ts";
-import { runMutated, type SourceMutation } from "./planted.ts";
+} from "../enumeration/explore.ts";
+import { INITIAL_CLUSTERS } from "../enumeration/shapes.ts";
+import { runMutated, type SourceMutation } from "../planted.ts";
 
 const SAMPLES = 8;
 

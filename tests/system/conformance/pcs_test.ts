@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
-import { compareWithPcs } from "./pcs_oracle.ts";
+import { compareWithPcs } from "../../contracts/conformance/pcs_oracle.ts";
 
 for (const script of ["web.sh", "promotable.sh"]) {
   Deno.test({

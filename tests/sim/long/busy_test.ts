@@ -3,8 +3,8 @@
  * lease.
  */
 import { assertEquals } from "@std/assert";
-import { generateFocusedRun } from "./generate/focused.ts";
-import { executeRun } from "./run/execute.ts";
+import { generateFocusedRun } from "../generate/focused.ts";
+import { executeRun } from "../run/execute.ts";
 
 for (let seed = 1; seed <= 8; seed += 1) {
   Deno.test(`simulator: busy hosts cause no false node death and no resource stop (seed ${seed})`, () => {

@@ -1,7 +1,7 @@
 /** Checks where the resource runs after a permanent network fault and one further event. */
 import { assert, assertEquals } from "@std/assert";
-import { describePairCase, GUARANTEE_COLUMNS, samplePairCases } from "./generate/pair_cases.ts";
-import { runFaultPair } from "./run/fault_pair.ts";
+import { describePairCase, GUARANTEE_COLUMNS, samplePairCases } from "../generate/pair_cases.ts";
+import { runFaultPair } from "../run/fault_pair.ts";
 
 /**
  * The number of fault combinations that this test samples for each cluster type. To run all

@@ -20,7 +20,7 @@ import {
   runPacemakerTool,
   scheduledByHb,
   withRunnableResources,
-} from "./cib_export.ts";
+} from "../../contracts/conformance/cib_export.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
 function parsed(text: string): ClusterConfig {

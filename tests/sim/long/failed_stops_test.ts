@@ -4,8 +4,8 @@
  * forces stops.
  */
 import { assert, assertEquals } from "@std/assert";
-import { executeRun } from "./run/execute.ts";
-import { generateWorldRun, type RunSpec } from "./generate/run_spec.ts";
+import { executeRun } from "../run/execute.ts";
+import { generateWorldRun, type RunSpec } from "../generate/run_spec.ts";
 
 /** Seeds that generate small clusters whose faults include a failing stop. */
 const SEEDS: readonly number[] = [119, 174, 248, 304, 421, 450, 506, 744];
