@@ -12,15 +12,26 @@ import type { CliIo } from "./io.ts";
  * cluster.toml that the CIB represents.
  */
 export async function readConfigText(file: string, io: CliIo): Promise<Result<string, string>> {
+  const source = await readConfigSource(file, io);
+  return source.ok ? ok(source.value.text) : source;
+}
+
+/** Like `readConfigText`, but also reports whether the file is marked as redacted. */
+export async function readConfigSource(
+  file: string,
+  io: CliIo,
+): Promise<Result<{ readonly text: string; readonly isRedacted?: boolean }, string>> {
   const content = await io.readFile(file);
-  if (!content.ok || !content.value.startsWith("<")) return content;
-  const batch = (await import("../interop/cib/mod.ts")).parsePcsBatchFile(content.value);
-  if (batch === null) return content;
+  if (!content.ok) return content;
+  const batch = /^\s*</.test(content.value)
+    ? (await import("../interop/cib/mod.ts")).parsePcsBatchFile(content.value)
+    : null;
+  if (batch === null) return ok({ text: content.value });
   if (!batch.ok) return batch;
-  if ("text" in batch.value) return ok(batch.value.text);
+  if ("text" in batch.value) return ok(batch.value);
   const { stamp } = batch.value;
   if (!("base" in stamp)) {
-    return refuse("it is a redacted CIB; create it with: pcs cluster cib FILE");
+    return refuse("this CIB has no copy of cluster.toml; use pcs cluster cib-push or hb convert");
   }
   const applied = (await import("../interop/convert/mod.ts")).applyPcsBatchFileEdits({
     ...batch.value,
@@ -28,7 +39,7 @@ export async function readConfigText(file: string, io: CliIo): Promise<Result<st
   });
   if (!applied.ok) return applied;
   for (const note of applied.value.notes) io.printError(`Note: ${note}`);
-  return ok(applied.value.text);
+  return ok({ text: applied.value.text, isRedacted: stamp.isRedacted ?? false });
 }
 
 export async function readAndParseConfigFile(

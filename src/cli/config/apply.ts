@@ -1,13 +1,16 @@
 /** `hb apply` and `hb set`: change cluster.toml atomically on all nodes. */
-import { type ConfigTextTransform, setConfigValueByDottedPath } from "../../config/mod.ts";
-import { ok } from "../../base/mod.ts";
+import {
+  type ConfigTextTransform,
+  restoreSecrets,
+  setConfigValueByDottedPath,
+} from "../../config/mod.ts";
 import {
   CONFIG_CHANGE_OPTIONS,
   editConfigOnAllNodes,
   FORCE_HEALTH_CHECKS_OPTION,
 } from "./change_config.ts";
 import type { Command } from "../command.ts";
-import { readConfigText } from "../config_file.ts";
+import { readConfigSource } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 
 const HOW =
@@ -37,15 +40,23 @@ export const applyCommand: Command = {
   ],
   run: async (given, io) => {
     const file = given.operands[0] ?? "";
-    const text = await readConfigText(file, io);
-    if (!text.ok) {
-      io.printError(`Cannot read ${file}: ${text.problem}`);
+    const source = await readConfigSource(file, io);
+    if (!source.ok) {
+      io.printError(`Cannot read ${file}: ${source.problem}`);
       return ExitCode.badConfig;
     }
+    const { text, isRedacted } = source.value;
+    const edit: ConfigTextTransform = (active) => {
+      const restored = restoreSecrets(text, active, !isRedacted);
+      if (restored.ok && restored.value !== text) {
+        io.printError(`Note: ${file} is redacted; each **** keeps its active value`);
+      }
+      return restored;
+    };
     return await editConfigOnAllNodes(
       {
         what: `apply ${file}`,
-        edit: () => ok(text.value),
+        edit,
         file,
         force: given.flags.has("force"),
         withoutQuorum: given.flags.has("without-quorum"),

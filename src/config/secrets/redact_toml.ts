@@ -15,13 +15,31 @@ import {
   type SensitiveConfigValue,
 } from "./rules.ts";
 
-/** Redacts the file and preserves its line numbers. `text` must be a valid configuration. */
-export function redactToml(text: string, agents: AgentMetadataByName): string {
+/**
+ * Redacts the file. `text` must be a valid configuration.
+ * @param keepLines pads a multi-line secret to preserve the line numbers, even if TOML forbids it.
+ */
+export function redactToml(text: string, agents: AgentMetadataByName, keepLines = true): string {
   const spans = tomlSpansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
   // If any agent declares a parameter private, treat parameters of that name as secret everywhere.
   // A per-agent lookup would miss resources that inherit their agent from a template.
-  const privateNames = secretAgentParameterNames(agents);
+  const redacted = redactSpans(spans, secretAgentParameterNames(agents));
+  let [result, position] = ["", 0];
+  for (const [index, { path, value, range: [start, end] }] of redacted.entries()) {
+    if (value === spans[index]?.value) continue;
+    const lineEnds = keepLines ? text.slice(start, end).replace(/[^\n]/g, "") : "";
+    result += text.slice(position, start) + (path === null ? value : formatTomlValue(value)) +
+      lineEnds;
+    position = end;
+  }
+  return result + text.slice(position);
+}
+
+export function redactSpans(
+  spans: readonly TomlSpan[],
+  privateNames: readonly string[],
+): readonly TomlSpan[] {
   const secrets = extractSecretStrings(markedValues(spans), privateNames);
   const redact = ({ path, value }: TomlSpan): string => {
     if (path === null) return redactSecretsInFreeText(value, secrets);
@@ -30,18 +48,7 @@ export function redactToml(text: string, agents: AgentMetadataByName): string {
       ? rewriteSensitiveString(key.mark, key.name, value, createRedactor(secrets, privateNames))
       : value;
   };
-  let [result, position] = ["", 0];
-  for (const span of spans) {
-    const redacted = redact(span);
-    if (redacted === span.value) continue;
-    const [start, end] = span.range;
-    const lineEnds = text.slice(start, end).replace(/[^\n]/g, "");
-    result += text.slice(position, start) +
-      (span.path === null ? redacted : formatTomlValue(redacted)) +
-      lineEnds;
-    position = end;
-  }
-  return result + text.slice(position);
+  return spans.map((span) => ({ ...span, value: redact(span) }));
 }
 
 /**
@@ -61,7 +68,7 @@ function markedValues(spans: readonly TomlSpan[]): readonly SensitiveConfigValue
   });
 }
 
-function markedKey(path: TomlPath): Omit<SensitiveConfigValue, "words"> | null {
+export function markedKey(path: TomlPath): Omit<SensitiveConfigValue, "words"> | null {
   const names = path.filter((step) => typeof step === "string");
   let schema: TomlTableSchema | undefined = CLUSTER_TOML_SCHEMA.keys;
   for (const name of names) {

@@ -22,8 +22,10 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 export interface PcsBatchFile {
   /** The digest of the cluster.toml that this batch file was copied from. */
   readonly base: string;
-  /** The edited cluster.toml, with its secrets. */
+  /** The edited cluster.toml. */
   readonly text: string;
+  /** True if `text` is redacted. So is the text behind `base`, whose digest could reveal a secret. */
+  readonly isRedacted?: boolean;
   /**
    * True if the file has the format of hb 0.2.0: a header line followed by cluster.toml, without
    * XML.
@@ -32,8 +34,8 @@ export interface PcsBatchFile {
 }
 
 /**
- * Digests that identify the configuration from which hb generated a CIB. hb uses them when it
- * prints the CIB to standard output, where it usually cannot embed cluster.toml itself.
+ * Digests that identify the configuration from which hb generated a CIB. They replace a
+ * cluster.toml that cannot be printed. hb 0.3.0 also used them for every redacted CIB.
  */
 export interface ExportedCibDigests {
   /**
@@ -50,11 +52,14 @@ export interface ExportedCibDigests {
  * - `base`: the digest of the configuration that the file was created from.
  * - `source`: the digest of the cluster.toml that is embedded in the file.
  * - `written`: the file's XML.
+ * - `toml`: the embedded cluster.toml. Files of hb 0.3.0 lack it.
  */
 export interface OriginalPcsBatchFile {
   readonly base: string;
   readonly source: string;
   readonly written: string;
+  readonly toml?: string;
+  readonly isRedacted?: boolean;
 }
 
 export interface PcsXmlBatchFile<Stamp = OriginalPcsBatchFile | ExportedCibDigests> {
@@ -66,7 +71,7 @@ export interface PcsXmlBatchFile<Stamp = OriginalPcsBatchFile | ExportedCibDiges
 
 const TOML_HEADER = "# hb batch file for pcs -f, based on configuration ";
 const TOML_FILE = new RegExp(`^${TOML_HEADER}(\\w{64})\\r?\\n(.*)$`, "s");
-const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
+const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)[ \t\r]*\n(.*?)-->\r?\n?(.*)$/s;
 
 /**
  * Returns the SHA-256 digest of the text. Trailing whitespace is ignored, because printing the text
@@ -100,14 +105,17 @@ export function formatPcsXmlBatchFile(
 ): string {
   const written = xml.join("\n");
   if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
-  const stamp = encode({ base: batch.base, source: pcsBatchTextDigest(batch.text), written });
+  const { base, text: toml, isRedacted = false } = batch;
+  const stamp = encode({ base, source: pcsBatchTextDigest(toml), written, toml, isRedacted });
   return `${written}\n<!-- hb-batch ${stamp}\n${batch.text.replace(/-(?=\\*(?:-|$))/g, "-\\")}-->`;
 }
 
 /** Returns null if the content is not a batch file. */
 export function parsePcsBatchFile(
-  content: string,
+  saved: string,
 ): Result<PcsBatchFile | PcsXmlBatchFile, string> | null {
+  // Undo an editor's byte order mark and line endings. hb never ends the first line with CRLF.
+  const content = (/^.*\r\n/.test(saved) ? saved.replaceAll("\r\n", "\n") : saved).trimStart();
   const [, base, text = ""] = TOML_FILE.exec(content) ?? [];
   if (base !== undefined) return ok({ base, text, isToml: true });
   const [, xml, encoded = "", source = "", appended = ""] = XML_FILE.exec(content) ?? [];

@@ -1,4 +1,5 @@
 /** cibadmin: configuration and status in the form of Pacemaker's CIB. */
+import { withAllDefaults } from "../../config/mod.ts";
 import type { XmlElement } from "../../base/xml/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { nodeStateElement, transientAttributeElements } from "./cib_writer/node_state.ts";
@@ -100,7 +101,7 @@ async function query(options: Options, call: ImitatedToolInvocation): Promise<Im
       (document) => printMatches(find(attributeQuery, document), call),
     );
   }
-  return await withActiveConfig(call, async (active) => {
+  return await withActiveConfig(call, async (active, text) => {
     const config = await redactConfigUnlessSecretsWanted(
       call,
       active,
@@ -110,7 +111,8 @@ async function query(options: Options, call: ImitatedToolInvocation): Promise<Im
       if (section !== "status") warnOfCibOmissions(config, call);
       return withClusterStatus(
         call,
-        ({ snapshot }) => printSection(buildCibFromConfig(config, snapshot), section, call),
+        ({ snapshot }) =>
+          printSection(buildCibFromConfig(withAllDefaults(config, text), snapshot), section, call),
       );
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];

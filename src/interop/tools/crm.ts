@@ -1,6 +1,7 @@
 /**
  * The crm shell (crmsh). Each supported subcommand runs an hb command or another of these tools.
  */
+import { withAllDefaults } from "../../config/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { clearMovesAndBans } from "./ban.ts";
@@ -284,7 +285,7 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "configure show": subcommand(
     "[NAME]… [--show-secrets]",
     (words, call) =>
-      withActiveConfig(call, (config) =>
+      withActiveConfig(call, (config, text) =>
         withClusterStatus(call, async ({ snapshot }) => {
           if (words[0] === "xml") {
             return printErrorAndReturnExitStatus(
@@ -299,8 +300,11 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
             config,
             words.includes("--show-secrets"),
           );
-          const found = formatCrmConfigObjects(shown, snapshot)
-            .filter(({ name }) => names.length === 0 || names.includes(name));
+          const found = formatCrmConfigObjects(withAllDefaults(shown, text), snapshot)
+            .filter(({ name }) =>
+              names.length === 0 || names.includes(name) ||
+              names.includes(name.replace(/\.part\d+$/, ""))
+            );
           const lost = names.find((name) => found.every((object) => object.name !== name));
           if (lost !== undefined) {
             return printErrorAndReturnExitStatus(

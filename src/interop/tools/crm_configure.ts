@@ -8,9 +8,11 @@ import {
   type LocationConstraint,
   REDACTED,
   type ResourceConfig,
+  type ResourceMetaAttributes,
 } from "../../model/mod.ts";
 import { printRule } from "../../config/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { fencerParams, hostMap, wholeDevices } from "./cib_writer/fencing.ts";
 import {
   capitalizeFirst,
   effectiveMetaAttributePairs,
@@ -36,13 +38,16 @@ export function formatCrmConfigObjects(
   const others = [...config.colocationSets, ...config.orderSets];
   return [
     ...formatCrmNodeObjects(config),
-    ...resourceTreesOf(config).flatMap(treeObjects),
-    ...fencing.devices.map(deviceObject),
+    ...resourceTreesOf(config).flatMap((tree) => treeObjects(tree, defaults)),
+    ...wholeDevices(fencing.devices).map(deviceObject),
     ...[...locations, ...fenceDeviceBans(config)].map(location),
-    ...colocations.map(({ id, resource, resourceRole, with: other, withRole, score }) => {
-      const both = `${withRoleSuffix(resource, resourceRole)} ${withRoleSuffix(other, withRole)}`;
-      return object(id, `colocation ${id} ${formatScore(score)}: ${both}`);
-    }),
+    ...colocations.map(
+      ({ id, resource, resourceRole, with: other, withRole, score, nodeAttribute }) => {
+        const both = `${withRoleSuffix(resource, resourceRole)} ${withRoleSuffix(other, withRole)}`;
+        const by = nodeAttribute === "#uname" ? "" : ` ${pair(["node-attribute", nodeAttribute])}`;
+        return object(id, `colocation ${id} ${formatScore(score)}: ${both}${by}`);
+      },
+    ),
     ...orders.map(({ id, kind, first, firstAction, then, thenAction, symmetrical }) => {
       const both = `${withAction(first, firstAction)} ${withAction(then, thenAction)}`;
       const oneWay = symmetrical ? "" : " symmetrical=false";
@@ -63,7 +68,7 @@ export function formatCrmConfigObjects(
   ];
 }
 
-export const formatCrmNodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
+const formatCrmNodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
   nodes.map(({ name, attributes, utilization }, index) =>
     object(name, `node ${index + 1}: ${name}`, [
       ["attributes", Object.entries(attributes)],
@@ -92,17 +97,27 @@ const pair = ([name, value]: PacemakerNameValuePairs[number]): string =>
 const paramPairs = (params: ResourceConfig["params"]): PacemakerNameValuePairs =>
   Object.entries(params).map(([name, value]) => [name, value === REDACTED ? "******" : value]);
 
-function treeObjects(tree: TopLevelResourceTree): readonly CrmObject[] {
+function treeObjects(
+  tree: TopLevelResourceTree,
+  inherited: ResourceMetaAttributes,
+): readonly CrmObject[] {
   switch (tree.kind) {
     case "resource":
-      return [primitive(tree.resource), ...preference(tree.resource.id, tree.resource.prefer)];
+      return [
+        primitive(tree.resource, inherited),
+        ...preference(tree.resource.id, tree.resource.prefer),
+      ];
     case "group": {
       const { name, members, meta, prefer } = tree.group;
       const whole = object(name, `group ${name} ${members.join(" ")}`, [[
         "meta",
         pacemakerMetaAttributePairs(meta),
       ]]);
-      return [...tree.members.map(primitive), whole, ...preference(name, prefer)];
+      return [
+        ...tree.members.map((one) => primitive(one, { ...inherited, ...meta })),
+        whole,
+        ...preference(name, prefer),
+      ];
     }
     case "clone": {
       const { name, of, meta, prefer } = tree.clone;
@@ -110,7 +125,7 @@ function treeObjects(tree: TopLevelResourceTree): readonly CrmObject[] {
         "meta",
         pacemakerMetaAttributePairs(meta),
       ]]);
-      const inside = tree.of === null ? [] : treeObjects(tree.of);
+      const inside = tree.of === null ? [] : treeObjects(tree.of, { ...inherited, ...meta });
       return [...inside, whole, ...preference(name, prefer)];
     }
   }
@@ -119,7 +134,7 @@ function treeObjects(tree: TopLevelResourceTree): readonly CrmObject[] {
 const preference = (name: string, nodes: readonly string[]): readonly CrmObject[] =>
   nodes.length === 0 ? [] : [object(name, `# ${name} prefers ${nodes.join(", then ")}`)];
 
-function primitive(resource: ResourceConfig): CrmObject {
+function primitive(resource: ResourceConfig, inherited: ResourceMetaAttributes): CrmObject {
   const { id, agent, params, utilization } = resource;
   const operations = pacemakerOperationsOf(resource).map((
     { name, interval, options, params },
@@ -129,24 +144,29 @@ function primitive(resource: ResourceConfig): CrmObject {
   ]);
   return object(id, `primitive ${id} ${formatAgentRef(agent)}`, [
     ["params", paramPairs(params)],
-    ["meta", effectiveMetaAttributePairs(resource)],
+    ["meta", effectiveMetaAttributePairs(resource, inherited)],
     ["utilization", utilizationAttributePairs(utilization)],
     ...operations,
   ]);
 }
 
-function deviceObject({ name, agent, params, targets }: FenceDeviceConfig): CrmObject {
+function deviceObject(device: FenceDeviceConfig): CrmObject {
+  const { name, agent, params } = device;
   if (agent.kind !== "fence" && agent.kind !== "stonith") {
     return object(name, `# fence device ${name}: ${agent.kind}`);
   }
-  const map = Object.entries(targets).map(([node, plug]) => `${node}:${plug}`).join(";");
   return object(name, `primitive ${name} stonith:${agent.name}`, [
-    ["params", [...paramPairs(params), ["pcmk_host_map", map]]],
+    ["params", [
+      ...paramPairs(params),
+      ["pcmk_host_map", hostMap(device)],
+      ...fencerParams(device),
+    ]],
   ]);
 }
 
-function location({ id, resource, where, role }: LocationConstraint): CrmObject {
-  const head = `location ${id} ${resource}`;
+function location({ id, resource, where, role, discovery }: LocationConstraint): CrmObject {
+  const probing = discovery === "always" ? "" : ` resource-discovery=${discovery}`;
+  const head = `location ${id} ${resource}${probing}`;
   const as = role === null ? "" : ` role=${capitalizeFirst(role)}`;
   if (where.kind === "node") {
     return object(id, `${head}${as} ${formatScore(where.score)}: ${where.node}`);

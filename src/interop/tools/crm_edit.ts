@@ -1,9 +1,11 @@
 /** The `crm configure` commands that change the configuration. Each call is one transaction. */
+import { withAllDefaults } from "../../config/mod.ts";
 import type { CibChange } from "../convert/mod.ts";
-import { refuse, type Result } from "../../base/mod.ts";
+import { escapeUnprintableLines, refuse, type Result } from "../../base/mod.ts";
 import { parsePacemakerBoolean, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
-import { formatCrmNodeObjects } from "./crm_configure.ts";
+import { formatCrmConfigObjects } from "./crm_configure.ts";
+import { redactConfigUnlessSecretsWanted } from "./shown_config.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
   failWithUnsupportedFeature,
@@ -62,7 +64,7 @@ const runScript = (
   replace: boolean,
   call: ImitatedToolInvocation,
 ): Promise<ImitatedToolOutcome> =>
-  withActiveConfig(call, async (config) => {
+  withActiveConfig(call, async (config, source) => {
     const file = path === "-" ? "stdin" : path;
     if (path === "-" && call.watched) {
       call.printError("crm: Reading commands until end of input (Ctrl-D)");
@@ -77,9 +79,15 @@ const runScript = (
       );
     }
     const { readCrmScript } = await import("../convert/mod.ts");
-    const nodeLines = formatCrmNodeObjects(config).flatMap(({ lines }) => lines).join("\n");
-    const changes = readCrmScript({ file, text: text.value, replace, nodeLines });
-    return await request(`run the crm commands in ${file}`, changes, call);
+    const redacted = await redactConfigUnlessSecretsWanted(call, config, !replace);
+    return await withClusterStatus(call, ({ snapshot }) => {
+      const listing = [config, redacted].flatMap((one) =>
+        formatCrmConfigObjects(withAllDefaults(one, source), snapshot)
+      )
+        .flatMap(({ lines }) => escapeUnprintableLines(lines)).join("\n");
+      const changes = readCrmScript({ file, text: text.value, replace, listing });
+      return request(`run the crm commands in ${file}`, changes, call);
+    });
   });
 
 function request(
@@ -92,13 +100,6 @@ function request(
       call,
       ToolExitStatus.usage,
       `${changes.problem}; nothing was changed`,
-    );
-  }
-  if (changes.value.length === 0) {
-    return printErrorAndReturnExitStatus(
-      call,
-      ToolExitStatus.usage,
-      "the input contains no changes",
     );
   }
   const isForced = call.args.includes("-F") || call.args.includes("--force");

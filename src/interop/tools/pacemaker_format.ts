@@ -28,15 +28,21 @@ interface PacemakerOperation {
 
 /**
  * Returns a resource's meta attributes in Pacemaker's spelling, including those inherited from
- * `[defaults]` in cluster.toml. Values that equal Pacemaker's defaults are omitted.
+ * `[defaults]` in cluster.toml. Values that equal Pacemaker's defaults are omitted, unless they
+ * override a value in `inherited`.
  */
-export function effectiveMetaAttributePairs(resource: ResourceConfig): PacemakerNameValuePairs {
+export function effectiveMetaAttributePairs(
+  resource: ResourceConfig,
+  inherited: ResourceMetaAttributes = {},
+): PacemakerNameValuePairs {
   const { migrationThreshold, failureTimeout, stickiness, meta } = resource;
   return pacemakerMetaAttributePairs({
     ...meta,
-    ...migrationThreshold >= INFINITY ? {} : { migrationThreshold },
-    ...failureTimeout === 0 ? {} : { failureTimeout },
-    ...stickiness === 0 ? {} : { stickiness },
+    ...migrationThreshold >= INFINITY && !inherited.migrationThreshold
+      ? {}
+      : { migrationThreshold },
+    ...failureTimeout === 0 && !inherited.failureTimeout ? {} : { failureTimeout },
+    ...stickiness === 0 && !inherited.stickiness ? {} : { stickiness },
   });
 }
 

@@ -1,5 +1,5 @@
 /** Prepares the configuration for printing by redacting its secrets. */
-import { redactConfig } from "../../config/mod.ts";
+import { type AgentMetadataByName, redactConfig, redactToml } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { ImitatedToolInvocation } from "./tool.ts";
 
@@ -23,6 +23,20 @@ export async function redactConfigUnlessSecretsWanted(
   showSecrets: boolean,
 ): Promise<ClusterConfig> {
   if (showSecrets || isCalledByAgentOrDrbdHandler(call)) return config;
+  return redactConfig(config, await agentsOf(call, config));
+}
+
+/** Redacts the text of cluster.toml, which `config` was parsed from. */
+export const redactSource = async (
+  call: ImitatedToolInvocation,
+  config: ClusterConfig,
+  text: string,
+): Promise<string> => redactToml(text, await agentsOf(call, config), false);
+
+async function agentsOf(
+  call: ImitatedToolInvocation,
+  config: ClusterConfig,
+): Promise<AgentMetadataByName> {
   const resources = config.resources.filter(({ params }) => Object.keys(params).length > 0);
-  return redactConfig(config, await call.describeAgents?.({ ...config, resources }));
+  return await call.describeAgents?.({ ...config, resources }) ?? new Map();
 }

@@ -1,5 +1,5 @@
 /** Checks that every command that prints the configuration redacts the same set of secrets. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { gunzipSync } from "node:zlib";
 import { parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
@@ -10,82 +10,21 @@ import {
   redactToml,
 } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
-import type { ClusterConfig } from "../../../src/model/mod.ts";
 import {
   addConfigRevisionRoutes,
   CONFIG_REVISIONS_URL_PATH,
   createStatusHttpApp,
 } from "../../../src/views/status/mod.ts";
-import { TWO_NODES } from "../../support/cluster_config.ts";
+import { EMPTY, METADATA, parsed, TOML } from "./secret_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { n1, statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, type FakeIo, fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
-const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
-
-/**
- * A configuration in which every secret begins with "Hush". The parameter `pin` is secret only
- * because the agent's meta-data declares it private.
- */
-const TOML = `${EMPTY}
-[[template]]
-name = "base"
-agent = "ocf:heartbeat:Dummy"
-params = { password = "HushTemplate" }
-[[resource]]
-name = "db"
-template = "base"
-preflight = ["/bin/test-db", "--password", "HushPreflight"]
-check = { command = ["/bin/ping-db", "--token=HushCheck"] }
-[resource.params]
-pin = "HushPrivate"
-options = "username=u,password=HushMount"
-urls = "postgres://u:HushUrl@a/db,postgres://u:HushSecondUrl@b/db"
-[[resource]]
-name = "mail"
-agent = "heartbeat:Mail::--password::HushArgument"
-check = { http = "http://127.0.0.1/up?id=HushQuery", headers = { X-Id = "HushHeader" } }
-[fencing]
-panic = ["/bin/halt", "--token", "HushPanic"]
-[[fence]]
-name = "ipmi"
-agent = "fence_ipmilan"
-params = { ip = "10.0.0.5", passwd = "HushFence", pin = "HushFencePrivate" }
-[[fence]]
-name = "power"
-agent = "command"
-level = 2
-command = ["/bin/power", "--password=HushPower"]
-[[alert]]
-name = "chat"
-webhook = "https://chat.example.org/hooks/HushWebhook"
-headers = { Authorization = "HushAuthorization" }
-[[alert]]
-name = "script"
-command = "/bin/alert"
-recipients = ["https://chat.example.org/hooks/HushRecipient"]
-[[notify]]
-resource = "db"
-command = ["/bin/notify", "--secret", "HushNotify"]
-[[run]]
-command = ["/bin/watch", "--api-key", "HushRun"]
-user = "nobody"
-`;
-
 const secretsIn = (text: string): readonly string[] => [...new Set(text.match(/Hush\w*/g))].sort();
 
 const OF_DB = ["HushMount", "HushPrivate", "HushSecondUrl", "HushTemplate", "HushUrl"];
 const OF_IPMI = ["HushFence", "HushFencePrivate"];
-
-const METADATA = `<resource-agent><parameters><parameter name="pin" private="1"/></parameters>
-</resource-agent>`;
-
-function parsed(text: string): ClusterConfig {
-  const { config, problems } = parseConfig(text, "cluster.toml");
-  assert(config !== null, JSON.stringify(problems));
-  return config;
-}
 
 async function hb(line: string, scene: FakeIoSetup = {}): Promise<string> {
   const io = fakeIo({

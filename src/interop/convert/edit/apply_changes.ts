@@ -13,6 +13,7 @@ import {
   dissolveGroupOrClone,
   removeConfigObject,
   removeResourcesFromGroup,
+  restoreSecrets,
   type TomlTable,
 } from "../../../config/mod.ts";
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
@@ -27,7 +28,7 @@ import {
   uncloneResource,
 } from "./containers.ts";
 import { removeFenceDeviceBan } from "./device_bans.ts";
-import { asTomlStringList, ClusterTomlEditBuffer } from "./edited_file.ts";
+import { asTomlStringList, asTomlTables, ClusterTomlEditBuffer } from "./edited_file.ts";
 import { importFenceDeviceFromCib, updateFenceDevice } from "./fence_devices.ts";
 import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
 import {
@@ -64,6 +65,7 @@ export function applyCibChanges(
     for (const change of changes) applyChange(file, change);
     const addsDevice = changes.some((one) => one.kind === "add" && isStonithPrimitive(one.element));
     if (isLive && addsDevice) addPlaceholderFenceDevices(file);
+    file.apply((edited) => restoreSecrets(edited, text));
   } catch (error) {
     if (error instanceof CibChangeError) return refuse(error.message);
     throw error;
@@ -178,10 +180,29 @@ function add(file: ClusterTomlEditBuffer, element: XmlElement, replace: boolean)
     const keys = kind === "resource"
       ? primitiveToTomlKeys(file, element)
       : groupOrCloneToTomlKeys(file, element, addMembers(file, element, replace));
-    file.put(kind, { ...keys, ...nativeKeys(current?.table ?? {}) });
+    file.put(kind, { ...keys, ...nativeKeys(detached(file, current?.table ?? {})) });
     adaptToEnclosingClone(file, String(keys["of"] ?? id));
   } else putConstraintInConfig(file, kind, element);
   if (description !== undefined) file.describe(id, description);
+}
+
+/** Returns a table with its template's keys, because a new definition has no template. */
+function detached(file: ClusterTomlEditBuffer, table: TomlTable): TomlTable {
+  const { name, template } = table;
+  if (template === undefined) return table;
+  const mentions = (value: unknown): boolean =>
+    typeof value === "object" ? Object.values(value ?? {}).some(mentions) : value === template;
+  if (["location", "colocation", "order", "tag"].some((kind) => mentions(file.root[kind]))) {
+    throw new CibChangeError(
+      `a new definition of ${name} would lose the constraints and tags of its template ${template}; ` +
+        "use crm resource param or hb config edit",
+    );
+  }
+  file.note(`${name} no longer uses the template ${template}`);
+  return {
+    ...asTomlTables(file.root["template"]).find((one) => one["name"] === template),
+    ...table,
+  };
 }
 
 /**

@@ -55,20 +55,19 @@ interface Script {
    * objects and may appear in any order.
    */
   readonly replace: boolean;
-  /**
-   * The current `node` lines, as `crm configure show` prints them. A script may contain these lines
-   * unchanged, but may not modify them.
-   */
-  readonly nodeLines: string;
+  /** The current output of `crm configure show`, with and without secrets. */
+  readonly listing: string;
 }
 
-export function readCrmScript({ file, text, replace, nodeLines }: Script): Parsed {
-  const nodes = splitCrmCommands(nodeLines).map(withoutNodeId);
+export function readCrmScript({ file, text, replace, listing }: Script): Parsed {
   const all = splitCrmCommands(text);
   const end = all.findIndex((command) => ["quit", "exit", "bye"].includes(nameOf(command)));
-  const commands = (end < 0 ? all : all.slice(0, end)).filter((command) =>
-    !SESSION.includes(wordsOf(command).join(" ")) && !nodes.includes(withoutNodeId(command))
-  );
+  const given = (end < 0 ? all : all.slice(0, end))
+    .filter((command) => !SESSION.includes(wordsOf(command).join(" ")));
+  if (given.length === 0) return refuse("the input contains no changes");
+  const listed = splitCrmCommands(listing);
+  const isUpdate = replace && !given.some((command) => DELETE.includes(nameOf(command)));
+  const commands = editsIn(given, listed.filter((one) => isUpdate || nameOf(one) === "node"));
   const rank = (command: CrmCommand): number =>
     replace ? CRM_DEFINITIONS.indexOf(nameOf(command)) : 0;
   const changes: CibChange[] = [];
@@ -82,6 +81,36 @@ export function readCrmScript({ file, text, replace, nodeLines }: Script): Parse
 }
 
 /**
+ * Removes whatever only repeats the listing. The listing includes defaults and runtime settings,
+ * which must not be copied to cluster.toml.
+ */
+function editsIn(
+  given: readonly CrmCommand[],
+  listed: readonly CrmCommand[],
+): readonly CrmCommand[] {
+  const known = new Set(listed.map(withoutNodeId));
+  const edited = given.filter((command) => !known.has(withoutNodeId(command)));
+  // A definition replaces all parts of its object, so the unedited parts are needed too.
+  const objects = new Set(edited.map(objectOf));
+  const properties = new Set(listed.filter((one) => nameOf(one) === "property").flatMap(wordsOf));
+  // A first fence device would enable fencing, although the file disables it.
+  if (edited.some((one) => wordsOf(one)[2]?.startsWith("stonith:"))) {
+    properties.delete("stonith-enabled=false");
+  }
+  return given.flatMap((command) => {
+    const isListedProperties = nameOf(command) === "property" &&
+      wordsOf(command).some((word) =>
+        word.startsWith("cluster-infrastructure=") && properties.has(word)
+      );
+    if (!isListedProperties) return objects.has(objectOf(command)) ? command : [];
+    const words = command.words.filter(({ text }, at) => at === 0 || !properties.has(text));
+    return words.length > 1 ? { ...command, words } : [];
+  });
+}
+
+const DELETE: readonly string[] = ["delete", "del", "rm"];
+
+/**
  * Commands that only control an interactive crm session. They are skipped because a script is
  * validated and committed once, at its end.
  */
@@ -90,7 +119,9 @@ const SESSION: readonly string[] = ["configure", "verify", "commit", "commit for
 const wordsOf = ({ words }: CrmCommand): readonly string[] => words.map(({ text }) => text);
 const nameOf = (command: CrmCommand): string => wordsOf(command)[0] ?? "";
 const withoutNodeId = (command: CrmCommand): string =>
-  wordsOf(command).join(" ").replace(/^node \S+: /, "node ");
+  wordsOf(command).join("\n").replace(/^node\n\S+:\n/, "node\n");
+const objectOf = (command: CrmCommand): string =>
+  wordsOf(command).slice(0, 2).join(" ").replace(/\.part\d+$/, "");
 
 function attempt(command: CrmCommand, replace: boolean): Parsed {
   try {
@@ -104,7 +135,7 @@ function attempt(command: CrmCommand, replace: boolean): Parsed {
 function changesOf(command: CrmCommand, replace: boolean): readonly CibChange[] {
   const [name = "", ...rest] = wordsOf(command);
   if (command.words.at(-1)?.isUnclosed) throw new CrmSyntaxError("syntax error: no closing quote");
-  if (["delete", "del", "rm"].includes(name)) {
+  if (DELETE.includes(name)) {
     const ids = rest.filter((word) => word !== "--force");
     if (ids.length === 0) throw new CrmSyntaxError("incomplete command: expected a name");
     return [{ kind: "delete-only", ids, force: ids.length < rest.length }];

@@ -147,11 +147,25 @@ function convertDevice(file: ClusterTomlEditBuffer, element: XmlElement): Editab
   return deviceOf(file, element.attributes["id"] ?? "", asTomlTables(tables["fence"]));
 }
 
+/** The keys that `crm configure show` omits, and that a new definition therefore keeps. */
+const UNLISTED_KEYS: readonly string[] = [
+  "from",
+  "verify",
+  "allow_shared_plug",
+  "monitor",
+  "unfencing",
+];
+
 export function importFenceDeviceFromCib(file: ClusterTomlEditBuffer, element: XmlElement): void {
   const device = convertDevice(file, element);
-  const kept = Object.entries(file.find(device.id)?.table ?? {})
-    .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
-  writeWithLevels(file, { ...device, keys: { ...device.keys, ...Object.fromEntries(kept) } });
+  const current = file.find(device.id)?.table ?? {};
+  const kept = Object.entries(current).filter(([key]) => UNLISTED_KEYS.includes(key));
+  const keys = { ...Object.fromEntries(kept), ...device.keys };
+  const removed = Object.keys(omitKeys(current, ["nodes", "level", ...Object.keys(keys)]));
+  if (removed.length > 0) {
+    file.note(`Removing ${removed.join(", ")} from ${device.id}: not in its new definition`);
+  }
+  writeWithLevels(file, { ...device, keys });
 }
 
 export function updateFenceDevice(

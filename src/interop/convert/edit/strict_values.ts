@@ -10,7 +10,7 @@ import {
   readOrderConstraintAction,
   type XmlElement,
 } from "../../cib/mod.ts";
-import { parsePacemakerBoolean, REDACTED } from "../../../model/mod.ts";
+import { parsePacemakerBoolean } from "../../../model/mod.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
 type Format = readonly [names: string, expected: string, accepts: (value: string) => boolean];
@@ -101,10 +101,6 @@ export function rejectInvalidCibValues(element: XmlElement): void {
     if (child.name !== "nvpair") rejectInvalidCibValues(child);
     else if (value === undefined) {
       throw new CibChangeError(`${name} has no value; write NAME=VALUE`);
-    } else if (value.includes(REDACTED)) {
-      throw new CibChangeError(
-        `${name} contains a redacted secret (${REDACTED}); supply the real value, or export it with --show-secrets`,
-      );
     } else if (!isUserDefined || name.startsWith("pcmk_")) checkValue(name, value);
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { XmlElement } from "../../../base/xml/mod.ts";
 import { type ClusterConfig, fenceDeviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
-import { formatPacemakerTime } from "../pacemaker_format.ts";
+import { formatPacemakerTime, type PacemakerNameValuePairs } from "../pacemaker_format.ts";
 import { buildXmlElement, elementIfHasChildren } from "../xml.ts";
 import { locationElement } from "./constraints.ts";
 import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elements.ts";
@@ -41,9 +41,16 @@ function deviceId(name: string, { resources, groups, clones }: ClusterConfig): s
 }
 
 export const stonithElements = (config: ClusterConfig): readonly XmlElement[] =>
-  [...Map.groupBy(stonithDevices(config), deviceName)].map(([name, tables]) =>
-    stonith(deviceId(name, config), tables.reduce(merged), config)
+  wholeDevices(stonithDevices(config)).map((one) =>
+    stonith(deviceId(one.name, config), one, config)
   );
+
+/** Joins the parts of each device. */
+export const wholeDevices = (parts: readonly FenceDeviceConfig[]): readonly FenceDeviceConfig[] =>
+  [...Map.groupBy(parts, deviceName)].map(([name, tables]) => ({
+    ...tables.reduce(merged),
+    name: name as FenceDeviceConfig["name"],
+  }));
 
 const merged = (first: FenceDeviceConfig, next: FenceDeviceConfig): FenceDeviceConfig => ({
   ...first,
@@ -53,6 +60,27 @@ const merged = (first: FenceDeviceConfig, next: FenceDeviceConfig): FenceDeviceC
 
 const escaped = (plug: string): string => plug.replace(/[\s;:=\\]/g, "\\$&");
 
+export const hostMap = ({ targets }: FenceDeviceConfig): string =>
+  Object.entries(targets).map(([node, plug]) => `${node}:${escaped(plug)}`).join(";");
+
+/** Returns the delays, action, timeouts and retries that differ from Pacemaker's defaults. */
+export function fencerParams(device: FenceDeviceConfig): PacemakerNameValuePairs {
+  const delays = Object.entries(device.delay).map(([node, delay]) =>
+    `${node}:${formatPacemakerTime(delay)}`
+  );
+  const timeout = nullIfDefault("60s", formatPacemakerTime(device.timeout));
+  const retries = nullIfDefault(2, device.retries);
+  return toNameValuePairs({
+    pcmk_delay_base: nullIfDefault("", delays.join(";")),
+    pcmk_delay_max: nullIfDefault("0s", formatPacemakerTime(device.randomDelay)),
+    pcmk_reboot_action: device.action,
+    pcmk_reboot_timeout: timeout,
+    pcmk_off_timeout: timeout,
+    pcmk_reboot_retries: retries,
+    pcmk_off_retries: retries,
+  });
+}
+
 function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterConfig): XmlElement {
   const { agent, monitor } = device;
   const type = "name" in agent
@@ -61,23 +89,12 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
     ? "meatware"
     : PLACEHOLDER_FENCE_AGENT;
   const targets = Object.entries(device.targets);
-  const delays = Object.entries(device.delay).map(([node, delay]) =>
-    `${node}:${formatPacemakerTime(delay)}`
-  );
-  const timeout = nullIfDefault("60s", formatPacemakerTime(device.timeout));
-  const retries = nullIfDefault(2, device.retries);
   const params = toNameValuePairs({
     ...device.params,
     ...targets.every(([node, plug]) => node === plug)
       ? { pcmk_host_list: targets.map(([node]) => node).join(",") }
-      : { pcmk_host_map: targets.map(([node, plug]) => `${node}:${escaped(plug)}`).join(";") },
-    pcmk_delay_base: nullIfDefault("", delays.join(";")),
-    pcmk_delay_max: nullIfDefault("0s", formatPacemakerTime(device.randomDelay)),
-    pcmk_reboot_action: device.action,
-    pcmk_reboot_timeout: timeout,
-    pcmk_off_timeout: timeout,
-    pcmk_reboot_retries: retries,
-    pcmk_off_retries: retries,
+      : { pcmk_host_map: hostMap(device) },
+    ...Object.fromEntries(fencerParams(device)),
   });
   const meta = toNameValuePairs({
     provides: device.unfencing ? "unfencing" : null,

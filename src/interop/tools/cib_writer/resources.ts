@@ -40,13 +40,13 @@ interface Context {
 
 /**
  * Returns the meta attributes for the CIB's `rsc_defaults`. To match hb's scheduler, the default
- * stickiness is 1 with `auto_failback`, and INFINITY without it.
+ * stickiness is never 0 with `auto_failback`, and INFINITY without it.
  */
 export const cibResourceDefaultsOf = (
   { defaults, autoFailback }: ClusterConfig,
 ): ResourceMetaAttributes => ({
   ...defaults,
-  stickiness: autoFailback ? 1 : INFINITY,
+  stickiness: autoFailback ? defaults.stickiness || 1 : INFINITY,
 });
 
 /**

@@ -122,8 +122,10 @@ function propertiesOf(
       ? formatPacemakerTime(2 * watchdog.timeout)
       : null,
   });
-  // Include the cluster properties that resource agents have stored at runtime.
-  return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) });
+  // Include the cluster properties that resource agents have stored at runtime. Pacemaker's schema
+  // forbids the infrastructure `heartbeat`.
+  return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) })
+    .filter(([name, value]) => name !== "cluster-infrastructure" || value !== "heartbeat");
 }
 
 function node(config: NodeConfig, id: number, snapshot: ClusterStatusSnapshot | null): XmlElement {

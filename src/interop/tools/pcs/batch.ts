@@ -2,9 +2,8 @@
  * Batch editing with `pcs cluster cib FILE`, `pcs -f FILE …` and `pcs cluster cib-push FILE`.
  *
  * FILE contains CIB XML, a copy of cluster.toml and a hash of the original configuration. A push
- * fails if the active configuration has changed since, so it cannot undo a concurrent change. A
- * push takes only edited values from the XML. A password that is redacted there therefore keeps its
- * real value.
+ * fails if the active configuration has changed since, so it cannot undo a concurrent change. On
+ * standard output, both copies are redacted, and reading the file restores the active secrets.
  */
 import {
   type ExportedCibDigests,
@@ -25,10 +24,15 @@ import {
   throwPcsError,
 } from "../../convert/mod.ts";
 import { escapeUnprintable, ok, refuse } from "../../../base/mod.ts";
+import { restoreSecrets, withAllDefaults } from "../../../config/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { warnOfCibOmissions } from "../cib_writer/omissions.ts";
 import { buildCibFromConfig, cibSectionOf } from "../cib_writer/write_cib.ts";
-import { redactConfigUnlessSecretsWanted } from "../shown_config.ts";
+import {
+  isCalledByAgentOrDrbdHandler,
+  redactConfigUnlessSecretsWanted,
+  redactSource,
+} from "../shown_config.ts";
 import {
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
@@ -65,38 +69,59 @@ export async function readPcsBatchFile(
   const applied = applyPcsBatchFileEdits(complete);
   if (!applied.ok) throwPcsError(`${file}: ${applied.problem}`);
   call.printError(applied.value.notes.map((note) => `Note: ${note}`));
-  return { base: complete.stamp.base, text: applied.value.text };
+  const [{ base, isRedacted }, { text }] = [complete.stamp, applied.value];
+  return isRedacted ? await withActiveSecrets({ base, text }, file, call) : { base, text };
+}
+
+async function activeText(file: string, call: ImitatedToolInvocation): Promise<string> {
+  const active = await call.config?.();
+  return active?.ok
+    ? active.value
+    : throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
+}
+
+async function withActiveSecrets(
+  { base, text }: PcsBatchFile,
+  file: string,
+  call: ImitatedToolInvocation,
+): Promise<PcsBatchFile> {
+  const active = await activeText(file, call);
+  const restored = restoreSecrets(text, active);
+  if (!restored.ok) throwPcsError(`${file}: ${restored.problem}`);
+  call.printError(`Note: ${file} is redacted; each **** keeps its active value`);
+  const shown = await redactSource(call, parseIncompleteClusterConfig(active).config, active);
+  const isCurrent = pcsBatchTextDigest(shown) === base;
+  return { base: isCurrent ? pcsBatchTextDigest(active) : base, text: restored.value };
 }
 
 /**
- * Adds the active cluster.toml to a batch file that lacks it, such as one saved with `pcs cluster
- * cib > FILE`. If the file's XML was edited, the original XML is regenerated so that the edits can
- * be identified.
+ * Adds the active cluster.toml to a batch file that lacks it. If the file's XML was edited, the
+ * original XML is regenerated so that the edits can be identified.
  */
 async function withActiveSource(
   { stamp, xml, source, appended }: PcsXmlBatchFile<ExportedCibDigests>,
   file: string,
   call: ImitatedToolInvocation,
 ): Promise<PcsXmlBatchFile<OriginalPcsBatchFile>> {
-  const active = await call.config?.();
-  if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
+  const active = await activeText(file, call);
   const shown = await redactConfigUnlessSecretsWanted(
     call,
-    parseIncompleteClusterConfig(active.value).config,
+    parseIncompleteClusterConfig(active).config,
     stamp.hasSecrets,
   );
   if (digestOfShown(shown) !== stamp.shown) throwPcsError(outdated(file));
-  const written = cibConfigurationDigest(xml) === stamp.view
-    ? xml.trimEnd()
-    : printXml(buildCibFromConfig(shown, unwrapOrThrowPcsError(await call.status()).snapshot)).join(
-      "\n",
-    );
-  if (cibConfigurationDigest(written) !== stamp.view) throwPcsError(outdated(file));
-  const base = pcsBatchTextDigest(active.value);
+  const { snapshot } = unwrapOrThrowPcsError(await call.status());
+  // hb 0.3.0 exported fewer defaults.
+  const exports = [withAllDefaults(shown, active), shown]
+    .map((config) => printXml(buildCibFromConfig(config, snapshot)).join("\n"));
+  const written =
+    [xml.trimEnd(), ...exports].find((one) => cibConfigurationDigest(one) === stamp.view) ??
+      throwPcsError(outdated(file));
+  const base = pcsBatchTextDigest(active);
   return {
     stamp: { base, source: base, written },
     xml,
-    source: active.value,
+    source: active,
     appended: source + appended,
   };
 }
@@ -108,7 +133,12 @@ export const parseConfigInPcsBatchFile = (batch: PcsBatchFile, file: string): Cl
 const contentOf = (batch: PcsBatchFile, file: string): string =>
   batch.isToml ? formatLegacyPcsBatchFile(batch) : `${
     formatPcsXmlBatchFile(
-      printXml(buildCibFromConfig(parseConfigInPcsBatchFile(batch, file), null)),
+      printXml(
+        buildCibFromConfig(
+          withAllDefaults(parseConfigInPcsBatchFile(batch, file), batch.text),
+          null,
+        ),
+      ),
       batch,
     )
   }\n`;
@@ -151,18 +181,22 @@ export function runPcsClusterCib(
   const { file, scope = options.has("--config") ? "configuration" : "cib" } = readOperands(words, [
     "scope",
   ]);
-  const hasSecrets = file !== undefined || options.has("--show-secrets");
+  const hasSecrets = file !== undefined || options.has("--show-secrets") ||
+    isCalledByAgentOrDrbdHandler(call);
   return withActiveConfig(call, async (active, text) => {
     const config = await redactConfigUnlessSecretsWanted(call, active, hasSecrets);
-    const cib = buildCibFromConfig(config, unwrapOrThrowPcsError(await call.status()).snapshot);
+    const cib = buildCibFromConfig(
+      withAllDefaults(config, text),
+      unwrapOrThrowPcsError(await call.status()).snapshot,
+    );
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
     );
-    // Embed cluster.toml in standard output only if it has no control characters, such as tabs.
-    // Printing escapes those characters, which would corrupt the embedded copy.
-    const isPrintable = text.split("\n").every((line) => escapeUnprintable(line) === line);
-    const batch = file !== undefined || (hasSecrets && isPrintable)
-      ? { base: pcsBatchTextDigest(text), text }
+    const source = hasSecrets ? text : await redactSource(call, active, text);
+    // Printing escapes control characters, which would corrupt the embedded copy.
+    const isPrintable = source.split(/[\n\t]/).every((part) => escapeUnprintable(part) === part);
+    const batch = file !== undefined || isPrintable
+      ? { base: pcsBatchTextDigest(source), text: source, isRedacted: source !== text }
       : {
         shown: digestOfShown(config),
         view: cibConfigurationDigest(xml.join("\n")) ?? "",
@@ -170,7 +204,13 @@ export function runPcsClusterCib(
       };
     const isWhole = ["cib", "configuration"].includes(scope);
     const content = isWhole ? formatPcsXmlBatchFile(xml, batch) : xml.join("\n");
-    if (file === undefined) call.print(content.split("\n"));
+    if (isWhole && !("text" in batch)) {
+      call.printError(
+        "Warning: cluster.toml contains carriage returns or other control characters, so this " +
+          "output omits it; for a backup, run pcs cluster cib FILE",
+      );
+    }
+    if (file === undefined) call.tabulate(content.split("\n"));
     else await writeFile(file, `${content}\n`, call);
     warnOfCibOmissions(config, call);
     return ToolExitStatus.ok;

@@ -37,7 +37,7 @@ function attempt(steps: readonly Step[], replace = false): ReturnType<typeof app
   const changes: CibChange[] = [];
   for (const step of steps) {
     const read = typeof step === "string"
-      ? readCrmScript({ file: "test", text: step, replace, nodeLines: "" })
+      ? readCrmScript({ file: "test", text: step, replace, listing: "" })
       : ok([step]);
     if (!read.ok) return read;
     changes.push(...read.value);

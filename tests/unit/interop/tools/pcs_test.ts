@@ -334,7 +334,7 @@ Deno.test("pcs cluster cib prints XML without secrets", async () => {
   const xml = await cluster.pcs("cluster cib");
   assert(parseXml(xml).ok, xml);
   assertMatch(xml, /^<cib .*name="password" value="\*{4}".*<rsc_location id="prefer-vip-n1"/s);
-  assertNotMatch(xml, /Geheim1|\[cluster]/);
+  assertNotMatch(xml, /Geheim1/);
   assertMatch(await cluster.pcs("cluster cib scope=constraints"), /^<constraints>.*s>$/s);
   await cluster.refuses("cluster cib scope=none", /no section 'none'/);
   cluster.files.set("f", tomlBatch(TOOL_CONFIG.replace("[cluster]", "[cluster")));
@@ -369,7 +369,7 @@ Deno.test("if a saved CIB file is edited with sed, pcs cluster cib-push makes th
     [/50/g, "60"],
     [/$/, APPENDED],
   ];
-  for (const save of ["cluster cib f", "cluster cib --show-secrets"]) {
+  for (const save of ["cluster cib f", "cluster cib --show-secrets", "cluster cib"]) {
     for (const edit of edits) {
       const cluster = await editedBatch(save, edit);
       await cluster.pcs("cluster cib-push f");
@@ -424,7 +424,7 @@ Deno.test("if an edit of the CIB's XML cannot be converted to cluster.toml, pcs 
     [['uname="n2"', 'uname="n3"'], /change of <nodes>/],
     [[/(id="prefer-vip-n1".*)n1/, "$1n2"], /prefer-vip-n1/],
     [['name="target-role"', 'name="colour"'], /meta attribute colour/],
-    [['type="pgsql"', 'type="mysql"'], /password contains a redacted secret/],
+    [['value="****"', 'value="****2"'], /password contains a redacted secret/],
     [["</resources>", ""], /line \d+/],
     [["hb-batch H", "hb-batch "], /damaged/],
   ];
