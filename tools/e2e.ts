@@ -3,7 +3,8 @@
  * it instead tests hb's JavaScript bundle on the Deno that runs this task. Other arguments go to
  * `deno test`.
  */
-import { printSummaryAndExit, requireBinary, runEndToEnd, runSuite } from "./suite.ts";
+import { printSummaryAndExit, requireBinary, runSuite } from "./suite.ts";
+import { runSuites } from "./schedule.ts";
 import { prepareUncompiled } from "./uncompiled.ts";
 
 const UNCOMPILED = "--uncompiled";
@@ -12,5 +13,7 @@ await requireBinary();
 const env = Deno.args.includes(UNCOMPILED) ? await prepareUncompiled() : {};
 const selection = Deno.args.filter((argument) => argument !== UNCOMPILED);
 printSummaryAndExit(
-  selection.length > 0 ? [await runSuite("e2e", selection, env)] : await runEndToEnd(env),
+  selection.length > 0
+    ? [await runSuite("e2e", selection, { env })]
+    : await runSuites(["e2e", "e2e-exclusive"], env),
 );

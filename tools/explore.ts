@@ -1,7 +1,7 @@
 /**
  * `deno task explore [--for SECONDS] [FILE…]`: runs randomized tests with a new seed in each round,
- * until a test fails or the time is over. Without files, it runs all randomized tests outside
- * tests/system.
+ * until a test fails or the time is over. Without files, it runs all randomized tests that
+ * do not need the executable.
  */
 import { parseArgs } from "node:util";
 import { readSources } from "../tests/contracts/sources.ts";
@@ -9,7 +9,7 @@ import { exitWithError } from "./command.ts";
 import { requireBinary, runSuite } from "./suite.ts";
 
 /**
- * Returns the test files outside tests/system that import tests/support/seed.ts, directly or
+ * Returns the test files that need no executable and import tests/support/seed.ts, directly or
  * indirectly.
  */
 async function randomizedTests(): Promise<readonly string[]> {
@@ -19,7 +19,9 @@ async function randomizedTests(): Promise<readonly string[]> {
   for (const target of seeded) {
     for (const { path, imports } of files) if (imports.includes(target)) seeded.add(path);
   }
-  return [...seeded].filter((path) => /^tests\/(?!system\/).*_test\.ts$/.test(path)).toSorted();
+  return [...seeded].filter((path) =>
+    /^tests\/(?!system\/(?!daemon|conformance)).*_test\.ts$/.test(path)
+  ).toSorted();
 }
 
 const { values, positionals } = parseArgs({
@@ -30,13 +32,15 @@ const { values, positionals } = parseArgs({
 if (!/^\d+$/.test(values.for)) exitWithError("Usage: deno task explore [--for SECONDS] [FILE…]");
 
 const tests = positionals.length > 0 ? positionals : await randomizedTests();
-if (tests.some((path) => path.includes("tests/system"))) await requireBinary();
+if (positionals.some((path) => path.includes("tests/system"))) await requireBinary();
 
 const deadline = Date.now() + Number(values.for) * 1000;
 do {
   const seed = Math.floor(Math.random() * 2 ** 31);
   console.log(`Running with SEED=${seed}`);
-  const tally = await runSuite("explore", ["--parallel", ...tests], { SEED: String(seed) });
+  const tally = await runSuite("explore", ["--parallel", ...tests], {
+    env: { SEED: String(seed) },
+  });
   if (tally.failures.length > 0) {
     const fuzz = Deno.env.has("FUZZ") ? `FUZZ=${Deno.env.get("FUZZ")} ` : "";
     const failed = tally.failedFiles.length > 0 ? tally.failedFiles : tests;

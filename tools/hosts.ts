@@ -3,13 +3,16 @@
  * systemd.
  */
 import { prepareDebian13 } from "../tests/support/lab/debian_13.ts";
-import { HOST_TEST_ARGS, printSummaryAndExit, requireBinary, runSuite } from "./suite.ts";
+import { runSuites } from "./schedule.ts";
+import { printSummaryAndExit, requireBinary, runSuite } from "./suite.ts";
 
 const DEBIAN_13 = "--debian-13";
 
 await requireBinary();
 const env = Deno.args.includes(DEBIAN_13) ? await prepareDebian13() : {};
 const selected = Deno.args.filter((argument) => argument !== DEBIAN_13);
-printSummaryAndExit([
-  await runSuite("hosts", selected.length > 0 ? selected : HOST_TEST_ARGS, env),
-]);
+printSummaryAndExit(
+  selected.length > 0
+    ? [await runSuite("hosts", selected, { env })]
+    : await runSuites(["hosts"], env),
+);

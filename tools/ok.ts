@@ -3,7 +3,8 @@
  * namespaces.
  */
 import { exitWithError, runCommand } from "./command.ts";
-import { printSummaryAndExit, ROOT, runSuite, UNIT_TEST_ARGS } from "./suite.ts";
+import { printSummaryAndExit, ROOT } from "./suite.ts";
+import { runSuites } from "./schedule.ts";
 
 for (const [name, ...args] of [["fmt", "--check"], ["lint"], ["check"]] as const) {
   const { code, output } = await runCommand([Deno.execPath(), name, "--quiet", ...args], {
@@ -12,4 +13,4 @@ for (const [name, ...args] of [["fmt", "--check"], ["lint"], ["check"]] as const
   if (code !== 0) exitWithError(`deno ${name} failed:\n${output}`);
   console.log(`deno ${name}: ok`);
 }
-printSummaryAndExit([await runSuite("unit", UNIT_TEST_ARGS)]);
+printSummaryAndExit(await runSuites(["unit"]));

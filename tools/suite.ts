@@ -14,32 +14,21 @@ export interface TestCounts {
   readonly passed: number;
   readonly failures: readonly TestFailure[];
   readonly failedFiles: readonly string[];
-  /** The names of the skipped tests. Each test gives the reason in its name or in its output. */
+  /** The names of the skipped tests. */
   readonly skippedTests: readonly string[];
+  readonly files: readonly { readonly name: string; readonly seconds: number }[];
 }
 
-/**
- * The `deno test` arguments for the tests that need only Deno. None needs the host exclusively, so
- * the files run in parallel.
- */
-export const UNIT_TEST_ARGS = [
-  "--parallel",
-  "tests",
-  "--ignore=tests/system,tests/bench",
-] as const;
-/** The arguments for the tests that need chromium. */
-export const BROWSER_TEST_ARGS = ["tests/system/browser"] as const;
-/** The arguments for the tests that need root and systemd-nspawn. */
-export const HOST_TEST_ARGS = ["--parallel", "tests/system/hosts"] as const;
+export interface SuiteResult extends TestCounts {
+  readonly name: string;
+  readonly seconds: number;
+}
 
-/** This test runs alone, because its five real-time daemons would starve a parallel test. */
-const EXCLUSIVE = "tests/system/e2e/many_test.ts";
-
-/** Runs the tests that need namespaces and `dist/hb`. */
-export const runEndToEnd = async (env: Record<string, string>): Promise<readonly TestCounts[]> => [
-  await runSuite("e2e", ["--parallel", "tests/system/e2e", `--ignore=${EXCLUSIVE}`], env),
-  await runSuite("e2e-exclusive", [EXCLUSIVE], env),
-];
+export interface SuiteOptions {
+  readonly env?: Record<string, string>;
+  /** Runs at the lowest priority, and shows the output only at the end. */
+  readonly background?: boolean;
+}
 
 /**
  * Runs `deno test` without type checking, shows its output, and returns the test counts. `deno task
@@ -48,12 +37,15 @@ export const runEndToEnd = async (env: Record<string, string>): Promise<readonly
 export async function runSuite(
   name: string,
   what: readonly string[],
-  env: Record<string, string> = {},
-): Promise<TestCounts> {
+  { env = {}, background = false }: SuiteOptions = {},
+): Promise<SuiteResult> {
+  const start = performance.now();
   const report = `${ROOT}/.cache/junit-${name}.xml`;
   await Deno.mkdir(`${ROOT}/.cache`, { recursive: true });
   await Deno.remove(report).catch(() => {});
-  const { code } = await runCommand([
+  const { code, output } = await runCommand([
+    "nice",
+    `-n${background ? 19 : 0}`,
     Deno.execPath(),
     "test",
     "-A",
@@ -63,10 +55,11 @@ export async function runSuite(
   ], {
     cwd: ROOT,
     env,
-    inheritOutput: true,
+    inheritOutput: !background,
   });
+  if (background) console.log(output);
   const xml = await Deno.readTextFile(report).catch(() => "");
-  const tally = parseJunitCounts(xml);
+  const tally = { ...parseJunitCounts(xml), name, seconds: (performance.now() - start) / 1000 };
   // Count one failure if `deno test` failed although no test case did. That happens if a file does
   // not compile or a test leaks resources.
   if (code === 0 || tally.failures.length > 0) return tally;
@@ -89,18 +82,36 @@ function parseJunitCounts(xml: string): TestCounts {
     })),
     failedFiles: [...new Set(failed.map(({ file }) => file))],
     skippedTests: skipped.map(({ name }) => name),
+    files: [...Map.groupBy(cases, ({ file }) => file)].map(([name, tests]) => ({
+      name,
+      // A test's time includes its steps.
+      seconds: tests.filter((test) => !tests.some(({ name }) => test.name.startsWith(`${name} > `)))
+        .reduce((sum, { seconds }) => sum + seconds, 0),
+    })),
   };
 }
 
-const elementsOf = (tag: string, xml: string): readonly { name: string; body: string }[] =>
-  [...xml.matchAll(new RegExp(`<${tag} name="([^"]*)"[^>]*>(.*?)</${tag}>`, "gs"))]
-    .map(([, name = "", body = ""]) => ({ name: unescape(name), body }));
+const elementsOf = (
+  tag: string,
+  xml: string,
+): readonly { name: string; seconds: number; body: string }[] =>
+  [...xml.matchAll(new RegExp(`<${tag} name="([^"]*)"([^>]*)>(.*?)</${tag}>`, "gs"))]
+    .map(([, name = "", attributes = "", body = ""]) => ({
+      name: unescape(name),
+      seconds: Number(/ time="([\d.]+)"/.exec(attributes)?.[1] ?? 0),
+      body,
+    }));
 
 const unescape = (text: string): string =>
   text.replace(
     /&(gt|lt|quot|apos|amp);/g,
     (_, name) => ({ gt: ">", lt: "<", quot: '"', apos: "'", amp: "&" })[name as string] ?? "",
   );
+
+function printTimes(title: string, rows: TestCounts["files"]): void {
+  console.log(`\n${title}:`);
+  for (const { name, seconds } of rows) console.log(`${seconds.toFixed(0).padStart(6)} s  ${name}`);
+}
 
 /** How much of each error the summary repeats. An error can contain whole daemon logs. */
 const ERROR_CHARACTERS = 3000;
@@ -109,10 +120,13 @@ const ERROR_CHARACTERS = 3000;
  * Prints the summary line that CI reads, and exits with status 1 if any test failed, or else 0. It
  * first repeats the failures of all suites, because CI may keep only the end of the output.
  */
-export function printSummaryAndExit(tallies: readonly TestCounts[]): never {
+export function printSummaryAndExit(tallies: readonly SuiteResult[]): never {
   const passed = tallies.reduce((sum, tally) => sum + tally.passed, 0);
   const failures = tallies.flatMap((tally) => tally.failures);
   const skippedTests = tallies.flatMap((tally) => tally.skippedTests);
+  const files = tallies.flatMap(({ files }) => files).toSorted((a, b) => b.seconds - a.seconds);
+  printTimes("Suites", tallies);
+  printTimes("Slowest files", files.slice(0, 10));
   console.log("");
   for (const name of skippedTests) console.log(`skipped: ${name}`);
   for (const { title, error } of failures) {

@@ -34,3 +34,14 @@ Deno.test("the summary names a suite that failed outside of its tests", async ()
   assertEquals(code, 1);
   assertMatch(summary, /failed: suite sample\n0 passed, 1 failed$/);
 });
+
+Deno.test("the summary gives the time of each suite and file", async () => {
+  const { code, summary } = await summaryOf(
+    'Deno.test("waits", () => new Promise((resolve) => setTimeout(resolve, 600)));',
+  );
+  assertEquals(code, 0);
+  assertMatch(
+    summary,
+    /^Suites:\n +[1-9]\d* s +sample\n\nSlowest files:\n +[1-9]\d* s .*sample_test/,
+  );
+});

@@ -4,7 +4,7 @@ import { CertificateCache } from "../../../src/daemon/checks/probe/certificate_c
 import { libc } from "../../../src/host/system/libc.ts";
 import { until } from "../../../src/cli/demo/lab/until.ts";
 import type { Instant } from "../../../src/model/mod.ts";
-import { withCertificate } from "../../unit/daemon/certificate.ts";
+import { withCertificate } from "./certificate.ts";
 
 // Load libc outside the test, because the test's leak check would report the library.
 libc();

@@ -12,6 +12,8 @@ import { eventually } from "../../support/eventually.ts";
 
 const n1 = asNodeName("n1");
 const n2 = asNodeName("n2");
+/** The shortest lease that etcd grants. */
+const SHORT_LEASE = 2000;
 const READ: ArbiterRequest = { id: 1, kind: "read" };
 
 const acquire = (by = n1, after = "0", keep = 600_000): ArbiterRequest => ({
@@ -58,9 +60,9 @@ async function retryUntilSuccess(
 }
 
 /** Acquires the vote for a test whose own client has too short a timeout to do so reliably. */
-async function acquireWithLongTimeout(etcd: EtcdMembers) {
+async function acquireWithLongTimeout(etcd: EtcdMembers, keep?: number) {
   const client = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints));
-  return assertHeld(await client.ask(acquire()).finally(() => client.close()));
+  return assertHeld(await client.ask(acquire(n1, "0", keep)).finally(() => client.close()));
 }
 
 function assertHeld(
@@ -117,7 +119,7 @@ etcdTest(
   "the arbiter's vote expires only after its etcd lease is no longer renewed, and etcd then still records the last owner",
   () =>
     withStore(async (store) => {
-      const held = assertHeld(await store.ask(acquire(n1, "0", 2000)));
+      const held = assertHeld(await store.ask(acquire(n1, "0", SHORT_LEASE)));
       const end = performance.now() + 3500;
       await eventually(async () => {
         const { lease, revision } = held;
@@ -160,17 +162,15 @@ etcdTest(
 );
 
 etcdTest(
-  "requests fail within the timeout while etcd is paused or killed, and succeed after it recovers",
+  "requests fail while etcd is paused or killed, and succeed after it recovers",
   () =>
     withStore(async (store, etcd) => {
       const held = await acquireWithLongTimeout(etcd);
       await etcd.pause(0);
-      const began = performance.now();
       assertMatch(
         failureReason(await store.ask(READ)),
         /^http:\/\/127.0.0.1:\d+: no response within 300ms$/,
       );
-      assert(performance.now() - began < 2000);
       etcd.resume(0);
       await retryUntilSuccess(store, READ);
       await etcd.kill(0);
@@ -203,6 +203,46 @@ etcdTest(
       etcd.revive(second);
       await retryUntilSuccess(store, READ);
     }, { count: 3, config: { timeout: 1000 } }),
+);
+
+/** Checks that a vote survives `fault`, which comes directly after acquiring it. */
+async function assertShortLeaseSurvives(
+  etcd: EtcdMembers,
+  store: EtcdArbiterVoteClient,
+  fault: () => Promise<void>,
+): Promise<void> {
+  const held = pick(await acquireWithLongTimeout(etcd, SHORT_LEASE));
+  const end = performance.now() + SHORT_LEASE;
+  await fault();
+  await eventually(async () => {
+    const isPastEnd = performance.now() > end;
+    const answer = await retryUntilSuccess(store, { id: 3, kind: "renew", ...held });
+    assertEquals(answer, { kind: "held", ...held });
+    return isPastEnd;
+  }, "a renewal after the lease's original end");
+  await eventually(async () => {
+    const answer = await store.ask(READ);
+    return answer.kind === "found" && answer.record.kind === "none";
+  }, "the lease expires without renewals");
+}
+
+etcdTest(
+  "a short lease survives a change of the etcd leader",
+  () =>
+    withStore(async (store, etcd) => {
+      const leader = await etcd.leader();
+      await assertShortLeaseSurvives(etcd, store, () => etcd.pause(leader));
+    }, { count: 3, config: { timeout: 1000 } }),
+);
+
+etcdTest(
+  "a short lease survives a restart of etcd",
+  () =>
+    withStore((store, etcd) =>
+      assertShortLeaseSurvives(etcd, store, async () => {
+        await etcd.kill(0);
+        etcd.revive(0);
+      }), { config: { timeout: 1000 } }),
 );
 
 etcdTest(

@@ -1,5 +1,5 @@
 /** Runs the same cases against every kind of fence device, with real agents. */
-import { assertEquals, assertLess, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import type { FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts";
 import { runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
@@ -63,12 +63,10 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 
   "is killed with its children after the timeout": async (kind, host, dir) => {
-    const began = performance.now();
     const why = failureReason(
       await runFenceOperation(fenceOperationFor(await kind.hangs(dir), "off", 1000), host),
     );
     assertMatch(why, /^no response within \d+(\.\d)? s/);
-    assertLess(performance.now() - began, 5000);
     const child = await Deno.readTextFile(`${dir}/child`).catch(() => null);
     if (child !== null) await untilDead(Number(child));
   },

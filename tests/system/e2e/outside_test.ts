@@ -9,7 +9,7 @@ import {
   type LabNode,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { withCertificate } from "../../unit/daemon/certificate.ts";
+import { withCertificate } from "../daemon/certificate.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, scenario } from "./scenario.ts";
 
 /** Configures a cluster without resources, with `more` as additional lines. */

@@ -12,7 +12,7 @@ import {
   type LabNode,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { Softdog, whyNoSoftdog } from "../../unit/daemon/softdog.ts";
+import { Softdog, whyNoSoftdog } from "../daemon/softdog.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,

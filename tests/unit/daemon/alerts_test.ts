@@ -1,23 +1,7 @@
 /** Delivers [[alert]] events to real programs and webhooks. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
-import type { AlertConfig } from "../../../src/model/mod.ts";
-import { withCertificate } from "./certificate.ts";
-
-const alert = (command: string | null, changes: Partial<AlertConfig> = {}): AlertConfig => ({
-  name: "mail",
-  command,
-  webhook: null,
-  headers: {},
-  mail: null,
-  recipients: [],
-  on: ["node"],
-  timeout: 10_000,
-  ...changes,
-});
-
-const lost = (node: string) =>
-  ({ kind: "node", facts: { node, desc: "lost" }, text: `node ${node} is dead` }) as const;
+import { alert, lost, onListen } from "./alerts_rig.ts";
 
 Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert variables", async () => {
   const directory = await Deno.makeTempDir();
@@ -83,37 +67,6 @@ Deno.test("a mail alert with several recipients is passed to sendmail as one mes
   }
 });
 
-Deno.test("hb sends alerts to a webhook in order with the configured headers, and retries after HTTP status 503", async () => {
-  await withCertificate(async ({ cert, key, certificate }) => {
-    const got: string[] = [];
-    let refusals = 2;
-    const server = Deno.serve(
-      { hostname: "127.0.0.1", port: 0, cert, key, onListen },
-      async (request) => {
-        if (refusals-- > 0) return new Response("", { status: 503 });
-        const { text, node, kind } = await request.json();
-        got.push([request.headers.get("x-token"), text, node, kind].join("|"));
-        return new Response("ok");
-      },
-    );
-    const problems: string[] = [];
-    const alerts = new AlertDispatcher((text) => problems.push(text), {
-      pauses: [1, 1, 1],
-      authorities: [certificate],
-    });
-    const webhook = `https://127.0.0.1:${server.addr.port}/hooks/secret`;
-    const chat = alert(null, { name: "chat", webhook, headers: { "X-Token": "secret" } });
-    await Promise.all(["n1", "n2"].map((node) => alerts.send(lost(node), [chat])));
-    assertEquals(problems, []);
-    assertEquals(got, ["secret|node n1 is dead|n1|node", "secret|node n2 is dead|n2|node"]);
-    await server.shutdown();
-    await Promise.all(["n3", "n4"].map((node) => alerts.send(lost(node), [chat])));
-    await alerts.close();
-    assertMatch(problems.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
-    assertEquals(problems.join().includes("secret"), false);
-  });
-});
-
 Deno.test("hb retries a webhook request after a timeout, but not after HTTP status 404", async () => {
   let asked = 0;
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen }, (request) => {
@@ -143,8 +96,6 @@ Deno.test("hb retries a webhook request after a timeout, but not after HTTP stat
   await alerts.close();
   await server.shutdown();
 });
-
-const onListen = () => {};
 
 Deno.test("if resource alerts have filled the alert queue, a node alert is still delivered", async () => {
   const directory = await Deno.makeTempDir();

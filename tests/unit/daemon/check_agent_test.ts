@@ -1,56 +1,9 @@
 /** Tests the built-in agent `ocf:hb:check` as the daemon runs it. */
 import { assertEquals } from "@std/assert";
-import {
-  type AgentExecutionEnvironment,
-  interpretAgentOutcome,
-  parseAgentMetadataXml,
-} from "../../../src/engine/executor/mod.ts";
-import {
-  runAgentMetadataOrValidation,
-  runAgentOperation,
-} from "../../../src/daemon/agent/run_agent.ts";
-import type { AgentAction } from "../../../src/model/mod.ts";
-import { HOST, operation, resource } from "../engine/executor/agents.ts";
-
-interface CheckFixture {
-  /**
-   * Runs one action of the check agent. Returns the result as the engine interprets it, followed by
-   * the reason, for example "failed command is missing".
-   */
-  readonly act: (action: AgentAction, params?: Readonly<Record<string, string>>) => Promise<string>;
-  /**
-   * Returns all values that the check agent has written to its node attribute so far, separated by
-   * spaces.
-   */
-  readonly reportedValues: () => string;
-  readonly dir: string;
-}
-
-async function withCheck(play: (stage: CheckFixture) => Promise<void>): Promise<void> {
-  const dir = await Deno.makeTempDir();
-  const values: string[] = [];
-  const host: AgentExecutionEnvironment = { ...HOST, stateDir: dir, tools: dir };
-  const act: CheckFixture["act"] = async (action, params = {}) => {
-    const check = resource("ocf:hb:check", {
-      command: `test -e ${dir}/well`,
-      timeout: "15",
-      ...params,
-    });
-    const run = operation(check, action, { interval: action === "monitor" ? 1000 : 0 });
-    const outcome = await runAgentOperation(run, host);
-    if (outcome.kind === "exited" && outcome.attribute) {
-      values.push(outcome.attribute.value ?? "deleted");
-    }
-    const { verdict, reason } = interpretAgentOutcome(check.agent, action, outcome);
-    return `${verdict} ${reason}`.trim();
-  };
-  const reportedValues = () => values.join(" ");
-  try {
-    await play({ act, reportedValues, dir });
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
-}
+import { parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
+import { runAgentMetadataOrValidation } from "../../../src/daemon/agent/run_agent.ts";
+import { HOST, resource } from "../engine/executor/agents.ts";
+import { withCheck } from "./check_agent_rig.ts";
 
 Deno.test("the check agent changes its node attribute only after `fall` consecutive failures or `rise` consecutive successes", async () => {
   await withCheck(async ({ act, reportedValues, dir }) => {
@@ -166,20 +119,3 @@ Deno.test("with the `file` parameter, the check agent computes its node attribut
     assertEquals(reportedValues(), "0 60 60 80 0 -100 320 160 2530 -2540 0 0 1 -2540");
   });
 });
-
-Deno.test(
-  "the check agent runs its command as default_user only if that user exists and the `user` parameter is not set",
-  {
-    ignore: Deno.uid() !== 0,
-  },
-  async () => {
-    await withCheck(async ({ act, reportedValues }) => {
-      const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
-      await act("start", { ...runsAs("daemon"), default_user: "daemon" });
-      await act("monitor", { ...runsAs("daemon"), default_user: "daemon" });
-      await act("monitor", { ...runsAs("root"), default_user: "hb-absent" });
-      await act("monitor", { ...runsAs("root"), default_user: "daemon", user: "root" });
-      assertEquals(reportedValues(), "1 1 1 1");
-    });
-  },
-);

@@ -1,43 +1,13 @@
 /** The control socket and its client, over real sockets. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import { Hono } from "hono";
 import { parseIpNetwork } from "../../../src/config/mod.ts";
 import { parseHttpResponse, sendControlRequest } from "../../../src/daemon/http/control_client.ts";
 import { openControlSocket } from "../../../src/daemon/http/control_server.ts";
-import { formatUserNameAndUid, lookUpGroupId } from "../../../src/host/facts/host.ts";
-import type { HttpHandler } from "../../../src/daemon/http/server.ts";
 import {
   connectionLimitKeyOf,
   StatusHttpServer,
 } from "../../../src/daemon/http/status_endpoint.ts";
-import { testInOwnProcess } from "../../support/own_process.ts";
-
-async function inDirectory(act: (directory: string) => Promise<void>): Promise<void> {
-  const directory = await Deno.makeTempDir();
-  try {
-    await act(directory);
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-  }
-}
-
-async function open(path: string, handler: HttpHandler) {
-  const server = await openControlSocket(path, handler);
-  assert(server.ok, server.ok ? "" : server.problem);
-  return server.value;
-}
-
-const app = new Hono()
-  .get("/hello", (context) => context.text("hello"))
-  .get("/long", (context) => context.text("é".repeat(300_000)))
-  .get("/stream", () => {
-    const parts = ["one ", "two ", "three"].map((part) => new TextEncoder().encode(part));
-    return new Response(ReadableStream.from(parts));
-  })
-  .get("/fault", () => {
-    throw new Error("boom");
-  })
-  .post("/echo", async (context) => context.json(await context.req.json(), 409));
+import { app, inDirectory, open } from "./control_rig.ts";
 
 Deno.test("the control client receives short, long, streamed and error responses", () =>
   inDirectory(async (directory) => {
@@ -59,70 +29,18 @@ Deno.test("the control client receives short, long, streamed and error responses
     await server.close();
   }));
 
-testInOwnProcess(
-  import.meta,
-  "only the daemon's user and the group haclient may open the control socket",
-  () =>
-    inDirectory(async (directory) => {
-      const path = `${directory}/hb.sock`;
-      Deno.umask(0o077);
-      const server = await open(path, app.fetch);
-      const { mode, gid } = await Deno.stat(path);
-      assertEquals(mode! & 0o777, 0o660);
-      const group = lookUpGroupId("haclient");
-      if (group !== null && Deno.uid() === 0) assertEquals(gid, group);
-      await server.close();
-      const after = await Deno.stat(path).catch((error) => error);
-      assert(after instanceof Deno.errors.NotFound);
-    }),
-);
-
 Deno.test("a stale control socket is replaced, but the socket of a running daemon is not", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
-    const stale = new Deno.Command("python3", {
-      args: [
-        "-c",
-        `import socket; socket.socket(socket.AF_UNIX).bind(${JSON.stringify(path)})`,
-      ],
-    });
-    assert((await stale.output()).success);
+    // Closing a listener removes only the name that it was bound to.
+    const stale = Deno.listen({ transport: "unix", path: `${path}.old` });
+    await Deno.link(`${path}.old`, path);
+    stale.close();
     const server = await open(path, app.fetch);
     const other = await openControlSocket(path, app.fetch);
     assert(!other.ok);
     assertMatch(other.problem, /another hb daemon is using it; .*--socket/);
     assert((await sendControlRequest(path, "GET", "/hello")).ok);
-    await server.close();
-  }));
-
-Deno.test("the control socket identifies a caller by the user ID that the kernel reports", () =>
-  inDirectory(async (directory) => {
-    const path = `${directory}/hb.sock`;
-    const askers: (string | null)[] = [];
-    const server = await open(path, (_, { by }) => {
-      askers.push(by);
-      return new Response();
-    });
-    await Deno.chmod(directory, 0o755);
-    await Deno.chmod(path, 0o666);
-    const connect = `import os, socket, sys
-if len(sys.argv) > 1: os.setuid(int(sys.argv[1]))
-s = socket.socket(socket.AF_UNIX); s.connect(${JSON.stringify(path)})
-s.send(b"GET / HTTP/1.1\\r\\nHost: hb\\r\\nConnection: close\\r\\n\\r\\n")
-print(s.recv(100))`;
-    const ask = (...user: string[]) =>
-      new Deno.Command("python3", { args: ["-c", connect, ...user] }).output();
-    // Idle and concurrent connections must not mix up the callers' identities.
-    const idle = [await Deno.connect({ transport: "unix", path })];
-    idle.push(await Deno.connect({ transport: "unix", path }));
-    await sendControlRequest(path, "GET", "/");
-    assertEquals(askers, [formatUserNameAndUid(Deno.uid()!)]);
-    if (Deno.uid() === 0) {
-      askers.length = 0;
-      await Promise.all([ask("65533"), ask("65532"), ask(), ask("65533")]);
-      assertEquals(askers.sort(), ["root (uid 0)", "uid 65532", "uid 65533", "uid 65533"]);
-    }
-    for (const connection of idle) connection.close();
     await server.close();
   }));
 

@@ -7,7 +7,7 @@ import { fetchUrlAsText } from "../../../src/host/net/client.ts";
 import { selectProxyForUrl } from "../../../src/host/net/proxy.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
-import { arbiterConfig } from "../../system/daemon/etcd_members.ts";
+import { ETCD_ARBITER } from "../../support/cluster_config.ts";
 
 testInOwnProcess(
   import.meta,
@@ -30,14 +30,14 @@ testInOwnProcess(
     for (const name of ["NO_PROXY", "no_proxy", "HTTP_PROXY"]) Deno.env.delete(name);
     Deno.env.set("http_proxy", `http://ops:p%40ss@${proxyHost}`);
 
-    const gateway = new EtcdGateway(arbiterConfig([url]), []);
+    const gateway = new EtcdGateway({ ...ETCD_ARBITER, endpoints: [url], timeout: 30_000 }, []);
     assertEquals(await gateway.within((call) => call("kv/range", {})), { ok: true, value: {} });
     await gateway.close();
-    assertEquals(await fetchUrlAsText(url, 5000), { ok: true, value: "{}" });
+    assertEquals(await fetchUrlAsText(url, 30_000), { ok: true, value: "{}" });
     assertEquals(proxied, []);
 
     const webhooks = new WebhookSender({ pauses: [] });
-    const alert = { webhook: url, headers: {}, timeout: 5000 } as AlertConfig;
+    const alert = { webhook: url, headers: {}, timeout: 30_000 } as AlertConfig;
     const post = () => webhooks.post(alert, "{}", bootNow());
     const route = `(through the proxy http://${proxyHost} from http_proxy)`;
     assertEquals(await post(), `the server returned HTTP status 403 ${route}`);

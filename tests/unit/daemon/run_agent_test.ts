@@ -1,60 +1,24 @@
-/** Runs real agents: those of the package resource-agents, and scripts that the tests write. */
-import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
+/** Runs agent scripts that the tests write. */
+import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import {
   type AgentExecutionEnvironment,
-  interpretAgentOutcome,
   type RawAgentRunResult,
   type ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
-import type { AgentAction } from "../../../src/model/mod.ts";
 import {
   AgentRunner,
   runAgentMetadataOrValidation,
   runAgentOperation,
 } from "../../../src/daemon/agent/run_agent.ts";
-import { AgentTraitsCache } from "../../../src/daemon/agent/metadata.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
-import { HOST, operation, resource } from "../engine/executor/agents.ts";
+import { operation, resource } from "../engine/executor/agents.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 import { eventually } from "../../support/eventually.ts";
-
-const HAS_AGENTS = await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy")
-  .then(() => true, () => false);
-if (!HAS_AGENTS) {
-  console.log(
-    "skipped: tests of OCF agents, because the package resource-agents is not installed",
-  );
-}
-
-/** Runs `act` with a host whose scripts and state are in a temporary directory. */
-async function onHost(
-  act: (host: AgentExecutionEnvironment, dir: string) => Promise<void>,
-): Promise<void> {
-  const dir = await Deno.makeTempDir();
-  try {
-    const host = { ...HOST, stateDir: dir, initDir: dir, heartbeatDir: `${dir}/resource.d` };
-    await act(host, dir);
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
-}
+import { onHost, run } from "./run_agent_rig.ts";
 
 async function script(path: string, body: string): Promise<void> {
   await Deno.writeTextFile(path, `#!/bin/sh\n${body}\n`, { mode: 0o755 });
-}
-
-async function run(
-  operation: ResourceAgentOperation,
-  host: AgentExecutionEnvironment,
-): Promise<string> {
-  const outcome = await runAgentOperation(operation, host);
-  const { verdict, text, reason } = interpretAgentOutcome(
-    operation.resource.agent,
-    operation.action,
-    outcome,
-  );
-  return `${verdict} (${text}) ${reason}`.trim();
 }
 
 /**
@@ -76,59 +40,6 @@ const alive = (pid: number): boolean => {
     return false;
   }
 };
-
-Deno.test({
-  name: "ocf:heartbeat:Dummy is probed, started, monitored and stopped",
-  ignore: !HAS_AGENTS,
-  fn: () =>
-    onHost(async (host) => {
-      const dummy = (action: AgentAction) =>
-        run(operation("ocf:heartbeat:Dummy", action, { interval: 10_000 }), host);
-      assertEquals(await dummy("probe"), "stopped (not running)");
-      assertEquals(await dummy("start"), "done (ok)");
-      assertEquals(await dummy("probe"), "running (ok)");
-      assertEquals(await dummy("monitor"), "running (ok)");
-      assertEquals(await dummy("stop"), "done (ok)");
-      assertEquals(await dummy("monitor"), "stopped (not running) No process state file found");
-      assertEquals(await dummy("stop"), "done (ok)");
-      assertEquals(await dummy("announce"), "done (ok)");
-    }),
-});
-
-Deno.test({
-  name:
-    "hb reads operation timeouts from the meta-data of installed agents, and reports an agent that is not installed",
-  ignore: !HAS_AGENTS,
-  fn: () =>
-    onHost(async (host) => {
-      const agents = ["Dummy", "Delay", "IPaddr2", "nginx", "Dummy", "NoSuch"]
-        .map((type) => resource(`ocf:heartbeat:${type}`));
-      const timing = { wait: 20_000, repeat: 60_000 };
-      const catalog = new AgentTraitsCache(host.stateDir, () => {}, () => {}, timing);
-      const traits = await catalog.load([...agents, resource("lsb:nginx")], host);
-      await catalog.close();
-      const timeouts = { start: 30_000, stop: 30_000, monitor: 30_000 };
-      const delay = { timeouts, reload: null, secrets: [], pidFiles: [] };
-      assertEquals(traits.get("ocf:heartbeat:Delay"), delay);
-      assertEquals(traits.get("ocf:heartbeat:nginx")?.timeouts.stop, 60_000);
-      assertEquals(traits.get("ocf:heartbeat:IPaddr2")?.timeouts.start, 20_000);
-      assertStringIncludes(traits.get("ocf:heartbeat:NoSuch")?.problem ?? "", "install it");
-      assertEquals(traits.size, 6);
-    }),
-});
-
-Deno.test({
-  name:
-    "if a parameter is invalid, running an OCF agent's validate-all returns the agent's exit status and error message",
-  ignore: !HAS_AGENTS,
-  fn: () =>
-    onHost(async (host) => {
-      const dummy = resource("ocf:heartbeat:Dummy", { state: "/proc/no/such/dir" });
-      const outcome = await runAgentMetadataOrValidation(dummy, "validate-all", host, 20_000);
-      assert(outcome?.kind === "exited" && outcome.status === 2);
-      assertStringIncludes(outcome.output, "is not writable");
-    }),
-});
 
 Deno.test("an agent whose script is missing is reported as not installed", () =>
   onHost(async (host, dir) => {

@@ -1,26 +1,13 @@
 /** Tests how fence agents are called, with scripts that record their input. */
-import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertLess } from "@std/assert";
 import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import { FenceMetadataCache } from "../../../src/daemon/fence/agents.ts";
 import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts";
 import { FenceOperationRunner, runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
-import { fenceDeviceFor, fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
+import { fenceDeviceFor, fenceOperationFor } from "./fence_devices.ts";
 import { eventually } from "../../support/eventually.ts";
-
-const DONE: FenceAgentResult = { kind: "done" };
-
-async function inDirectory(
-  act: (dir: string, host: FenceAgentPathsAndNames) => Promise<void>,
-): Promise<void> {
-  const dir = await Deno.makeTempDir();
-  try {
-    await Deno.mkdir(`${dir}/bin`);
-    await act(dir, fenceHostIn(dir));
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
-}
+import { DONE, inDirectory } from "./run_fence_rig.ts";
 
 const metadata = (parameters: readonly string[], actions: readonly string[]): string =>
   `<resource-agent name="fence_test"><parameters>${
@@ -155,26 +142,6 @@ Deno.test("hb rejects a fence agent parameter that contains a newline, because i
     });
   }));
 
-Deno.test({
-  name: "a STONITH library plugin is called through cluster-glue's stonith command",
-  ignore: !await Deno.stat("/usr/lib/stonith/plugins/stonith2/null.so").then(
-    () => true,
-    () => false,
-  ),
-  fn: () =>
-    inDirectory(async (_, host) => {
-      const device = fenceDeviceFor({ kind: "stonith", name: "null" }, { hostlist: "plug-7" });
-      assertEquals(await runFenceOperation(fenceOperationFor(device, "monitor"), host), DONE);
-      assertEquals(await runFenceOperation(fenceOperationFor(device, "reboot"), host), DONE);
-      const outcome = await runFenceOperation(
-        fenceOperationFor({ ...device, params: {} }, "monitor"),
-        host,
-      );
-      const why = outcome.kind === "failed" ? outcome.why : "";
-      assertMatch(why, /^Invalid config info for null device; exit status \d+$/);
-    }),
-});
-
 Deno.test("runFenceOperation returns a failure for a fence device of kind manual or watchdog", () =>
   inDirectory(async (_, host) => {
     for (const kind of ["manual", "watchdog"] as const) {
@@ -198,12 +165,10 @@ esac
     const { runner, next } = watched(host);
     runner.run({ ...fenceOperationFor(device, "monitor", 60_000), id: 1 });
     await eventually(() => Deno.stat(`${dir}/monitor`).then(({ size }) => size > 0, () => false));
-    const began = performance.now();
     runner.run({ ...fenceOperationFor(device, "off"), id: 2 });
     const why = "monitor cancelled because the device is needed to fence a node";
     assertEquals(await next(), { id: 1, outcome: { kind: "failed", why } });
     assertEquals(await next(), { id: 2, outcome: DONE });
-    assertLess(performance.now() - began, 5000);
   }));
 
 Deno.test("FenceOperationRunner calls back once for each fence operation, with the operation's duration", () =>

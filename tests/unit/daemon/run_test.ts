@@ -4,57 +4,9 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { restartDelayAfterExits } from "../../../src/daemon/programs/supervised_program.ts";
-import { ProgramSupervisor } from "../../../src/daemon/programs/program_supervisor.ts";
 import { processStartTimeOf } from "../../../src/host/process/start_time.ts";
-import type { SupervisedProgramConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-
-const SELF = new TextDecoder().decode(new Deno.Command("id", { args: ["-un"] }).outputSync().stdout)
-  .trim();
-
-const run = (name: string, script: string, user = SELF): SupervisedProgramConfig => ({
-  name,
-  command: ["/bin/sh", "-c", script],
-  user,
-});
-
-interface Fixture {
-  readonly logged: string[];
-  /** Creates a supervisor, as a newly started daemon would. It is closed when the test ends. */
-  readonly newSupervisor: () => ProgramSupervisor;
-  readonly file: string;
-  readonly read: () => readonly string[];
-}
-
-const supervisorTest = (name: string, act: (fixture: Fixture) => Promise<void>, ignore = false) =>
-  Deno.test({
-    name,
-    ignore,
-    fn: async () => {
-      const directory = await Deno.makeTempDir();
-      await Deno.chmod(directory, 0o777);
-      const [logged, supervisors]: [string[], ProgramSupervisor[]] = [[], []];
-      const file = `${directory}/output`;
-      const newSupervisor = () => {
-        const made = new ProgramSupervisor(`${directory}/run`, (_, text) => logged.push(text));
-        supervisors.push(made);
-        return made;
-      };
-      const read = () => {
-        try {
-          return Deno.readTextFileSync(file).trimEnd().split("\n");
-        } catch {
-          return [];
-        }
-      };
-      try {
-        await act({ logged, newSupervisor, file, read });
-      } finally {
-        await Promise.all(supervisors.map((each) => each.close()));
-        await Deno.remove(directory, { recursive: true });
-      }
-    },
-  });
+import { run, supervisorTest } from "./run_rig.ts";
 
 const isAlive = (pid: string | undefined): boolean => processStartTimeOf(Number(pid)) !== null;
 
@@ -171,24 +123,6 @@ supervisorTest(
     const words = read().map((line) => line.split(" ")[0]);
     assertEquals(words.slice(0, 3), ["begin", "end", "begin"]);
   },
-);
-
-supervisorTest(
-  "a program runs as its configured user, with that user's groups and home",
-  async ({ newSupervisor, logged }) => {
-    const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
-    const unknownUser = run("typo", "exec sleep 1000", "no-such-user");
-    newSupervisor().start([program, unknownUser]);
-    await eventually(() => logged.length >= 4, "the program prints its user and groups");
-    const text = logged.join("\n");
-    assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);
-    assertMatch(text, /watch: \/usr\/sbin daemon/);
-    assertMatch(
-      text,
-      /\[\[run\]\] program typo exited: user no-such-user does not exist; restarting/,
-    );
-  },
-  Deno.uid() !== 0,
 );
 
 Deno.test("if a [[run]] program keeps exiting, the delay before its restart doubles up to five minutes", () => {

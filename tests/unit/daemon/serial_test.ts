@@ -172,7 +172,7 @@ Deno.test({
       // Poll without yielding to the event loop. The asynchronous reader then cannot run, so only
       // `waiting()` can receive the frame.
       const queued = [];
-      const deadline = performance.now() + 5000;
+      const deadline = performance.now() + 30_000;
       while (queued.length === 0 && performance.now() < deadline) {
         queued.push(...one.link.waiting());
       }

@@ -2,74 +2,11 @@ import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import { readSavedState, serializeSavedState } from "../../../src/daemon/state/saved_state.ts";
-import {
-  asFenceDeviceName,
-  asNodeName,
-  asResourceId,
-  type Instant,
-} from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
 import { CONTROL_CHARACTERS } from "../model/hostile_text.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
-
-const WALL = 1_700_000_000_000;
-
-const STATE: SavedState = {
-  generation: 5,
-  boot: "b1",
-  epoch: 7,
-  settings: {
-    "standby/n1": {
-      value: "on",
-      stamp: { counter: 5, by: asNodeName("n1") },
-      user: "alice (uid 1001)",
-    },
-    "standby/n2": { value: null, stamp: { counter: 6, by: asNodeName("n1") } },
-  },
-  cleaned: { "cleanup/web/n1": 4 },
-  attributes: { "master-db": "100" },
-  fencing: [{
-    id: { epoch: { counter: 7, node: asNodeName("n1"), generation: 3 }, serial: 2 },
-    target: asNodeName("n2"),
-    generation: 4,
-    action: "reboot",
-    device: asFenceDeviceName("ipmi2"),
-    by: asNodeName("n1"),
-    because: "it has fallen silent",
-    state: "failed",
-    why: "timed out",
-    wall: WALL,
-    took: 60_000,
-  }],
-  resources: {
-    [asResourceId("vip")]: {
-      failures: [
-        { action: "monitor", interval: 10_000, role: "promoted", count: 1, wall: WALL },
-      ],
-      failedAt: 12.5 as Instant,
-      lastFailure: {
-        action: "monitor",
-        interval: 10_000,
-        role: "promoted",
-        status: null,
-        meaning: "timed out",
-        reason: "",
-        wall: WALL,
-        took: 20_000,
-      },
-      running: {
-        ...resource("heartbeat:IPaddr::10.0.0.1", { a: "b" }),
-        monitors: [{ interval: 10_000, depth: 0, role: null, timeout: 5_000 }],
-        timeouts: { start: 1_000 },
-      },
-      startedAt: null,
-      promoted: true,
-      migration: { kind: "from", node: asNodeName("n2") },
-      meta: { clone: "1" },
-    },
-  },
-};
+import { inDirectory, open, STATE, WALL } from "./state_rig.ts";
 
 /** The fcntl(2) command that duplicates a file descriptor. */
 const F_DUPFD = 0;
@@ -84,21 +21,6 @@ function linkOf(path: string): string | null {
   } catch {
     return null;
   }
-}
-
-async function inDirectory(act: (directory: string) => Promise<void>): Promise<void> {
-  const directory = await Deno.makeTempDir();
-  try {
-    await act(`${directory}/state`);
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-  }
-}
-
-async function open(directory: string, wall = WALL) {
-  const opened = await openStateDirectory(directory, wall);
-  assert(opened.ok, opened.ok ? "" : opened.problem);
-  return opened.value;
 }
 
 Deno.test("the first start creates the state directory and takes its generation from the clock", () =>
@@ -270,40 +192,6 @@ Deno.test('a resource or attribute named "prototype" is saved and read back inta
   const read = readSavedState(text);
   assertEquals(read, { ok: true, value: state as SavedState });
 });
-
-/**
- * Mounts a full 64 KiB file system and returns a function that unmounts it. Returns null if this
- * user may not mount.
- */
-async function fullDisk(directory: string): Promise<(() => Promise<void>) | null> {
-  await Deno.mkdir(directory, { recursive: true });
-  const run = (command: string, ...args: string[]) =>
-    new Deno.Command(command, { args, stderr: "null" }).output();
-  const mounted = await run("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", directory);
-  if (!mounted.success) return null;
-  await run("dd", "if=/dev/zero", `of=${directory}/fill`, "bs=4096");
-  return async () => void await run("umount", "-l", directory);
-}
-
-Deno.test("if the disk is full, the daemon still starts, reports the problem, and saves its state once space is free", () =>
-  inDirectory(async (directory) => {
-    const unmount = await fullDisk(directory);
-    if (unmount === null) {
-      return console.log("skipped: the full disk, because only root may mount a file system");
-    }
-    try {
-      const { store, generation, problems } = await open(directory);
-      assertEquals(generation, WALL);
-      assertMatch(problems.join(), /Cannot write .*generation: No space left on device/);
-      assertMatch(await store.save(STATE) ?? "", /^Cannot write .*: No space left on device/);
-      await Deno.remove(`${directory}/fill`);
-      assertEquals(await store.save(STATE), null);
-      assertEquals(await Deno.readTextFile(`${directory}/generation`), `${WALL}\n`);
-      await store.close();
-    } finally {
-      await unmount();
-    }
-  }));
 
 Deno.test("after the daemon is killed, a lost or outdated state file is recovered from its copy in the runtime directory", () =>
   inDirectory(async (directory) => {

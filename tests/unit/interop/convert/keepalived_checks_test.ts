@@ -1,61 +1,6 @@
-/**
- * Tests health checks that were converted from keepalived.conf: how they affect resource placement,
- * and how they behave with real processes.
- */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { parseConfig } from "../../../../src/config/mod.ts";
-import { ConvertedConfigBuilder } from "../../../../src/interop/convert/draft.ts";
-import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
-import { StatementConversionTracker } from "../../../../src/interop/convert/statement.ts";
-import { STOPPED_RESOURCE_REPORT } from "../../../../src/model/mod.ts";
-import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import {
-  DEFAULT_CLUSTER_STATE,
-  DEFAULT_NODE,
-} from "../../engine/scheduler/default_cluster_state.ts";
-
-/**
- * Converts the keepalived.conf of two hosts, "a" (priority 110) and "b" (priority 100), which both
- * track a check named "c". Commas in `definition` stand for line breaks.
- */
-function converted(kind: string, definition: string, onB = definition) {
-  const files = [["a", 110, definition], ["b", 100, onB]].map(([host, priority, text]) => ({
-    name: `${host}/keepalived.conf`,
-    text: (`${text}, vrrp_instance V { interface eth0, virtual_router_id 1, priority ${priority},` +
-      `virtual_ipaddress { 10.0.0.9/24 }, track_${kind} { c } }`).replaceAll(",", "\n"),
-  }));
-  const account = new StatementConversionTracker();
-  const draft = new ConvertedConfigBuilder(account);
-  convertKeepalived({ files, draft, account, randomBytes: (count) => new Uint8Array(count) });
-  const { config, problems } = parseConfig(draft.lines.join("\n"), "");
-  assert(config !== null, JSON.stringify(problems));
-  const activeAfter = (active: string, values: Readonly<Record<string, number>>): string => {
-    const nodes = config.nodes.map(({ name }) => ({
-      ...DEFAULT_NODE,
-      name,
-      standing: "online" as const,
-      attributes: Object.fromEntries(name in values ? [["c", String(values[name])]] : []),
-      resources: {
-        c: { ...STOPPED_RESOURCE_REPORT, state: "started" },
-        V: { ...STOPPED_RESOURCE_REPORT, state: name === active ? "started" : "stopped" },
-      } as const,
-    }));
-    return forecastPlan(initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes })).outcome
-      .nodes
-      .filter(({ resources }) =>
-        Object.entries(resources ?? {}).some(([id, { state }]) => id === "V" && state === "started")
-      )
-      .map(({ name }) => name).join();
-  };
-  return {
-    activeAfter,
-    params: config.resources.filter(({ agent }) => agent.type === "check").map((one) => one.params),
-    remarks: account.remarks.filter(({ outcome }) => outcome === "left" || outcome === "refused")
-      .map((
-        { text },
-      ) => text).join("\n"),
-  };
-}
+/** Tests how health checks converted from keepalived.conf affect resource placement. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { converted } from "./keepalived_rig.ts";
 
 const script = (more = ""): string => `vrrp_script c { script /bin/true, ${more} }`;
 
@@ -136,32 +81,4 @@ Deno.test("if a converted vrrp_track_process has no weight, a failed check moves
     "vrrp_track_process c { process x, terminate_delay 2 }",
   );
   assertEquals([activeAfter("a", { a: 0, b: 1 }), params[0]?.["fall"]], ["b", "3"]);
-});
-
-Deno.test("a converted vrrp_track_process matches process arguments in the same way as keepalived", async () => {
-  const argument = `900.${Deno.pid}0`;
-  const child = new Deno.Command("/bin/sleep", { args: [`${argument}1`, "60"] }).spawn();
-  const passes = async (text: string): Promise<boolean> => {
-    const [params] = converted("process", `vrrp_track_process c { process sleep ${text} }`).params;
-    const args = ["-c", params?.["command"] ?? ""];
-    return (await new Deno.Command("/bin/sh", { args }).output()).success;
-  };
-  try {
-    while (!(await Deno.readTextFile(`/proc/${child.pid}/cmdline`)).includes(argument));
-    for (
-      const [text, expected] of [
-        [`${argument}1 60`, true],
-        [`${argument}1`, false],
-        [`${argument}1, param_match partial`, true],
-        [`${argument}, param_match partial`, false],
-        [`${argument}, param_match initial`, true],
-        [`${argument}, quorum_max 1`, false],
-        [`${argument}, quorum_max 0`, true],
-        [", full_command", true],
-      ] as const
-    ) assertEquals(await passes(text), expected, text);
-  } finally {
-    child.kill();
-    await child.status;
-  }
 });

@@ -6,9 +6,9 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { StatusHttpServer } from "../../../src/daemon/http/status_endpoint.ts";
 import type { HttpStatusEndpointConfig } from "../../../src/model/mod.ts";
 import { createStatusHttpApp } from "../../../src/views/status/mod.ts";
-import { statusDocumentOf } from "../views/status/documents.ts";
+import { statusDocumentOf } from "../../unit/views/status/documents.ts";
 import { type TestCertificate, withCertificate } from "./certificate.ts";
-import { freePort } from "./free_port.ts";
+import { freePort } from "../../unit/daemon/free_port.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 import { eventually } from "../../support/eventually.ts";
 
