@@ -13,10 +13,10 @@ export function testInOwnProcess(
   module: ImportMeta,
   name: string,
   fn: () => void | Promise<void>,
-  options: Pick<Deno.TestDefinition, "sanitizeOps"> = {},
+  options: Pick<Deno.TestDefinition, "sanitizeOps" | "ignore"> = {},
 ): void {
   if (Deno.args.includes(CHILD_FLAG)) return Deno.test({ name, fn, ...options });
-  Deno.test(name, async () => {
+  Deno.test(name, { ignore: options.ignore ?? false }, async () => {
     const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
       args: ["test", "-A", "--no-check", PRELOAD, `--filter=${name}`, module.url, "--", CHILD_FLAG],
       env: { NO_COLOR: "1" },

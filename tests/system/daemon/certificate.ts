@@ -1,5 +1,8 @@
 /** Creates a self-signed certificate for 127.0.0.1 with openssl, for the duration of one test. */
 import { assert } from "@std/assert";
+import { findProgram } from "../../../src/cli/demo/lab/mod.ts";
+
+export const NEEDS_OPENSSL = { ignore: findProgram("openssl") === null };
 
 export interface TestCertificate {
   readonly cert: string;

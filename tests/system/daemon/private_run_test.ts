@@ -8,6 +8,16 @@ import { runPreflightCommand } from "../../../src/daemon/checks/readiness/prefli
 import { PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { namespaceTest } from "./namespaces.ts";
 
+/** Arguments of unshare for a /run whose files belong to the caller, as root's do. */
+const OWN_RUN = [
+  "--map-root-user",
+  "--mount",
+  "sh",
+  "-ec",
+  'mount -t tmpfs tmpfs /run; mkdir /run/lock; : >/run/motd; ln -s /dev/shm /run/shm; exec "$@"',
+  "sh",
+];
+
 async function verdict(prefix: readonly string[], ...command: readonly string[]): Promise<string> {
   const wrap = () =>
     Promise.resolve(
@@ -32,7 +42,7 @@ namespaceTest(
     const withMount = async (script: string, ...command: readonly string[]): Promise<string> => {
       await Deno.writeTextFile(`${directory}/mount`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
       return await verdict(
-        ["--map-root-user", "env", `PATH=${directory}:/usr/bin:/bin`],
+        [...OWN_RUN, "env", `PATH=${directory}:/usr/bin:/bin`],
         ...command,
       );
     };
@@ -57,7 +67,7 @@ exec /bin/mount "$@"\n`;
     // The fake must be outside /tmp, which hb covers while it builds the private /run.
     const withFakeMount = `mount --bind ${directory} /mnt && PATH=/mnt:$PATH exec "$@"`;
     try {
-      const prefix = ["--map-root-user", "--mount", "sh", "-c", withFakeMount, "sh"];
+      const prefix = [...OWN_RUN, "sh", "-c", withFakeMount, "sh"];
       assertMatch(await verdict(prefix, "sh", "-c", "exit 7"), /^preflight: .*exit status 7$/);
     } finally {
       await Deno.remove(directory, { recursive: true });

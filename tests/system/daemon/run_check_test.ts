@@ -3,44 +3,52 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
 import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
-import { withCertificate } from "./certificate.ts";
+import { NEEDS_OPENSSL, withCertificate } from "./certificate.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 import { LOOPBACK, timeout } from "../../unit/daemon/run_check_rig.ts";
 
-Deno.test("a frozen server passes a TCP check and fails HTTP and HTTPS checks", () =>
-  withCertificate(async ({ certificate: caFile }) => {
-    using listener = Deno.listen(LOOPBACK);
-    const tcp = `127.0.0.1:${listener.addr.port}`;
-    assertEquals((await runHealthCheckOnce({ tcp, timeout })).verdict, "passed");
-    for (const http of [`http://${tcp}`, `https://${tcp}`]) {
-      // Retry until the check reports a timeout. If the test process stalls, the check reports a
-      // different cause.
-      await eventually(async () =>
-        (await runHealthCheckOnce({ http, caFile, timeout: 200 })).cause === "timeout"
-      );
-    }
-    const controller = new AbortController();
-    const pending = runHealthCheckOnce({ http: `http://${tcp}`, timeout: 3_600_000 }, controller);
-    controller.abort();
-    assertEquals((await pending).cause, "cancelled");
-  }));
+Deno.test(
+  "a frozen server passes a TCP check and fails HTTP and HTTPS checks",
+  NEEDS_OPENSSL,
+  () =>
+    withCertificate(async ({ certificate: caFile }) => {
+      using listener = Deno.listen(LOOPBACK);
+      const tcp = `127.0.0.1:${listener.addr.port}`;
+      assertEquals((await runHealthCheckOnce({ tcp, timeout })).verdict, "passed");
+      for (const http of [`http://${tcp}`, `https://${tcp}`]) {
+        // Retry until the check reports a timeout. If the test process stalls, the check reports a
+        // different cause.
+        await eventually(async () =>
+          (await runHealthCheckOnce({ http, caFile, timeout: 200 })).cause === "timeout"
+        );
+      }
+      const controller = new AbortController();
+      const pending = runHealthCheckOnce({ http: `http://${tcp}`, timeout: 3_600_000 }, controller);
+      controller.abort();
+      assertEquals((await pending).cause, "cancelled");
+    }),
+);
 
-Deno.test("if an HTTPS health check is cancelled while the TLS handshake hangs, the check closes its connection", () =>
-  withCertificate(async ({ certificate: caFile }) => {
-    using listener = Deno.listen(LOOPBACK);
-    const controller = new AbortController();
-    const http = `https://127.0.0.1:${listener.addr.port}/`;
-    const result = runHealthCheckOnce({ http, caFile, timeout }, controller);
-    using connection = await listener.accept();
-    const buffer = new Uint8Array(65_536);
-    await connection.read(buffer);
-    controller.abort();
-    await result;
-    const readToEnd = async (): Promise<string> =>
-      await connection.read(buffer) === null ? "closed" : readToEnd();
-    assertEquals(await awaitWithTimeout(timeout, readToEnd()), "closed");
-  }));
+Deno.test(
+  "if an HTTPS health check is cancelled while the TLS handshake hangs, the check closes its connection",
+  NEEDS_OPENSSL,
+  () =>
+    withCertificate(async ({ certificate: caFile }) => {
+      using listener = Deno.listen(LOOPBACK);
+      const controller = new AbortController();
+      const http = `https://127.0.0.1:${listener.addr.port}/`;
+      const result = runHealthCheckOnce({ http, caFile, timeout }, controller);
+      using connection = await listener.accept();
+      const buffer = new Uint8Array(65_536);
+      await connection.read(buffer);
+      controller.abort();
+      await result;
+      const readToEnd = async (): Promise<string> =>
+        await connection.read(buffer) === null ? "closed" : readToEnd();
+      assertEquals(await awaitWithTimeout(timeout, readToEnd()), "closed");
+    }),
+);
 
 Deno.test("a command check runs as its user", { ignore: Deno.uid() !== 0 }, async () => {
   const run = (...command: string[]) => runHealthCheckOnce({ command, user: "daemon", timeout });
@@ -50,42 +58,50 @@ Deno.test("a command check runs as its user", { ignore: Deno.uid() !== 0 }, asyn
   assertEquals((await run("/no/such/program")).cause, "setup");
 });
 
-Deno.test("an HTTPS check verifies the certificate", () =>
-  withCertificate(async ({ cert, key, certificate: caFile, renew }) => {
-    await using server = Deno.serve(
-      { ...LOOPBACK, cert, key, onListen() {} },
-      () => new Response("up"),
-    );
-    const check = { http: `https://127.0.0.1:${server.addr.port}/`, body: "up", caFile, timeout };
-    assertEquals((await runHealthCheckOnce(check)).verdict, "passed");
-    assertEquals((await runHealthCheckOnce({ ...check, host: "other" })).cause, "tls");
-    assertEquals(
-      (await runHealthCheckOnce({ ...check, caFile: `${caFile}.missing` })).cause,
-      "setup",
-    );
-    await renew();
-    assertEquals((await runHealthCheckOnce(check)).cause, "tls");
-  }));
-
-Deno.test("an HTTPS check explains why it rejects a certificate that lacks subjectAltName or is marked as a CA", async () => {
-  const cases = [
-    [["basicConstraints=CA:FALSE"], /failed: the certificate has no subjectAltName/],
-    [["basicConstraints=CA:TRUE", "subjectAltName=DNS:localhost"], /is marked as a CA/],
-  ] as const;
-  for (const [extensions, expected] of cases) {
-    await withCertificate(async ({ cert, key, certificate: caFile }) => {
+Deno.test(
+  "an HTTPS check verifies the certificate",
+  NEEDS_OPENSSL,
+  () =>
+    withCertificate(async ({ cert, key, certificate: caFile, renew }) => {
       await using server = Deno.serve(
         { ...LOOPBACK, cert, key, onListen() {} },
-        () => new Response(),
+        () => new Response("up"),
       );
-      const http = `https://127.0.0.1:${server.addr.port}/`;
-      assertMatch(
-        (await runHealthCheckOnce({ http, host: "localhost", caFile, timeout })).detail,
-        expected,
+      const check = { http: `https://127.0.0.1:${server.addr.port}/`, body: "up", caFile, timeout };
+      assertEquals((await runHealthCheckOnce(check)).verdict, "passed");
+      assertEquals((await runHealthCheckOnce({ ...check, host: "other" })).cause, "tls");
+      assertEquals(
+        (await runHealthCheckOnce({ ...check, caFile: `${caFile}.missing` })).cause,
+        "setup",
       );
-    }, extensions);
-  }
-});
+      await renew();
+      assertEquals((await runHealthCheckOnce(check)).cause, "tls");
+    }),
+);
+
+Deno.test(
+  "an HTTPS check explains why it rejects a certificate that lacks subjectAltName or is marked as a CA",
+  NEEDS_OPENSSL,
+  async () => {
+    const cases = [
+      [["basicConstraints=CA:FALSE"], /failed: the certificate has no subjectAltName/],
+      [["basicConstraints=CA:TRUE", "subjectAltName=DNS:localhost"], /is marked as a CA/],
+    ] as const;
+    for (const [extensions, expected] of cases) {
+      await withCertificate(async ({ cert, key, certificate: caFile }) => {
+        await using server = Deno.serve(
+          { ...LOOPBACK, cert, key, onListen() {} },
+          () => new Response(),
+        );
+        const http = `https://127.0.0.1:${server.addr.port}/`;
+        assertMatch(
+          (await runHealthCheckOnce({ http, host: "localhost", caFile, timeout })).detail,
+          expected,
+        );
+      }, extensions);
+    }
+  },
+);
 
 namespaceTest(
   "if a health check targets a virtual IP that this node does not have, the check tests the local service instead",

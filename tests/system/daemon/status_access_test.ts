@@ -7,7 +7,7 @@ import { StatusHttpServer } from "../../../src/daemon/http/status_endpoint.ts";
 import type { HttpStatusEndpointConfig } from "../../../src/model/mod.ts";
 import { createStatusHttpApp } from "../../../src/views/status/mod.ts";
 import { statusDocumentOf } from "../../unit/views/status/documents.ts";
-import { type TestCertificate, withCertificate } from "./certificate.ts";
+import { NEEDS_OPENSSL, type TestCertificate, withCertificate } from "./certificate.ts";
 import { freePort } from "../../unit/daemon/free_port.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -59,44 +59,52 @@ async function ask(
   return [answer.status, await answer.text()];
 }
 
-Deno.test("if a token is configured, the status page, API and metrics require it, but the health check endpoints do not", () =>
-  withPort(async (port) => {
-    assertMatch((await ask(port, "/", `Bearer ${TOKEN}`))[1], /Cluster Summary/);
-    assertMatch((await ask(port, "/", `Basic ${btoa(`any:${TOKEN}`)}`))[1], /Cluster Summary/);
-    for (const wrong of [undefined, "Bearer", `Bearer ${TOKEN}0`, "Basic !", `Digest ${TOKEN}`]) {
-      for (const path of ["/", "/metrics", "/api/v1/status", "/active/web/x", "/nowhere"]) {
-        const [status, text] = await ask(port, path, wrong);
-        assertEquals([path, wrong, status], [path, wrong, 401]);
-        assertMatch(text, /^Token required/);
+Deno.test(
+  "if a token is configured, the status page, API and metrics require it, but the health check endpoints do not",
+  NEEDS_OPENSSL,
+  () =>
+    withPort(async (port) => {
+      assertMatch((await ask(port, "/", `Bearer ${TOKEN}`))[1], /Cluster Summary/);
+      assertMatch((await ask(port, "/", `Basic ${btoa(`any:${TOKEN}`)}`))[1], /Cluster Summary/);
+      for (const wrong of [undefined, "Bearer", `Bearer ${TOKEN}0`, "Basic !", `Digest ${TOKEN}`]) {
+        for (const path of ["/", "/metrics", "/api/v1/status", "/active/web/x", "/nowhere"]) {
+          const [status, text] = await ask(port, path, wrong);
+          assertEquals([path, wrong, status], [path, wrong, 401]);
+          assertMatch(text, /^Token required/);
+        }
       }
-    }
-    assertEquals(await ask(port, "/active/web"), [200, "ok\n"]);
-    assertEquals(await ask(port, "/standby?verbose"), [503, "no\n"]);
-    assertEquals(await ask(port, "/active/other"), [404, "no\n"]);
-    assertEquals(port.problems, []);
-  }));
+      assertEquals(await ask(port, "/active/web"), [200, "ok\n"]);
+      assertEquals(await ask(port, "/standby?verbose"), [503, "no\n"]);
+      assertEquals(await ask(port, "/active/other"), [404, "no\n"]);
+      assertEquals(port.problems, []);
+    }),
+);
 
-Deno.test("a reload loads a renewed certificate and token, and keeps the old ones if the new are invalid", () =>
-  withPort(async (port) => {
-    const { made, reload, problems, tokenFile } = port;
-    await made.renew();
-    await Deno.writeTextFile(tokenFile, `${TOKEN}new\n`);
-    await reload();
-    assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}`))[0], 401);
-    assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
-    const good = await Deno.readTextFile(made.keyFile);
-    await Deno.writeTextFile(made.keyFile, "none");
-    await reload();
-    assertMatch(
-      problems.join("\n"),
-      /cannot use certificate .* with key .*key\.pem: .*; the previously loaded settings remain in use$/,
-    );
-    assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
-    await Deno.writeTextFile(made.keyFile, good);
-    await Deno.chmod(tokenFile, 0o640);
-    await reload();
-    assertMatch(problems.join("\n"), /its mode is 0640, which is too permissive/);
-  }));
+Deno.test(
+  "a reload loads a renewed certificate and token, and keeps the old ones if the new are invalid",
+  NEEDS_OPENSSL,
+  () =>
+    withPort(async (port) => {
+      const { made, reload, problems, tokenFile } = port;
+      await made.renew();
+      await Deno.writeTextFile(tokenFile, `${TOKEN}new\n`);
+      await reload();
+      assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}`))[0], 401);
+      assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
+      const good = await Deno.readTextFile(made.keyFile);
+      await Deno.writeTextFile(made.keyFile, "none");
+      await reload();
+      assertMatch(
+        problems.join("\n"),
+        /cannot use certificate .* with key .*key\.pem: .*; the previously loaded settings remain in use$/,
+      );
+      assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
+      await Deno.writeTextFile(made.keyFile, good);
+      await Deno.chmod(tokenFile, 0o640);
+      await reload();
+      assertMatch(problems.join("\n"), /its mode is 0640, which is too permissive/);
+    }),
+);
 
 const sockets = (): number =>
   [...Deno.readDirSync("/proc/self/fd")].filter(({ name }) => {

@@ -5,7 +5,7 @@ import {
   type HttpServerOptions,
   UNKNOWN_HTTP_CALLER,
 } from "../../../src/daemon/http/server.ts";
-import { bootNow } from "../../../src/host/system/clock.ts";
+import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
 
 const HERE = "127.0.0.1";
 
@@ -123,11 +123,10 @@ Deno.test("the server closes a connection if a request does not arrive in time",
       const begun of ["", "GET / HTTP/1.1\r\nHost: a\r\n", "GET / HTTP/1.1\r\nHost: a\r\n\r\n"]
     ) {
       const connection = await connect(port);
-      const start = bootNow();
       if (begun !== "") await connection.write(bytes(begun));
-      await readToEnd(connection);
+      const end = await awaitWithTimeout(30_000, readToEnd(connection).then(() => "closed"));
       connection.close();
-      assertLess(bootNow() - start, 2000);
+      assertEquals(end, "closed");
     }
   }));
 

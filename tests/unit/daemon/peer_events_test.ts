@@ -24,10 +24,12 @@ function connect(clockOffset: number, isLost: (serial: number) => boolean) {
 
 Deno.test("fetching a peer's events retries lost messages, and measures the peer's clock offset", async () => {
   const { fetch, counts } = connect(-90_000, (serial) => serial === 0 || serial === 4);
+  const start = performance.now();
   const history = await fetch();
   assert(history.ok && counts.messages > 10);
   assertEquals([history.value.lines, history.value.truncated], [[...LINES, "read 1"], true]);
-  assertLess(Math.abs(history.value.clockOffset + 90_000), 100);
+  // The error is at most half of a round trip.
+  assertLess(Math.abs(history.value.clockOffset + 90_000), (performance.now() - start) / 2);
 });
 
 Deno.test("if a peer's event log is fetched twice concurrently, each fetch returns its own result", async () => {

@@ -1,5 +1,5 @@
 /** Tests how fence agents are called, with scripts that record their input. */
-import { assert, assertEquals, assertLess } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import { FenceMetadataCache } from "../../../src/daemon/fence/agents.ts";
 import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts";
@@ -163,9 +163,11 @@ esac
     await Deno.writeTextFile(`${dir}/bin/switch`, body, { mode: 0o755 });
     const device = fenceDeviceFor({ kind: "command", command: ["switch"] });
     const { runner, next } = watched(host);
-    runner.run({ ...fenceOperationFor(device, "monitor", 60_000), id: 1 });
+    runner.run({ ...fenceOperationFor(device, "monitor", 600_000), id: 1 });
     await eventually(() => Deno.stat(`${dir}/monitor`).then(({ size }) => size > 0, () => false));
     runner.run({ ...fenceOperationFor(device, "off"), id: 2 });
+    const monitor = `/proc/${Number(await Deno.readTextFile(`${dir}/monitor`))}`;
+    await eventually(() => Deno.stat(monitor).then(() => false, () => true), "the monitor ends");
     const why = "monitor cancelled because the device is needed to fence a node";
     assertEquals(await next(), { id: 1, outcome: { kind: "failed", why } });
     assertEquals(await next(), { id: 2, outcome: DONE });
@@ -176,11 +178,13 @@ Deno.test("FenceOperationRunner calls back once for each fence operation, with t
     const { runner, next, took } = watched(host);
     const device = fenceDeviceFor({ kind: "command", command: ["true"] });
     const operations: readonly FenceAgentOperation["action"][] = ["off", "status", "monitor", "on"];
+    const start = performance.now();
     operations.forEach((action, id) => runner.run({ ...fenceOperationFor(device, action), id }));
     const ids = [];
     for (const _ of operations) ids.push((await next()).id);
     assertEquals(ids.toSorted(), [0, 1, 2, 3]);
-    assertEquals(took.every((length) => length >= 0 && length < 20_000), true);
+    const total = Math.ceil(performance.now() - start);
+    assertEquals(took.every((length) => length >= 0 && length <= total + 1), true);
   }));
 
 interface Ended {
