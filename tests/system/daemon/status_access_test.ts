@@ -138,4 +138,5 @@ testInOwnProcess(
       assert(port.endpoint.rejected >= 32);
       for (const connection of idle) connection.close();
     }),
+  NEEDS_OPENSSL,
 );

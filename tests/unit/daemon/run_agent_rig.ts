@@ -5,7 +5,7 @@ import {
   type ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
 import { runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
-import { HOST, operation } from "../engine/executor/agents.ts";
+import { HOST } from "../engine/executor/agents.ts";
 
 /** Runs `act` with a host whose scripts and state are in a temporary directory. */
 export async function onHost(
