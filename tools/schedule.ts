@@ -17,7 +17,7 @@ interface Suite {
 export const SUITES: readonly Suite[] = [
   { name: "unit", files: /^(?!system\/|sim\/long\/)/ },
   { name: "sim", files: /^sim\/long\//, runs: "beside" },
-  { name: "integration", files: /^system\/(browser|conformance|daemon)\// },
+  { name: "integration", files: /^system\/(blackbox|browser|conformance|daemon)\// },
   { name: "e2e", files: /^system\/e2e\/(?!many_test)/, needsBinary: true },
   { name: "hosts", files: /^system\/hosts\//, needsBinary: true },
   // Its five real-time daemons would starve a parallel test.
@@ -26,7 +26,8 @@ export const SUITES: readonly Suite[] = [
 
 /** Files that are slow for their size. A run's summary lists the candidates. */
 export const SLOW: readonly string[] = [
-  "sim/sample_test.ts",
+  "sim/faults_sample_test.ts",
+  "sim/operations_sample_test.ts",
   "sim/long/planted_test.ts",
   "system/conformance/fuzz_test.ts",
   "system/conformance/pcs_test.ts",
@@ -37,7 +38,10 @@ export const SLOW: readonly string[] = [
   "system/hosts/package_test.ts",
 ];
 
-/** Lists the test files below `tests`: the slow ones, then by size, so that none runs on alone. */
+/**
+ * Lists the test files below `tests`: the slow ones, then by size, so that no long file runs last.
+ * `deno test` keeps this order only within a directory.
+ */
 export function testFiles(): readonly string[] {
   const below = (directory: string): string[] =>
     [...Deno.readDirSync(`${ROOT}/tests/${directory}`)].flatMap(({ name, isDirectory }) =>

@@ -12,7 +12,7 @@ Deno.test("each test file is in exactly one suite, unless it needs virtual machi
   assertEquals(wrong, []);
 });
 
-Deno.test("the files listed as slow exist and start first", () => {
+Deno.test("the files listed as slow exist and come first", () => {
   assertEquals(new Set(files.slice(0, SLOW.length)), new Set(SLOW));
 });
 
@@ -20,7 +20,7 @@ Deno.test("only the system tests can be skipped", async () => {
   const skipping = (await readSources()).filter(({ path, code, imports }) =>
     /^tests\/(unit|contracts|sim)\/.*\.ts$/.test(path) &&
     (/\bignore[:] |\btest\.ignore\b/.test(code) ||
-      imports.some((to) => to.startsWith("tests/system/")))
+      imports.some((to) => /^tests\/system\/.*\.ts$/.test(to)))
   );
   assertEquals(skipping.map(({ path }) => path), []);
 });

@@ -1,4 +1,4 @@
-/** Runs further seeds of the workloads that `../sample_test.ts` runs once. */
+/** Runs further seeds of the workloads that the quick suite runs once. */
 import { assertEquals } from "@std/assert";
 import { simulateSeed } from "../run/simulate.ts";
 import { testWorkloads } from "../spread.ts";
@@ -9,4 +9,7 @@ Deno.test("simulator: health checks recover frozen services", () => {
   assertEquals(log.some((line) => line.includes("failed: no response")), true);
 });
 
-for (const offset of [1, 2, 3]) testWorkloads(offset);
+for (const offset of [1, 2, 3]) {
+  testWorkloads("faults", offset);
+  testWorkloads("operations", offset);
+}

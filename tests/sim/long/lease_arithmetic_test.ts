@@ -9,7 +9,7 @@
  * Before a takeover, the DC needs recent heartbeats in which peers confirm that the node is
  * unreachable. Those heartbeats are recent enough if (1 − ε) / (1 + ε) ≥ (L + (D − L) / 2) / D.
  */
-import "../../../support/pure.ts";
+import "../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
@@ -17,10 +17,10 @@ import {
   LEASE_FRACTION,
   type Membership,
   type UnreachableNodeEvidenceTracker,
-} from "../../../../src/engine/membership/mod.ts";
-import type { NodeName } from "../../../../src/model/mod.ts";
-import { SkewedCluster } from "./skewed_cluster.ts";
-import { configWithVotes } from "./voters.ts";
+} from "../../../src/engine/membership/mod.ts";
+import type { NodeName } from "../../../src/model/mod.ts";
+import { SkewedCluster } from "../../unit/engine/membership/skewed_cluster.ts";
+import { configWithVotes } from "../../unit/engine/membership/voters.ts";
 
 /** The largest clock drift, as a fraction: a clock may run up to 5% fast or slow. */
 const SKEW = 0.05;
