@@ -215,3 +215,15 @@ Deno.test("the CIB has the configured defaults, and omits an infrastructure that
     assertNotMatch(output, /cluster-infrastructure/);
   }
 });
+
+Deno.test("batch files that earlier releases saved can be edited and pushed", async () => {
+  const saved = (name: string): string =>
+    Deno.readTextFileSync(new URL(`../../golden/batch_files/${name}.txt`, import.meta.url));
+  const active = saved("0.2.0").replace(/.*\n/, "");
+  const edited = (text: string): string => text.replaceAll('"red"', '"blue"');
+  for (const name of ["0.2.0", "0.3.0"]) {
+    assertEquals((await hb(PUSH[1], active, edited(saved(name)))).text, edited(active), name);
+  }
+  const table = '[[resource]]\nname = "new"\nagent = "ocf:heartbeat:Dummy"\n';
+  assertEquals((await hb(PUSH[1], active, saved("0.3.0-redirected") + table)).text, active + table);
+});
