@@ -1,4 +1,5 @@
 /** Distributes a clone's instances over the nodes. Source: pcmk__clone_allocate. */
+import { keepInPlace } from "./instance_swaps.ts";
 import {
   copyNodeScores,
   type NodeAssignmentScratchState,
@@ -45,6 +46,7 @@ export function assignClone(
   recordAllocationScoreLines(a, clone, "pcmk__clone_allocate");
   sortCloneInstances(a, clone.children);
   distributeInstances(a, clone);
+  if (clone.promotable && a.working.input.ensureConvergence) keepInPlace(clone);
   if (clone.promotable) chooseInstanceRoles(a, clone);
   clone.unassigned = clone.assigning = false;
 }

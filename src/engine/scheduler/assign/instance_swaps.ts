@@ -10,11 +10,12 @@ import { type Clone, type Primitive, primitivesOf, type WorkingSet } from "../st
 
 export function avoidInstanceSwaps(working: WorkingSet): void {
   for (const resource of working.resources) {
-    if (resource.kind === "clone") keepInPlace(resource);
+    if (resource.kind === "clone" && !resource.promotable) keepInPlace(resource);
   }
 }
 
-function keepInPlace({ children }: Clone): void {
+/** A promotable clone needs this before its roles are chosen, or its primary loses its score. */
+export function keepInPlace({ children, promotable }: Clone): void {
   for (const one of children) {
     const [first] = primitivesOf(one);
     if (first === undefined || first.unique) return;
@@ -26,8 +27,17 @@ function keepInPlace({ children }: Clone): void {
     });
     if (other === undefined) continue;
     const [mine, theirs] = [primitivesOf(one), primitivesOf(other)];
-    mine.forEach((member, index) => exchange(member, theirs[index] as Primitive));
+    mine.forEach((member, index) => {
+      const peer = theirs[index] as Primitive;
+      exchange(member, peer);
+      if (promotable) exchangeScores(member, peer);
+    });
   }
+}
+
+function exchangeScores(one: Primitive, other: Primitive): void {
+  [one.allowed.scores, other.allowed.scores] = [other.allowed.scores, one.allowed.scores];
+  other.parts?.push(...one.parts?.splice(0, Infinity, ...other.parts.splice(0)) ?? []);
 }
 
 function exchange(one: Primitive, other: Primitive): void {
