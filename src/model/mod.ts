@@ -37,6 +37,7 @@ export * from "./state/overrides.ts";
 export * from "./config/pair.ts";
 export * from "./config/part.ts";
 export * from "./state/cluster_state.ts";
+export * from "./flaw.ts";
 export * from "./reason.ts";
 export { formatReasonClause } from "./reason_text.ts";
 export * from "./recent_maximum.ts";

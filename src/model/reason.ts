@@ -3,6 +3,7 @@
  * planned actions and the absence of a DC. Code must branch on a reason's `kind` and fields; only
  * `reasonText` turns it into text.
  */
+import type { Flaw } from "./flaw.ts";
 import type { ResourceBan } from "./state/ban.ts";
 import type { NoQuorumPolicy } from "./config/cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
@@ -144,7 +145,7 @@ interface ActionReasons {
   kept: { by: NodeName };
   wasDoubled: null;
   failed: { resource: string; node: NodeName; meaning: string };
-  checkFailed: { resource: string; node: NodeName };
+  flaw: { flaw: Flaw };
   retry: { resource: string; node: NodeName };
   notRunning: { resource: string; node: NodeName };
   redefined: { resource: string };
@@ -155,7 +156,6 @@ interface ActionReasons {
   needs: { what: string };
   targetRole: null;
   noPlace: null;
-  moreReach: { node: string; than: string };
   placed: { node: string | null };
   plan: null;
 }

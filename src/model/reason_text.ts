@@ -1,4 +1,5 @@
 /** Formats a reason as a clause that can follow "because" or a colon. */
+import { describeFlaw } from "./flaw.ts";
 import { describeBan, formatClearBanCommand } from "./state/ban.ts";
 import type { ClusterDecisionReason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
@@ -84,9 +85,8 @@ const FORMATTERS: {
   kept: ({ by }) => `${by} also runs it and keeps it`,
   wasDoubled: () => "the virtual IP was also active on another node",
   failed: ({ resource, node, meaning }) => `${resource} failed on ${node} (${meaning})`,
-  checkFailed: ({ resource, node }) => `the health check of ${resource} failed on ${node}`,
-  retry: ({ resource, node }) =>
-    `${resource} cannot run elsewhere and its back-off on ${node} has ended`,
+  flaw: ({ flaw }) => describeFlaw(flaw).reason,
+  retry: ({ resource, node }) => `the back-off of ${resource} on ${node} has ended`,
   notRunning: ({ resource, node }) => `${resource} is not running on ${node}`,
   redefined: ({ resource }) => `the definition of ${resource} has changed`,
   dependencyRestarts: () => "a resource that it depends on is restarting",
@@ -98,7 +98,6 @@ const FORMATTERS: {
   needs: ({ what }) => `it depends on ${what}, which is disabled`,
   targetRole: () => "it is disabled (target_role)",
   noPlace: () => "no node is allowed to run it",
-  moreReach: ({ node, than }) => `${node} reaches more ping nodes than ${than}`,
   placed: ({ node }) => `it is assigned to ${node}`,
   plan: () => "the transition requires it",
   started: () => "this node has just started",

@@ -79,7 +79,7 @@ const gainsPromotedRole = (
  */
 export const updateRequestedMoves = (
   settings: RuntimeSettingsByKey,
-  { placements, actions }: TransitionPlan,
+  { placements, actions, blocked }: TransitionPlan,
   { units, self, config }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
 ): RuntimeSettingsByKey =>
@@ -97,7 +97,11 @@ export const updateRequestedMoves = (
     const destinations = candidates.filter((one) => one.room === bestFit && isDestination(one))
       .map(({ node }) => node);
     const target = nodes.find((node) => node.name === to);
-    if (destinations.length === 0 || unit === undefined || hasArrived(unit, target)) {
+    // The promoted role stays elsewhere if the target is not eligible. The move must not wait for a
+    // later promotion score, and then interrupt the service unasked.
+    const isDeclined = to !== null && unit?.clone?.meta.promotable === true &&
+      !blocked.some((one) => one.unit === name) && nodes.some((node) => hasArrived(unit, node));
+    if (destinations.length === 0 || unit === undefined || hasArrived(unit, target) || isDeclined) {
       const tied = colocationClosureOf(config, [name]);
       const isTied = (id: string) => tied.has(resourceIdWithoutInstanceNumber(id as ResourceId));
       const hasPendingActions = actions.some(({ resource }) => isTied(resource)) ||

@@ -3,6 +3,7 @@ import type {
   ClusterDecisionReason,
   ColocationConstraint,
   ColocationSetConstraint,
+  Flaw,
   LocationConstraint,
   Millis,
   OnFail,
@@ -70,11 +71,10 @@ export interface SchedulerInput {
    * resource, a group, a clone or an instance of a globally unique clone.
    */
   readonly intended?: ReadonlyMap<string, PreviousPlanTargetNodes>;
-  /**
-   * Ranks nodes that should run a resource only as a last resort, by resource id and then by node
-   * name. The normal rank is 0. A node runs the resource only if no node with a lower rank can.
-   */
-  readonly lastResorts?: ReadonlyMap<string, ReadonlyMap<string, number>>;
+  /** The node on which each promotable clone was last promoted. */
+  readonly promotedOn?: ReadonlyMap<string, string>;
+  /** The nodes' flaws, by resource id. If absent, the scheduler follows only Pacemaker's rules. */
+  readonly flaws?: ReadonlyMap<string, readonly Flaw[]>;
   /** Whether any fence devices are configured outside of `resources`. */
   readonly hasFenceDevices?: boolean;
 }
@@ -144,15 +144,10 @@ export interface DeferredCloneInstanceStart {
 /**
  * A location constraint as the scheduler receives it. hb also adds temporary constraints for a
  * single plan. Only those have `aim`, which is their purpose: to move the resource or to keep it in
- * place.
+ * place. They never make an instance eligible for promotion.
  */
 export interface PlannerLocationConstraint extends LocationConstraint {
   readonly aim?: "move" | "stay";
-  /**
-   * If true, the constraint only ranks the instances that are already eligible for promotion. Its
-   * score cannot make any other instance eligible.
-   */
-  readonly onlyIfEligible?: true;
 }
 
 export interface SchedulerConstraints {

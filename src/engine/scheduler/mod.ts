@@ -48,6 +48,7 @@ export {
   computePlanInStages,
   configuredInstancesOf,
   type ConfiguredResourceInstance,
+  flawsOf,
   forecastPlan,
   hasChangeNotCausedByPlan,
   initialScheduleInput,
@@ -101,8 +102,9 @@ export type {
 export { runScheduler } from "./run.ts";
 export {
   allocationScoreLinesOf,
+  flawAgainst,
+  flawAgainstPromotion,
   glibMergeSort,
-  isLessPreferredThanAssignedNode,
 } from "./assign/mod.ts";
 export { unpackWorkingSet } from "./unpack/mod.ts";
 export { schedulerInputAfterPlan } from "./outcome.ts";
@@ -110,6 +112,7 @@ export {
   type NodeHealthColorScores,
   nodeHealthColorScoresFor,
   parseScoreText,
+  promotionScoreOf,
 } from "./score_text.ts";
 export { compareVersions, evaluateRule, type RuleEvaluationContext } from "./rule.ts";
 export {

@@ -1,5 +1,5 @@
 /** Parses scores from node attributes and CIBs. */
-import { INFINITY, type Score } from "../../model/mod.ts";
+import { INFINITY, type Score, type Unit } from "../../model/mod.ts";
 import type { SchedulerClusterProperties } from "./input.ts";
 
 /** The score of each node health colour. */
@@ -46,4 +46,15 @@ export function nodeHealthColorScoresFor(
     case "custom":
       return { red, yellow, green };
   }
+}
+
+/** The sum of the promotion scores that a clone's agents have set on a node, or null for none. */
+export function promotionScoreOf(
+  { members }: Unit,
+  attributes: Readonly<Record<string, string>>,
+): Score | null {
+  const texts = members.flatMap(({ id }) => attributes[`master-${id}`] ?? []);
+  return texts.length === 0
+    ? null
+    : texts.reduce((sum, text) => sum + parseScoreText(text, null), 0);
 }

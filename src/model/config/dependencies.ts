@@ -44,7 +44,7 @@ export function createStoppedDependencyLookup(
   };
 }
 
-class DependencyGraph {
+export class DependencyGraph {
   readonly #units = new Map<string, Unit>();
   /** Maps each resource, group or clone to the names of its direct dependencies. */
   readonly #direct = new Map<UnitName, string[]>();

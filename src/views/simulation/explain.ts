@@ -2,9 +2,16 @@
  * Explains why a resource is placed on one node and not on another, and which changes would move
  * it.
  */
-import { addScores, INFINITY, type ResourceRole, type Score } from "../../model/mod.ts";
 import {
-  isLessPreferredThanAssignedNode,
+  addScores,
+  describeFlaw,
+  INFINITY,
+  type ResourceRole,
+  type Score,
+} from "../../model/mod.ts";
+import {
+  flawAgainst,
+  flawAgainstPromotion,
   type NodeScoreComponent,
   type Primitive,
   primitivesOf,
@@ -58,6 +65,7 @@ export function explainPlacement(plan: WorkingSet, id: string): readonly Placeme
 
 function explainOne(plan: WorkingSet, resource: Primitive): PlacementExplanation {
   const { assignedTo, role, nextRole } = resource;
+  const flaw = nextRole === "unpromoted" && flawAgainstPromotion(plan, resource);
   return {
     resource: resource.id,
     role,
@@ -69,6 +77,7 @@ function explainOne(plan: WorkingSet, resource: Primitive): PlacementExplanation
       ...lacksQuorum(plan) ? ["the partition has no quorum; for the remedy, run: hb status"] : [],
       ...remarksOn(resource),
       ...promotionBans(resource),
+      ...flaw ? [`a last resort for promotion: ${describeFlaw(flaw).reason}`] : [],
     ],
     places: plan.nodes.map((node) => assessNode(plan, resource, node))
       .sort((one, other) => Number(other.chosen) - Number(one.chosen) || other.score - one.score),
@@ -143,7 +152,8 @@ function assessNode(
   const ban = bans.map(({ name }) => name).join(", ");
   const banned = score <= -INFINITY;
   const isCandidate = !away && !banned && best !== null && !chosen;
-  const outranked = isCandidate && isLessPreferredThanAssignedNode(plan, resource, node);
+  const flaw = isCandidate && flawAgainst(plan, resource, node);
+  const outranked = flaw && describeFlaw(flaw);
   const behind = isCandidate && !outranked;
   return {
     node: node.name,
@@ -154,13 +164,13 @@ function assessNode(
       ...(away ? [`${node.name} is ${state}`] : []),
       ...(banned ? [ban === "" ? "banned from this node" : `banned from this node: ${ban}`] : []),
       ...(pinned === null ? [] : [`hb does not move ${pinned} resource`]),
-      ...(outranked ? [`${node.name} is a last resort after a failed health check or start`] : []),
+      ...(outranked ? [`${node.name} is a last resort: ${outranked.reason}`] : []),
       ...(behind ? [behindText(score, best, assignedTo?.name ?? "")] : []),
     ],
     takes: chosen ? [] : [
       ...(away ? [remedyOf(node, state, plan)] : []),
       ...bans.map(({ name }) => `removing the ban “${name}”`),
-      ...(outranked ? ["hb cleanup, after the cause is fixed"] : []),
+      ...(outranked ? [`a better rank (${outranked.remedy})`] : []),
       ...(behind ? remediesForScore(resource, best, node) : []),
       ...(assignedTo === null && !away && !banned ? remediesForUnassigned(plan, resource) : []),
     ],

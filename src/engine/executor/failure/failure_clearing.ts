@@ -64,7 +64,11 @@ export class ResourceFailureClearer {
    */
   noteStart(record: ExecutorResourceState): void {
     const { cause, stage } = record.retry ?? {};
-    if (cause === "failures" && stage !== "waiting") this.#clear(record, "retry");
+    if (cause !== "failures" || stage === "waiting") return;
+    const { lastFailure, failedAt, failedAs } = record;
+    this.#clear(record, "retry");
+    // An instance is retried while the service works elsewhere. Its failure still ranks this node.
+    if (record.clone !== null) Object.assign(record, { lastFailure, failedAt, failedAs });
   }
 
   /**

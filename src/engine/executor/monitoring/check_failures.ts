@@ -3,7 +3,7 @@
  *
  * A health check can fail on all nodes at the same time, for example while a backend is down. By
  * default, a failure therefore never bans the resource from a node. It only sets `hasFailedCheck`,
- * and the DC prefers nodes without that flag (`engine/scheduler/planner/rules/last_resorts.ts`).
+ * and the DC prefers nodes without that flag (`engine/scheduler/planner/rules/flaws.ts`).
  * Setting `on_fail` overrides this default.
  */
 import {

@@ -32,11 +32,11 @@ import {
 } from "../../scheduler/mod.ts";
 import { resourcesExcludedFromNode } from "../readiness/exclusions.ts";
 import {
+  explainFlaw,
   explainImpossibleFailover,
   explainNoQuorumAfterNodeLoss,
   explainWhyNodeIsNotChosen,
   explainWhyUnitMustNotRunOnNode,
-  explainWhyUnitWouldFailOnNode,
 } from "./obstacles.ts";
 import {
   clusterStateAfterNodeLoss,
@@ -121,9 +121,12 @@ function* assessLoss(
       const moved = own.find((one) => !missing.has(one));
       const to = moved &&
         input.cluster.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
-      return to === undefined
-        ? { ...entry, to: null, state: "pinned", obstacles: [] }
-        : { ...entry, to: to.name, state: stateOf(unit, to), obstacles: loss.nodeObstacles(unit) };
+      return to === undefined ? { ...entry, to: null, state: "pinned", obstacles: [] } : {
+        ...entry,
+        to: to.name,
+        state: stateOf(unit, to, input.cluster),
+        obstacles: loss.nodeObstacles(unit),
+      };
     },
   );
 }
@@ -156,8 +159,12 @@ function* project(
   return projection;
 }
 
-function stateOf(unit: Unit, node: ClusterNodeState): UnitFailoverPrediction["state"] {
-  if (explainWhyUnitWouldFailOnNode(unit, node) !== null) return "unready";
+function stateOf(
+  unit: Unit,
+  node: ClusterNodeState,
+  cluster: ClusterState,
+): UnitFailoverPrediction["state"] {
+  if (explainFlaw(unit, node, cluster) !== null) return "unready";
   const { readiness } = node;
   const isVerified = readiness?.state === "current" &&
     unit.members.every(({ id }) => readiness.inconclusive[id] === undefined);
@@ -228,7 +235,7 @@ class Loss {
   #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverBlocker | null {
     const { bans = [] } = this.input.cluster;
     return explainWhyUnitMustNotRunOnNode(unit, node, this.#objectionTo(node, unit), bans) ??
-      explainWhyUnitWouldFailOnNode(unit, node);
+      explainFlaw(unit, node, this.input.cluster);
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): ClusterDecisionReason | null {

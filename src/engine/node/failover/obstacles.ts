@@ -5,9 +5,13 @@
 import { totalVotesOf } from "../../membership/mod.ts";
 import {
   banAppliesToNode,
+  cleanupRemedy,
   type ClusterDecisionReason,
   type ClusterNodeState,
+  type ClusterState,
   describeBan,
+  describeFlaw,
+  FLAWS,
   formatClearBanCommand,
   formatReasonClause,
   isMember,
@@ -15,9 +19,9 @@ import {
   type NodeName,
   type ResourceBan,
   type Unit,
-  VIP_CONNECTIVITY_LOSS_TEXTS,
-  virtualIpConnectivityOf,
+  worstFlaw,
 } from "../../../model/mod.ts";
+import { flawsOf } from "../../scheduler/mod.ts";
 import { type FailoverPredictionInput, votesAfterNodeLoss } from "./hypothetical_states.ts";
 import type { FailoverBlocker } from "./view.ts";
 
@@ -57,14 +61,11 @@ const configMismatch = (node: NodeName | null, reason: string): FailoverBlocker 
   isConfigMismatch: true,
 });
 
-const cleanup = (resource: string, node: NodeName): string =>
-  `fix the cause, then run: hb cleanup ${resource} --node ${node}`;
-
 function remedyFor(objection: ClusterDecisionReason): string | null {
   switch (objection.kind) {
     case "failures":
     case "cannotRun":
-      return cleanup(objection.resource, objection.node);
+      return cleanupRemedy(objection.resource, objection.node);
     case "standing": {
       const { node, standing } = objection;
       if (standing === "standby") return `run: hb online ${node}`;
@@ -76,35 +77,14 @@ function remedyFor(objection: ClusterDecisionReason): string | null {
   }
 }
 
-/**
- * Returns a known problem that would make a resource, group or clone fail on this node, such as a
- * failed health check. Returns null if there is none. The planner may still choose such a node as a
- * last resort.
- */
-export function explainWhyUnitWouldFailOnNode(
+/** The flaw that would make the unit fail on the node, which remains a last resort. */
+export function explainFlaw(
   unit: Unit,
   node: ClusterNodeState,
+  cluster: ClusterState,
 ): FailoverBlocker | null {
-  const { name, attributes, readiness, resources } = node;
-  for (const { id } of unit.members) {
-    if (resources?.[id]?.retry?.cause === "check") {
-      const reason = `the last health check of ${id} on ${name} failed`;
-      return { node: name, reason, remedy: cleanup(id, name) };
-    }
-    if (resources?.[id]?.state === "started") continue;
-    if (readiness?.failed[id] !== undefined) {
-      const reason = `${name} failed the readiness verification of ${id}`;
-      return { node: name, reason, remedy: `fix the cause on ${name}` };
-    }
-    const connectivity = virtualIpConnectivityOf(id, attributes);
-    if (connectivity !== "full") {
-      const reason = `the network interface of ${id} on ${name} ${
-        VIP_CONNECTIVITY_LOSS_TEXTS[connectivity]
-      }`;
-      return { node: name, reason, remedy: `check the network of ${name}` };
-    }
-  }
-  return null;
+  const flaw = worstFlaw(flawsOf(unit, node, cluster).filter(({ kind }) => FLAWS[kind].warns));
+  return flaw && { node: node.name, ...describeFlaw(flaw) };
 }
 
 /**
@@ -155,7 +135,8 @@ export function explainImpossibleFailover(
   return { node: null, reason, remedy: simulate(lost) };
 }
 
-const simulate = (lost: NodeName): string => `for details, run: hb simulate --node-down ${lost}`;
+const simulate = (lost: NodeName): string =>
+  `for details, run: hb simulate running --node-down ${lost}`;
 
 export function explainNoQuorumAfterNodeLoss(
   lost: NodeName,

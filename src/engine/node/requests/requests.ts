@@ -2,6 +2,7 @@
  * Validates administrators' requests, and either refuses them with a reason or writes them to the
  * runtime settings.
  */
+import { promotionScoreOf } from "../../scheduler/mod.ts";
 import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansOfUnitOnNode,
@@ -10,6 +11,7 @@ import {
   type Event,
   type FenceAction,
   formatClearBanCommand,
+  formatScore,
   INFINITY,
   type Instant,
   type NodeName,
@@ -334,7 +336,21 @@ function badTarget(
   }
   if (node.standing !== "online") return `${to} is ${node.standing}`;
   return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view) ??
+    whyIneligible(unit, to, { ...node.attributes.permanent, ...node.attributes.transient }) ??
     movesBackAtOnce(unit, to, view);
+}
+
+function whyIneligible(
+  unit: Unit,
+  to: NodeName,
+  attributes: Readonly<Record<string, string>>,
+): string | null {
+  const score = unit.clone?.meta.promotable ? promotionScoreOf(unit, attributes) ?? 0 : 0;
+  return score >= 0
+    ? null
+    : `its agent does not allow a promotion on ${to} (promotion score ${
+      formatScore(score)
+    }); check the replication`;
 }
 
 function whyBanned(

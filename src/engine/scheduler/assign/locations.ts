@@ -30,7 +30,6 @@ export function unpackLocationConstraints(working: WorkingSet): void {
     resource.locations.push({
       name: `location ${constraint.id}`,
       aim: constraint.aim,
-      onlyIfEligible: constraint.onlyIfEligible,
       role: filterOf(constraint),
       scores,
       discovery: constraint.discovery,

@@ -25,7 +25,7 @@ export { assignAllResources } from "./assign.ts";
 export { findCompatibleCloneInstance } from "./compatible_instance.ts";
 export { unassignAndStop } from "./finish_assignment.ts";
 export { glibMergeSort } from "./glib_order.ts";
-export { isLessPreferredThanAssignedNode } from "./last_resort.ts";
+export { flawAgainst, flawAgainstPromotion } from "./ranking.ts";
 export { addColocationToResources } from "./new_colocation.ts";
 export { applyNonColocationNodeScores, unpackPlacementConstraints } from "./node_criteria.ts";
 export { allocationScoreLinesOf } from "./score_lines.ts";

@@ -28,7 +28,7 @@ import { assignPrimitiveOrStop } from "./finish_assignment.ts";
 import { mostPreferredNode, nodeScoreWithoutConstraints } from "./node_order.ts";
 import { banNodesWithoutCapacity } from "./utilization.ts";
 import { chooseNodeFromEarlierPlan } from "./intended.ts";
-import { scoresBanningLastResortNodes } from "./last_resort.ts";
+import { scoresOfBestRanked } from "./ranking.ts";
 
 /**
  * Assigns a primitive to a node and returns that node, or null if it cannot run. `preferred` is
@@ -127,7 +127,7 @@ function chooseNode(
   resource: Primitive,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
-  const scores = scoresBanningLastResortNodes(a, resource);
+  const scores = scoresOfBestRanked(a, resource);
   const current = currentNodeOf(resource);
   const best = mostPreferredNode(a.working, a.usable, scores, current);
   if (best === null) return null;

@@ -23,7 +23,7 @@ import { applyColocationScores } from "./apply_colocation.ts";
 import { isTicketGranted } from "./tickets.ts";
 import { sortCloneInstances } from "./instance_order.ts";
 import { isPromotedInEarlierPlan } from "./intended.ts";
-import { lastResortRankForPromotion } from "./last_resort.ts";
+import { promotionRanks } from "./ranking.ts";
 import { mergeColocationScores } from "./colocated_scores.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
@@ -61,11 +61,14 @@ function setPromotionPriority(
   const wanted = highestRoleOf(instance, "next");
   switch (wanted) {
     case "started":
-    case "unknown":
-      // If the instance has no promotion score, its priority is -1. It is then promoted only if a
-      // constraint raises that priority.
-      instance.priority = instancePromotionScoreOn(a.working, instance, place) ?? -1;
+    case "unknown": {
+      // Without a score, an instance is promoted only if a constraint raises its priority. Unlike
+      // in Pacemaker, no constraint outweighs a negative score, which marks outdated data.
+      const score = instancePromotionScoreOn(a.working, instance, place);
+      const isExcluded = score !== null && score < 0 && a.working.input.flaws !== undefined;
+      instance.priority = isExcluded ? -INFINITY : score ?? -1;
       break;
+    }
     case "unpromoted":
     case "stopped":
       instance.priority = -INFINITY;
@@ -73,12 +76,12 @@ function setPromotionPriority(
     case "promoted":
   }
   addPromotedLocations(instance, instance.locations, place);
-  addPromotedLocations(instance, clone.locations.filter((one) => !one.onlyIfEligible), place);
+  addPromotedLocations(instance, clone.locations.filter((one) => !one.aim), place);
   for (const colocation of [...instance.thisWith]) {
     applyColocationScores(a, instance, colocation.primary, colocation);
   }
   if (instance.priority >= 0) {
-    addPromotedLocations(instance, clone.locations.filter((one) => one.onlyIfEligible), place);
+    addPromotedLocations(instance, clone.locations.filter((one) => one.aim), place);
   }
   instance.sortIndex = wanted === "promoted" ? INFINITY : instance.priority;
 }
@@ -120,13 +123,14 @@ function sortByPromotionPriority(a: NodeAssignmentScratchState, clone: Clone): v
     }
   }
   for (const instance of clone.children) setSortIndexFromNodeScore(clone, instance);
+  const ranks = promotionRanks(a.working, clone);
   sortCloneInstances(
     a,
     clone.children,
     (one, other) =>
       Number(isPromotedInEarlierPlan(a.working, other)) -
         Number(isPromotedInEarlierPlan(a.working, one)) ||
-      lastResortRankForPromotion(a.working, one) - lastResortRankForPromotion(a.working, other) ||
+      (ranks.get(one) ?? 0) - (ranks.get(other) ?? 0) ||
       other.sortIndex - one.sortIndex ||
       roleRank(highestRoleOf(other, "now")) - roleRank(highestRoleOf(one, "now")),
   );

@@ -7,6 +7,7 @@ import {
   type Primitive,
   type Resource,
   type SchedulerNode,
+  type WorkingSet,
 } from "../state/mod.ts";
 import { nodesInHashTableOrder } from "./glib_order.ts";
 import { INFINITY } from "../../../model/mod.ts";
@@ -56,6 +57,19 @@ export function banNodesWithoutCapacity(
     if (!hasCapacity(node, least)) addNodeScore(resource, node, -INFINITY, "insufficient capacity");
   }
   return mostFree;
+}
+
+/** True if the node has room for the resource even if all resources that run there stay. */
+export function fitsBesideRunningResources(
+  { input, byId }: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): boolean {
+  if (input.options.placementStrategy === "default") return true;
+  const running = byId.values().filter((one) =>
+    one.kind === "primitive" && one.runningOn.includes(node)
+  );
+  return hasCapacity(node, sumOf(new Set([...colocatedResources(resource), ...running])));
 }
 
 const hasCapacity = ({ capacity }: SchedulerNode, needed: Amounts): boolean => {

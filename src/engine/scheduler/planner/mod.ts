@@ -20,10 +20,10 @@
  * 2. Build the scheduler's input (`input/scheduler_input.ts`) from the configuration, the runtime
  *    settings and the reports. This stage adds temporary locations, such as those for moves. It
  *    also marks the starts that must wait for fencing or unfencing, or because another node may
- *    still run the resource.
+ *    still run the resource. `rules/flaws.ts` supplies the flaws by which the nodes are ranked.
  *
- * 3. Run the scheduler. Run it again if the plan uses a node that is not ready
- *    (`rules/unready_nodes.ts`) or has one of two known flaws (`rules/corrected_input.ts`).
+ * 3. Run the scheduler. Run it again if the plan has one of two known defects
+ *    (`rules/corrected_input.ts`).
  *
  * 4. Turn the scheduler's graph into actions for the nodes:
  *    - `output/read_plan.ts` extracts the actions.
@@ -76,4 +76,4 @@ export {
 export { computePlan, computePlanInStages } from "./schedule.ts";
 export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input.ts";
 export { withSimulatedEvents } from "./prediction/scenario.ts";
-export { nodeReadinessComparisonKey } from "./rules/unready_nodes.ts";
+export { flawsOf, nodeReadinessComparisonKey } from "./rules/flaws.ts";

@@ -36,7 +36,6 @@ import {
 import { isAwaitingHealthCheck, resourceStatusOn } from "./input/resource_status.ts";
 import { withFailCountsHiddenForRetry } from "./rules/retries.ts";
 import { type ScheduleInput, unitsByResourceId } from "./input/schedule_input.ts";
-import { runSchedulerAvoidingUnreadyNodes } from "./rules/unready_nodes.ts";
 
 /**
  * Plans the actions that bring the cluster to its desired state. The plan is empty if the cluster
@@ -102,9 +101,9 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const overlapping = unitsAllowingMoveOverlap(known);
   const copies = extraInstancesDuringMoves(known, overlapping);
   const input = withFailCountsHiddenForRetry(withExtraInstancesAsStopped(known, copies));
-  const unrestricted = schedulerInputForLiveCluster(input);
+  const live = schedulerInputForLiveCluster(input);
   yield;
-  const [live, first] = yield* runSchedulerAvoidingUnreadyNodes(unrestricted, input);
+  const first = yield* runSchedulerInStages(live, true);
   let [finalInput, working] = [live, first];
   for (const correctInput of [deferBlockedCloneInstances, withoutCircularMigrations]) {
     yield;
@@ -115,7 +114,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   }
   yield;
   const placements = unitPlacementsWithScores(working, input);
-  const reasons = new ActionReasons(input, placements);
+  const reasons = new ActionReasons(input, working, placements);
   const read = extractPlanFromActionGraph(working, busyIn(known), (action) => reasons.of(action));
   const planned = withStopsOfSplitBrainCopies(read.actions, input);
   const { actions: filtered, blocked, separated } = removeUnsafePlannedActions(

@@ -211,7 +211,6 @@ export interface LocationConstraintScores {
    */
   readonly name: string;
   readonly aim?: PlannerLocationConstraint["aim"];
-  readonly onlyIfEligible?: PlannerLocationConstraint["onlyIfEligible"];
   /** The role to which the constraint is limited, or null for all roles. */
   readonly role: ResourceRole | null;
   /** The scores by node index, only for the nodes that the constraint matches. */

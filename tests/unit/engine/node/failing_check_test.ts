@@ -112,8 +112,8 @@ Deno.test("if a health check failed on the preferred node, hb explain gives that
   );
   const place = explainPlacement(graph, "vip")[0]?.places.find(({ node }) => node === n1);
   assertEquals([place?.against, place?.takes], [
-    ["n1 is a last resort after a failed health check or start"],
-    ["hb cleanup, after the cause is fixed"],
+    ["n1 is a last resort: the last health check of nginx on n1 failed"],
+    ["a better rank (fix the cause, then run: hb cleanup nginx --node n1)"],
   ]);
 });
 

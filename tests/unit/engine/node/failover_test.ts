@@ -181,7 +181,7 @@ const CASES: readonly Case[] = [
         more: ['[[location]]\nresource = "web"\nscore = "-INFINITY"\nrule = "disk eq full"'],
       }),
     fault: (rig) => setAttribute(rig, n2, "disk", "full"),
-    warning: /because vip is banned from n2 .*hb simulate --node-down n1/,
+    warning: /because vip is banned from n2 .*hb simulate running --node-down n1/,
   },
   {
     name: "failover is impossible if the only unpromoted instance of a promotable clone has failed",

@@ -2,8 +2,7 @@
  * Builds the temporary location constraints that hb adds to the configured ones for each plan. They
  * cover:
  * - an administrator's moves and bans;
- * - the number of ping nodes that each node reaches;
- * - the network connectivity of virtual IPs;
+ * - the ban of a node that reaches no ping node;
  * - a preference for the node on which a resource last ran.
  */
 import {
@@ -16,8 +15,6 @@ import {
   type ResourceRole,
   type Score,
   type Unit,
-  VIP_CONNECTIVITY_LEVELS,
-  virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint } from "../../input.ts";
 import { locationConstraintForNode, stickinessOf } from "./configured_input.ts";
@@ -82,8 +79,7 @@ function locationsOf(
   const stays = pinWhileStartBlocked(unit, activeNodes, obstructed);
   return [
     ...stays,
-    ...byPingNodes(unit, input, activeNodes, stays.length > 0),
-    ...byConnectivity(unit, input),
+    ...stays.length > 0 ? [] : bansWithoutPingNodes(unit, input),
     ...preferLastActiveNode(unit, activeNodes, input, mayMove),
     ...byMove(unit, activeNodes, input),
   ];
@@ -173,10 +169,7 @@ function byMove(
   );
   // Raise the other nodes' scores instead of banning the current node. If no other node can run the
   // resource, it then keeps running where it is.
-  const others = nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
-  // If the move concerns the promoted role, raise the score only for instances that are eligible
-  // for promotion. An instance with a negative or missing promotion score may have outdated data.
-  return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
+  return nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
 }
 
 const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocationConstraint[] =>
@@ -192,146 +185,15 @@ const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocationConstraint
       )
   );
 
-/**
- * Returns location constraints that prefer the nodes that reach more ping nodes, like Heartbeat's
- * ipfail. A node that reaches fewer gets a lower score, but can still run the resource. A node that
- * reaches none is banned, if another node reaches one.
- *
- * @param stays true if the resource must stay on its current node. In that case, no node is banned.
- */
-function byPingNodes(
-  unit: Unit,
-  { nodes }: ScheduleInput,
-  activeNodes: readonly ClusterNodeState[],
-  stays: boolean,
-): readonly PlannerLocationConstraint[] {
-  const best = bestIn(nodes);
-  const worst = worstIn(nodes, best.reach);
-  if (worst === undefined || missingOn(worst, best.reach) === 0) return [];
-  const roles: readonly (ResourceRole | null)[] = unit.clone?.meta.promotable
-    ? [null, "promoted"]
-    : [null];
-  // If a node's ping results are unknown, they must not cause a move to or from that node. So it
-  // gets a ping score only if it already runs the resource.
-  const isCompared = (node: ClusterNodeState) => node.reach !== null || activeNodes.includes(node);
-  return nodes.filter((node) => node.standing === "online" && isCompared(node)).flatMap((node) => {
-    const missing = missingOn(node, best.reach);
-    const more = PING_NODE_SCORE * (missingOn(worst, best.reach) - missing);
-    const isBanned = node.reach === 0 && missing > 0 && !stays;
-    const none = `reaches no ping node, ${best.name} reaches ${best.reach}`;
-    return roles.flatMap((role) => [
-      ...more === 0 ? [] : [{
-        ...locationConstraintForNode(
-          `reaches more ping nodes than ${worst.name}`,
-          unit.name,
-          node.name,
-          more,
-        ),
-        role,
-      }],
-      ...isBanned
-        ? [{ ...locationConstraintForNode(none, unit.name, node.name, -INFINITY), role }]
-        : [],
-    ]);
-  });
-}
-
-/**
- * Returns location constraints that make a resource or group prefer the nodes on which its virtual
- * IPs have the best connectivity. No node is banned. The resource therefore stays where it is if no
- * preferred node can run it.
- */
-function byConnectivity(
+/** Bans the nodes that reach no ping node if another node reaches one, like Heartbeat's ipfail. */
+function bansWithoutPingNodes(
   unit: Unit,
   { nodes }: ScheduleInput,
 ): readonly PlannerLocationConstraint[] {
-  const without = nodesWithWorseVipConnectivity(unit, nodes);
-  const [worse] = without;
-  return worse === undefined
-    ? []
-    : nodes.filter(({ name }) => !without.has(name)).map(({ name }) =>
-      locationConstraintForNode(
-        `the virtual IP's interface has lost connectivity on ${worse}`,
-        unit.name,
-        name,
-        MAX_PING_DIFFERENCE * PING_NODE_SCORE,
-      )
-    );
+  const online = nodes.filter(({ standing }) => standing === "online");
+  const better = online.find(({ reach }) => reach !== null && reach > 0);
+  if (better === undefined) return [];
+  const why = `reaches no ping node, ${better.name} reaches ${better.reach}`;
+  return online.filter(({ reach }) => reach === 0)
+    .map(({ name }) => locationConstraintForNode(why, unit.name, name, -INFINITY));
 }
-
-/**
- * Compares the online nodes by the network connectivity that they offer to the virtual IPs of a
- * resource or group. Returns the nodes that are worse than the best node.
- */
-export function nodesWithWorseVipConnectivity(
-  { clone, members }: Unit,
-  nodes: readonly ClusterNodeState[],
-): ReadonlySet<NodeName> {
-  if (clone !== null) return new Set();
-  const ranked = nodes.filter(({ standing }) => standing === "online").map((
-    { name, attributes },
-  ) => ({
-    name,
-    rank: Math.max(
-      ...members.map(({ id }) =>
-        VIP_CONNECTIVITY_LEVELS.indexOf(virtualIpConnectivityOf(id, attributes))
-      ),
-    ),
-  }));
-  const best = Math.min(...ranked.map(({ rank }) => rank));
-  return new Set(ranked.flatMap(({ name, rank }) => rank > best ? [name] : []));
-}
-
-/** Returns the online nodes that cannot reach as many ping nodes as the best-connected node can. */
-export function nodesReachingFewerPingNodes(
-  nodes: readonly ClusterNodeState[],
-): ReadonlySet<NodeName> {
-  const { reach: bestReach } = bestIn(nodes);
-  return new Set(nodes.flatMap((node) => missingOn(node, bestReach) > 0 ? node.name : []));
-}
-
-/**
- * Returns the node that reaches the fewest ping nodes. Returns null unless it reaches fewer of them
- * than the node `target` does.
- */
-export function nodeReachingFewerPingNodesThan(
-  target: string,
-  nodes: readonly ClusterNodeState[],
-): NodeName | null {
-  const { reach: bestReach } = bestIn(nodes);
-  const node = nodes.find(({ name }) => name as string === target);
-  const worst = worstIn(nodes, bestReach);
-  const isCompared = node !== undefined && node.standing === "online" && node.reach !== null;
-  return isCompared && worst !== undefined &&
-      missingOn(worst, bestReach) > missingOn(node, bestReach)
-    ? worst.name
-    : null;
-}
-
-/**
- * The location score per reachable ping node. A node earns it for each ping node that it reaches
- * more than the worst-connected node does, at most four times. Four times this score outweighs all
- * configured preferences, but not an administrator's `hb move`.
- */
-const PING_NODE_SCORE: Score = INFINITY / 10;
-const MAX_PING_DIFFERENCE = 4;
-
-const bestIn = (nodes: readonly ClusterNodeState[]) =>
-  nodes.reduce(
-    (best, { name, standing, reach }) =>
-      standing === "online" && reach !== null && reach > best.reach ? { name, reach } : best,
-    { name: "", reach: 0 },
-  );
-
-const worstIn = (
-  nodes: readonly ClusterNodeState[],
-  bestReach: number,
-): ClusterNodeState | undefined =>
-  nodes.toSorted((one, other) => missingOn(other, bestReach) - missingOn(one, bestReach))[0];
-
-/**
- * Returns the number of ping nodes that the best-connected node reaches, minus the number that this
- * node reaches. The result is at most `MAX_PING_DIFFERENCE`.
- */
-const missingOn = ({ standing, reach }: ClusterNodeState, bestReach: number): number =>
-  standing === "online" && reach !== null ? Math.min(MAX_PING_DIFFERENCE, bestReach - reach) : 0;

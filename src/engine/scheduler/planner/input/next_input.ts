@@ -27,7 +27,7 @@ import {
   type ScheduleInput,
   type UnitTargetNodes,
 } from "./schedule_input.ts";
-import { nodeReadinessComparisonKey } from "../rules/unready_nodes.ts";
+import { nodeReadinessComparisonKey } from "../rules/flaws.ts";
 
 /** A plan, and the input that it was made from. */
 export interface PreviousPlanWithInput {

@@ -8,6 +8,7 @@ import {
   isWitness,
   type ResourceConfig,
   stripInstanceSuffix,
+  type Unit,
 } from "../../../../model/mod.ts";
 import type {
   RecurringOperationState,
@@ -16,11 +17,7 @@ import type {
   SchedulerResourceInput,
 } from "../../input.ts";
 import { roleRank } from "../../state/resource.ts";
-import {
-  locationConstraintsAddedPerPlan,
-  nodesReachingFewerPingNodes,
-  nodesWithWorseVipConnectivity,
-} from "./added_locations.ts";
+import { locationConstraintsAddedPerPlan } from "./added_locations.ts";
 import {
   clusterOptionsOf,
   colocationClosureOf,
@@ -38,7 +35,7 @@ import {
   fencingRequirementsOf,
 } from "../rules/fencing.ts";
 import { lastActiveNodesOfUnit } from "./last_active.ts";
-import { rankNodesByRecentFailures } from "../rules/last_resorts.ts";
+import { flawsByResource } from "../rules/flaws.ts";
 import { nodeStatesHidingSplitBrainLosers } from "../rules/multiple_active.ts";
 import { findBlockedStartsAndPromotions } from "../rules/obstacles.ts";
 import {
@@ -74,7 +71,7 @@ export function schedulerInputForLiveCluster(input: ScheduleInput): LiveClusterS
   );
   const mayMove = mayMoveIn(input);
   const locations = locationConstraintsAddedPerPlan(input, { obstructed, mayMove });
-  const last = lastOnlineNodes(input);
+  const last = lastOnlineNodes(input, ({ clone }) => clone === null);
   const shown = nodeStatesHidingSplitBrainLosers(input);
   const known = { byId, limitOf, fencing, isGroupOn: groupsIn(input) };
   return {
@@ -93,7 +90,7 @@ export function schedulerInputForLiveCluster(input: ScheduleInput): LiveClusterS
       last,
     ),
     constraints: schedulerConstraintsOf(config, locations),
-    lastResorts: rankNodesByRecentFailures(input, locations),
+    flaws: flawsByResource(input, locations),
     tickets: [],
     facts: shown.flatMap((node) =>
       node.standing === "unclean"
@@ -104,6 +101,7 @@ export function schedulerInputForLiveCluster(input: ScheduleInput): LiveClusterS
     obstacles,
     ensureConvergence: true,
     ranOn: last,
+    promotedOn: lastOnlineNodes(input, ({ clone }) => clone?.meta.promotable === true),
     intended: new Map(
       input.targets.flatMap((target) => target.resources.map((name) => [name, target] as const)),
     ),
@@ -160,19 +158,14 @@ const monitorsOf = (
  * leave if one of these is true for it, or for a resource colocated with it:
  * - An administrator is moving it.
  * - It is active on several nodes.
- * - Its node has worse ping or interface connectivity than another node.
  *
  * While automatic failback is allowed, only the first case overrides the configured stickiness.
  */
 function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;
-  const fewer = nodesReachingFewerPingNodes(nodes);
-  const moving = isFailbackAllowed(input) ? [] : units.filter((unit) => {
-    const activeNodes = nodesWithActiveUnitMember(unit, nodes);
-    const last = lastActiveNodesOfUnit(unit, input);
-    const worse = fewer.union(nodesWithWorseVipConnectivity(unit, nodes));
-    return activeNodes.length > 1 || [...activeNodes, ...last].some((name) => worse.has(name));
-  });
+  const moving = isFailbackAllowed(input)
+    ? []
+    : units.filter((unit) => nodesWithActiveUnitMember(unit, nodes).length > 1);
   const tied = colocationClosureOf(config, [
     ...Object.keys(moves),
     ...moving.map(({ name }) => name),
@@ -199,13 +192,16 @@ function runningFirst(
   return [...resources.filter(runs), ...resources.filter((one) => !runs(one))];
 }
 
-/** The last active node of each group and ungrouped resource, if that node is online. */
-function lastOnlineNodes(input: ScheduleInput): ReadonlyMap<string, string> {
+/** The last active node of each selected unit, if that node is online. */
+function lastOnlineNodes(
+  input: ScheduleInput,
+  selects: (unit: Unit) => boolean,
+): ReadonlyMap<string, string> {
   const { units, nodes } = input;
   const online = new Set(nodes.flatMap(({ name, standing }) => standing === "online" ? name : []));
   return new Map(
     units.flatMap((unit): readonly (readonly [string, string])[] => {
-      if (unit.clone !== null) return [];
+      if (!selects(unit)) return [];
       const [node] = lastActiveNodesOfUnit(unit, input);
       return node !== undefined && online.has(node) ? [[unit.name, node]] : [];
     }),

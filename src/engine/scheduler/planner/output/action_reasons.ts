@@ -6,6 +6,7 @@ import {
   bansOfUnitOnNode,
   type ClusterDecisionReason,
   createStoppedDependencyLookup,
+  type Flaw,
   type NodeName,
   type ResourceId,
   type ResourceReport,
@@ -15,7 +16,8 @@ import {
 import type { GraphAction } from "../../state/action.ts";
 import { type Primitive, type Resource, topLevelResourceOf } from "../../state/resource.ts";
 import type { PlacementDecision } from "../../transition_plan.ts";
-import { nodeReachingFewerPingNodesThan } from "../input/added_locations.ts";
+import { flawAgainst, flawAgainstPromotion } from "../../assign/mod.ts";
+import type { WorkingSet } from "../../state/working_set.ts";
 import { reloadOrRestartNeededFor } from "../input/reported_facts.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
@@ -26,6 +28,7 @@ export class ActionReasons {
 
   constructor(
     private readonly input: ScheduleInput,
+    private readonly working: WorkingSet,
     placements: readonly PlacementDecision[],
   ) {
     this.#placements = new Map(placements.map((one) => [one.unit, one]));
@@ -80,7 +83,8 @@ export class ActionReasons {
     }
     return this.#operatorReason(resource) ?? this.#ban(resource, node, false) ??
       this.#objection(resource, node) ??
-      whyNowhere(resource) ?? this.#moreReach(target) ?? this.#checkFailure(resource, node) ??
+      whyNowhere(resource) ??
+      flawReason(action.node && flawAgainst(this.working, resource, action.node)) ??
       { kind: "placed", node: target };
   }
 
@@ -128,8 +132,9 @@ export class ActionReasons {
     const fault = this.#faultOf(resource.baseId, node);
     if (fault?.kind === "failed") return fault;
     if (resource.nextRole === "stopped") return this.#whyStop(resource, node, action);
-    return this.#ban(resource, node, true) ?? this.#objection(resource, node) ??
-      this.#checkFailure(resource, node) ??
+    return this.#ban(resource, node, true) ??
+      (resource.assignedTo?.name === node ? null : this.#objection(resource, node)) ??
+      flawReason(flawAgainstPromotion(this.working, resource)) ??
       { kind: "otherPromoted", of: topLevelResourceOf(resource).id };
   }
 
@@ -179,25 +184,13 @@ export class ActionReasons {
     return placement?.candidates.find((one) => one.node === node)?.against ?? null;
   }
 
-  /**
-   * Returns a `checkFailed` reason if the resource's health check has failed on the node, or null
-   * otherwise. A failed check of another member of its group or clone counts too.
-   */
-  #checkFailure({ baseId }: Primitive, node: NodeName): ClusterDecisionReason | null {
-    const members = this.#unitOf.get(baseId)?.members ?? [];
-    const failed = members.find(({ id }) => this.#reportOf(id, node)?.retry?.cause === "check");
-    return failed === undefined ? null : { kind: "checkFailed", resource: failed.id, node };
-  }
-
   #reportOf(id: string, node: NodeName): ResourceReport | undefined {
     return this.input.nodes.find(({ name }) => name === node)?.resources?.[id as ResourceId];
   }
-
-  #moreReach(target: string | null): ClusterDecisionReason | null {
-    const than = target === null ? null : nodeReachingFewerPingNodesThan(target, this.input.nodes);
-    return target === null || than === null ? null : { kind: "moreReach", node: target, than };
-  }
 }
+
+const flawReason = (flaw: Flaw | null): ClusterDecisionReason | null =>
+  flaw && { kind: "flaw", flaw };
 
 function whyNowhere(resource: Primitive): ClusterDecisionReason | null {
   if (resource.meta.targetRole === "stopped") return { kind: "targetRole" };

@@ -1,6 +1,6 @@
 /**
- * Works around two known flaws in plans that follow Pacemaker's rules. If a plan has one of these
- * flaws, this module corrects the scheduler's input, and the scheduler runs again.
+ * Works around two known defects in plans that follow Pacemaker's rules. If a plan has one of these
+ * defects, this module corrects the scheduler's input, and the scheduler runs again.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { INFINITY, type NodeName } from "../../../../model/mod.ts";

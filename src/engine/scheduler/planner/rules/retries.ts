@@ -1,51 +1,148 @@
 /**
- * Lets a resource start again on nodes where its fail count has banned it. This applies only if the
- * resource runs nowhere or fails its health check.
+ * Decides when a resource may start again on a node from which its fail count has banned it.
  *
- * Each node waits for a back-off time before a retry, and reports the state of that wait. Once the
- * wait has ended, this function hides the node's fail count from the scheduler. `last_resorts.ts`
- * ranks that node behind the healthy nodes. The node clears its fail count when it begins the
- * start. Other bans, constraints and promotion scores still apply.
+ * The node times the back-off. When it has ended and a retry can help, the planner hides the fail
+ * count from the scheduler, which turns the ban into a flaw (`flaws.ts`). The node resets the count
+ * when the start begins. Other bans, constraints and promotion scores still apply.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
-  type CloneConfig,
+  bansOfUnitOnNode,
   type ClusterDecisionReason,
   type ClusterNodeState,
-  type FailedResourceRetryStatus,
+  DependencyGraph,
+  effectiveMetaAttributes,
   INFINITY,
   isHealthCheckFailing,
   isIpAddressAgent,
+  resourceHierarchyByName,
   type ResourceId,
-  type ResourceReport,
+  type Unit,
 } from "../../../../model/mod.ts";
+import { promotionScoreOf } from "../../score_text.ts";
 import { topLevelResourceOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { colocationClosureOf } from "../input/configured_input.ts";
+import { colocationClosureOf, configuredInstancesOf } from "../input/configured_input.ts";
+import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 export function withFailCountsHiddenForRetry(input: ScheduleInput): ScheduleInput {
   if (!input.config.retryFailed) return input;
   const nodes = input.nodes.map((node) => {
-    const due = resourceRetryStatusesOnNode(node).filter(([id, { cause, stage }]) => {
-      if (cause !== "failures" || stage === "waiting") return false;
+    const due = (Object.keys(node.resources ?? {}) as ResourceId[]).filter((id) => {
+      const retry = node.resources?.[id]?.retry;
+      if (retry?.cause !== "failures" || retry.stage === "waiting") return false;
       if (node.ordered[id] === "start") return true;
-      if (stage === "overdue") return isDown(id, input, isHealthCheckFailing);
-      return isDown(id, input) && !disturbs(id, node, input);
+      const from = retryStageOf(id, node, input);
+      return from === "due" || from === retry.stage;
     });
     if (due.length === 0) return node;
-    const hidden = due.map(([id]) => [id, { ...node.resources?.[id], failcount: 0 }]);
+    const hidden = due.map((id) => [id, { ...node.resources?.[id], failcount: 0 }]);
     return { ...node, resources: { ...node.resources, ...Object.fromEntries(hidden) } };
   });
   return nodes.every((node, at) => node === input.nodes[at]) ? input : { ...input, nodes };
 }
 
+/** The stage of the back-off at which hb retries on `node`, or null if a retry would not help. */
+function retryStageOf(
+  id: ResourceId,
+  node: ClusterNodeState,
+  input: ScheduleInput,
+): "due" | "overdue" | null {
+  const unit = unitOf(id, input);
+  if (unit === undefined) return null;
+  const { nodes } = input;
+  if (unit.clone?.meta.promotable) {
+    const statuses = nodes.map((one) => resourceStatusOn(one, { id }));
+    // A start would delay a promotion that is under way.
+    if (statuses.some(({ changing, state }) => changing || state === "failed")) return null;
+    // A stopped replica has missed writes, and can catch up only while a primary runs.
+    if (statuses.some(({ promoted }) => promoted)) {
+      return mayAddInstance(id, unit, input) ? "due" : null;
+    }
+    if ((lastActiveNodeOfResource(id, input) ?? node.name) !== node.name) return null;
+    return nodes.some((other) => isSuccessor(id, unit, other, input)) ? "overdue" : "due";
+  }
+  const served = isDown(id, input) ? [id] : [id, ...dependentsOf(id, unit, input)];
+  if (served.some((one) => isDown(one, input))) {
+    return disturbs(id, node, input) ? "overdue" : "due";
+  }
+  if (mayAddInstance(id, unit, input)) return "due";
+  return served.some((one) => failsItsCheck(one, input)) ? "overdue" : null;
+}
+
+const isDown = (id: ResourceId, { nodes }: ScheduleInput): boolean =>
+  !nodes.some((node) => isActiveFailedOrChanging(resourceStatusOn(node, { id })));
+
+const failsItsCheck = (id: ResourceId, { nodes }: ScheduleInput): boolean =>
+  nodes.every((node) =>
+    !isActiveFailedOrChanging(resourceStatusOn(node, { id })) ||
+    isHealthCheckFailing(node.resources?.[id] ?? {})
+  );
+
+/** True if the node runs a replica that the plan can be expected to promote. */
+const isSuccessor = (
+  id: ResourceId,
+  unit: Unit,
+  node: ClusterNodeState,
+  { bans = [] }: ScheduleInput,
+): boolean =>
+  node.standing === "online" && resourceStatusOn(node, { id }).state === "on" &&
+  (promotionScoreOf(unit, node.attributes) ?? -1) >= 0 &&
+  bansOfUnitOnNode(bans, unit, node.name).length === 0;
+
+/** The enabled resources that cannot run without `id`. */
+function dependentsOf(id: ResourceId, own: Unit, input: ScheduleInput): readonly ResourceId[] {
+  const { config, units, wishes } = input;
+  const { graph, parts } = indexOf(input);
+  const base = resourceIdWithoutInstanceNumber(id);
+  return [
+    ...own.members.slice(own.members.findIndex((member) => member.id === base) + 1),
+    ...units.filter(({ name }) => graph.missing(name, (needed) => needed === base) !== null)
+      .flatMap(({ members }) => members),
+  ].map((member) => member.id).filter((member) => {
+    const part = parts.get(member);
+    return part && effectiveMetaAttributes(part, config.defaults, wishes).targetRole !== "stopped";
+  });
+}
+
+/** True if the clone lacks an instance, and starting one restarts or displaces no resource. */
+function mayAddInstance(id: ResourceId, unit: Unit, input: ScheduleInput): boolean {
+  if (unit.clone === null) return false;
+  const { config, nodes, units } = input;
+  const limit = configuredInstancesOf(config).find(({ resource }) => resource.id === id)?.limit;
+  const running = nodes.filter((node) => isActiveFailedOrChanging(resourceStatusOn(node, { id })));
+  const isOwn = (name: string): boolean => name === unit.name || name === unit.clone?.of;
+  // As in Pacemaker, a clone without `interleave` restarts when a clone before it gains an instance.
+  const restarts = ({ name, clone }: Unit): boolean =>
+    clone !== null && !clone.meta.interleave && indexOf(input).graph.missing(name, isOwn) !== null;
+  return running.length < (limit?.active ?? 0) && !units.some(restarts) &&
+    !config.colocations.some((one) =>
+      one.score < 0 && one.withRole !== "promoted" && isOwn(one.with)
+    );
+}
+
 /**
- * Adds the time of the next planned start attempt to `reason`. Applies only if `reason` is that a
- * resource is banned from a node because it failed there.
+ * True if the retry could force a colocated resource to leave its node. A virtual IP is useless
+ * without its service, so it counts only if `target` is known to be unready.
  */
+function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
+  const { config, nodes } = input;
+  const tied = colocationClosureOf(config, [resourceIdWithoutInstanceNumber(id)]);
+  const isReady = target.readiness?.failed[resourceIdWithoutInstanceNumber(id)] === undefined;
+  return config.resources.some((resource) => {
+    if (!tied.has(resource.id) || (isReady && isIpAddressAgent(resource.agent))) return false;
+    const isCloned = unitOf(resource.id, input)?.clone !== null;
+    return nodes.some((node) => {
+      const status = resourceStatusOn(node, resource);
+      return node !== target && (isCloned ? status.promoted : isActiveFailedOrChanging(status));
+    });
+  });
+}
+
+/** Adds the time of the next attempt, if `reason` is a ban by a fail count. */
 export function reasonWithNextRetryTime(
   reason: ClusterDecisionReason,
   working: WorkingSet,
@@ -55,18 +152,13 @@ export function reasonWithNextRetryTime(
   const { resource: id } = reason;
   const node = input.nodes.find(({ name }) => name === reason.node);
   const retry = node?.resources?.[id]?.retry;
-  if (!node || !retry || !input.config.retryFailed || !isDown(id, input)) return reason;
-  if (isForbidden(id, node, working)) return reason;
-  const at = retry.cause === "failures" && disturbs(id, node, input)
-    ? retry.overdueAt
-    : retry.dueAt;
+  if (!node || !retry || !input.config.retryFailed || isForbidden(id, node, working)) return reason;
+  const stage = retry.cause === "failures" ? retryStageOf(id, node, input) : "due";
+  const at = stage && retry[`${stage}At`];
   return at === null ? reason : { ...reason, retryAt: at };
 }
 
-/**
- * Whether a location constraint bans the resource from the node. A failed resource is never retried
- * on such a node.
- */
+/** True if a location constraint bans the resource from the node. */
 function isForbidden(
   id: ResourceId,
   { name }: ClusterNodeState,
@@ -79,62 +171,20 @@ function isForbidden(
       .some(({ role, scores }) => role !== "promoted" && (scores.get(index) ?? 0) <= -INFINITY);
 }
 
-export const resourceRetryStatusesOnNode = (
-  { resources }: ClusterNodeState,
-): readonly (readonly [ResourceId, FailedResourceRetryStatus])[] => {
-  const found: [ResourceId, FailedResourceRetryStatus][] = [];
-  for (const key in resources) {
-    const retry = resources[key as ResourceId]?.retry;
-    if (retry !== undefined) found.push([key as ResourceId, retry]);
-  }
-  return found;
-};
-
-/**
- * True if the resource does not run on any node. For a promotable clone, true if no instance is
- * promoted. The optional predicate `isUseless` selects running instances that do not count.
- */
-function isDown(
-  id: ResourceId,
-  input: ScheduleInput,
-  isUseless?: (copy: ResourceReport) => boolean,
-): boolean {
-  const isPromotable = enclosingCloneConfigOf(id, input)?.meta.promotable === true;
-  return input.nodes.every((node) => {
-    const [status, report] = [resourceStatusOn(node, { id }), node.resources?.[id]];
-    if (report !== undefined && isUseless?.(report)) return true;
-    return isPromotable ? !status.promoted && !status.changing : !isActiveFailedOrChanging(status);
-  });
+interface Index {
+  readonly units: ReturnType<typeof unitsByResourceId>;
+  readonly parts: ReturnType<typeof resourceHierarchyByName>;
+  readonly graph: DependencyGraph;
 }
 
-/**
- * True if retrying the failed resource on `target` could force a colocated resource to leave the
- * node where it runs.
- *
- * Moving a virtual IP is normally harmless, because it is useless without its service. A virtual IP
- * therefore counts only if `target` has reported that it could not start the failed resource.
- */
-function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
-  const { config, nodes } = input;
-  const tied = colocationClosureOf(config, [resourceIdWithoutInstanceNumber(id)]);
-  const isReady = target.readiness?.failed[resourceIdWithoutInstanceNumber(id)] === undefined;
-  return config.resources.some((resource) => {
-    if (!tied.has(resource.id) || (isReady && isIpAddressAgent(resource.agent))) return false;
-    const clone = enclosingCloneConfigOf(resource.id, input);
-    return nodes.some((node) => {
-      const status = resourceStatusOn(node, resource);
-      return node !== target &&
-        (clone === null ? isActiveFailedOrChanging(status) : status.promoted);
-    });
-  });
-}
+const INDEXES = new WeakMap<object, Index>();
 
-const UNITS = new WeakMap<object, ReturnType<typeof unitsByResourceId>>();
+const indexOf = (input: ScheduleInput): Index =>
+  getOrInsertComputed(INDEXES, input.units, () => ({
+    units: unitsByResourceId(input),
+    parts: resourceHierarchyByName(input.config),
+    graph: new DependencyGraph(input.config, input.units),
+  }));
 
-/** The clone that the resource or instance belongs to; null if there is none. */
-export const enclosingCloneConfigOf = (id: ResourceId, input: ScheduleInput): CloneConfig | null =>
-  getOrInsertComputed(UNITS, input.units, () => unitsByResourceId(input)).get(
-    resourceIdWithoutInstanceNumber(id),
-  )
-    ?.clone ??
-    null;
+const unitOf = (id: ResourceId, input: ScheduleInput): Unit | undefined =>
+  indexOf(input).units.get(resourceIdWithoutInstanceNumber(id));

@@ -1,0 +1,106 @@
+/**
+ * A flaw makes a node a worse place for a resource, but never bans it: if all nodes have the same
+ * flaw, nothing moves or stops. docs/operate/placement.md explains the ranking to administrators.
+ */
+import { type NodeName, type ResourceId, VIP_CONNECTIVITY_LOSS_TEXTS } from "./names.ts";
+
+export interface Flaw {
+  readonly kind: keyof typeof TABLE;
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  /** For ping flaws: how many more ping nodes the best node reaches. */
+  readonly missing?: number;
+}
+
+interface Row {
+  /** Higher is worse. Any network flaw is worse than any health flaw. */
+  readonly health?: number;
+  readonly network?: number;
+  /** A hint steers a resource that needs a node, but does not move it off its own. */
+  readonly isHint?: true;
+  /** The service would probably not work on the node, so failover readiness warns. */
+  readonly warns?: true;
+  readonly text: (resource: ResourceId, node: NodeName) => string;
+  readonly remedy: (resource: ResourceId, node: NodeName) => string;
+}
+
+type Texts = Pick<Row, "text" | "remedy">;
+
+export const cleanupRemedy = (resource: string, node: NodeName): string =>
+  `fix the cause, then run: hb cleanup ${resource} --node ${node}`;
+const checkNetwork: Row["remedy"] = (_, node) => `check the network of ${node}`;
+const wait: Row["remedy"] = () => "wait for the result";
+
+const FAILURE: Texts = { text: (id, node) => `${id} has failed on ${node}`, remedy: cleanupRemedy };
+const CHECK: Texts = {
+  text: (id, node) => `the last health check of ${id} on ${node} failed`,
+  remedy: cleanupRemedy,
+};
+const lossOf = (level: keyof typeof VIP_CONNECTIVITY_LOSS_TEXTS): Texts => ({
+  text: (id, node) =>
+    `the network interface of ${id} on ${node} ${VIP_CONNECTIVITY_LOSS_TEXTS[level]}`,
+  remedy: checkNetwork,
+});
+
+const TABLE = {
+  failedEarlier: { health: 1, isHint: true, ...FAILURE },
+  checkFailedEarlier: { health: 1, isHint: true, warns: true, ...CHECK },
+  retryOverdue: { health: 2, ...FAILURE },
+  // A service whose check fails moves only to a node above this row, so it tries each node once.
+  checkFailing: {
+    health: 3,
+    warns: true,
+    text: (id, node) => `the health check of ${id} failed on ${node}`,
+    remedy: cleanupRemedy,
+  },
+  checkFailedRecently: { health: 4, warns: true, ...CHECK },
+  unverified: {
+    health: 5,
+    isHint: true,
+    text: (_, node) => `${node} has not verified its readiness yet`,
+    remedy: wait,
+  },
+  retryDue: { health: 6, ...FAILURE },
+  unready: {
+    health: 7,
+    isHint: true,
+    warns: true,
+    text: (id, node) => `${node} failed the readiness verification of ${id}`,
+    remedy: (_, node) => `fix the cause on ${node}`,
+  },
+  pingsUnknown: {
+    network: 1,
+    isHint: true,
+    text: (_, node) => `${node} has no ping results yet`,
+    remedy: wait,
+  },
+  fewerPings: {
+    network: 1,
+    text: (_, node) => `another node reaches more ping nodes than ${node}`,
+    remedy: checkNetwork,
+  },
+  noRoute: { network: 1000, warns: true, ...lossOf("subnet") },
+  noCarrier: { network: 2000, warns: true, ...lossOf("none") },
+} satisfies Record<string, Row>;
+
+export const FLAWS: Readonly<Record<Flaw["kind"], Row>> = TABLE;
+
+/** The rank of a node: its worst network flaw, then its worst health flaw. 0 is best. */
+export function rankOfFlaws(flaws: readonly Pick<Flaw, "kind" | "missing">[]): number {
+  let [network, health] = [0, 0];
+  for (const { kind, missing = 1 } of flaws) {
+    network = Math.max(network, (FLAWS[kind].network ?? 0) * missing);
+    health = Math.max(health, FLAWS[kind].health ?? 0);
+  }
+  return network * 100 + health;
+}
+
+export const worstFlaw = (flaws: readonly Flaw[]): Flaw | null =>
+  flaws.toSorted((one, other) => rankOfFlaws([other]) - rankOfFlaws([one]))[0] ?? null;
+
+export const describeFlaw = (
+  { kind, resource, node }: Flaw,
+): { readonly reason: string; readonly remedy: string } => ({
+  reason: FLAWS[kind].text(resource, node),
+  remedy: FLAWS[kind].remedy(resource, node),
+});
