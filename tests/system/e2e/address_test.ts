@@ -3,17 +3,18 @@
  * takes it anyway and reports the conflict. With `conflict = "refuse"`, hb shows the reason in the
  * status and does not start the address until that host releases it.
  */
-import { assertEquals, assertLess } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import { pinClientArpCache, watchService } from "./continuity.ts";
 import {
   awaitEvent,
   DEADTIME,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  PATIENT,
   scenario,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
 const IPV6 = "fd00:77::200";
@@ -80,33 +81,28 @@ scenario(
  */
 scenarioServedByN1(
   "hb sends gratuitous ARP immediately if the interface's MAC address changes",
-  {},
-  async ({ n1, probe }) => {
+  PATIENT,
+  async ({ lab, n1, probe, addressMonitor }) => {
+    await pinClientArpCache(lab);
+    const assertUninterrupted = await watchService(n1, { probe, addressMonitor });
+
     // Wait until the gratuitous ARP that follows the start has ended.
     await sleepMillis(4000);
-    const changed = labNow();
     await n1.shell("ip link set eth0 address 02:00:00:00:77:01");
-    const later = changed + 1000;
-    await until(
-      "the client is served",
-      EVENTUAL_TIMEOUT_MS,
-      () => probe.firstFrom("n1", later) !== null,
-    );
-    const gap = probe.longestGap(changed);
-    console.log(`new MAC address: a client waited for ${Math.round(gap)} ms`);
-    assertLess(gap, 1000 + TIMING_SLACK);
-    assertEquals(probe.firstFrom("n2", changed), null, "the virtual IP moved");
+    // Responses that were already in transit prove nothing.
+    await sleepMillis(500);
+    await assertUninterrupted();
   },
 );
 
 scenarioServedByN1(
   "if an address is added to a virtual IP resource, hb reloads the resource without stopping it",
-  {},
-  async ({ lab, n1, probe }) => {
+  PATIENT,
+  async ({ lab, n1, probe, addressMonitor }) => {
     const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
     const more = "10.77.0.201";
     await lab.configure(file.replace(`${SERVICE_ADDRESS}/24`, `${SERVICE_ADDRESS}/24 ${more}/24`));
-    const changed = labNow();
+    const assertUninterrupted = await watchService(n1, { probe, addressMonitor });
     for (const node of lab.nodes) node.signal("SIGHUP");
     await until(
       "n1 has the added address",
@@ -114,13 +110,17 @@ scenarioServedByN1(
       () => has(n1, more),
       () => n1.diagnostics(),
     );
-    const done = (await n1.status())?.events.flatMap(({ event }) =>
-      event.kind === "operation" ? [event.action] : []
+    const actions = async () =>
+      (await n1.status())?.events.flatMap(({ event }) =>
+        event.kind === "operation" ? [event.action] : []
+      ) ?? [];
+    await until(
+      "the reload is reported",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await actions()).includes("reload"),
     );
-    assertEquals([done?.at(-1), done?.includes("stop")], ["reload", false]);
-    console.log(
-      `added address: a client waited for ${Math.round(probe.longestGap(changed))} ms`,
-    );
+    assertEquals((await actions()).includes("stop"), false);
+    await assertUninterrupted();
   },
 );
 
@@ -193,11 +193,15 @@ scenarioServedByN1(
 
 scenarioServedByN1(
   "if the only link loses its carrier for less time than the lease, the active node stops no resource",
-  {
-    cluster: { deadtime: "5s", initdead: "10s" },
-  },
+  PATIENT,
   async ({ n1, probe }) => {
     await n1.vethLinks[0]?.unplug();
+    // The kernel reports a lost carrier, so hb does not wait for deadtime.
+    await until(
+      "n1 reports its link as down",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await n1.status())?.snapshot.links[0]?.up === false,
+    );
     await sleepMillis(2500);
     await n1.vethLinks[0]?.plug();
     const back = labNow();

@@ -1,10 +1,6 @@
 /**
  * Runs a group of a virtual IP and nginx with Debian's resource-agents, as Pacemaker would. A
  * client records which node serves it.
- *
- * The time limits allow for deadtime (1 s) and for the agents. IPaddr2 needs part of a second to
- * start. The nginx agent polls a stopping server once a second, and treats a zombie as running
- * until the host's init reaps it.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
@@ -18,12 +14,10 @@ import {
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  DEADTIME,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   scenario,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
@@ -37,7 +31,6 @@ const NEEDS = {
 };
 /** The number of failures on one node after which the group moves. */
 const THRESHOLD = 2;
-const TAKEOVER = DEADTIME + 3 * TIMING_SLACK;
 
 /**
  * Returns the path of nginx.conf, which is unique to the test cluster. The nginx agent stops every
@@ -126,7 +119,7 @@ servedByAgents(
   async (stage) => {
     const { n1, probe } = stage;
     const died = await n1.crash();
-    await served(stage, "n2", TAKEOVER);
+    await served(stage, "n2", EVENTUAL_TIMEOUT_MS);
     console.log(`agents: the client waited ${Math.round(probe.longestGap(died))} ms after a crash`);
     await n1.powerOn();
     await awaitAllReportActive(stage.lab, "n2", EVENTUAL_TIMEOUT_MS);

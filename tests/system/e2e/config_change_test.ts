@@ -6,25 +6,18 @@
  * it. This rule has no timeout, so the tests wait only one second before they check that the change
  * is still pending.
  */
-import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
   type DemoLab,
   type LabClusterOptions,
   labClusterToml,
-  type LabHttpPoller,
   type LabNode,
-  labNow,
   sleepMillis,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import {
-  EVENTUAL_TIMEOUT_MS,
-  GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
-  scenario,
-  SERVICE_ADDRESS,
-} from "./scenario.ts";
-import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
+import { watchService } from "./continuity.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const WAITS = 1000;
 const TWO = ["n1", "n2"];
@@ -35,14 +28,12 @@ const THREE = ["n1", "n2", "n3"];
  * member yet.
  */
 class Service {
-  readonly began = labNow();
   readonly n1: LabNode;
   readonly n2: LabNode;
 
   private constructor(
     readonly lab: DemoLab,
-    readonly probe: LabHttpPoller,
-    readonly addressMonitor: AddressMonitor,
+    readonly assertUninterrupted: () => Promise<void>,
   ) {
     this.n1 = lab.node(1);
     this.n2 = lab.node(2);
@@ -53,8 +44,7 @@ class Service {
     const both = [lab.node(1), lab.node(2)];
     both.forEach((node) => node.start());
     await Promise.all(both.map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
-    await until("the client is served by n1", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
-    return new Service(lab, probe, addressMonitor);
+    return new Service(lab, await watchService(lab.node(1), { probe, addressMonitor }));
   }
 
   file(changes: Partial<LabClusterOptions>): string {
@@ -69,15 +59,6 @@ class Service {
       }],
       ...changes,
     });
-  }
-
-  /** Asserts that the service has neither moved nor stopped, and that there was no split brain. */
-  assertUndisturbed(): void {
-    const gap = this.probe.longestGap(this.began);
-    console.log(`longest gap ${Math.round(gap)} ms`);
-    assertLess(gap, MAX_UNDISTURBED_GAP);
-    assertEquals(this.probe.firstFrom("n2", this.began), null);
-    assertEquals(this.addressMonitor.overlaps(SERVICE_ADDRESS), []);
   }
 }
 
@@ -169,7 +150,7 @@ scenario(
     assertStringIncludes(refused.output, "n2 rejected the configuration");
     assertStringIncludes(refused.output, "Nothing was changed");
     assertEquals([await fileOf(n1), await fileOf(n2)], [after, after]);
-    service.assertUndisturbed();
+    await service.assertUninterrupted();
   },
 );
 
@@ -199,7 +180,7 @@ scenario("deadtime can be changed by sending SIGHUP to each node in turn", WANTE
   await reload(leader, shorter);
   await Promise.all([awaitDeadtime(leader, 1000), awaitDeadtime(other, 1000)]);
   await sleepMillis(WAITS);
-  service.assertUndisturbed();
+  await service.assertUninterrupted();
 });
 
 scenario(
@@ -230,7 +211,7 @@ scenario(
     await reload(n2, shorter);
     await Promise.all([awaitDeadtime(n1, 1000), awaitDeadtime(n2, 1000)]);
     await sleepMillis(WAITS);
-    service.assertUndisturbed();
+    await service.assertUninterrupted();
   },
 );
 
@@ -297,5 +278,5 @@ scenario("a node is added and removed again without downtime", {
   assertEquals(await n3.stop(), 0);
   await countsNodes([n1, n2], 2);
   await sleepMillis(WAITS);
-  service.assertUndisturbed();
+  await service.assertUninterrupted();
 });

@@ -1,21 +1,16 @@
 /**
  * Tests power loss: all processes of a node are killed and its links are cut at the same time.
- *
- * With deadtime 1 s, the client must be served again within deadtime plus slack for a busy machine.
- * The crashed node's return must cause no downtime.
  */
-import { assertEquals, assertLess } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { awaitServedBy, pinClientArpCache, watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  DEADTIME,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
 scenarioServedByN1(
@@ -23,20 +18,16 @@ scenarioServedByN1(
   {},
   async (stage) => {
     const { lab, n1, n2, probe, addressMonitor } = stage;
+    await pinClientArpCache(lab);
     const crashed = await n1.crash();
-    await until(
-      "n2 answers",
-      DEADTIME + TIMING_SLACK,
-      () => probe.firstFrom("n2", crashed) !== null,
-      () => n2.diagnostics(),
-    );
+    await awaitServedBy(probe, "n2");
     console.log(`crash: the client waited ${Math.round(probe.longestGap(crashed))} ms`);
 
-    const returned = performance.timeOrigin + performance.now();
+    const assertUninterrupted = await watchService(n2, stage);
     await n1.powerOn();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
-    assertLess(probe.longestGap(returned), MAX_UNDISTURBED_GAP);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
+    await assertUninterrupted();
   },
 );
 
@@ -44,13 +35,14 @@ scenarioServedByN1(
   "the crash of a standby node causes no downtime",
   {},
   async ({ n1, n2, probe, addressMonitor }) => {
-    const crashed = await n2.crash();
-    await until("n1 detects the crash of n2", DEADTIME + TIMING_SLACK, async () => {
+    const assertUninterrupted = await watchService(n1, { probe, addressMonitor });
+    await n2.crash();
+    await until("n1 detects the crash of n2", EVENTUAL_TIMEOUT_MS, async () => {
       const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
       return view?.standing === "offline";
     });
-    await n1.sees(GROUP_NAME, "n1", TIMING_SLACK);
-    assertLess(probe.longestGap(crashed), MAX_UNDISTURBED_GAP);
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+    await assertUninterrupted();
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
@@ -64,8 +56,8 @@ scenarioServedByN1(
     await n1.crash();
     const n3 = lab.node(3);
     const activeNode = await until("another node is active", EVENTUAL_TIMEOUT_MS, async () => {
-      const [, view2] = [null, (await n2.status())?.snapshot.units[0]?.holder];
-      return view2 === "n2" || view2 === "n3" ? view2 : null;
+      const holder = (await n2.status())?.snapshot.units[0]?.holder;
+      return holder === "n2" || holder === "n3" ? holder : null;
     });
     // Crash a second node. The active node then loses quorum and must stop its resources, because
     // no_quorum is "stop".
@@ -73,7 +65,7 @@ scenarioServedByN1(
     await gone.crash();
     await until(
       `${left.name} stops all resources`,
-      DEADTIME + TIMING_SLACK + EVENTUAL_TIMEOUT_MS,
+      EVENTUAL_TIMEOUT_MS,
       () => !addressMonitor.nodesWith(SERVICE_ADDRESS).includes(left.name),
       () => left.diagnostics(),
     );

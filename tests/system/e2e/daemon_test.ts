@@ -1,15 +1,12 @@
 /**
  * Tests that the service survives a killed or paused daemon, and a failure of the node's interface,
  * clock or disk.
- *
- * The deadtime is 1 s. An immediate restart of the daemon must cause no downtime. After a pause
- * longer than deadtime, the daemon must stop its resources within about 1 s of resuming. All other
- * time limits are the same as in the partition tests.
  */
-import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { withInheritableRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
+import { awaitServedBy, watchInstance, watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   awaitEvent,
@@ -18,33 +15,25 @@ import {
   eventKindsOf,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
+  PATIENT,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
 const FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 
 scenarioServedByN1(
   "the service keeps running if the daemon is killed, and the restarted daemon adopts it",
-  {
-    // Use a long deadtime, so that the test can restart the daemon within it even on a busy
-    // machine.
-    cluster: { deadtime: "10s", initdead: "20s" },
-  },
+  PATIENT,
   async (stage) => {
-    const { lab, n1, probe, addressMonitor } = stage;
-    const service = n1.processes("nginx");
-    const killed = labNow();
+    const { lab, n1, addressMonitor } = stage;
+    const assertUninterrupted = await watchService(n1, stage);
     await n1.killDaemon();
-    assertEquals(n1.processes("nginx"), service);
+    await assertUninterrupted();
     n1.start();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    await awaitEvent(n1, "adopted", TIMING_SLACK);
-    assertEquals(n1.processes("nginx"), service, "nginx was restarted");
-    assertEquals(probe.firstFrom("n2", killed), null, "the virtual IP moved");
-    assertLess(probe.longestGap(killed), MAX_UNDISTURBED_GAP);
+    await awaitEvent(n1, "adopted", EVENTUAL_TIMEOUT_MS);
+    await assertUninterrupted();
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
@@ -58,7 +47,7 @@ scenarioServedByN1(
     const slept = labNow();
     await until(
       "n2 has taken over",
-      DEADTIME + TIMING_SLACK,
+      EVENTUAL_TIMEOUT_MS,
       () => addressMonitor.nodesWith(SERVICE_ADDRESS).includes("n2"),
     );
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
@@ -69,9 +58,10 @@ scenarioServedByN1(
     );
     await sleepMillis(DEADTIME);
 
+    const assertSameInstance = await watchInstance(n2);
     n1.signal("SIGCONT");
     const woke = labNow();
-    await awaitSoleActiveNode(addressMonitor, "n2", DEADTIME + TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     console.log(`resumed: stopped all resources within ${Math.round(labNow() - woke)} ms`);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     const eventKinds = await eventKindsOf(n1);
@@ -84,7 +74,8 @@ scenarioServedByN1(
       eventKinds.lastIndexOf("released") < peerAliveIndex,
       `the daemon exchanged heartbeats too early: ${eventKinds.join(" ")}`,
     );
-    assertLess(probe.longestGap(woke), MAX_UNDISTURBED_GAP);
+    await awaitServedBy(probe, "n2");
+    await assertSameInstance();
   },
 );
 
@@ -110,16 +101,17 @@ scenarioServedByN1(
   async (stage) => {
     const { lab, n1, n2, probe, addressMonitor } = stage;
     const [link] = n2.vethLinks;
-    const removed = labNow();
+    const assertSameInstance = await watchInstance(n1);
     await link?.remove();
-    await until("n1 reports n2 as unreachable", DEADTIME + TIMING_SLACK, async () => {
+    await until("n1 reports n2 as unreachable", EVENTUAL_TIMEOUT_MS, async () => {
       const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
       return view?.standing === "offline";
     });
     await link?.create();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(addressMonitor, "n1", TIMING_SLACK);
-    assertLess(probe.longestGap(removed), DEADTIME);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitServedBy(probe, "n1");
+    await assertSameInstance();
   },
 );
 
@@ -127,19 +119,20 @@ scenarioServedByN1(
   "if the active node's interface is removed, the service fails over, and does not move back when the interface returns",
   {},
   async (stage) => {
-    const { lab, n1, probe, addressMonitor } = stage;
+    const { lab, n1, n2, probe, addressMonitor } = stage;
     const removed = labNow();
     await n1.vethLinks[0]?.remove();
     await until(
       "n2 answers",
-      DEADTIME + TIMING_SLACK,
+      EVENTUAL_TIMEOUT_MS,
       () => probe.firstFrom("n2", removed) !== null,
     );
-    const laid = labNow();
+    const assertSameInstance = await watchInstance(n2);
     await n1.vethLinks[0]?.create();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
-    assertLessOrEqual(probe.longestGap(laid), DEADTIME);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
+    await awaitServedBy(probe, "n2");
+    await assertSameInstance();
   },
 );
 
@@ -150,7 +143,6 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
   const clock = `${lab.directory}/clock`;
   await Deno.writeTextFile(clock, "+0");
   for (const node of [n2, n1]) await node.stop();
-  const stopped = labNow();
   for (const node of [n1, n2]) {
     node.start({
       LD_PRELOAD: FAKETIME,
@@ -160,9 +152,8 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
     });
   }
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-  await until("n1 responds", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n1", stopped) !== null);
   const before = await n1.status();
-  const set = labNow();
+  const assertUninterrupted = await watchService(n1, { probe, addressMonitor });
   await Deno.writeTextFile(clock, "-3600");
   await until(
     "its own wall clock shows it",
@@ -172,14 +163,14 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
   await sleepMillis(2 * DEADTIME);
   const after = await n1.status();
   assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
-  await awaitAllReportActive(lab, "n1", TIMING_SLACK);
-  assertLess(probe.longestGap(set), MAX_UNDISTURBED_GAP);
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+  await assertUninterrupted();
   assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 });
 
 scenarioServedByN1(
   "if the disk with a node's state directory is full, hb warns, and resources can still move to that node",
-  {},
+  PATIENT,
   async (stage) => {
     const { lab, n1, n2, probe, addressMonitor } = stage;
     // Restart n2 with its state on a separate disk, and then fill that disk.
@@ -211,7 +202,7 @@ scenarioServedByN1(
 
 scenarioServedByN1(
   "a daemon starts and takes over even if it cannot write its state",
-  {},
+  PATIENT,
   async ({ lab, n1, n2 }) => {
     await n2.stop();
     await ownDisk(n2, 32);
@@ -225,12 +216,12 @@ scenarioServedByN1(
 
 scenarioServedByN1(
   "SIGHUP rejects an invalid cluster.toml and loads a valid one",
-  {},
+  PATIENT,
   async (stage) => {
-    const { lab, n1, probe, addressMonitor } = stage;
+    const { lab, n1, addressMonitor } = stage;
     const file = `${n1.directory}/cluster.toml`;
     const good = await Deno.readTextFile(file);
-    const began = labNow();
+    const assertUninterrupted = await watchService(n1, stage);
     await Deno.writeTextFile(file, `${good}\n[nonsense]\n`);
     n1.signal("SIGHUP");
     await until(
@@ -238,11 +229,11 @@ scenarioServedByN1(
       EVENTUAL_TIMEOUT_MS,
       async () => /nonsense/.test(await Deno.readTextFile(n1.logFile)),
     );
-    await lab.configure(good.replace('keepalive = "200ms"', 'keepalive = "150ms"'));
+    await lab.configure(good.replace('keepalive = "200ms"', 'keepalive = "250ms"'));
     for (const node of lab.nodes) node.signal("SIGHUP");
     await awaitEvent(n1, "reconfigured", EVENTUAL_TIMEOUT_MS);
-    await awaitAllReportActive(lab, "n1", TIMING_SLACK);
-    assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+    await assertUninterrupted();
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

@@ -1,9 +1,6 @@
 /**
  * Tests `hb drill` (a trial failover), `hb standby --for`, and the incident summaries of `hb why`
  * and `hb report`.
- *
- * The deadtime is 1 s. These tests check no durations; `crash_test.ts` checks the downtime after a
- * crash.
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
@@ -12,9 +9,9 @@ import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  PATIENT,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
 scenarioServedByN1(
@@ -30,7 +27,7 @@ scenarioServedByN1(
     assertEquals(drill.code, 0, drill.output);
     assertMatch(drill.output, /Measuring downtime by connecting to 10\.77\.0\.200 port 80/);
     assertMatch(drill.output, /Drill passed: web ran on another node and is back on n1/);
-    await awaitSoleActiveNode(addressMonitor, "n1", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
     const standby = await n1.hb("standby", "n1", "--for", "3s");
@@ -49,7 +46,7 @@ scenarioServedByN1(
 
 const OWN_OPERATIONS_TEST =
   "hb why shows each node's own operations on a group, whichever node was the DC";
-scenarioServedByN1(OWN_OPERATIONS_TEST, {}, async ({ n1, n2 }) => {
+scenarioServedByN1(OWN_OPERATIONS_TEST, PATIENT, async ({ n1, n2 }) => {
   assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
   for (const [node, did] of [[n1, "stopped"], [n2, "started"]] as const) {
     const expected = new RegExp(`as recorded on ${node.name}:[^]*web-vip ${did} on ${node.name}`);

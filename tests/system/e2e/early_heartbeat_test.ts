@@ -15,9 +15,9 @@ import {
 import {
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  LONG_TIMERS,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 import { DatagramRecorder } from "../../support/lab/datagrams.ts";
 
@@ -27,6 +27,7 @@ scenarioServedByN1(
   "a restarted daemon sends its first heartbeat before loading cluster.toml, and later heartbeats have the same generation",
   {
     nodes: 3,
+    cluster: LONG_TIMERS,
   },
   async ({ lab, n1, n2, addressMonitor }) => {
     const recorder = await recorderFor(lab, lab.node(3));
@@ -40,7 +41,7 @@ scenarioServedByN1(
       () => recorder.sentBy("n1", last + 1).length > 20,
     );
     await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
-    await n2.sees(GROUP_NAME, "n1", TIMING_SLACK);
+    await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals((await n1.status())?.snapshot.generation, last + 1);
 
     const sent = recorder.sentBy("n1", last + 1);

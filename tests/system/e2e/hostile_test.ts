@@ -4,15 +4,15 @@
  * No resource may move, the client must see no downtime, and each kind of rejected datagram must be
  * counted. The log may have at most one line per kind and minute.
  */
-import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   EVENTUAL_TIMEOUT_MS,
-  MAX_UNDISTURBED_GAP,
+  PATIENT,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 import { DatagramRecorder, sendDatagrams } from "../../support/lab/datagrams.ts";
 import { randomBytes, SEED, seededRandom } from "../../support/seed.ts";
@@ -27,9 +27,9 @@ const FORGED = 400;
 
 scenarioServedByN1(
   "garbage, replayed and forged datagrams are counted and do not disturb the cluster",
-  {},
+  PATIENT,
   async (stage) => {
-    const { lab, n1, n2, probe, addressMonitor } = stage;
+    const { lab, n1, n2, addressMonitor } = stage;
     // Record n1's real datagrams on n2 while n2's daemon is down.
     await n2.killDaemon();
     const listener = new DatagramRecorder(n2.space, PORT);
@@ -41,7 +41,7 @@ scenarioServedByN1(
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
 
     const before = await n2.status();
-    const began = labNow();
+    const assertUninterrupted = await watchService(n1, stage);
     await sendDatagrams(lab.client, "10.77.0.2", PORT, garbage());
     await sendDatagrams(lab.client, "10.77.0.2", PORT, repeated(real, FORGED / 2));
     await sendDatagrams(lab.client, "10.77.0.2", PORT, forged(real, FORGED / 2));
@@ -57,8 +57,8 @@ scenarioServedByN1(
     assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
     assertEquals(after?.snapshot.generation, before?.snapshot.generation);
     assertEquals(after?.snapshot.nodes.map(({ standing }) => standing), ["online", "online"]);
-    await n1.sees("web", "n1", TIMING_SLACK);
-    assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
+    await n1.sees("web", "n1", EVENTUAL_TIMEOUT_MS);
+    await assertUninterrupted();
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     const events = after?.events.filter(({ event }) => event.kind === "junk") ?? [];
     assert(
@@ -71,7 +71,7 @@ scenarioServedByN1(
 scenarioServedByN1("a packet flood does not cause a live peer to be declared dead", {
   needs: { python3: "python3" },
 }, async (stage) => {
-  const { lab, n1, n2, probe } = stage;
+  const { lab, n1, n2 } = stage;
   const deaths = () =>
     Promise.all(
       [n1, n2].map(async (node) =>
@@ -79,12 +79,10 @@ scenarioServedByN1("a packet flood does not cause a live peer to be declared dea
       ),
     );
   const deathsBefore = await deaths();
-  const began = labNow();
+  const assertUninterrupted = await watchService(n1, stage);
   const [command = "", ...args] = lab.client.enter(["python3", "-c", FLOOD, "10.77.0.2"]);
-  const { success, stdout } = await new Deno.Command(command, { args }).output();
+  const { success } = await new Deno.Command(command, { args }).output();
   assert(success);
-  const sent = Number(new TextDecoder().decode(stdout));
-  assertLess(10_000 * FLOODED_SECONDS, sent, "more than a process reads");
 
   const log = () => Deno.readTextFile(n2.logFile);
   assertMatch(
@@ -97,7 +95,7 @@ scenarioServedByN1("a packet flood does not cause a live peer to be declared dea
     async () => /Packet flood ended/.test(await log()),
   );
   assertEquals(await deaths(), deathsBefore);
-  assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
+  await assertUninterrupted();
 });
 
 const FLOODED_SECONDS = 6;
@@ -108,11 +106,10 @@ import random, socket, sys, time
 random.seed(${SEED})
 flooder = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 garbage, sent, began = [random.randbytes(100) for _ in range(700)], 0, time.monotonic()
-while time.monotonic() < began + ${FLOODED_SECONDS}:
+while time.monotonic() < began + ${FLOODED_SECONDS} or sent < ${10_000 * FLOODED_SECONDS}:
   for each in garbage: flooder.sendto(each, (sys.argv[1], ${PORT}))
   sent += len(garbage)
   time.sleep(max(0, began + sent / 70000 - time.monotonic()))
-print(sent)
 `;
 
 async function rejectionCounters(node: LabNode): Promise<ReadonlyMap<string, number>> {

@@ -5,13 +5,13 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { DemoLab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
+  awaitNoActiveNode,
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
   HB,
+  PATIENT,
   scenarioServedByN1,
-  SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
 /** Creates the symlinks as `hb help tool` describes, and returns their directory. */
@@ -26,7 +26,7 @@ async function makeSymlinks({ directory: labDirectory, nodes: [node] }: DemoLab)
 
 scenarioServedByN1(
   "Heartbeat's and Pacemaker's commands query and control a live cluster",
-  {},
+  PATIENT,
   async (stage) => {
     const { lab, n1, n2, addressMonitor } = stage;
     const directory = await makeSymlinks(lab);
@@ -51,13 +51,13 @@ scenarioServedByN1(
     // group is now "foreign" to n1 and no longer "local". On n1, `hb_takeover local` therefore
     // moves nothing, and `hb_takeover foreign` moves the group back.
     assertMatch(await runInShell(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
-    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     assertMatch(await runInShell(n1, "hb_takeover local"), /There are no resources to move/);
     assertMatch(await runInShell(n1, "hb_takeover foreign"), /^web now runs on n1 .*\n\[0\]/);
-    await awaitSoleActiveNode(addressMonitor, "n1", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
 
     assertMatch(await runInShell(n2, "crm resource stop web"), /^web is stopped .*\n\[0\]/);
-    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
+    await awaitNoActiveNode(addressMonitor);
     assertMatch(await runInShell(n2, "crm resource start web"), /^web runs on n1 .*\n\[0\]/);
     assertMatch(await runInShell(n2, "crm node standby n1"), /^n1 is in standby .*\n\[0\]/);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);

@@ -2,16 +2,15 @@
  * Tests each kind of link in two setups: as the cluster's only link, and as the last working link
  * of several.
  *
- * Serial links get the same time limits as the network partition tests. At 38400 baud, a serial
- * line carries twenty heartbeats per second.
+ * At 38400 baud, a serial line carries twenty heartbeats per second.
  */
-import { assertEquals, assertLess } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { type DemoLab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
@@ -94,7 +93,6 @@ for (const medium of [...NETWORKS, LINE]) {
         );
         await n1.powerOn();
         await giveIpv6(lab, 0);
-        n1.start();
         await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
       } finally {
         await modem.close();
@@ -127,14 +125,14 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
 
     for (const left of media) {
       await areUp(media);
-      const cut = labNow();
+      const assertUninterrupted = await watchService(n1, { probe, addressMonitor });
       await modem.setCut(left !== LINE);
       for (const [at, cable] of n2.vethLinks.entries()) {
         if (media[at] !== left) await cable.disconnectSilently();
       }
       await areUp([left]);
       assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), ["n1"], left);
-      assertLess(probe.longestGap(cut), MAX_UNDISTURBED_GAP, left);
+      await assertUninterrupted();
       assertEquals((await n1.status())?.snapshot.quorum.votes, 2, left);
 
       for (const node of ["n2", "n1"]) {

@@ -1,21 +1,23 @@
 /**
  * Tests the administrator's commands to stop, restart and unmanage resources, and maintenance mode.
  *
- * The deadtime is 1 s. A command returns once it has taken effect. hb must not touch an unmanaged
- * resource, even if the daemons stop or restart.
+ * A command returns once it has taken effect. hb must not touch an unmanaged resource, even if the
+ * daemons stop or restart.
  */
-import { assertEquals, assertLess, assertMatch, assertNotEquals } from "@std/assert";
+import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import { watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
+  awaitNoActiveNode,
   awaitSoleActiveNode,
   DEADTIME,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
+  LONG_TIMERS,
+  PATIENT,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
 scenarioServedByN1(
@@ -27,7 +29,7 @@ scenarioServedByN1(
     assertEquals(stop.code, 0, stop.output);
     assertMatch(stop.output, /^web is stopped \(web-vip, web-service\) after/);
     assertEquals(n1.processes("nginx"), []);
-    assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
+    await awaitNoActiveNode(addressMonitor);
     const nagios = await n1.hb("status", "--nagios");
     assertEquals(nagios.code, 0, nagios.output);
     assertMatch(nagios.output, /Resource disabled: an administrator stopped web \(hb start web\)/);
@@ -38,7 +40,14 @@ scenarioServedByN1(
     n2.start();
     await Promise.all([n1.stop(), n2.stop()]);
     lab.nodes.forEach((node) => node.start());
-    await sleepMillis(3 * DEADTIME);
+    for (const node of lab.nodes) {
+      await until(
+        `${node.name} has joined`,
+        EVENTUAL_TIMEOUT_MS,
+        async () => (await node.status())?.snapshot.phase === "joined",
+      );
+    }
+    await sleepMillis(DEADTIME);
     assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), []);
 
     const start = await n2.hb("start", GROUP_NAME);
@@ -52,7 +61,7 @@ scenarioServedByN1(
 
 scenarioServedByN1(
   "hb restart restarts a resource on its current node",
-  {},
+  PATIENT,
   async ({ n1, n2, addressMonitor }) => {
     assertEquals((await n2.hb("move", GROUP_NAME, "n2")).code, 0);
     const before = n2.processes("nginx");
@@ -60,18 +69,18 @@ scenarioServedByN1(
     assertEquals(restart.code, 0, restart.output);
     assertMatch(restart.output, /^web has restarted after .*; web runs on n2/);
     assertNotEquals(n2.processes("nginx"), before);
-    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
 scenarioServedByN1(
   "a failed unmanaged resource is not recovered until it is managed again",
-  {},
+  PATIENT,
   async (stage) => {
     const { n1, n2, probe } = stage;
     assertEquals((await n2.hb("unmanage", GROUP_NAME)).code, 0);
-    for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
+    n1.killService();
     await until("the status reports the problem", EVENTUAL_TIMEOUT_MS, async () => {
       const { code, output } = await n1.hb("status", "--nagios");
       return code === 2 && /web is not fully running on any node/.test(output);
@@ -96,7 +105,7 @@ const BLOCK = 'monitor = "500ms"\n[defaults.operation]\non_fail = "block"';
 scenarioServedByN1(
   "with on_fail = block, hb shows a failed resource as blocked and does not restart it until hb cleanup",
   {
-    cluster: { defaults: BLOCK },
+    cluster: { ...LONG_TIMERS, defaults: BLOCK },
   },
   async ({ n1, n2, probe }) => {
     const state = `${n2.directory}/state.json`;
@@ -108,7 +117,7 @@ scenarioServedByN1(
       ...supposed,
     );
     assertMatch(prediction, /Revised[^]*web-service.*FAILED n1 \(blocked\)/);
-    for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
+    n1.killService();
     await until("the status reports the problem", EVENTUAL_TIMEOUT_MS, async () => {
       const { output } = await n2.hb("status", "-1r");
       return /web-service .*FAILED n1 \(blocked\)/.test(output) &&
@@ -129,14 +138,13 @@ scenarioServedByN1(
   "in maintenance mode, the service keeps running while the daemons stop and start",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, addressMonitor } = stage;
-    const service = n1.processes("nginx");
-    const began = labNow();
+    const { lab, n1, n2, addressMonitor } = stage;
+    const assertUninterrupted = await watchService(n1, stage);
     const set = await n2.hb("maintenance", "on");
     assertEquals(set.code, 0, set.output);
     assertMatch((await n1.hb("status")).output, /\*\*\* Resource management is DISABLED \*\*\*/);
     assertEquals(await n1.stop(), 0);
-    assertEquals(n1.processes("nginx"), service);
+    await assertUninterrupted();
     await sleepMillis(2 * DEADTIME);
     assertMatch(
       (await n2.hb("status", "-1r")).output,
@@ -149,8 +157,7 @@ scenarioServedByN1(
     const end = await n1.hb("maintenance", "off");
     assertEquals(end.code, 0, end.output);
     await sleepMillis(DEADTIME);
-    assertEquals(n1.processes("nginx"), service, "nginx was restarted");
-    assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
+    await assertUninterrupted();
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

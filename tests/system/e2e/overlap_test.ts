@@ -1,23 +1,23 @@
 /**
  * Tests a service that may run on two nodes while it moves (`overlap = true`). The old instance
  * serves the client while the new one starts, and keeps running if that start fails.
- *
- * The service needs 3 s to start, and the client's downtime must be much shorter.
  */
-import { assertEquals, assertLess, assertNotEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertNotEquals, assertStringIncludes } from "@std/assert";
 import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
+  LONG_TIMERS,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
-const START_SECONDS = 3;
+/** Blocks a start for as long as /run/hold exists. */
+const HOLD_START =
+  '[ "$1" != start ] || while [ -e /run/hold ]; do touch /run/held; sleep 0.1; done';
 
 /** Inserts a line at the beginning of the init script. */
 function begin(node: LabNode, service: string, line: string): void {
@@ -31,6 +31,7 @@ scenarioServedByN1(
   {
     needs: { nginx: "nginx-light" },
     cluster: {
+      ...LONG_TIMERS,
       groups: [{
         name: GROUP_NAME,
         address: SERVICE_ADDRESS,
@@ -42,13 +43,23 @@ scenarioServedByN1(
     prepare: ({ nodes, service }) => {
       for (const node of nodes) {
         Deno.renameSync(`${node.directory}/init.d/${service}`, `${node.directory}/init.d/web`);
-        begin(node, "web", `[ "$1" != start ] || sleep ${START_SECONDS}`);
+        begin(node, "web", HOLD_START);
       }
     },
   },
   async ({ lab, n1, n2, probe, addressMonitor }) => {
     const began = labNow();
-    const moved = await n1.hb("move", GROUP_NAME, "n2");
+    const assertServedByN1 = await watchService(n1, { probe, addressMonitor });
+    await n2.shell("touch /run/hold");
+    const moving = n1.hb("move", GROUP_NAME, "n2");
+    await until(
+      "the service is starting on n2",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await n2.shell("ls /run")).includes("held"),
+    );
+    await assertServedByN1();
+    await n2.shell("rm /run/hold");
+    const moved = await moving;
     assertEquals(moved.code, 0, moved.output);
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
@@ -57,18 +68,15 @@ scenarioServedByN1(
       EVENTUAL_TIMEOUT_MS,
       () => n1.processes("nginx").length === 0,
     );
-    console.log(`planned, ${START_SECONDS} s to start: ${Math.round(probe.longestGap(began))} ms`);
-    assertLess(probe.longestGap(began), START_SECONDS * 1000 / 2);
-    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 
     begin(n1, "web", `[ "$1" != start ] || { echo "no licence"; exit 1; }`);
-    const tried = labNow();
+    const assertUninterrupted = await watchService(n2, { probe, addressMonitor });
     const refused = await n2.hb("move", GROUP_NAME, "n1");
     assertNotEquals(refused.code, 0);
     assertStringIncludes(refused.output, "no licence");
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    assertEquals(probe.firstFrom("n1", tried), null, "n1 answered");
-    assertLess(probe.longestGap(tried), MAX_UNDISTURBED_GAP);
+    await assertUninterrupted();
   },
 );

@@ -1,41 +1,29 @@
 /**
  * Tests network partitions and the recovery from them. The links fail with loss of carrier, without
  * it, or in one direction only.
- *
- * `deadtime` is 1 s, and the other partition must take over the service within that time. Once the
- * network is restored, the split brain must end within 1 s. Both limits have an extra margin. The
- * client may then wait at most 1 s.
  */
-import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { assertHeals, watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
-  DEADTIME,
   eventKindsOf,
   EVENTUAL_TIMEOUT_MS,
-  MAX_UNDISTURBED_GAP,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 
-const HEAL = 1000;
-/**
- * The limit for detecting a lost carrier. The kernel reports it, so detection does not wait for
- * deadtime.
- */
-const SEEN = 500;
 const TC = { tc: "iproute2" };
 
 scenarioServedByN1(
   "after a network partition ends, hb logs the split brain and leaves only one node active",
   {},
   async (stage) => {
-    const { lab, n1, n2, probe, addressMonitor } = stage;
+    const { n1, n2, probe, addressMonitor } = stage;
     const cut = labNow();
     await n1.disconnectSilently();
-    await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", cut) !== null);
     assertEquals(
       addressMonitor.nodesWith(SERVICE_ADDRESS),
       ["n1", "n2"],
@@ -47,18 +35,7 @@ scenarioServedByN1(
       async () => (await n2.status())?.failover?.units[0]?.state === "impossible",
     );
 
-    const healed = labNow();
-    await n1.reconnectSilently();
-    const kept = await until("exactly one node is active", HEAL + TIMING_SLACK, () => {
-      const [one, ...others] = addressMonitor.nodesWith(SERVICE_ADDRESS);
-      return one !== undefined && others.length === 0 ? one : null;
-    });
-    console.log(
-      `partition ended: one active node (${kept}) after ${Math.round(labNow() - healed)} ms`,
-    );
-    await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
-    await until("the service responds", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
-    assertLessOrEqual(probe.longestGap(healed), HEAL);
+    await assertHeals(stage, () => n1.reconnectSilently());
     const eventKinds = [...await eventKindsOf(n1), ...await eventKindsOf(n2)];
     assert(eventKinds.includes("severalHolders"), "no node reported the split brain");
     assert(eventKinds.includes("oneHolder"), "no node reported the duration of the split brain");
@@ -77,25 +54,18 @@ scenarioServedByN1(
   "hb reports a link as down after carrier loss, and ends the resulting split brain when the carrier returns",
   {},
   async (stage) => {
-    const { lab, n1, probe, addressMonitor } = stage;
+    const { n1, probe } = stage;
     const cut = labNow();
     await n1.vethLinks[0]?.unplug();
     await until(
       "n1 reports its own carrier loss",
-      SEEN,
+      EVENTUAL_TIMEOUT_MS,
       async () =>
         (await n1.status())?.snapshot.links.some(({ up, why }) => !up && why.includes("carrier")) ??
           false,
     );
-    await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
-    const healed = labNow();
-    await n1.vethLinks[0]?.plug();
-    const kept = await until("exactly one node is active", HEAL + TIMING_SLACK, () => {
-      const [one, ...others] = addressMonitor.nodesWith(SERVICE_ADDRESS);
-      return one !== undefined && others.length === 0 ? one : null;
-    });
-    await awaitAllReportActive(lab, kept, EVENTUAL_TIMEOUT_MS);
-    assertLessOrEqual(probe.longestGap(healed), HEAL);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", cut) !== null);
+    await assertHeals(stage, () => n1.vethLinks[0]!.plug());
   },
 );
 
@@ -104,7 +74,7 @@ scenarioServedByN1("a second link prevents a partition if the first link fails",
   cluster: { links: ["ucast", "bcast"] },
 }, async ({ lab, n1, n2, addressMonitor }) => {
   await n2.vethLinks[0]?.disconnectSilently();
-  await until("the link is down", DEADTIME + TIMING_SLACK, async () => {
+  await until("the link is down", EVENTUAL_TIMEOUT_MS, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer?.standing === "online" && peer.links.some(({ up }) => !up) &&
       peer.links.some(({ up }) => up);
@@ -121,12 +91,12 @@ scenarioServedByN1(
     const { lab, n1, n2, probe, addressMonitor } = stage;
     const cut = labNow();
     await n1.vethLinks[0]?.mute();
-    await until("n2 answers", DEADTIME + TIMING_SLACK, () => probe.firstFrom("n2", cut) !== null);
-    await awaitSoleActiveNode(addressMonitor, "n2", DEADTIME + TIMING_SLACK);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", cut) !== null);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     await n1.vethLinks[0]?.unmute();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
-    await n2.sees("web", "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
+    await n2.sees("web", "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
 
@@ -161,18 +131,21 @@ scenarioServedByN1("an isolated node stops its resources, and the other two node
   await n1.disconnectSilently();
   await until(
     "another node answers",
-    DEADTIME + TIMING_SLACK,
+    EVENTUAL_TIMEOUT_MS,
     () => (probe.firstFrom("n2", cut) ?? probe.firstFrom("n3", cut)) !== null,
   );
   await until(
     "n1 has stopped all resources",
-    DEADTIME + TIMING_SLACK,
+    EVENTUAL_TIMEOUT_MS,
     () => !addressMonitor.nodesWith(SERVICE_ADDRESS).includes("n1"),
   );
   const [activeNode = ""] = addressMonitor.nodesWith(SERVICE_ADDRESS);
-  const healed = labNow();
+  const assertUninterrupted = await watchService(
+    lab.nodes.find(({ name }) => name === activeNode)!,
+    { probe, addressMonitor },
+  );
   await n1.reconnectSilently();
   await awaitAllReportActive(lab, activeNode, EVENTUAL_TIMEOUT_MS);
-  await n2.sees("web", activeNode, TIMING_SLACK);
-  assertLess(probe.longestGap(healed), MAX_UNDISTURBED_GAP);
+  await n2.sees("web", activeNode, EVENTUAL_TIMEOUT_MS);
+  await assertUninterrupted();
 });

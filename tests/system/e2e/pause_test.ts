@@ -3,11 +3,9 @@
  * can cause a split brain. When the daemon resumes, it must end the split brain immediately, by
  * stopping its resources before it sends any message.
  *
- * `deadtime` is 1 s. After SIGCONT, the resumed node may keep the virtual IP for half a second,
- * which allows for a busy machine. An idle machine needs about 20 ms. No further split brain may
- * follow.
+ * No further split brain may follow.
  */
-import { assert, assertEquals, assertLess } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import {
   type DemoLab,
   type LabNode,
@@ -16,6 +14,7 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { seededRandom } from "../../support/seed.ts";
+import { watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
@@ -25,11 +24,8 @@ import {
   scenario,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
-
-const MAX_STOP_DELAY = 500;
 
 /** A group with only the virtual IP, so that the test measures hb and not the web server's stop. */
 const ALONE = { groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }] };
@@ -52,7 +48,7 @@ async function pauseDaemon(
   node.signal("SIGSTOP");
   await until(
     "another node has the virtual IP",
-    DEADTIME + TIMING_SLACK,
+    EVENTUAL_TIMEOUT_MS,
     () => addressMonitor.nodesWith(SERVICE_ADDRESS).some((name) => name !== node.name),
   );
   await sleepMillis(Math.max(0, stopped + length - labNow()));
@@ -80,17 +76,38 @@ async function awaitStaleNodeStop(
   return addressMonitor.overlaps(SERVICE_ADDRESS).at(-1)?.to ?? 0;
 }
 
-/** Asserts that every split brain occurred during a pause or shortly after it. */
+/** Asserts that every split brain began during a pause. */
 function assertOverlapsOnlyInPauses(
   addressMonitor: AddressMonitor,
   standstills: readonly Standstill[],
 ): void {
   for (const overlap of addressMonitor.overlaps(SERVICE_ADDRESS)) {
     const isCovered = standstills.some(({ stopped, resumed }) =>
-      overlap.from >= stopped && overlap.to <= resumed + MAX_STOP_DELAY
+      overlap.from >= stopped && overlap.from <= resumed
     );
     assert(isCovered, `${JSON.stringify(overlap)} is not within ${JSON.stringify(standstills)}`);
   }
+}
+
+/** Asserts that the resumed node `stale` stopped its resources before it did anything else. */
+async function assertStoppedFirst(stale: LabNode, peer: LabNode): Promise<void> {
+  const events = (await stale.status())?.events ?? [];
+  const noticed = events.findLastIndex(({ event }) => event.kind === "paused");
+  const released = events.findLastIndex(({ event }) => event.kind === "released");
+  assert(noticed >= 0 && noticed < released, JSON.stringify(events));
+  const begun = events.slice(noticed, released).filter(({ event }) =>
+    event.kind === "operation" && event.action !== "stop"
+  );
+  assertEquals(begun, [], "an agent was started before the node had stopped all resources");
+  const peerAliveEvent = (await peer.status())?.events.findLast(({ event }) =>
+    event.kind === "peerAlive" && event.node === stale.name
+  );
+  // Compare the times of the daemons' events, which come from the same clock. The test's own
+  // polling of the addresses may lag, so its times are less reliable.
+  assert(
+    (peerAliveEvent?.wall ?? 0) >= (events[released]?.wall ?? 0),
+    "the peer received a heartbeat before the resumed node had stopped all resources",
+  );
 }
 
 for (const nodes of [2, 3]) {
@@ -114,23 +131,7 @@ for (const nodes of [2, 3]) {
       );
       assertOverlapsOnlyInPauses(addressMonitor, [standstill]);
 
-      const events = (await n1.status())?.events ?? [];
-      const noticed = events.findLastIndex(({ event }) => event.kind === "paused");
-      const released = events.findLastIndex(({ event }) => event.kind === "released");
-      assert(noticed >= 0 && noticed < released, JSON.stringify(events));
-      const begun = events.slice(noticed, released).filter(({ event }) =>
-        event.kind === "operation" && event.action !== "stop"
-      );
-      assertEquals(begun, [], "an agent was started before the node had stopped all resources");
-      const peerAliveEvent = (await n2.status())?.events.findLast(({ event }) =>
-        event.kind === "peerAlive" && event.node === "n1"
-      );
-      // Compare the times of the daemons' events, which come from the same clock. The test's own
-      // polling of the addresses may lag, so its times are less reliable.
-      assert(
-        (peerAliveEvent?.wall ?? 0) >= (events[released]?.wall ?? 0),
-        "n2 received a heartbeat before the resumed node had stopped all resources",
-      );
+      await assertStoppedFirst(n1, n2);
     },
   );
 }
@@ -159,6 +160,10 @@ scenario(
       const standstill = await pauseDaemon(stale, addressMonitor, DEADTIME * (0.8 + random.next()));
       standstills.push(standstill);
       const ended = await awaitStaleNodeStop(lab, addressMonitor, stale.name);
+      await assertStoppedFirst(
+        stale,
+        lab.nodes.find(({ name }) => addressMonitor.nodesWith(SERVICE_ADDRESS).includes(name))!,
+      );
       longest = Math.max(longest, ended - standstill.resumed);
     }
     console.log(`8 pauses: stopped all resources at most ${Math.round(longest)} ms after SIGCONT`);
@@ -169,13 +174,14 @@ scenario(
 scenarioServedByN1("only the new active node serves the client once the paused daemon resumes", {
   nodes: 3,
 }, async ({ lab, n1, probe, addressMonitor }) => {
-  const { resumed } = await pauseDaemon(n1, addressMonitor, 2 * DEADTIME);
+  await pauseDaemon(n1, addressMonitor, 2 * DEADTIME);
   await awaitStaleNodeStop(lab, addressMonitor, "n1");
+  await assertStoppedFirst(n1, lab.node(2));
+  const [active] = addressMonitor.nodesWith(SERVICE_ADDRESS);
+  const assertUninterrupted = await watchService(lab.nodes.find(({ name }) => name === active)!, {
+    probe,
+    addressMonitor,
+  });
   await sleepMillis(DEADTIME);
-  const last = probe.answers.findLast(({ from }) => from === "n1")?.at ?? 0;
-  assertLess(last, resumed + MAX_STOP_DELAY);
-  assert(
-    probe.last !== null && probe.last.at > resumed + MAX_STOP_DELAY,
-    "no node responds any more",
-  );
+  await assertUninterrupted();
 });

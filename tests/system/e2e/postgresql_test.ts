@@ -7,7 +7,7 @@
  * second, polls once a second while it waits, and needs three equal readings before the first
  * promotion.
  */
-import { assert, assertEquals, assertLess } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { type DemoLab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitSyncStandby,
@@ -59,7 +59,6 @@ scenario(
     await until("writes resume", TAKEOVER, () => writer.committed.length > before + 5);
     const took = labNow() - died;
     console.log(`postgres: writes resumed ${Math.round(took)} ms after the primary failed`);
-    assertLess(took, 2 * TAKEOVER);
 
     await primary.powerOn();
     const addressMonitor = monitorAddresses(lab);

@@ -2,23 +2,16 @@
  * Tests a promotable clone of Pacemaker's Stateful agent on three nodes, with a virtual IP on the
  * promoted instance. The agents' own state files must never show two promoted instances.
  *
- * The deadtime is 6 s, so that an isolated node has 1.5 s to demote and stop. After the loss of the
- * promoted node, another must be promoted within deadtime plus slack. No other duration is checked.
+ * The deadtime is 6 s, so that an isolated node has 1.5 s to demote and stop.
  */
-import { assert, assertEquals, assertLess } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { type DemoLab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   loggedAgentActions,
   stateChangingActions,
   StateFileWatcher,
 } from "./state_file_watcher.ts";
-import {
-  awaitSoleActiveNode,
-  EVENTUAL_TIMEOUT_MS,
-  scenario,
-  SERVICE_ADDRESS,
-  TIMING_SLACK,
-} from "./scenario.ts";
+import { awaitSoleActiveNode, EVENTUAL_TIMEOUT_MS, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Stateful";
@@ -26,8 +19,6 @@ const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Stateful";
 const ROLE = "Stateful-db.state";
 const CALLS = "db.calls";
 const DEADTIME = 6000;
-/** The time allowed for several consecutive agent calls. */
-const AGENTS = 2 * TIMING_SLACK;
 
 /**
  * Returns the test's cluster.toml. It sets `auto_failback`, so that the promoted role follows the
@@ -95,7 +86,7 @@ function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void 
       using marks = new StateFileWatcher(lab, [ROLE]);
       const stage = { lab, marks, addressMonitor: monitorAddresses(lab) };
       lab.nodes.forEach((node) => node.start());
-      await isPromoted(stage, "n1", EVENTUAL_TIMEOUT_MS);
+      await isPromoted(stage, "n1");
       await marks.only(["n2", "n3"], ROLE, "Unpromoted", EVENTUAL_TIMEOUT_MS);
       await play(stage);
       assertEquals(marks.overlaps(ROLE, "Promoted"), []);
@@ -117,13 +108,13 @@ promotedOn1(
 
     const set = await n1.hb("attribute", "--transient", "n3", "master-db", "100");
     assertEquals(set.code, 0, set.output);
-    await isPromoted(stage, "n3", EVENTUAL_TIMEOUT_MS);
+    await isPromoted(stage, "n3");
     await marks.only(["n1", "n2"], ROLE, "Unpromoted", EVENTUAL_TIMEOUT_MS);
     assertEquals(await scores(stage), { n1: "5", n2: "5", n3: "10" });
 
     const moved = await n2.hb("move", "dbs", "n1");
     assertEquals(moved.code, 0, moved.output);
-    await isPromoted(stage, "n1", AGENTS);
+    await isPromoted(stage, "n1");
     assertEquals(
       marks.where(ROLE),
       ["n1", "n2", "n3"],
@@ -145,7 +136,7 @@ promotedOn1(
     );
     assertEquals((await n2.hb("online", "n1")).code, 0);
     await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
-    await isPromoted(stage, second as string, EVENTUAL_TIMEOUT_MS);
+    await isPromoted(stage, second as string);
   },
 );
 
@@ -153,11 +144,11 @@ promotedOn1(
   "another node is promoted after a crash, and stays promoted when the crashed node returns",
   async (stage) => {
     const { lab, marks } = stage;
-    const died = await lab.node(1).crash();
-    const second = await takenOver(stage, died);
+    await lab.node(1).crash();
+    const second = await takenOver(stage);
     await lab.node(1).powerOn();
     await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
-    await isPromoted(stage, second, EVENTUAL_TIMEOUT_MS);
+    await isPromoted(stage, second);
     assert(!stateChangingActions(lab.node(1), CALLS).includes("promote"));
   },
 );
@@ -201,28 +192,27 @@ promotedOn1(
     await lab.node(1).disconnectSilently();
     await until(
       "n1 stops all resources",
-      DEADTIME + TIMING_SLACK,
+      EVENTUAL_TIMEOUT_MS,
       () => !marks.where(ROLE, "Promoted").includes("n1"),
     );
     const released = labNow();
-    const second = await takenOver(stage, cut);
+    const second = await takenOver(stage);
     console.log(
       `cut: demoted after ${Math.round(released - cut)} ms, another promoted after ` +
         `${Math.round((marks.since(ROLE, { text: "Promoted" }) ?? 0) - cut)} ms`,
     );
     await lab.node(1).reconnectSilently();
     await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUAL_TIMEOUT_MS);
-    await isPromoted(stage, second, EVENTUAL_TIMEOUT_MS);
+    await isPromoted(stage, second);
   },
 );
 
 /** Waits until a node other than n1 is promoted and has the address, and returns its name. */
-async function takenOver(stage: Stage, lost: number): Promise<string> {
+async function takenOver(stage: Stage): Promise<string> {
   const { lab, marks } = stage;
-  const bound = DEADTIME + AGENTS;
   const [second] = await until(
     "another instance is promoted",
-    bound,
+    EVENTUAL_TIMEOUT_MS,
     () => {
       const promoted = marks.where(ROLE, "Promoted");
       return promoted.length === 1 && promoted[0] !== "n1" ? promoted : null;
@@ -231,10 +221,9 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
   ) as [string];
   await until(
     "the virtual IP is on the promoted node",
-    bound,
+    EVENTUAL_TIMEOUT_MS,
     () => stage.addressMonitor.nodesWith(SERVICE_ADDRESS).includes(second),
   );
-  assertLess((marks.since(ROLE, { text: "Promoted" }) ?? Infinity) - lost, bound);
   return second;
 }
 
@@ -242,10 +231,9 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
 async function isPromoted(
   { lab, marks, addressMonitor }: Stage,
   node: string,
-  bound: number,
 ): Promise<void> {
-  await marks.only([node], ROLE, "Promoted", bound, () => lab.node(1).diagnostics());
-  await awaitSoleActiveNode(addressMonitor, node, bound);
+  await marks.only([node], ROLE, "Promoted", EVENTUAL_TIMEOUT_MS, () => lab.node(1).diagnostics());
+  await awaitSoleActiveNode(addressMonitor, node, EVENTUAL_TIMEOUT_MS);
 }
 
 /** Returns each node's promotion score, as reported by n2. */

@@ -31,12 +31,20 @@ export const GROUP_NAME = "web";
 
 /** The default deadtime of the lab's clusters, in milliseconds. */
 export const DEADTIME = 1000;
-/** The margin that every time limit adds for scheduling, spawning and polling on a busy machine. */
-export const TIMING_SLACK = 4000;
-/** The timeout for a condition that must eventually hold, if speed is not under test. */
+/**
+ * The timeout of a wait, which only a failing test reaches. Deadlines belong in the simulator
+ * (`tests/unit/engine/node/failover_time_test.ts`), and speed in the benchmarks.
+ */
 export const EVENTUAL_TIMEOUT_MS = 60_000;
 /** A gap between two responses up to this many milliseconds does not count as downtime. */
 export const MAX_UNDISTURBED_GAP = 400;
+
+/**
+ * Timers for a test in which no node needs to be declared dead. No load can exhaust them. They exceed
+ * `EVENTUAL_TIMEOUT_MS`, so the test fails if hb needlessly waits for one.
+ */
+export const LONG_TIMERS = { deadtime: "2m", initdead: "4m" } as const;
+export const PATIENT: ScenarioOptions = { cluster: LONG_TIMERS };
 
 /** A lab whose cluster runs one group of a virtual IP and nginx. */
 export interface ServingCluster {
@@ -160,6 +168,15 @@ export async function awaitSoleActiveNode(
     bound,
     () => addressMonitor.nodesWith(SERVICE_ADDRESS).join() === activeNode,
     () => `Holders: ${addressMonitor.nodesWith(SERVICE_ADDRESS).join(" ") || "none"}`,
+  );
+}
+
+/** Waits until no node has the virtual IP. */
+export async function awaitNoActiveNode(addressMonitor: AddressMonitor): Promise<void> {
+  await until(
+    "no node has the virtual IP",
+    EVENTUAL_TIMEOUT_MS,
+    () => addressMonitor.nodesWith(SERVICE_ADDRESS).length === 0,
   );
 }
 

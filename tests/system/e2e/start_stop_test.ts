@@ -1,43 +1,26 @@
-/**
- * Tests planned starts and stops of the daemons. The default deadtime in these tests is 1 s, and
- * initdead is 3 s. The time limits are:
- *
- * - If both daemons start together, the service is available within 1.5 s.
- * - If only one daemon starts, the service is available within initdead.
- * - A planned stop or move causes less downtime than deadtime, which those tests raise to 5 s. This
- *   shows that no node waited for deadtime.
- * - A node's return causes no downtime.
- *
- * Other time limits include slack for a busy machine. `deno task bench` measures the actual times.
- */
+/** Tests planned starts and stops. Only a node that starts alone may wait for a timer. */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { awaitServedBy, watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
+  awaitNoActiveNode,
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
+  LONG_TIMERS,
+  PATIENT,
   scenario,
-  type ScenarioOptions,
   scenarioServedByN1,
   SERVICE_ADDRESS,
-  TIMING_SLACK,
 } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
-const COLD = 1500;
 const INITDEAD = 3000;
-/**
- * A long deadtime for the tests of planned stops. These tests check that no node waits for deadtime
- * to pass. With a short deadtime, a slow agent on a busy machine could be mistaken for such a wait.
- */
-const LONG: ScenarioOptions = { cluster: { deadtime: "5s", initdead: "6s" } };
-const PLANNED = 3000;
 
 scenario(
   "if both nodes start together, the service starts on the preferred node without split brain",
-  {},
+  PATIENT,
   async (lab) => {
     const probe = lab.probe(SERVICE_ADDRESS);
     const addressMonitor = monitorAddresses(lab);
@@ -45,7 +28,7 @@ scenario(
     lab.nodes.forEach((node) => node.start());
     await until(
       "an answer",
-      COLD + TIMING_SLACK,
+      EVENTUAL_TIMEOUT_MS,
       () => probe.last !== null,
       () => lab.node(1).diagnostics(),
     );
@@ -63,7 +46,7 @@ scenario(
     const probe = lab.probe(SERVICE_ADDRESS);
     const began = labNow();
     lab.node(2).start();
-    await until("an answer", INITDEAD + COLD + TIMING_SLACK, () => probe.last !== null);
+    await until("an answer", EVENTUAL_TIMEOUT_MS, () => probe.last !== null);
     assertEquals(probe.last?.from, "n2");
     assertLess(INITDEAD - 500, labNow() - began, "it did not wait for its peer");
   },
@@ -71,35 +54,37 @@ scenario(
 
 scenarioServedByN1(
   "a daemon that is shut down moves its resources to the peer before it exits",
-  LONG,
+  PATIENT,
   async ({ n1, n2, probe, addressMonitor }) => {
-    const began = labNow();
-    assertEquals(await n1.stop(), 0);
+    const [code] = await Promise.all([n1.stop(), awaitServedBy(probe, "n2")]);
+    assertEquals(code, 0);
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
-    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
-    assertLess(probe.longestGap(began), PLANNED);
     assertEquals(n1.processes(), [], "something still runs on n1");
-    await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );
 
-scenarioServedByN1("without auto_failback, a returning node causes no move", {}, async (stage) => {
-  const { lab, n1, n2, probe, addressMonitor } = stage;
-  await n1.stop();
-  await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
-  await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
-  const began = labNow();
-  n1.start();
-  await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-  await awaitSoleActiveNode(addressMonitor, "n2", TIMING_SLACK);
-  assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
-});
+scenarioServedByN1(
+  "without auto_failback, a returning node causes no move",
+  PATIENT,
+  async (stage) => {
+    const { lab, n1, n2, probe, addressMonitor } = stage;
+    await n1.stop();
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
+    await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
+    const assertUninterrupted = await watchService(n2, stage);
+    n1.start();
+    await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
+    await assertUninterrupted();
+  },
+);
 
 scenarioServedByN1(
   "with auto_failback, resources move back to their preferred node when it returns",
   {
-    cluster: { autoFailback: true },
+    cluster: { ...LONG_TIMERS, autoFailback: true },
   },
   async ({ lab, n1, n2, probe, addressMonitor }) => {
     await n1.stop();
@@ -113,7 +98,7 @@ scenarioServedByN1(
 
 scenarioServedByN1(
   "hb standby moves all resources off a node, and hb online lets them return",
-  LONG,
+  PATIENT,
   async (stage) => {
     const { lab, n1, n2, probe, addressMonitor } = stage;
     const began = labNow();
@@ -122,7 +107,6 @@ scenarioServedByN1(
     assertStringIncludes(standby.output, "n2");
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", began) !== null);
-    assertLess(probe.longestGap(began), PLANNED);
 
     const online = await n1.hb("online");
     assertEquals(online.code, 0, online.output);
@@ -133,7 +117,7 @@ scenarioServedByN1(
   },
 );
 
-scenarioServedByN1("standby survives a restart of the daemon", {}, async ({ n1, n2 }) => {
+scenarioServedByN1("standby survives a restart of the daemon", PATIENT, async ({ n1, n2 }) => {
   assertEquals((await n1.hb("standby")).code, 0);
   assertEquals(await n1.stop(), 0);
   n1.start();
@@ -144,18 +128,14 @@ scenarioServedByN1("standby survives a restart of the daemon", {}, async ({ n1, 
 
 scenarioServedByN1(
   "the service returns after the whole cluster stops and starts again",
-  {},
+  PATIENT,
   async ({ lab, probe, addressMonitor }) => {
     const codes = await Promise.all(lab.nodes.map((node) => node.stop()));
     assertEquals(codes, [0, 0]);
-    await until(
-      "no node has the virtual IP",
-      TIMING_SLACK,
-      () => addressMonitor.nodesWith(SERVICE_ADDRESS).length === 0,
-    );
+    await awaitNoActiveNode(addressMonitor);
     const began = labNow();
     lab.nodes.forEach((node) => node.start());
-    await until("an answer", COLD + TIMING_SLACK, () => (probe.last?.at ?? 0) > began);
+    await until("an answer", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > began);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
   },
 );

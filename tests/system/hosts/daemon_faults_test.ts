@@ -13,12 +13,6 @@ const FILE = "/etc/hb/cluster.toml";
 const KILL = "systemctl kill --kill-who=main --signal=KILL hb";
 /** This deadtime is long enough for the daemon to restart without a failover. */
 const CLUSTER = { deadtime: "3s" };
-/**
- * The time limit for nginx to stop, in milliseconds. It is longer than the systemd unit's stop
- * timeouts. It is shorter than the 30 s that the daemon waits before it restarts after repeated
- * crashes.
- */
-const NGINX_STOP_LIMIT = 15_000;
 
 hostScenario(
   "if systemctl reload fails on an invalid cluster.toml or hb executable, a killed daemon can still restart",
@@ -92,9 +86,10 @@ hostScenario(
       // stopping can take longer than `deadtime`.
       await until(
         `nginx has stopped after ${fault}`,
-        NGINX_STOP_LIMIT,
+        EVENTUAL_TIMEOUT_MS,
         async () => (await active.run("pgrep", "-x", "nginx")).code === 1,
       );
+      assertEquals(await active.status(), null, `nginx ran until the daemon returned: ${fault}`);
       await active.shell(
         `cp -p /root/keys /etc/hb/keys; ${override("RestartSec=0")}; systemctl restart hb`,
       );

@@ -1,32 +1,27 @@
 /** Restarts the daemon under systemd in several ways. The service must not be disturbed. */
-import { assertEquals, assertLess } from "@std/assert";
-import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
-import {
-  awaitBothReportActive,
-  type BootedCluster,
-  hostScenario,
-  printDowntime,
-} from "./host_scenario.ts";
+import { assertEquals } from "@std/assert";
+import { sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import { watchService } from "../e2e/continuity.ts";
+import { EVENTUAL_TIMEOUT_MS, LONG_TIMERS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { awaitBothReportActive, type BootedCluster, hostScenario } from "./host_scenario.ts";
 
-hostScenario("systemd restarts a killed daemon before deadtime", {}, async (hosts) => {
+hostScenario("systemd restarts a killed daemon without delay", LONG_TIMERS, async (hosts) => {
+  assertEquals(await hosts.n1.shell("systemctl show hb --property=RestartUSec"), "RestartUSec=0\n");
   await staysWhile(
     hosts,
-    "kill -9 of the daemon",
     "systemctl kill --kill-who=main --signal=KILL hb",
   );
 });
 
 hostScenario(
   "systemctl reload runs an updated executable in the same process, without downtime",
-  {},
+  LONG_TIMERS,
   async (hosts) => {
     const process = "systemctl show hb --property=MainPID";
     const before = await hosts.n1.shell(process);
     await hosts.n1.shell("cp /usr/local/bin/hb /usr/local/bin/hb.new");
     await staysWhile(
       hosts,
-      "update in place, deadtime 1 s",
       "mv /usr/local/bin/hb.new /usr/local/bin/hb && systemctl reload hb",
     );
     assertEquals(await hosts.n1.shell(process), before);
@@ -38,16 +33,16 @@ hostScenario(
 const SETUP_TIMERS = { keepalive: "250ms", deadtime: "2s" };
 
 hostScenario("systemctl restart of hb does not move the service", SETUP_TIMERS, async (hosts) => {
-  await staysWhile(hosts, "systemctl restart hb", "systemctl restart hb");
+  await staysWhile(hosts, "systemctl restart hb");
 });
 
 hostScenario(
   "if only one node is online, restarting or killing its daemon does not interrupt the service",
   {},
   async (hosts) => {
-    const { n1, n2, probe } = hosts;
+    const { n1, n2 } = hosts;
     await n2.shell("systemctl stop hb");
-    const began = labNow();
+    const assertUninterrupted = await watchService(n1, hosts);
     await n1.shell("systemctl restart hb");
     await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
     // Wait longer than a lease lasts. The stopped n2 acknowledges no heartbeats, but n1 must keep
@@ -55,24 +50,20 @@ hostScenario(
     await sleepMillis(2500);
     await n2.shell("systemctl start hb");
     await awaitBothReportActive(hosts, "n1");
-    assertLess(
-      printDowntime(probe, began, "restart and kill -9 on the last node"),
-      MAX_UNDISTURBED_GAP,
-    );
+    await assertUninterrupted();
   },
 );
 
-async function staysWhile(hosts: BootedCluster, what: string, command: string): Promise<void> {
-  const { n1, probe, addressMonitor } = hosts;
+async function staysWhile(hosts: BootedCluster, command: string): Promise<void> {
+  const { n1, addressMonitor } = hosts;
   const generation = (await n1.status())?.snapshot.generation;
-  const began = labNow();
+  const assertUninterrupted = await watchService(n1, hosts);
   await n1.shell(command);
   await until("a new generation of the daemon", EVENTUAL_TIMEOUT_MS, async () => {
     const status = await n1.status();
     return status !== null && status.snapshot.generation !== generation;
   });
   await awaitBothReportActive(hosts, "n1");
-  assertLess(printDowntime(probe, began, what), MAX_UNDISTURBED_GAP);
-  assertEquals(probe.firstFrom("n2", began), null, "the virtual IP moved");
+  await assertUninterrupted();
   assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 }

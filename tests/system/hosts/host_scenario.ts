@@ -84,11 +84,10 @@ export async function awaitBothReportActive(
  */
 export const killNginx = (on: BootedHost) => on.run("systemctl", "kill", "--signal=KILL", "nginx");
 
-/** Prints and returns the client's longest downtime since `began`. */
-export function printDowntime(probe: LabHttpPoller, began: number, what: string): number {
+/** Prints the client's longest downtime since `began`. */
+export function printDowntime(probe: LabHttpPoller, began: number, what: string): void {
   const gap = Math.round(probe.longestGap(began));
   console.log(`${what}: the client waited ${gap} ms`);
-  return gap;
 }
 
 /** Returns the state of the nginx resource on n1, as reported by n2. */

@@ -5,12 +5,13 @@
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
+import { watchService } from "../e2e/continuity.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
 import { withLabNamesAndAddresses } from "./readme_steps.ts";
 import { enableSsh, runOnTerminal, SUDO_PASSWORD } from "./ssh_access.ts";
-import { bareHostScenario, printDowntime, serveHostName } from "./host_scenario.ts";
+import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 
 /**
  * A shell command that runs `hb key rotate` and types Ctrl-C when n2 is about to sign with the new
@@ -62,7 +63,11 @@ bareHostScenario(
     await until("a node serves", EVENTUAL_TIMEOUT_MS, () => probe.last !== null);
 
     console.log("an interrupted rotation is resumed on the other node");
-    const [before, began] = [await keys(), probe.last!.at];
+    const before = await keys();
+    const assertUninterrupted = await watchService(probe.last?.from === "n1" ? n1 : n2, {
+      probe,
+      addressMonitor,
+    });
     await expectExit(sh(n1, INTERRUPT), 130, /repeat the command to resume/);
     await n2.shell("systemctl restart hb");
     await until(
@@ -77,11 +82,7 @@ bareHostScenario(
     const secrets = [before, resumed, after].flatMap((text) => text.match(/[0-9a-f]{64}/g) ?? []);
     assertEquals([secrets.length, new Set(secrets).size], [3, 3]);
     await expectExit(sh(n2, "hb config rollback"), 0);
-    assert(printDowntime(probe, began, "key rotations") < 500);
-    assertEquals(
-      new Set(probe.answers.filter(({ at }) => at > began).map(({ from }) => from)).size,
-      1,
-    );
+    await assertUninterrupted();
     for (const host of lab.hosts) {
       const log = await host.journal();
       assert(!secrets.some((secret) => log.includes(secret)), `${host.name} logged a key`);

@@ -2,11 +2,12 @@
  * Tests how hb reacts when systemd or an administrator acts on a systemd unit that hb manages. hb
  * must start a recovery only after a real failure.
  */
-import { assertEquals, assertLess, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { agentInvocationOf } from "../../../src/engine/executor/mod.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { HOST, operation } from "../../unit/engine/executor/agents.ts";
-import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { watchService } from "../e2e/continuity.ts";
+import { EVENTUAL_TIMEOUT_MS, LONG_TIMERS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
   awaitBothReportActive,
   failCountOnN1,
@@ -17,12 +18,12 @@ import {
 
 hostScenario(
   "hb recovers a systemd service that is killed or masked, but does not treat systemctl daemon-reexec as a failure",
-  {},
+  LONG_TIMERS,
   async (hosts) => {
     const { n1, n2, probe, addressMonitor } = hosts;
-    const reexec = labNow();
+    const assertUninterrupted = await watchService(n1, hosts);
     for (let round = 0; round < 3; round += 1) await n1.shell("systemctl daemon-reexec");
-    assertLess(printDowntime(probe, reexec, "systemctl daemon-reexec"), MAX_UNDISTURBED_GAP);
+    await assertUninterrupted();
     assertEquals(await failCountOnN1(hosts), 0);
 
     await n1.shell(ALWAYS);
@@ -63,7 +64,7 @@ hostScenario(
 
 hostScenario(
   "stopping a systemd resource leaves none of its processes running",
-  {},
+  LONG_TIMERS,
   async ({ n1 }) => {
     assertEquals((await n1.hb("maintenance", "on")).code, 0);
     await n1.shell(`systemctl stop nginx
