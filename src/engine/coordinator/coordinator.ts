@@ -33,7 +33,7 @@ import {
 import {
   type BlockedUnit,
   configuredInstancesOf,
-  nodeReadinessComparisonKey,
+  nodeKeyFor,
   type PlacementDecision,
   type PlannedAction,
   plannerInputForNextPlan,
@@ -284,15 +284,7 @@ export class Coordinator {
       [...this.#lastActiveNodes.byResource].join(),
       ...nodes.flatMap((node) => [
         this.#seen.revisionOf(node, this.#orders.underWay(node.name)),
-        node.standing,
-        node.unclean?.kind,
-        node.fenceProblem,
-        node.reach,
-        node.unfencing,
-        nodeReadinessComparisonKey(node),
-        node.sameConfig,
-        node.resources === null,
-        JSON.stringify(node.attributes),
+        ...planKeyOf(node),
       ]),
     ];
   }
@@ -403,3 +395,5 @@ const actionEvent = ({ node, resource, kind, because }: PlannedAction): Event =>
   action: kind,
   because: formatReasonClause(because),
 });
+
+const planKeyOf = nodeKeyFor("plan");

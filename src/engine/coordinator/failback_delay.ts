@@ -14,7 +14,9 @@ import {
   NEVER,
   nodeAttributesUsedBy,
 } from "../../model/mod.ts";
-import { nodeReadinessComparisonKey } from "../scheduler/mod.ts";
+import { nodeKeyFor } from "../scheduler/mod.ts";
+
+const keyOf = nodeKeyFor("failback");
 
 export class FailbackDelayTimer {
   #conditions = "";
@@ -48,9 +50,7 @@ export class FailbackDelayTimer {
 function conditionsOf({ locations }: ClusterConfig, nodes: readonly ClusterNodeState[]): string {
   const read = new Set(locations.flatMap(nodeAttributesUsedBy));
   return JSON.stringify(nodes.map((node) => [
-    node.standing,
-    node.reach,
-    nodeReadinessComparisonKey(node),
+    keyOf(node),
     Object.entries(node.attributes).filter(([name]) =>
       read.has(name) || isVipConnectivityAttribute(name)
     ),

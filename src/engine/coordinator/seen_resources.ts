@@ -8,6 +8,7 @@ import type {
   ResourceId,
   ResourceReport,
 } from "../../model/mod.ts";
+import { invalidatesPlan } from "../scheduler/mod.ts";
 import type { NodeStateWithoutDcOrders } from "./cluster_state.ts";
 
 interface Known extends Pick<NodeStateWithoutDcOrders, "version" | "resources"> {
@@ -51,34 +52,6 @@ function hasRelevantChange(
     const begun = ordered.get(id);
     const hasBegun = begun !== undefined && one.busy === begun &&
       one.instruction?.finished === false;
-    return old !== one && !isSame(old, one, hasBegun ? IGNORED_AT_OPERATION_START : IGNORED_FIELDS);
+    return old !== one && invalidatesPlan(old, one, hasBegun);
   });
 }
-
-/**
- * The purely informational fields of a resource's report. If only these fields change, the DC does
- * not compute a new plan.
- */
-const INFORMATIONAL_FIELDS = ["startedFor", "history", "remark"] as const;
-const IGNORED_FIELDS: ReadonlySet<string> = new Set(INFORMATIONAL_FIELDS);
-/**
- * The fields of a resource's report that may change when a planned operation begins. Such changes
- * need no new plan.
- */
-const IGNORED_AT_OPERATION_START: ReadonlySet<string> = new Set([
-  ...INFORMATIONAL_FIELDS,
-  "busy",
-  "instruction",
-  "definition",
-  "reloadsTo",
-]);
-
-const isSame = (
-  one: ResourceReport,
-  other: ResourceReport,
-  ignored: ReadonlySet<string>,
-): boolean =>
-  (Object.keys(other) as (keyof ResourceReport)[]).every((key) =>
-    ignored.has(key) || one[key] === other[key] ||
-    JSON.stringify(one[key]) === JSON.stringify(other[key])
-  );

@@ -16,7 +16,7 @@ import {
   millisBetween,
   type Rule,
 } from "../../../model/mod.ts";
-import { nodeReadinessComparisonKey } from "../../scheduler/mod.ts";
+import { nodeKeyFor } from "../../scheduler/mod.ts";
 import { assessFailoverReadiness } from "./assess.ts";
 import type { FailoverPredictionInput } from "./hypothetical_states.ts";
 import type { FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
@@ -134,17 +134,7 @@ const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverPredictionInpu
   hasArbiter,
   dependsOnDate(view.config) ? Math.floor(cluster.now / 60) : null,
   ...versions,
-  ...cluster.nodes.flatMap((node) => [
-    node.standing,
-    node.sameConfig,
-    node.resources === null,
-    node.reach,
-    node.unfencing,
-    nodeReadinessComparisonKey(node),
-    node.readiness?.state,
-    Object.keys(node.readiness?.inconclusive ?? {}).join(),
-    JSON.stringify(node.attributes),
-  ]),
+  ...cluster.nodes.flatMap(nodeKeyFor("forecast")),
 ];
 
 const dependsOnDate = ({ locations }: ClusterConfig): boolean =>

@@ -32,25 +32,26 @@ export interface PublishedNodeState
  * The fields of a node's report, except for the resource states. Each field's object is reused
  * until its content changes.
  */
-export type NonResourceReportFields = Pick<
-  NodeReport,
-  | "attributes"
-  | "delays"
-  | "written"
-  | "externalChecks"
-  | "fencing"
-  | "fenced"
-  | "unreachable"
-  | "endings"
-  | "left"
-  | "unsaved"
-  | "saveProblem"
-  | "watchdog"
-  | "sbd"
-  | "strays"
-  | "pings"
-  | "readiness"
->;
+export type NonResourceReportFields = Pick<NodeReport, typeof URGENT_FIELDS[number] | "unsaved">;
+
+/** The fields whose change is reported immediately. */
+export const URGENT_FIELDS = [
+  "attributes",
+  "delays",
+  "written",
+  "externalChecks",
+  "fencing",
+  "fenced",
+  "unreachable",
+  "endings",
+  "left",
+  "saveProblem",
+  "watchdog",
+  "sbd",
+  "strays",
+  "pings",
+  "readiness",
+] as const;
 
 type LeadershipField =
   | "follows"

@@ -1,7 +1,11 @@
 /** Computes what has changed in this node's state since it last sent a report to the DC. */
 import type { NodeReport } from "../../../model/mod.ts";
 import type { NodeReportDelta, ReportMessage } from "../../wire/mod.ts";
-import type { NonResourceReportFields, PublishedNodeState } from "./own_state.ts";
+import {
+  type NonResourceReportFields,
+  type PublishedNodeState,
+  URGENT_FIELDS,
+} from "./own_state.ts";
 
 /** The state from which this node built its last report to the DC. It is kept to detect changes. */
 export interface InputsOfLastNodeReport extends Pick<PublishedNodeState, "settings"> {
@@ -63,11 +67,4 @@ export const reportWithoutOperationHistories = (report: NodeReportDelta): NodeRe
 export const areNonResourceReportFieldsSame = (
   one: NonResourceReportFields,
   other: NonResourceReportFields,
-): boolean =>
-  one.attributes === other.attributes && one.delays === other.delays &&
-  one.written === other.written && one.readiness === other.readiness &&
-  one.externalChecks === other.externalChecks && one.unreachable === other.unreachable &&
-  one.fencing === other.fencing && one.fenced === other.fenced &&
-  one.watchdog === other.watchdog && one.sbd === other.sbd && one.strays === other.strays &&
-  one.pings === other.pings && one.endings === other.endings &&
-  one.left === other.left && one.saveProblem === other.saveProblem;
+): boolean => URGENT_FIELDS.every((field) => one[field] === other[field]);

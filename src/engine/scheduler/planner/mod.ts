@@ -76,4 +76,5 @@ export {
 export { computePlan, computePlanInStages } from "./schedule.ts";
 export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input.ts";
 export { withSimulatedEvents } from "./prediction/scenario.ts";
-export { flawsOf, nodeReadinessComparisonKey } from "./rules/flaws.ts";
+export { invalidatesPlan, nodeKeyFor } from "./input/changes.ts";
+export { flawsOf } from "./rules/flaws.ts";

@@ -27,7 +27,7 @@ import {
   type ScheduleInput,
   type UnitTargetNodes,
 } from "./schedule_input.ts";
-import { nodeReadinessComparisonKey } from "../rules/flaws.ts";
+import { invalidatesTargets, nodeKeyFor } from "./changes.ts";
 
 /** A plan, and the input that it was made from. */
 export interface PreviousPlanWithInput {
@@ -94,14 +94,11 @@ function targetsAfter(
  * planner's input. The effects of hb's own actions do not count.
  */
 export const hasChangeNotCausedByPlan = (before: ScheduleInput, now: ScheduleInput): boolean =>
-  before.config !== now.config || before.quorum !== now.quorum ||
-  before.nodes.length !== now.nodes.length ||
-  Object.keys({ ...before.kept, ...now.kept }).length > 0 ||
-  textOf(before.wishes) !== textOf(now.wishes) ||
-  textOf(before.bans) !== textOf(now.bans) ||
-  textOf(before.moves) !== textOf(now.moves) ||
+  invalidatesTargets(before, now) || before.nodes.length !== now.nodes.length ||
+  Object.keys(now.kept).length > 0 ||
   now.nodes.some((node, index) => hasNodeChanged(before.nodes[index] as ClusterNodeState, node));
 
+const keyOf = nodeKeyFor("targets");
 const textOf = (value: unknown): string => JSON.stringify(value);
 
 /**
@@ -111,9 +108,7 @@ const textOf = (value: unknown): string => JSON.stringify(value);
 function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;
   if (isNodePending(before) || isNodePending(now)) return isGone(before) || isGone(now);
-  return before.standing !== now.standing || before.sameConfig !== now.sameConfig ||
-    before.reach !== now.reach || before.unfencing !== now.unfencing ||
-    nodeReadinessComparisonKey(before) !== nodeReadinessComparisonKey(now) ||
+  return keyOf(before).join() !== keyOf(now).join() ||
     hasOtherAttributes(before, now) ||
     hasUnplannedChange(before.resources ?? {}, now.resources ?? {});
 }

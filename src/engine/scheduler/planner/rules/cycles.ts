@@ -8,6 +8,7 @@
  * So the detector compares only states that are linked by planned actions. After any other change,
  * it discards its history of states and begins again.
  */
+import { nodeKeyFor } from "../input/changes.ts";
 import {
   type ClusterNodeState,
   type DispatchedActionName,
@@ -92,8 +93,8 @@ export function appendToPlanLoopHistory(
   return withState({ ...history, pending }, input);
 }
 
-const conditionsOf = ({ standing, sameConfig, reach, unfencing }: ClusterNodeState): string =>
-  `${standing} ${sameConfig} ${reach} ${unfencing}`;
+const keyOf = nodeKeyFor("targets");
+const conditionsOf = (node: ClusterNodeState): string => keyOf(node).join();
 
 /**
  * Compares a resource's previous and current state. Returns the actions whose success would explain

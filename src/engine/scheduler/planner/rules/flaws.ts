@@ -130,8 +130,3 @@ function pingFlaw(
   const missing = best - (reach ?? worst);
   return missing > 0 ? { kind: reach === null ? "pingsUnknown" : "fewerPings", missing } : null;
 }
-
-/** The part of a node's readiness that can change a plan. */
-export const nodeReadinessComparisonKey = (
-  { readiness }: Pick<ClusterNodeState, "readiness">,
-): string => readiness?.state === "starting" ? "*" : Object.keys(readiness?.failed ?? {}).join();
