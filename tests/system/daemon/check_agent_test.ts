@@ -1,5 +1,6 @@
-/** Runs the command of `ocf:hb:check` as another user. */
+/** Runs the command of `ocf:hb:check` as another user, and with pgrep. */
 import { assertEquals } from "@std/assert";
+import { findProgram } from "../../../src/cli/demo/lab/mod.ts";
 import { withCheck } from "../../unit/daemon/check_agent_rig.ts";
 
 Deno.test(
@@ -18,3 +19,12 @@ Deno.test(
     });
   },
 );
+
+Deno.test("a check command that uses pgrep -f does not match its own shell", {
+  ignore: findProgram("pgrep") === null,
+}, async () => {
+  await withCheck(async ({ act, reportedValues }) => {
+    await act("start", { command: `pgrep -f ${crypto.randomUUID()}; test $? = 1` });
+    assertEquals(reportedValues(), "1");
+  });
+});

@@ -74,13 +74,6 @@ Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
   );
 });
 
-Deno.test("a check command that uses pgrep -f does not match its own shell", async () => {
-  await withCheck(async ({ act, reportedValues }) => {
-    await act("start", { command: `pgrep -f ${crypto.randomUUID()}; test $? = 1` });
-    assertEquals(reportedValues(), "1");
-  });
-});
-
 Deno.test("after an upgrade, the check agent resumes counting failures from the state file that the previous release wrote", async () => {
   await withCheck(async ({ act, reportedValues, dir }) => {
     await Deno.writeTextFile(`${dir}/check-r1`, "1 1\n");

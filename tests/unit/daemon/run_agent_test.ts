@@ -57,7 +57,7 @@ testInOwnProcess(
       await script(
         `${dir}/show`,
         `env | sort; umask; pwd; cat; cat /proc/self/oom_score_adj
-       grep -E 'Sig(Blk|Ign)' /proc/self/status; ps -o sid=,pid= -p $$`,
+       grep -E 'Sig(Blk|Ign)' /proc/self/status; cut -d ' ' -f 1,6 /proc/$$/stat`,
       );
       protectSelf("-500");
       const outcome = await runAgentOperation(operation("lsb:show", "start"), host);
@@ -224,11 +224,12 @@ async function runWithoutDescriptors(
   host: AgentExecutionEnvironment,
 ): Promise<RawAgentRunResult> {
   const child = fileURLToPath(new URL("./scarce_child.ts", import.meta.url));
-  const run = `ulimit -n 100; exec "$0" run -A ${child} "$@"`;
+  const run = 'ulimit -n 100; exec "$0" run -A "$@"';
   const args = [
     "-c",
     run,
     Deno.execPath(),
+    child,
     String(ms),
     JSON.stringify(asked),
     JSON.stringify(host),
