@@ -204,3 +204,9 @@ Deno.test("a node remembers the send times of only its last 4,096 messages", () 
   );
   assertEquals(dated, [null, null, 6905, 11_000]);
 });
+
+Deno.test("a node detects its snapshot rollback even from an unverified peer's heartbeat", () => {
+  const identity = newCheck();
+  assertEquals(isVerified(identity, { fields: { hears: echo(11) } }), false);
+  assertEquals(identity.isRolledBack, true);
+});

@@ -133,3 +133,17 @@ Deno.test("if the active node's virtual machine is copied with its memory, only 
   assertEquals(rig.splitBrainsDuring(() => rig.run(20_000)), []);
   assertEquals(rig.activeNodesOf("vip").length, 1);
 });
+
+Deno.test("while a cloned host is present, nodes send only full heartbeats, which it can read", () => {
+  const rig = started();
+  const [n1, n2] = rig.names as [NodeName, NodeName];
+  const abbreviates = (): boolean => {
+    rig.steps.length = 0;
+    rig.run(1000);
+    return rig.effects(n2, "send").some(({ messageKind }) => messageKind === "beat");
+  };
+  assert(abbreviates());
+  join(rig, n1, createNode(rig, n1, 1000, "boot of the clone"), []);
+  rig.run(1000);
+  assert(!abbreviates());
+});

@@ -70,3 +70,13 @@ Deno.test("if a group fails to stop, the plan does not start a colocated resourc
   assertEquals(starts, []);
   assertEquals(blocked.every((one) => !one.endsWith("…")), true);
 });
+
+Deno.test("a resource does not start beside an anti-colocated group that cannot leave yet", () => {
+  const startsWith = (nginx: string) => {
+    const input = tied(`n1: vip ${nginx}`, "stop web");
+    const colocations = input.config.colocations.map((one) => ({ ...one, score: -INFINITY }));
+    return planOf({ ...input, config: { ...input.config, colocations } }).starts;
+  };
+  assertEquals(startsWith("nginx=stopFailed INFINITY"), []);
+  assertEquals(startsWith("nginx"), ["start cache on n1"]);
+});

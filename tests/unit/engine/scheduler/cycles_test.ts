@@ -91,3 +91,18 @@ Deno.test("Planner.retryNow resumes planning that was paused because the plans k
   planner.retryNow(asInstant(0));
   assert(planThrough([WHOLE], planner).actions.length > 0);
 });
+
+Deno.test("a state that repeats after an order to an unreachable node is no scheduling loop", () => {
+  const starting = stateOf("n1: vip nginx=busy start", "n2:");
+  const unreachable = stateOf("n1 silent", "n2:");
+  assert(isPausedByPlanLoop(planThrough([WHOLE, HALF, starting, WHOLE])));
+  assert(!isPausedByPlanLoop(planThrough([WHOLE, HALF, starting, unreachable, WHOLE])));
+});
+
+Deno.test("a scheduling loop is detected even if the restarting agent sets its promotion score", () => {
+  const isDetectedWith = (attribute: string) => {
+    const nodes = WHOLE.nodes.with(0, { ...WHOLE.nodes[0]!, attributes: { [attribute]: "5" } });
+    return isPausedByPlanLoop(planThrough([{ ...WHOLE, nodes }, HALF, { ...WHOLE, nodes }]));
+  };
+  assertEquals([isDetectedWith("master-nginx"), isDetectedWith("site")], [true, false]);
+});
