@@ -19,6 +19,7 @@ import { runAllFaultPairs } from "./run/all_pairs.ts";
 import { CoverageCounts } from "./checks/coverage.ts";
 import {
   ALL_LOADS,
+  RefusedConfig,
   SCHEDULED_LOADS,
   type ScheduledLoad,
   type SimulatorLoad,
@@ -26,6 +27,7 @@ import {
 import { runEnumerateCommand } from "./enumeration/command.ts";
 import { findDetectingSeed, PLANTED_BUGS } from "./planted.ts";
 import { executeRun } from "./run/execute.ts";
+import type { SimulationResult } from "./run/result.ts";
 import { shrinkRun } from "./run/shrink.ts";
 import { simulateSeed } from "./run/simulate.ts";
 import { generateRun } from "./generate/by_load.ts";
@@ -94,10 +96,18 @@ function runMany(limit: number, load: string | undefined): number {
   const begin = performance.now();
   const coverage = new CoverageCounts();
   const left = () => limit * 1000 - (performance.now() - begin);
-  let runs = 0, events = 0, seconds = 0, bad = 0;
+  let runs = 0, events = 0, seconds = 0, bad = 0, refused = 0;
   for (let seed = from; left() > 0; seed += 1) {
     const drawn = loads[seed % loads.length] as SimulatorLoad;
-    const run = simulateSeed(seed, drawn, { length, coverage });
+    let run: SimulationResult;
+    try {
+      run = simulateSeed(seed, drawn, { length, coverage });
+    } catch (error) {
+      if (!(error instanceof RefusedConfig)) throw error;
+      console.log(`seed ${seed} ${drawn} skipped: ${error.message}`);
+      refused += 1;
+      continue;
+    }
     runs += 1;
     events += run.events;
     seconds += run.seconds;
@@ -111,8 +121,8 @@ function runMany(limit: number, load: string | undefined): number {
     `${runs} seeds from ${from}, ${events} events, ${(seconds / took).toFixed(0)} simulated s/s`,
   );
   console.log(["coverage, rarest first:", ...coverage.lines()].join("\n"));
-  console.log(`${runs - bad} passed, ${bad} failed`);
-  return bad === 0 ? 0 : 1;
+  console.log(`${runs - bad} passed, ${bad} failed, ${refused} skipped`);
+  return runs > 0 && bad === 0 ? 0 : 1;
 }
 
 function loadOf(word: string): SimulatorLoad {

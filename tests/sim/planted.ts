@@ -1,6 +1,5 @@
 /**
- * Mutation tests for the simulator, which must detect each bug listed here. A separate process runs
- * a copy of the sources with one check removed, so the product needs no test switches.
+ * Mutation tests for the simulator, which must detect each bug listed here.
  *
  * These checks have no mutation, because other checks mask their removal or random runs rarely
  * reach them:
@@ -14,18 +13,8 @@
  *   cluster.toml, and the removal of a running node;
  * - in a configuration transaction: the wait until a quorum has saved the accepted change.
  */
-import { fileURLToPath } from "node:url";
 import type { ScheduledLoad } from "./generate/config.ts";
-
-export interface SourceMutation {
-  readonly bug: string;
-  readonly file: string;
-  /**
-   * The edits that introduce the bug, as pairs of original text and replacement. The original must
-   * occur exactly once in the file.
-   */
-  readonly guards: readonly (readonly [string, string])[];
-}
+import { runMutated, type SourceMutation } from "./mutation.ts";
 
 export interface PlantedBug extends SourceMutation {
   /**
@@ -257,19 +246,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
 ];
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const HUNTER = "tests/sim/hunt.ts";
-const COPIED = [
-  "src",
-  "tests/sim",
-  "tests/unit/engine/arbiter/simulated_store.ts",
-  "tests/unit/engine/scheduler/verify.ts",
-  "tests/support/cluster_config.ts",
-  "tests/support/lab/change_ledger.ts",
-  "tests/support/unknown_fields.ts",
-  "deno.json",
-  "deno.lock",
-];
 
 /**
  * Returns the first random seed with which the simulator detects the bug, or null if none does.
@@ -283,50 +260,4 @@ export async function findDetectingSeed(
 ): Promise<number | null> {
   const output = await runMutated(planted, [HUNTER, planted.focus, String(from), String(seeds)]);
   return output === "" ? null : Number(output);
-}
-
-/** Runs a script on a copy of the sources with the bug, and returns its output. */
-export async function runMutated(
-  mutation: SourceMutation,
-  command: readonly string[],
-): Promise<string> {
-  const directory = await Deno.makeTempDir({ prefix: "hb-planted-" });
-  try {
-    for (const path of COPIED) await copy(`${ROOT}${path}`, `${directory}/${path}`);
-    await plant(mutation, `${directory}/${mutation.file}`);
-    const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: ["run", "-A", "--no-check", "--quiet", ...command],
-      cwd: directory,
-    }).output();
-    if (!success && stdout.length === 0) throw new Error(new TextDecoder().decode(stderr));
-    return new TextDecoder().decode(stdout).trim();
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-  }
-}
-
-async function plant({ bug, file, guards }: SourceMutation, path: string): Promise<void> {
-  let text = await Deno.readTextFile(path);
-  for (const [guard, becomes] of guards) {
-    const parts = text.split(guard);
-    if (parts.length !== 2) {
-      throw new Error(
-        `Cannot plant "${bug}": ${file} has ${
-          parts.length - 1
-        } times: ${guard}; if the guard has ` +
-          "moved, update tests/sim/planted.ts",
-      );
-    }
-    text = parts.join(becomes);
-  }
-  await Deno.writeTextFile(path, text);
-}
-
-async function copy(from: string, to: string): Promise<void> {
-  if (!(await Deno.stat(from)).isDirectory) {
-    await Deno.mkdir(to.slice(0, to.lastIndexOf("/")), { recursive: true });
-    return await Deno.copyFile(from, to);
-  }
-  await Deno.mkdir(to, { recursive: true });
-  for await (const { name } of Deno.readDir(from)) await copy(`${from}/${name}`, `${to}/${name}`);
 }

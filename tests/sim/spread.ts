@@ -19,7 +19,7 @@ const SPREAD = {
   operations: [
     ["groups", 1],
     ["mixture", 1],
-    ["versions", 100],
+    ["versions", 106],
     ["changes", 100],
     ["orders", 1],
     ["removals", 1],

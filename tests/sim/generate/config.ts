@@ -87,9 +87,12 @@ export function generateConfig(
   return parseConfigLines(lines);
 }
 
+/** hb refused a generated configuration, so the run cannot test anything. */
+export class RefusedConfig extends Error {}
+
 export function parseConfigLines(lines: readonly string[]): ClusterConfig {
   const { config, problems } = parseConfig(lines.join("\n"), "sim.toml");
-  if (config === null) throw new Error(problems.map((each) => each.message).join("\n"));
+  if (config === null) throw new RefusedConfig(problems.map((each) => each.message).join("\n"));
   return config;
 }
 

@@ -10,7 +10,7 @@ import {
   runRandomSequence,
 } from "../enumeration/explore.ts";
 import { INITIAL_CLUSTERS } from "../enumeration/shapes.ts";
-import { runMutated, type SourceMutation } from "../planted.ts";
+import { runMutated, type SourceMutation } from "../mutation.ts";
 
 const SAMPLES = 8;
 

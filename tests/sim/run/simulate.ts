@@ -31,6 +31,7 @@ export interface SimulateOptions {
   readonly coverage?: CoverageCounts;
 }
 
+/** @throws {RefusedConfig} if hb refuses the configuration that the seed generates. */
 export function simulateSeed(
   seed: number,
   load: SimulatorLoad,
@@ -38,39 +39,19 @@ export function simulateSeed(
 ): SimulationResult {
   const named = SCHEDULED_LOADS.find((each) => each === load);
   if (named === undefined) return executeUnscheduledRun(seed, load as UnscheduledLoad, logging);
-  const spec = generateUnlessRejected(() => generateRun(named, seed));
-  if (spec === null) return refused(seed, load);
+  const spec = generateRun(named, seed);
   return executeRun(length > 0 ? repeatFaultsFor(spec, length) : spec, {
     logging,
     ...coverage === undefined ? {} : { coverage },
   });
 }
 
-/** Returns the generator's result, or null if hb rejects the generated configuration as invalid. */
-export function generateUnlessRejected<What>(draw: () => What): What | null {
-  try {
-    return draw();
-  } catch (error) {
-    if ((error as Error).message.startsWith("Cannot ")) return null;
-    throw error;
-  }
-}
-
-const refused = (seed: number, load: SimulatorLoad): SimulationResult => ({
-  summary: `seed ${seed} ${load}: refused`,
-  events: 0,
-  seconds: 0,
-  violation: null,
-  log: [],
-});
-
 function executeUnscheduledRun(
   seed: number,
   load: UnscheduledLoad,
   logging: boolean,
 ): SimulationResult {
-  const run = generateUnlessRejected(() => generateUnscheduledRun(seed, load));
-  if (run === null) return refused(seed, load);
+  const run = generateUnscheduledRun(seed, load);
   const { cluster, config, random, summary } = run;
   cluster.logging = logging;
   const checker = new InvariantChecker(run);
