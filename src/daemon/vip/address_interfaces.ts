@@ -86,7 +86,19 @@ export class VipInterfaceMonitor {
       return vips?.ok ? [{ id, vips: vips.value }] : [];
     });
     const versions = resources.flatMap(({ vips }) => vips.map(({ version }) => version));
-    this.#routes.watch(new Set(versions), interfaces);
+    const hasScripts = config.notifyScripts.length > 0 ||
+      config.resources.some(({ agent }) => agent.type === "Route");
+    const routers = resources.filter(({ vips }) =>
+      hasScripts || vips.some(({ routes }) => routes.some(({ prefix }) => prefix === 0))
+    );
+    const mayBeBorrowed = (): boolean =>
+      routers.some(({ id, vips }) =>
+        vips.some((vip) => {
+          const place = this.host.placeOf(vip, interfaces);
+          return place ? this.#isActive(id, { vip, place }) : false;
+        })
+      );
+    this.#routes.watch(new Set(versions), interfaces, mayBeBorrowed);
     for (const { id, vips } of resources) {
       const placed = vips.flatMap((vip) => {
         const place = this.host.placeOf(vip, interfaces);
@@ -102,6 +114,11 @@ export class VipInterfaceMonitor {
     }
   }
 
+  #isActive(id: ResourceId, { vip, place }: Placed): boolean {
+    return this.repairs.isTracked(id, vip) ||
+      matchingInterfaceAddresses(place, vip.address).length > 0;
+  }
+
   #updateConnectivity(
     id: ResourceId,
     watched: Watched,
@@ -115,9 +132,7 @@ export class VipInterfaceMonitor {
     if (current !== "full" && seen === "full") {
       watched.lostAt = [bootNow(), ...watched.lostAt.slice(0, 1)];
     }
-    const isActive = placed.some(({ vip, place }) =>
-      this.repairs.isTracked(id, vip) || matchingInterfaceAddresses(place, vip.address).length > 0
-    );
+    const isActive = placed.some((one) => this.#isActive(id, one));
     const isLoss = VIP_CONNECTIVITY_LEVELS.indexOf(current) >
       VIP_CONNECTIVITY_LEVELS.indexOf(reported ?? "full");
     const [last, previous] = watched.lostAt;

@@ -3,6 +3,9 @@
  *
  * It periodically asks the kernel to look up a route, which sends no packet. Subscribing to route
  * changes or listing all routes would be too expensive on a router with a full routing table.
+ *
+ * On a gateway, the default route may come and go with the virtual IP. Its absence is then normal
+ * on a standby. Such a route counts as the host's only if it exists without the virtual IP.
  */
 import type { Millis } from "../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
@@ -12,6 +15,8 @@ import { clearInterval, setInterval } from "../../host/system/timers.ts";
 type Version = 4 | 6;
 
 const POLL_INTERVAL: Millis = 500;
+/** A notify script may need this many polls to remove its route after the virtual IP has gone. */
+const REMOVAL_POLLS = 60;
 
 interface Route {
   /** The name of the last interface that had the route. */
@@ -22,6 +27,9 @@ interface Route {
 export class DefaultRouteMonitor {
   readonly #routes = new Map<Version, Route>();
   #interfaces: NetworkInterfaces = new Map();
+  /** While positive, a default route may belong to a resource. */
+  #doubt = 0;
+  #mayBeBorrowed: () => boolean = () => false;
   #timer: ReturnType<typeof setInterval> | undefined;
 
   constructor(private readonly onChange: () => void) {}
@@ -29,8 +37,15 @@ export class DefaultRouteMonitor {
   /**
    * Starts monitoring the default route for each of these IP versions. The first lookup happens
    * immediately.
+   * @param mayBeBorrowed true while a resource that may have set a default route is active on this node.
    */
-  watch(versions: ReadonlySet<Version>, interfaces: NetworkInterfaces): void {
+  watch(
+    versions: ReadonlySet<Version>,
+    interfaces: NetworkInterfaces,
+    mayBeBorrowed: () => boolean,
+  ): void {
+    this.#mayBeBorrowed = mayBeBorrowed;
+    if (mayBeBorrowed()) this.#doubt = REMOVAL_POLLS;
     this.#interfaces = interfaces;
     for (const version of [4, 6] as const) {
       if (versions.has(version)) this.#update(version);
@@ -38,6 +53,7 @@ export class DefaultRouteMonitor {
     }
     if (versions.size === 0) return this.close();
     this.#timer ??= setInterval(() => {
+      this.#doubt = this.#mayBeBorrowed() ? REMOVAL_POLLS : Math.max(0, this.#doubt - 1);
       const changed = [...this.#routes.keys()].filter((version) => this.#update(version));
       if (changed.length > 0) this.onChange();
     }, POLL_INTERVAL);
@@ -58,6 +74,10 @@ export class DefaultRouteMonitor {
   /** Returns true if the route was lost or has returned. A failed lookup changes nothing. */
   #update(version: Version): boolean {
     const before = this.#routes.get(version) ?? { interface: undefined, isLost: false };
+    if (before.interface === undefined && this.#doubt > 0) {
+      this.#routes.set(version, before);
+      return false;
+    }
     const found = defaultRouteInterface(version);
     const after: Route = !found.ok ? before : found.value === null ? { ...before, isLost: true } : {
       interface: [...this.#interfaces.values()].find(({ index }) => index === found.value)?.name,

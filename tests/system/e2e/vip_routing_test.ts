@@ -111,3 +111,21 @@ scenario(
     assertEquals((await entryWith(n2)).includes("router"), false);
   },
 );
+
+scenario(
+  "a node is not avoided because the default route has left it with the virtual IP",
+  {},
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    await configure(lab, 'address = "10.77.0.200/24", routes = "default via 10.77.0.100"');
+    for (const node of lab.nodes) node.start();
+    await n1.sees("vip", "n1", EVENTUAL_TIMEOUT_MS);
+    // The daemon looks the default route up twice a second.
+    const lookups = () => new Promise((resolve) => setTimeout(resolve, 1500));
+    await lookups();
+    assertEquals((await n1.hb("move", "vip", "n2")).code, 0);
+    await lookups();
+    assertEquals(await routesOn(n1), []);
+    assertEquals((await n2.hb("status", "--json")).output.includes("route-vip"), false);
+  },
+);
