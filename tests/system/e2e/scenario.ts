@@ -36,8 +36,6 @@ export const DEADTIME = 1000;
  * (`tests/unit/engine/node/failover_time_test.ts`), and speed in the benchmarks.
  */
 export const EVENTUAL_TIMEOUT_MS = 60_000;
-/** A gap between two responses up to this many milliseconds does not count as downtime. */
-export const MAX_UNDISTURBED_GAP = 400;
 
 /**
  * Timers for a test in which no node needs to be declared dead. No load can exhaust them. They exceed

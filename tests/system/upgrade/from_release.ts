@@ -3,16 +3,16 @@
  * under test, and then downgrades again. CI does not run it, because building that release needs
  * the git history.
  */
-import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";
-import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";
+import { watchService } from "../e2e/continuity.ts";
 import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
-  MAX_UNDISTURBED_GAP,
   SERVICE_ADDRESS,
 } from "../e2e/scenario.ts";
 import { setUpWebCluster } from "../hosts/host_scenario.ts";
@@ -27,8 +27,6 @@ const RELEASE = RELEASES.at(-1)!;
 const OLD = await executableOf(RELEASE);
 
 const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
-const nginxPid = (host: BootedHost): Promise<string> =>
-  host.shell("systemctl show -p MainPID nginx");
 
 async function eventually(what: string, obstacle: () => Promise<string | null>): Promise<void> {
   let last: string | null = null;
@@ -144,24 +142,12 @@ function fromRelease(
       await n1.shell("hb attribute n2 site north && hb standby n3");
       const admin = new Administrator(hosts);
       await admin.verify();
-      const pid = await nginxPid(n1);
-      // Give nginx the same real-time priority as the test client, so that it responds in time on a
-      // busy machine.
-      await n1.shell("for pid in $(pgrep -x nginx); do chrt --rr --pid 1 $pid; done");
-      const client = lab.probe(SERVICE_ADDRESS);
-      await until("the client gets a response", EVENTUAL_TIMEOUT_MS, () => client.last !== null);
-      const began = labNow();
+      const assertUndisturbed = await watchService(n1, {
+        probe: lab.probe(SERVICE_ADDRESS),
+        addressMonitor,
+      });
       await play(admin, hosts);
-      const ended = labNow();
-      await until(
-        "n1 still responds",
-        EVENTUAL_TIMEOUT_MS,
-        () => client.firstFrom("n1", ended) !== null,
-      );
-      const gap = Math.round(client.longestGap(began));
-      console.log(`The longest gap between two responses was ${gap} ms`);
-      assertLess(gap, MAX_UNDISTURBED_GAP);
-      assertEquals(await nginxPid(n1), pid, "nginx was restarted");
+      await assertUndisturbed();
       await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
       assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     } catch (cause) {
