@@ -10,8 +10,12 @@ import { simulateHealthCheck } from "../faults/frozen_services.ts";
 export class SimulatedAgents {
   constructor(private readonly cluster: SimulatedCluster) {}
 
-  run(name: NodeName, daemon: SimulatedDaemon, operation: ResourceAgentOperation): void {
+  run(name: NodeName, daemon: SimulatedDaemon, ordered: ResourceAgentOperation): void {
     const { cluster } = this;
+    const alias = cluster.aliases.get(ordered.resource.id);
+    const operation = alias
+      ? { ...ordered, resource: { ...ordered.resource, id: alias } }
+      : ordered;
     const host = cluster.host(name);
     if (operation.attempt !== undefined) {
       const [checkResult, took] = simulateHealthCheck(host, operation, cluster.now);
@@ -43,10 +47,11 @@ export class SimulatedAgents {
         ? { kind: "timedOut", after: took, output: "" }
         : host.perform(operation, cluster.now);
       cluster.onAgent(name, operation, outcome);
+      cluster.extendAgent(name, ordered);
       this.#setPromotionScore(name, daemon, operation, outcome);
       const failure = hangs ? "hangs and is killed" : "is not installed";
       const end = outcome.kind === "exited" ? `exits ${outcome.status}` : failure;
-      cluster.note(name, `${operation.action} ${id} ${end}`);
+      cluster.note(name, `${operation.action} ${ordered.resource.id} ${end}`);
       this.#finish(name, daemon, operation.id, outcome, took);
     });
   }

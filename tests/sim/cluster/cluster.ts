@@ -70,6 +70,8 @@ export class SimulatedCluster {
   readonly names: readonly NodeName[];
   /** Maps the name of each cloned host to the node whose identity it duplicates. */
   readonly clones = new Map<NodeName, NodeName>();
+  /** Maps the new name of a renamed resource to the name by which the hosts know its service. */
+  readonly aliases = new Map<ResourceId, ResourceId>();
   readonly network: SimulatedNetwork;
   readonly transport: DatagramTransport;
   readonly external: ExternalDevices;
@@ -99,6 +101,8 @@ export class SimulatedCluster {
     operation: ResourceAgentOperation,
     outcome: RawAgentRunResult | null,
   ) => void = () => {};
+  /** Called before an agent exits, to add to its behaviour. The resource has its configured name. */
+  extendAgent: (name: NodeName, operation: ResourceAgentOperation) => void = () => {};
   /** Called when an injected fault kills a running resource or removes its virtual IP. */
   onLoss: (name: NodeName, id: ResourceId) => void = () => {};
   /** Called before a watchdog resets its host. */

@@ -59,6 +59,8 @@ export interface AgentProfile {
   readonly slowestStart: number;
   readonly slowestStop: number;
   readonly startFails: number;
+  /** The exit status of a failing agent. The default is a random one. */
+  readonly failureStatus?: number;
   /**
    * The possible promotion scores. After a start, the agent of a promotable clone sets one of them.
    * If this list is absent, agents set no score.
@@ -212,7 +214,8 @@ export class SimulatedHost {
 
   #failure(action: AgentAction, id: ResourceId): RawAgentRunResult {
     return exitOutcome(
-      randomFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)),
+      this.agentProfile.failureStatus ??
+        randomFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)),
     );
   }
 

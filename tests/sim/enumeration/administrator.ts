@@ -11,7 +11,7 @@ import type {
 } from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "../cluster/config_distribution.ts";
 import { Violation } from "../checks/violation.ts";
-import { configForVariant, type ConfigVariant, DB, variantOf } from "./shapes.ts";
+import { configForVariant, type ConfigVariant, DB, GROUP, variantOf } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";
 
 const COMMAND_TIMEOUT: Millis = 10_000;
@@ -29,17 +29,19 @@ export const settingNameOf = ({ kind, node }: ToggleSetting): string =>
 
 export function isSettingOn(status: ClusterStatusSnapshot, { kind, node }: ToggleSetting): boolean {
   if (node === null) {
-    return kind === "unmanage" ? status.wishes.managed[DB] === false : status.maintenance;
+    return kind === "unmanage"
+      ? Object.values(status.wishes.managed).includes(false)
+      : status.maintenance;
   }
   if (kind === "ban") return status.bans?.some((ban) => banAppliesToNode(ban, node)) ?? false;
   return status.nodes.find(({ name }) => name === node)?.[kind] ?? false;
 }
 
-function requestFor({ kind, node }: ToggleSetting, on: boolean): AdminOrAgentRequest {
+function requestFor({ kind, node }: ToggleSetting, name: string, on: boolean): AdminOrAgentRequest {
   if (kind === "maintenance") return { kind, node, on };
-  if (node === null) return { kind: "manage", name: DB, on: !on };
+  if (node === null) return { kind: "manage", name, on: !on };
   if (kind === "standby") return { kind, node, on };
-  const ban = { name: DB, id: null, promoted: false };
+  const ban = { name, id: null, promoted: false };
   return on ? { kind, ...ban, nodes: [node], except: false } : { kind: "clear", ...ban, node };
 }
 
@@ -99,6 +101,12 @@ export class Administrator {
     return entry !== undefined && entry.on !== false;
   }
 
+  /** True if a setting may keep hb from managing the service on the node. */
+  isPausedOn(node: NodeName): boolean {
+    return [MAINTENANCE, UNMANAGE, { kind: "maintenance", node } as const]
+      .some((setting) => this.mayBeOn(setting));
+  }
+
   /**
    * Runs a command on the node `at`. Returns true if it succeeded. A command that returns a warning
    * while a node's disk is full counts as failed, because the change may not be saved.
@@ -118,9 +126,11 @@ export class Administrator {
 
   set(setting: ToggleSetting, on: boolean): void {
     const { node } = this;
+    if (setting === MAINTENANCE) this.site.leftInMaintenance.clear();
     const before = this.entries.get(settingNameOf(setting));
     this.entries.set(settingNameOf(setting), { setting, on: null });
-    if (this.submit(requestFor(setting, on))) {
+    const unit = this.contents.service === "single" ? DB : GROUP;
+    if (this.submit(requestFor(setting, unit, on))) {
       this.entries.set(settingNameOf(setting), { setting, on });
       return this.onAcknowledged("setting");
     }
@@ -131,6 +141,10 @@ export class Administrator {
 
   confirmOff(node: NodeName): void {
     if (this.submit({ kind: "fenceConfirm", node })) this.onConfirmed(node);
+  }
+
+  cleanUp(): void {
+    this.submit({ kind: "cleanup", resource: null, node: null });
   }
 
   overrideQuorum(): void {

@@ -28,8 +28,9 @@ export function runEnumerateCommand(args: readonly string[]): number {
   const [index = 1, count = 1] = option("--shard")?.split("/").map(Number) ?? [];
   const shard: Shard = { index: index - 1, count };
   const sample = Number(option("--sample") ?? 0);
-  const length = Number(option("--length") ?? (sample > 0 ? 6 : 3));
   function* results(shape: string): Generator<NamedSequenceResult> {
+    const depth = INITIAL_CLUSTERS[shape]?.service === "single" ? 3 : 2;
+    const length = Number(option("--length") ?? (sample > 0 ? 6 : depth));
     if (sample === 0) yield* allSequences(shape, length, shard);
     for (let nth = shard.index; nth < sample; nth += shard.count) {
       yield runRandomSequence(shape, length, Number(option("--seed") ?? 1) + nth);
@@ -52,10 +53,12 @@ function failuresOf(
 ): readonly NamedSequenceResult[] {
   const begin = performance.now();
   const failures: NamedSequenceResult[] = [];
+  const excused = new Map<string, number>();
   let count = 0, events = 0;
   for (const result of results) {
     count += 1;
     events += result.events;
+    for (const one of result.exemptions) excused.set(one, (excused.get(one) ?? 0) + 1);
     if (result.violation === null) continue;
     const isNewKind = !failures.some((earlier) => kindOf(earlier) === kindOf(result));
     if (isNewKind) console.log(`${result.name}: ${result.violation}`);
@@ -65,6 +68,9 @@ function failuresOf(
   console.log(
     `${shape}: ${count} sequences, ${events} events, ${seconds} s, ${failures.length} failed`,
   );
+  for (const exemption of [...excused.keys()].sort()) {
+    console.log(`${String(excused.get(exemption)).padStart(7)} excused for ${exemption}`);
+  }
   return failures;
 }
 

@@ -9,6 +9,7 @@ import { catchViolation } from "../run/result.ts";
 import { formatTraceEntry } from "../cluster/trace.ts";
 import { Administrator } from "./administrator.ts";
 import { isCoveredByGuarantee, SequenceChecker } from "./sequence_checker.ts";
+import type { Exemption } from "./exemptions.ts";
 import { filterStepsByRole } from "./roles.ts";
 import { type ConfigVariant, DEADTIME, INITDEAD } from "./shapes.ts";
 import { SimulatedSite } from "./site.ts";
@@ -17,6 +18,7 @@ import { applicableSteps, type SequenceStep } from "./steps.ts";
 /**
  * How long the simulation runs after each step:
  * - `COMMAND_WAIT` after an administrator's command;
+ * - `DEADTIME` after a defect or a flaw, which a monitor or a check must find;
  * - `SHORT_WAIT` after any other step;
  * - `LONG_WAIT` if a node is absent, because the other nodes detect that only by a timeout.
  */
@@ -35,6 +37,7 @@ export interface SequenceResult {
   /** The names of the faults and commands that could extend this test sequence by one step. */
   readonly next: readonly string[];
   readonly violation: string | null;
+  readonly exemptions: ReadonlySet<Exemption>;
   readonly events: number;
   readonly log: readonly string[];
 }
@@ -68,7 +71,14 @@ export function runSequence(
       run.take(step);
     }
   });
-  return { steps, next, violation, events: cluster.events, log: cluster.log.map(formatTraceEntry) };
+  return {
+    steps,
+    next,
+    violation,
+    exemptions: run.exemptions,
+    events: cluster.events,
+    log: cluster.log.map(formatTraceEntry),
+  };
 }
 
 const namesOf = (steps: readonly SequenceStep[]): readonly string[] =>
@@ -77,12 +87,16 @@ const namesOf = (steps: readonly SequenceStep[]): readonly string[] =>
 class Sequence {
   readonly site: SimulatedSite;
   readonly admin: Administrator;
+  readonly exemptions = new Set<Exemption>();
   readonly #checker: SequenceChecker;
 
   constructor(shape: ConfigVariant) {
     this.site = new SimulatedSite(shape);
     this.admin = new Administrator(this.site);
-    this.#checker = new SequenceChecker(this.site, this.admin);
+    this.#checker = new SequenceChecker(this.site, this.admin, (exemption) => {
+      this.site.cluster.note("excused", exemption);
+      this.exemptions.add(exemption);
+    });
   }
 
   take(step: SequenceStep): void {
@@ -90,10 +104,12 @@ class Sequence {
     const { site } = this;
     site.cluster.note("step", step.name);
     this.#checker.beforeStep();
+    const mustServe = step.kind === "flaw" && site.serving.length > 0 && !site.defects.affectAgents;
     step.run();
-    const wait = site.absent.length === 0 ? SHORT_WAIT : LONG_WAIT;
+    const usual = step.kind === "defect" || step.kind === "flaw" ? DEADTIME : SHORT_WAIT;
+    const wait = site.absent.length === 0 ? usual : LONG_WAIT;
     site.cluster.run(step.kind === "command" ? COMMAND_WAIT : wait);
-    this.#checker.afterStep();
+    this.#checker.afterStep(mustServe);
   }
 
   perform(name: string, kind: SequenceStep["kind"], run: () => void): void {
@@ -122,6 +138,7 @@ class Sequence {
       );
     }
     this.perform("repair", "return", () => {
+      site.defects.fix();
       for (const name of site.members) site.setFull(name, false);
       for (const name of site.members) this.#revive(name);
     });
@@ -137,6 +154,7 @@ class Sequence {
         () => paused.forEach((one) => admin.set(one, false)),
       );
     }
+    if (this.#checker.needsCleanup) this.perform("cleanup", "command", () => admin.cleanUp());
     this.#checker.checkPlacement();
   }
 

@@ -22,23 +22,57 @@ type Role = "active" | "peer" | "successor" | "behind";
  * For each kind of fault or command, the nodes that it may target, given as `Role`s. A kind that is
  * not listed, such as `start`, may target any node.
  */
-const TARGETS: Readonly<Record<string, readonly Role[]>> = {
-  "stop": ["active", "peer"],
+type Targets = Readonly<Record<string, readonly Role[]>>;
+
+const TARGETS: Targets = {
+  "stop": ["active", "peer", "successor"],
   "restart": ["active"],
-  "reboot": ["peer"],
-  "crash": ["active"],
+  "reboot": ["active", "peer"],
+  "crash": ["active", "successor"],
   // Do not hang the active node here. If fencing is configured, every fault sequence already ends
   // with that fault.
-  "hang": ["peer"],
-  "partition": ["active"],
+  "hang": ["peer", "successor"],
+  "partition": ["active", "successor"],
   "fill": ["active", "behind"],
   "maintenance": ["active"],
-  "ban": ["active"],
+  "ban": ["active", "behind"],
   "move": ["successor"],
-  "manual-move": ["successor"],
+  "manual-move": ["successor", "behind"],
   "remove": ["behind"],
-  "standby": [],
-  "power-loss": [],
+};
+
+/** Groups and replicas leave most steps that test the cluster record to the single resource. */
+const STACK_TARGETS: Targets = {
+  ...TARGETS,
+  ...Object.fromEntries(
+    [
+      "hang",
+      "fill",
+      "upgrade",
+      "set",
+      "copy",
+      "unmanage",
+      "ban",
+      "maintenance",
+      "cleanup",
+      "kill-db",
+      "glitch-db",
+      "jam-db",
+      "break-fs",
+    ].map((verb) => [verb, []]),
+  ),
+  "reboot": ["active"],
+  "partition": ["active"],
+  "break-db": ["active"],
+  "glitch-fs": ["successor"],
+  "kill-data": ["active"],
+  "glitch-data": ["successor"],
+  "break-data": ["active"],
+  "jam-data": ["active"],
+  "fail-promote": ["successor"],
+  "fail-check": ["active"],
+  "lag": ["successor"],
+  "lose-ping": ["active"],
 };
 
 /**
@@ -61,11 +95,12 @@ export function filterStepsByRole(
     successor: others.find((name) => site.connected.includes(name) && site.runners.includes(name)),
     behind: site.absent[0] ?? peer,
   };
+  const targets = site.shape.service === "single" ? TARGETS : STACK_TARGETS;
   return steps.filter(({ name, node }) => {
     // Skip a step that frees a disk if the previous step filled it. Nothing would be written in
     // between, so the full disk would have no effect.
     if (name === `free:${node}` && last === `fill:${node}`) return false;
-    const roles = TARGETS[name.split(":")[0] ?? ""];
+    const roles = targets[name.split(":")[0] ?? ""];
     return roles?.some((role) => node === null || nodes[role] === node) ?? true;
   });
 }

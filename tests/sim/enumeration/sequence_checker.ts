@@ -9,6 +9,7 @@
  * - `needless`: hb stops a resource or fences a node without a cause (`checks/harm.ts`), or fences
  *   a node that it knew to be off.
  * - `unavailable`: the database does not run, although a node could run it.
+ * - `stale` and `order`: see `promotion_checker.ts` and `failure_checker.ts`.
  */
 import type {
   RawAgentRunResult,
@@ -16,7 +17,7 @@ import type {
 } from "../../../src/engine/executor/mod.ts";
 import { type FailureScenarioKind as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
-import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
+import type { ClusterConfig, Millis, NodeName, ResourceId } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
 import type { Fault } from "../faults/fault.ts";
 import { hasNode } from "../generate/config_files.ts";
@@ -29,7 +30,10 @@ import {
   settingNameOf,
   UNMANAGE,
 } from "./administrator.ts";
-import { configForVariant, DB, DEADTIME, editNumberOf, HOSTS, variantOf } from "./shapes.ts";
+import type { Excuse, Obstacle } from "./exemptions.ts";
+import { FailureChecker } from "./failure_checker.ts";
+import { PromotionChecker } from "./promotion_checker.ts";
+import { configForVariant, DATA, DB, DEADTIME, editNumberOf, HOSTS, variantOf } from "./shapes.ts";
 import { RELIABLE_NETWORK, type SimulatedSite, SITE_HARDWARE } from "./site.ts";
 
 /**
@@ -38,11 +42,15 @@ import { RELIABLE_NETWORK, type SimulatedSite, SITE_HARDWARE } from "./site.ts";
  */
 const GRACE_PERIOD: Millis = 4 * DEADTIME;
 
+const POLL: Millis = 500;
+
 export const isCoveredByGuarantee = (config: ClusterConfig, fault: TableFault): boolean =>
   guaranteesOf(config).some((row) => row.fault === fault && row.atMostOne);
 
 export class SequenceChecker {
   readonly #harm: HarmChecker;
+  readonly #failures: FailureChecker;
+  readonly #promotions: PromotionChecker;
   /**
    * The nodes that hb knows to be off, because they shut down or were confirmed to be off. hb has
    * this knowledge only as long as the other nodes keep quorum.
@@ -61,21 +69,27 @@ export class SequenceChecker {
   /** The nodes that could not yet have received the administrator's last accepted change. */
   readonly #uninformed = new Set<NodeName>();
   /**
-   * True once a fault has occurred that hb's split-brain guarantee does not cover in this
-   * configuration.
+   * True during a fault that hb's split-brain guarantee does not cover in this configuration.
    */
   #isOutsideTable = false;
   /**
    * True once a node of a two-node cluster has run alone while unaware of an administrator's change
-   * that its peer had accepted. Only a third vote could prevent this situation.
+   * that its peer had accepted. Only a third vote could prevent this. It ends when the nodes meet.
    */
   #hasRunUninformed = false;
+  /** True from a configuration change on such a node until one that all nodes receive. */
   #mayHaveForked = false;
   /** The node on which an administrator has forced quorum, or null if there is none. */
   #proxy: NodeName | null = null;
 
-  constructor(private readonly site: SimulatedSite, private readonly admin: Administrator) {
+  constructor(
+    private readonly site: SimulatedSite,
+    private readonly admin: Administrator,
+    private readonly excuse: Excuse,
+  ) {
     const { cluster } = site;
+    this.#failures = new FailureChecker(site, excuse);
+    this.#promotions = new PromotionChecker(site, excuse);
     this.#harm = new HarmChecker(cluster, {
       get config() {
         return site.config;
@@ -86,11 +100,14 @@ export class SequenceChecker {
     cluster.afterStep = () => this.#harm.afterStep();
     cluster.onAgent = (name, operation, outcome) => this.#onAgent(name, operation, outcome);
     cluster.onEffect = (name, effect) => this.#onEffect(name, effect);
+    cluster.onLoss = (name, id) => this.#failures.onDeath(name, id);
     site.onFault = (fault) => this.#onFault(fault);
     site.onColdStart = (name) => {
       this.#waiting.add(name);
       this.#knownOff.delete(name);
       this.#checkOverride(name);
+      this.#failures.onColdStart(name);
+      this.#promotions.onColdStart(name);
     };
     admin.onOverridden = (proxy) => {
       this.#proxy = proxy;
@@ -108,8 +125,13 @@ export class SequenceChecker {
     };
     admin.onAcknowledged = (what) => {
       for (const name of site.absent) this.#uninformed.add(name);
-      this.#mayHaveForked ||= what === "configuration" && this.#isWindowOpen();
+      if (what !== "configuration") return;
+      this.#mayHaveForked = this.#isWindowOpen() || (this.#mayHaveForked && site.absent.length > 0);
     };
+  }
+
+  get needsCleanup(): boolean {
+    return this.#failures.obstacle !== null;
   }
 
   /**
@@ -132,22 +154,58 @@ export class SequenceChecker {
   /**
    * Throws if the database runs nowhere although a node could run it. Must be called after the
    * cluster has had time to react to a fault or command.
+   * @param mustServe if true, no obstacle excuses a service that is down.
    */
-  afterStep(): void {
+  afterStep(mustServe: boolean): void {
     const { site } = this;
     const { connected, absent } = site;
     this.#isWindowOpen();
     if (site.hasVotes) this.#proxy = null;
     for (const set of [this.#uninformed, this.#waiting]) {
-      const hasMet = absent.length === 0 || connected.some((name) => !set.has(name));
-      if (hasMet) connected.forEach((name) => set.delete(name));
+      const hasMet = (name: NodeName): boolean =>
+        absent.length === 0 ||
+        connected.some((peer) => !set.has(peer) && hasNode(site.fileOn(name), peer));
+      connected.filter(hasMet).forEach((name) => set.delete(name));
     }
     for (const name of connected) this.#mayRun.delete(name);
     for (const name of absent) {
-      if (this.#isPausedOn(name)) this.#mayRun.add(name);
+      if (this.admin.isPausedOn(name)) this.#mayRun.add(name);
     }
-    if (site.waitUntil(() => site.active.length > 0 || !this.#couldRun(), GRACE_PERIOD)) return;
-    throw new Violation(`unavailable: ${DB} runs nowhere, although a node could run it`);
+    this.#endExemptions();
+    this.#checkAvailable();
+    if (!mustServe || site.waitUntil(() => site.serving.length > 0, GRACE_PERIOD)) return;
+    throw new Violation(`needless: the last copy of ${DB} was stopped without a replacement`);
+  }
+
+  #endExemptions(): void {
+    const { site, admin } = this;
+    for (const name of site.stoppedManually) {
+      if (!admin.isPausedOn(name)) site.stoppedManually.delete(name);
+    }
+    if (site.active.length > 1) return;
+    this.#hasRunUninformed &&= site.members.some((name) => this.#uninformed.has(name));
+    this.#isOutsideTable &&= site.isolated.size > 0 || site.active.some((name) => !site.isUp(name));
+  }
+
+  #checkAvailable(): void {
+    const { site, site: { cluster, defects } } = this;
+    const since = cluster.now;
+    while (site.serving.every((name) => defects.failsCheck(name))) {
+      const shared = this.#clusterObstacle();
+      if (shared !== null) return this.excuse(`downtime: ${shared}`);
+      const nodes = site.connected.filter((name) => site.runners.includes(name));
+      const able = nodes.filter((name) => this.#obstacleOn(name) === null);
+      if (able.length === 0) {
+        return nodes.flatMap((name) => this.#obstacleOn(name) ?? []).forEach((obstacle) =>
+          this.excuse(`downtime: ${obstacle}`)
+        );
+      }
+      const delay = Math.min(...able.map((name) => this.#failures.delayOn(name)));
+      if (cluster.now - since > GRACE_PERIOD + delay) {
+        throw new Violation(`unavailable: ${DB} serves nowhere, although ${able[0]} could run it`);
+      }
+      cluster.run(POLL);
+    }
   }
 
   /**
@@ -165,7 +223,8 @@ export class SequenceChecker {
    */
   checkPlacement(): void {
     const { site } = this;
-    const misplaced = (): NodeName | undefined => site.active.find((name) => this.#isBarred(name));
+    const misplaced = (): NodeName | undefined =>
+      site.holders(DB).find((name) => this.#isBarred(name));
     site.waitUntil(() => site.active.length <= 1 && misplaced() === undefined, GRACE_PERIOD);
     if (site.active.length > 1) throw new Violation(`split brain: ${DB} stays on two hosts`);
     if (misplaced() === undefined) return;
@@ -179,6 +238,7 @@ export class SequenceChecker {
         !isCoveredByGuarantee(site.config, "hang");
     }
     if (fault.kind === "deaf") this.#isOutsideTable ||= !isCoveredByGuarantee(site.config, "cut");
+    if (fault.kind === "ask" && fault.request.kind === "cleanup") this.#failures.onCleanup();
     this.#harm.onFault(fault);
   }
 
@@ -207,7 +267,16 @@ export class SequenceChecker {
         throw new Violation(`needless: ${name} fences ${target}, which was known to be off`);
       }
     }
-    this.#harm.onEffect(name, effect);
+    this.#checkHarm(() => this.#harm.onEffect(name, effect));
+  }
+
+  #checkHarm(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      if (!(error instanceof Violation && this.#hasRunUninformed)) throw error;
+      this.excuse("needless stop: limit of the record");
+    }
   }
 
   /**
@@ -233,22 +302,51 @@ export class SequenceChecker {
     operation: ResourceAgentOperation,
     outcome: RawAgentRunResult | null,
   ): void {
-    const { action } = operation;
-    if (outcome === null && (action === "start" || action === "stop")) {
-      const isInWindow = this.#isWindowOpen();
-      if (action === "start") this.#checkExclusive(name, isInWindow);
-      const change = isInWindow ? null : this.#changeAgainst(name, operation);
-      if (change !== null) throw new Violation(`lost: ${name} ${action}s ${DB} despite ${change}`);
+    const { site } = this;
+    if (outcome === null) this.#beforeAction(name, operation);
+    else {
+      this.#failures.afterAction(name, operation, outcome);
+      // A stop that fails after a loss of quorum is the extreme case of a slow one.
+      this.#isOutsideTable ||= operation.action === "stop" &&
+        site.holders(operation.resource.id).includes(name) && site.isolated.has(name) &&
+        !isCoveredByGuarantee(site.config, "slowStop");
     }
-    if (this.#hasRunUninformed) this.#harm.end();
-    this.#harm.onAgent(name, operation, outcome);
+    this.#checkHarm(() => this.#harm.onAgent(name, operation, outcome));
   }
 
-  #checkExclusive(name: NodeName, isInWindow: boolean): void {
-    const other = this.site.active.find((each) => each !== name);
-    if (other === undefined || this.#isOutsideTable) return;
-    if (isInWindow && !variantOf(this.site.fileOn(name)).fencing) return;
-    throw new Violation(`split brain: ${name} starts ${DB} while it runs on ${other}`);
+  #beforeAction(name: NodeName, operation: ResourceAgentOperation): void {
+    const { site, site: { defects } } = this;
+    const { action, resource: { id } } = operation;
+    if (action === "monitor" || action === "probe") return;
+    const isInWindow = this.#isWindowOpen();
+    if (action === (id === DATA ? "promote" : "start")) this.#checkExclusive(name, id, isInWindow);
+    if (action === "promote") this.#promotions.beforePromotion(name);
+    if (action === "start") this.#failures.beforeStart(name, id);
+    const isImpaired = !site.serving.includes(name) || defects.failsCheck(name) ||
+      defects.lacksPing(name);
+    if (site.active.includes(name) && isImpaired) {
+      this.#harm.onFault({ kind: "backendDown", nodes: [name], resource: DB, for: 0 });
+    }
+    if (id !== DB || (action !== "start" && action !== "stop")) return;
+    const change = this.#changeAgainst(name, operation);
+    if (change === null) return;
+    if (isInWindow) return this.excuse("lost change: limit of the record");
+    // For example, a node that is unaware of maintenance stops its resources when its lease expires.
+    if (action === "stop" && this.#uninformed.has(name)) {
+      return this.excuse("lost change: stop on an uninformed node");
+    }
+    throw new Violation(`lost: ${name} ${action}s ${DB} despite ${change}`);
+  }
+
+  #checkExclusive(name: NodeName, id: ResourceId, isInWindow: boolean): void {
+    const other = this.site.holders(id).find((each) => each !== name);
+    if (other === undefined) return;
+    if (this.#isOutsideTable) return this.excuse("split brain: fault outside the guarantee table");
+    if (isInWindow && !variantOf(this.site.fileOn(name)).fencing) {
+      return this.excuse("split brain: limit of the record");
+    }
+    const verb = id === DATA ? "promotes" : "starts";
+    throw new Violation(`split brain: ${name} ${verb} ${id} while ${other} is active`);
   }
 
   /**
@@ -257,9 +355,6 @@ export class SequenceChecker {
    */
   #changeAgainst(node: NodeName, { action, resource }: ResourceAgentOperation): string | null {
     const { admin } = this;
-    // Allow a stop on a node that missed the administrator's latest change. For example, a node
-    // that is unaware of maintenance mode stops its resources when its lease expires.
-    if (action === "stop" && this.#uninformed.has(node)) return null;
     const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
     const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
       .find((each) => admin.isOn(each));
@@ -279,16 +374,11 @@ export class SequenceChecker {
     });
   }
 
-  #isPausedOn(node: NodeName): boolean {
-    return [MAINTENANCE, UNMANAGE, { kind: "maintenance", node } as const]
-      .some((setting) => this.admin.mayBeOn(setting));
-  }
-
   #isBarred(node: NodeName): boolean {
     return (["ban", "standby"] as const).some((kind) => this.admin.isOn({ kind, node }));
   }
 
-  #couldRun(): boolean {
+  #clusterObstacle(): Obstacle | null {
     const { site, admin } = this;
     const { connected, absent, config } = site;
     // Count only the nodes whose cluster.toml lists all connected nodes. A node that missed the
@@ -296,34 +386,55 @@ export class SequenceChecker {
     const voters = connected.filter((name) =>
       connected.every((peer) => hasNode(site.fileOn(name), peer))
     );
-    const isMembershipInDoubt = admin.inDoubt.some(({ nodes }) =>
-      nodes.length !== site.members.length
-    );
-    const hasQuorum = voters.length >= site.members.length - 1 ||
-      connected.some((name) => name === this.#proxy);
-    if (!hasQuorum || isMembershipInDoubt) return false;
-    if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
+    if (!connected.some((name) => name === this.#proxy)) {
+      if (!site.hasVotes) return "no quorum";
+      if (voters.length < site.members.length - 1) return "missed addition of a node";
+    }
+    if (this.#isMembershipInDoubt()) return "membership change in doubt";
+    if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) {
+      return "wait_for_all";
+    }
     // Do not expect the database to run if it was stopped manually on a node in maintenance mode.
     // Monitors are paused there, so hb must assume that it still runs.
-    if (site.stoppedManually.values().some((name) => this.#isPausedOn(name))) return false;
-    const isBlocking = (name: NodeName): boolean =>
-      site.runners.includes(name) &&
-      (this.#mayRun.has(name) ||
-        (site.isFenced && !site.canBeFenced(name) && !this.#knownOff.has(name)));
-    return !absent.some(isBlocking) && connected.some((node) => this.#isEligible(node));
+    if ([...site.stoppedManually, ...site.active].some((name) => admin.isPausedOn(name))) {
+      return "maintenance";
+    }
+    const away = absent.filter((name) => site.runners.includes(name));
+    if (away.some((name) => this.#mayRun.has(name))) return "absent node may run it";
+    const isUnclean = (name: NodeName): boolean =>
+      !site.canBeFenced(name) && !this.#knownOff.has(name);
+    return site.isFenced && away.some(isUnclean) ? "fencing fails" : this.#failures.obstacle;
   }
 
-  #isEligible(node: NodeName): boolean {
+  /** True from an unconfirmed change of the nodes until all nodes have met and discarded it. */
+  #isMembershipInDoubt(): boolean {
+    const { site, site: { members } } = this;
+    return this.admin.inDoubt.some(({ nodes }) => nodes.length !== members.length) &&
+      members.some((name) =>
+        site.absent.includes(name) || site.fileOn(name).nodes.length !== members.length ||
+        site.statusOn(name)?.config.next !== null
+      );
+  }
+
+  #obstacleOn(node: NodeName): Obstacle | null {
     const { site, admin } = this;
     // Do not expect the database on a node of a two-node cluster that ran alone and missed a
     // change. That change may have ended the node's ban or standby mode.
-    if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
+    if (this.#hasRunUninformed && this.#uninformed.has(node)) return "limit of the record";
     const cannotInstall = site.isFull(node) &&
       [admin.contents, ...admin.inDoubt].some((each) =>
         site.fileOn(node) !== configForVariant(each)
       );
-    return site.runners.includes(node) && !this.#isPausedOn(node) && !cannotInstall &&
-      !(["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }));
+    if (admin.isPausedOn(node)) return "maintenance";
+    if ((["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }))) {
+      return "ban or standby";
+    }
+    if (cannotInstall) return "revision cannot be installed";
+    if (site.defects.isBroken(node)) return "agent fails";
+    // A flaw excuses only that the service does not move here. It must still run somewhere.
+    if (site.serving.length > 0 && site.defects.failsCheck(node)) return "check fails";
+    if (site.serving.length > 0 && site.defects.lacksPing(node)) return "network flaw";
+    return this.#promotions.obstacleOn(node);
   }
 
   #lostChange(): string | null {
@@ -339,7 +450,9 @@ export class SequenceChecker {
       const isCurrent = [admin.contents, ...admin.inDoubt].map(configForVariant).includes(
         site.fileOn(name),
       );
-      if (!isCurrent && !this.#mayHaveForked) return `${name} lacks the acknowledged configuration`;
+      if (isCurrent) continue;
+      if (!this.#mayHaveForked) return `${name} lacks the acknowledged configuration`;
+      this.excuse("lost change: forked configuration");
     }
     return null;
   }

@@ -9,17 +9,40 @@ import {
   type Millis,
   type NodeName,
   type ResourceConfig,
+  type ResourceId,
 } from "../../../src/model/mod.ts";
 import { parseConfigLines } from "../generate/config.ts";
 import { LINK_TOML } from "../generate/shape.ts";
 
 export const DEADTIME: Millis = 5000;
 export const INITDEAD: Millis = 6000;
+export const MONITOR_INTERVAL: Millis = 2000;
+export const START_TIMEOUT: Millis = 20_000;
+export const DATA = asResourceId("data");
+export const FS = asResourceId("fs");
 export const DB = asResourceId("db");
+/** The name that the step `rename` gives to the lowest resource of the stack. */
+export const RENAMED = asResourceId("renamed");
+export const GROUP = "service";
+export const CLONE = "replicas";
+export const PINGS: readonly string[] = ["10.0.0.1", "10.0.0.2"];
 export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(asNodeName);
+
+/** One resource, a group with storage, or that group on a primary with one of two agents. */
+type Service = "single" | "group" | "pgsql" | "redis";
+
+/** A stack lists the resources of a service. Each needs the one before it on the same host. */
+export const STACKS: Readonly<Record<Service, readonly [ResourceId, ...ResourceId[]]>> = {
+  single: [DB],
+  group: [FS, DB],
+  pgsql: [DATA, FS, DB],
+  redis: [DATA, FS, DB],
+};
 
 /** The settings that vary between the tested configurations. */
 export interface ConfigVariant {
+  readonly service: Service;
+  readonly isRenamed: boolean;
   readonly nodes: readonly NodeName[];
   readonly witness: NodeName | null;
   readonly fencing: boolean;
@@ -31,7 +54,7 @@ export interface ConfigVariant {
 }
 
 const shape = (count: number, witness: NodeName | null, fencing: boolean): ConfigVariant => (
-  { nodes: HOSTS.slice(0, count), witness, fencing, edit: 0 }
+  { service: "single", isRenamed: false, nodes: HOSTS.slice(0, count), witness, fencing, edit: 0 }
 );
 
 export const INITIAL_CLUSTERS: Readonly<Record<string, ConfigVariant>> = {
@@ -41,23 +64,27 @@ export const INITIAL_CLUSTERS: Readonly<Record<string, ConfigVariant>> = {
   "witness-fenced": shape(3, asNodeName("n3"), true),
   "three": shape(3, null, false),
   "three-fenced": shape(3, null, true),
+  "group-two-fenced": { ...shape(2, null, true), service: "group" },
+  "group-three": { ...shape(3, null, false), service: "group" },
+  "pgsql-two-fenced": { ...shape(2, null, true), service: "pgsql" },
+  "pgsql-three-fenced": { ...shape(3, null, true), service: "pgsql" },
+  "redis-two-fenced": { ...shape(2, null, true), service: "redis" },
+  "redis-three": { ...shape(3, null, false), service: "redis" },
 };
-
-const START_TIMEOUT: Millis = 20_000;
 
 export const fenceDeviceOf = (node: NodeName): string => `ipmi-${node}`;
 
 const FILES = new Map<string, ClusterConfig>();
 
-export function configForVariant({ nodes, witness, fencing, edit }: ConfigVariant): ClusterConfig {
+export function configForVariant(variant: ConfigVariant): ClusterConfig {
+  const { service, nodes, witness, fencing } = variant;
   const runners = nodes.filter((name) => name !== witness);
   const lines = [
-    `[cluster]\nname = "sim"\nkeepalive = "1s"\ndeadtime = "${DEADTIME}ms"`,
+    `[cluster]\nname = "${service}"\nkeepalive = "1s"\ndeadtime = "${DEADTIME}ms"`,
     `initdead = "${INITDEAD}ms"`,
     ...nodes.map((name) => `[[node]]\nname = "${name}"\nwitness = ${name === witness}`),
     LINK_TOML,
-    `[[resource]]\nname = "${DB}"\nagent = "ocf:sim:db"`,
-    `[[resource.operation]]\nname = "start"\ntimeout = "${START_TIMEOUT + edit}ms"`,
+    ...serviceTables(variant),
     // Fence with "off", so that a fenced host returns only when the test sequence starts it.
     ...fencing ? ['[fencing]\naction = "off"', ...runners.map(deviceTable)] : [],
   ];
@@ -67,6 +94,39 @@ export function configForVariant({ nodes, witness, fencing, edit }: ConfigVarian
   return file;
 }
 
+function serviceTables({ service, isRenamed, edit, nodes }: ConfigVariant): readonly string[] {
+  const nameOf = (id: ResourceId): string => isRenamed && id === STACKS[service][0] ? RENAMED : id;
+  const resource = (id: ResourceId): string =>
+    `[[resource]]\nname = "${nameOf(id)}"\nagent = "ocf:sim:${id}"`;
+  const monitor = (interval: Millis, more = ""): string =>
+    `[[resource.operation]]\nname = "monitor"\ninterval = "${interval}ms"\n${more}`;
+  const start = `[[resource.operation]]\nname = "start"\ntimeout = "${START_TIMEOUT + edit}ms"`;
+  if (service === "single") return [resource(DB), start];
+  const group = [
+    `[[group]]\nname = "${GROUP}"\nmembers = ["${nameOf(FS)}", "${DB}"]`,
+    resource(DB),
+    `check = { command = ["/usr/local/bin/check-db"], interval = "${MONITOR_INTERVAL}ms" }`,
+    start,
+    monitor(MONITOR_INTERVAL),
+    resource(FS),
+  ];
+  if (service === "group") return [...group, monitor(MONITOR_INTERVAL, 'on_fail = "stop"')];
+  // With two nodes, ping nodes would also decide the quorum.
+  const pings = service === "pgsql" && nodes.length > 2 ? PINGS : [];
+  return [
+    ...group,
+    resource(DATA),
+    monitor(MONITOR_INTERVAL, 'role = "unpromoted"'),
+    monitor(MONITOR_INTERVAL - 100, 'role = "promoted"'),
+    `[[clone]]\nname = "${CLONE}"\nof = "${nameOf(DATA)}"\npromotable = true`,
+    `[[colocation]]\nresource = "${GROUP}"\nwith = "${CLONE}:promoted"`,
+    `[[order]]\nfirst = "${CLONE}:promote"\nthen = "${GROUP}:start"`,
+    ...pings.map((one) =>
+      `[[ping]]\naddress = "${one}"\ninterval = "2s"\ndeadping = "${DEADTIME}ms"`
+    ),
+  ];
+}
+
 const deviceTable = (node: NodeName): string =>
   `[[fence]]\nname = "${fenceDeviceOf(node)}"\nagent = "fence_ipmilan"\nnodes = ["${node}"]\n` +
   'monitor = "off"\nretries = 0';
@@ -74,7 +134,9 @@ const deviceTable = (node: NodeName): string =>
 export const editNumberOf = ({ timeouts }: ResourceConfig): number =>
   (timeouts.start ?? START_TIMEOUT) - START_TIMEOUT;
 
-export const variantOf = ({ nodes, fencing, resources }: ClusterConfig): ConfigVariant => ({
+export const variantOf = ({ name, nodes, fencing, resources }: ClusterConfig): ConfigVariant => ({
+  service: name as Service,
+  isRenamed: resources.some(({ id }) => id === RENAMED),
   nodes: nodes.map(({ name }) => name),
   witness: nodes.find(({ witness }) => witness)?.name ?? null,
   fencing: fencing.devices.length > 0,

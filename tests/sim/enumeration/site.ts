@@ -3,26 +3,45 @@
  * state, and can stop, crash or isolate a host.
  */
 import { Random } from "../../../src/base/mod.ts";
-import type { ClusterConfig, FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
+import type {
+  ClusterConfig,
+  FenceDeviceName,
+  Millis,
+  NodeName,
+  ResourceId,
+} from "../../../src/model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import { type HardwareProfile, IDEAL_HARDWARE, SimulatedCluster } from "../cluster/cluster.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { NetworkConditions } from "../cluster/network.ts";
 import { wipeSavedState } from "../faults/identity_faults.ts";
 import { Violation } from "../checks/violation.ts";
+import type { AgentProfile } from "../cluster/host.ts";
+import { Defects } from "./defects.ts";
+import { Replicas } from "./replicas.ts";
 import {
   configForVariant,
   type ConfigVariant,
+  DATA,
   DB,
   DEADTIME,
   fenceDeviceOf,
+  FS,
   HOSTS,
+  RENAMED,
+  STACKS,
   variantOf,
 } from "./shapes.ts";
 
 export const RELIABLE_NETWORK: NetworkConditions = { loss: 0, doubling: 0, slowest: 1 };
 export const SITE_HARDWARE: HardwareProfile = { ...IDEAL_HARDWARE, slowestDevice: 100 };
-const AGENTS = { slowestStart: 20, slowestStop: 20, startFails: 0 };
+const AGENTS: AgentProfile = {
+  slowestStart: 20,
+  slowestStop: 20,
+  startFails: 0,
+  failureStatus: 1,
+  dependents: { [FS]: [DB] },
+};
 
 const RESTART_TIME: Millis = 300;
 const SHUTDOWN_LIMIT: Millis = 6 * DEADTIME;
@@ -30,6 +49,8 @@ const POLL: Millis = 100;
 
 export class SimulatedSite {
   readonly cluster: SimulatedCluster;
+  readonly replicas: Replicas;
+  readonly defects: Defects = new Defects(this);
   /**
    * The last configuration that hb confirmed as applied. It determines which hosts are cluster
    * nodes now, and how they are fenced.
@@ -39,6 +60,8 @@ export class SimulatedSite {
   readonly isolated = new Map<NodeName, readonly (() => void)[]>();
   /** The hosts on which an administrator has stopped the database. */
   readonly stoppedManually = new Set<NodeName>();
+  /** The hosts whose daemon was stopped during the current maintenance of the cluster. */
+  readonly leftInMaintenance = new Set<NodeName>();
   /** Called before a daemon shuts down, restarts or hangs, and before a command. */
   onFault: (fault: Fault) => void = () => {};
   /**
@@ -55,7 +78,9 @@ export class SimulatedSite {
   constructor(readonly shape: ConfigVariant) {
     this.config = configForVariant(shape);
     this.#files = [this.config];
-    const all = configForVariant({ ...shape, nodes: HOSTS });
+    const all = shape.service === "single"
+      ? configForVariant({ ...shape, nodes: HOSTS })
+      : this.config;
     this.cluster = new SimulatedCluster(
       all,
       new Random(1),
@@ -64,6 +89,17 @@ export class SimulatedSite {
       SITE_HARDWARE,
       this.#files,
     );
+    this.replicas = new Replicas(this);
+    this.cluster.aliases.set(RENAMED, STACKS[shape.service][0]);
+    this.cluster.extendAgent = (name, { action, resource }) => {
+      const id = this.cluster.aliases.get(resource.id) ?? resource.id;
+      this.defects.afterAction(name, action, id);
+      if (id === DATA) this.replicas.afterAction(name, action, resource.id);
+    };
+  }
+
+  get stack(): readonly ResourceId[] {
+    return STACKS[this.shape.service];
   }
 
   get members(): readonly NodeName[] {
@@ -75,9 +111,22 @@ export class SimulatedSite {
     return this.members.filter((name) => name !== this.shape.witness);
   }
 
-  /** The hosts on which the database runs. */
+  /** The hosts that run the resource or, if it is replicated, its primary. */
+  holders(id: ResourceId): readonly NodeName[] {
+    const { cluster } = this;
+    return cluster.names.filter((name) =>
+      cluster.host(name)[id === DATA ? "promoted" : "running"].has(id)
+    );
+  }
+
+  /** The hosts that hold a part of the stack. */
   get active(): readonly NodeName[] {
-    return HOSTS.filter((name) => this.cluster.host(name).running.has(DB));
+    return [...new Set(this.stack.flatMap((id) => this.holders(id)))];
+  }
+
+  /** The hosts that hold the whole stack. */
+  get serving(): readonly NodeName[] {
+    return this.active.filter((name) => this.stack.every((id) => this.holders(id).includes(name)));
   }
 
   /** The largest set of members whose daemons can exchange heartbeats. */
@@ -151,6 +200,7 @@ export class SimulatedSite {
   start(name: NodeName): void {
     this.cluster.external.devices.behaviours.delete(fenceDeviceOf(name) as FenceDeviceName);
     this.cluster.host(name).powered = true;
+    this.leftInMaintenance.delete(name);
     this.onColdStart(name);
     this.cluster.start(name);
   }

@@ -2,10 +2,10 @@
  * The faults and commands (steps) from which test sequences are built, and the cluster states in
  * which each one is possible.
  */
-import { asUnitName, type NodeName } from "../../../src/model/mod.ts";
+import { asUnitName, type NodeName, type ResourceId } from "../../../src/model/mod.ts";
 import { NEWER_RELEASE } from "../cluster/versions.ts";
 import { type Administrator, MAINTENANCE, type ToggleSetting, UNMANAGE } from "./administrator.ts";
-import { DB, DEADTIME, HOSTS } from "./shapes.ts";
+import { CLONE, DATA, DB, DEADTIME, GROUP, HOSTS, RENAMED, STACKS } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";
 
 export interface SequenceStep {
@@ -13,8 +13,13 @@ export interface SequenceStep {
   readonly name: string;
   /** The node that the step applies to. Null if it applies to the whole cluster. */
   readonly node: NodeName | null;
-  /** `loss` if a node leaves or fails, and `return` if a node or a daemon comes back. */
-  readonly kind: "loss" | "return" | "command";
+  /**
+   * - `loss`: a node leaves or fails.
+   * - `return`: a node or a daemon comes back.
+   * - `defect`: a service fails or is repaired.
+   * - `flaw`: a node becomes less fit, which may move the service but must not leave it down.
+   */
+  readonly kind: "loss" | "return" | "command" | "defect" | "flaw";
   readonly run: () => void;
 }
 
@@ -25,6 +30,8 @@ const stepOfKind =
 
 const lossIf = stepOfKind("loss");
 const returnIf = stepOfKind("return");
+const defectIf = stepOfKind("defect");
+const flawIf = stepOfKind("flaw");
 const commandIf = stepOfKind("command");
 
 /** Returns the faults and commands that are possible in the cluster's current state. */
@@ -39,6 +46,74 @@ export function applicableSteps(
     ...returnIf(needsOverride(site), "override", null, () => admin.overrideQuorum()),
     ...canCommand ? [...settingSteps(site, admin), ...moveSteps(site, admin)] : [],
     ...canCommand ? [...editSteps(site, admin), ...membershipSteps(site, admin)] : [],
+    ...canCommand && site.shape.service !== "single" ? serviceSteps(site, admin) : [],
+  ];
+}
+
+function serviceSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
+  const { defects, replicas, runners, stack } = site;
+  const isReplicated = stack.includes(DATA);
+  const managed = site.connected.filter((node) => !admin.isPausedOn(node));
+  const losePing = (node: NodeName): void => {
+    defects.losePing(node);
+    site.cluster.run(2 * DEADTIME);
+  };
+  return [
+    ...managed.flatMap((node) => [
+      ...[STACKS[site.shape.service][0], DB].flatMap((id) => agentSteps(site, node, id)),
+      ...commandIf(
+        isReplicated,
+        "fail-promote",
+        node,
+        () => defects.fail(node, "promote", DATA, "always"),
+      ),
+      ...flawIf(!defects.failsCheck(node), "fail-check", node, () => defects.failCheck(node)),
+      ...flawIf(
+        isReplicated && !replicas.lagging.has(node),
+        "lag",
+        node,
+        () => replicas.lagging.add(node),
+      ),
+      ...flawIf(
+        site.config.pings.length > 0 && !defects.lacksPing(node),
+        "lose-ping",
+        node,
+        () => losePing(node),
+      ),
+    ]),
+    ...flawIf(
+      !runners.every((node) => defects.failsCheck(node)),
+      "fail-check:all",
+      null,
+      () => runners.forEach((node) => defects.failCheck(node)),
+    ),
+    ...defectIf(defects.exist, "fix", null, () => defects.fix()),
+    ...commandIf(site.absent.length === 0, "cleanup", null, () => admin.cleanUp()),
+  ];
+}
+
+/**
+ * `kill` ends a service's process. `glitch` also makes its next start fail, and `break` every start.
+ * After `jam`, it can be neither demoted nor stopped.
+ */
+function agentSteps(
+  { defects, cluster }: SimulatedSite,
+  node: NodeName,
+  id: ResourceId,
+): readonly SequenceStep[] {
+  const runs = cluster.host(node).running.has(id);
+  const failStart = (times: "once" | "always"): void => {
+    defects.fail(node, "start", id, times);
+    defects.kill(node, id);
+  };
+  const jam = (): void => {
+    for (const action of ["demote", "stop"] as const) defects.fail(node, action, id, "always");
+  };
+  return [
+    ...defectIf(runs, `kill-${id}`, node, () => defects.kill(node, id)),
+    ...defectIf(true, `glitch-${id}`, node, () => failStart("once")),
+    ...defectIf(true, `break-${id}`, node, () => failStart("always")),
+    ...commandIf(runs, `jam-${id}`, node, jam),
   ];
 }
 
@@ -57,6 +132,10 @@ function hostSteps(
   const { cluster } = site;
   const isUp = site.isUp(node);
   const isOff = !cluster.host(node).powered;
+  const stop = (): void => {
+    site.stop(node);
+    if (admin.isOn(MAINTENANCE) && !site.isolated.has(node)) site.leftInMaintenance.add(node);
+  };
   const reboot = (): void => {
     site.stop(node);
     site.powerOff(node);
@@ -64,7 +143,7 @@ function hostSteps(
     site.start(node);
   };
   return [
-    ...lossIf(isUp, "stop", node, () => site.stop(node)),
+    ...lossIf(isUp, "stop", node, stop),
     ...returnIf(!cluster.daemons.has(node), "start", node, () => site.start(node)),
     ...returnIf(isUp, "restart", node, () => site.restart(node)),
     ...lossIf(isUp, "reboot", node, reboot),
@@ -102,6 +181,9 @@ function siteSteps(site: SimulatedSite): readonly SequenceStep[] {
 
 const maintenanceOf = (node: NodeName): ToggleSetting => ({ kind: "maintenance", node });
 
+const mayBeRenamed = ({ contents, inDoubt }: Administrator): boolean =>
+  [contents, ...inDoubt].some(({ isRenamed }) => isRenamed);
+
 function settingSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const { active, absent, runners } = site;
   const toggle = (setting: ToggleSetting, mayBegin: boolean): SequenceStep[] => {
@@ -109,19 +191,20 @@ function settingSteps(site: SimulatedSite, admin: Administrator): readonly Seque
     const verb = on ? setting.kind : `end-${setting.kind}`;
     return commandIf(mayBegin || !on, verb, setting.node, () => admin.set(setting, on));
   };
+  const hasName = site.shape.service !== "single" || !mayBeRenamed(admin);
   const all = runners.map(maintenanceOf);
   const isAllOn = all.every((setting) => admin.mayBeOn(setting));
   const toggleAll = (): void => all.forEach((setting) => admin.set(setting, !isAllOn));
   return [
     ...toggle(MAINTENANCE, true),
-    ...toggle(UNMANAGE, true),
+    ...toggle(UNMANAGE, hasName && !site.stack.includes(DATA)),
     ...commandIf(true, `${isAllOn ? "end-" : ""}maintenance:all`, null, toggleAll),
     ...runners.flatMap((node) => [
       ...toggle(maintenanceOf(node), active.includes(node)),
       ...toggle({ kind: "standby", node }, active.includes(node)),
       // The ban may target the active node or an absent node. In practice, a database's replication
       // handler bans its peer while that peer is down.
-      ...toggle({ kind: "ban", node }, active.includes(node) || absent.includes(node)),
+      ...toggle({ kind: "ban", node }, hasName && [...active, ...absent].includes(node)),
     ]),
   ];
 }
@@ -130,29 +213,47 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
   const { cluster, active, connected } = site;
   const [from] = active;
   if (from === undefined || active.length > 1 || !connected.includes(from)) return [];
-  return site.runners.filter((to) => to !== from && connected.includes(to)).flatMap((to) => {
+  const isReplicated = site.stack.includes(DATA);
+  const { service, isRenamed } = admin.edited({});
+  const unit = asUnitName(
+    isReplicated ? CLONE : service === "group" ? GROUP : isRenamed ? RENAMED : DB,
+  );
+  const isTarget = (node: NodeName): boolean =>
+    connected.includes(node) || (site.leftInMaintenance.has(node) && cluster.host(node).powered);
+  return site.runners.filter((to) => to !== from && isTarget(to)).flatMap((to) => {
     const isPaused = admin.isOn(MAINTENANCE) ||
       [from, to].every((node) => admin.isOn(maintenanceOf(node)));
     const moveManually = (): void => {
-      cluster.host(from).running.delete(DB);
       site.stoppedManually.add(from);
-      cluster.host(to).running.add(DB);
+      for (const id of site.stack) {
+        cluster.host(from).running.delete(id);
+        cluster.host(to).running.add(id);
+      }
     };
     return [
       ...commandIf(
         !isPaused,
         "move",
         to,
-        () => admin.submit({ kind: "move", unit: asUnitName(DB), to }),
+        () => admin.submit({ kind: "move", unit, to }),
       ),
-      ...commandIf(isPaused, "manual-move", to, moveManually),
+      ...commandIf(isPaused && !isReplicated, "manual-move", to, moveManually),
     ];
   });
 }
 
 function editSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
+  // Runtime settings do not follow a new name, so the administrator does not combine the two.
+  const isNamed = site.shape.service === "single" &&
+    admin.entries.values().some(({ setting: { kind } }) => kind === "ban" || kind === "unmanage");
   return [
+    ...commandIf(
+      !isNamed && !mayBeRenamed(admin),
+      "rename",
+      null,
+      () => admin.commit(admin.edited({ isRenamed: true })),
+    ),
     // The `set` step edits the configuration and enables fencing. A node that misses this edit can
     // cause a split brain, so the step tests that changes are distributed safely.
     ...commandIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
@@ -165,6 +266,7 @@ function editSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
  * remove`, including the order of actions and the cases that are refused.
  */
 function membershipSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
+  if (site.shape.service !== "single") return [];
   const { members, connected, cluster } = site;
   const add = (node: NodeName): void => {
     const contents = admin.edited({ nodes: HOSTS, witness: site.shape.witness });
@@ -186,7 +288,7 @@ function membershipSteps(site: SimulatedSite, admin: Administrator): readonly Se
   };
   const isRemovable = (node: NodeName): boolean => {
     const view = site.statusOn(admin.node)?.nodes.find(({ name }) => name === node);
-    const isPaused = [MAINTENANCE, UNMANAGE, maintenanceOf(node)].some((one) => admin.mayBeOn(one));
+    const isPaused = admin.isPausedOn(node);
     if (connected.includes(node)) return connected.length === members.length && !isPaused;
     return !cluster.daemons.has(node) && view?.standing === "offline" && !view.mayRun?.length;
   };

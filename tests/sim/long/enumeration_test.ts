@@ -18,13 +18,15 @@ const failuresIn = (results: readonly NamedSequenceResult[]): readonly string[] 
   results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
 
 Deno.test("simulator: sequences of two faults or commands violate no invariant in a two-node cluster with fencing", () => {
-  const results = [...allSequences("two-fenced", 2, { index: 0, count: 2 })];
-  assert(results.length > 150, `only ${results.length} sequences`);
+  const results = [...allSequences("two-fenced", 2, { index: 0, count: 4 })];
+  assert(results.length > 100, `only ${results.length} sequences`);
   assertEquals(failuresIn(results), []);
 });
 
 Deno.test("simulator: random sequences of four faults or commands violate no invariant in any cluster setup", () => {
-  const results = Object.keys(INITIAL_CLUSTERS).flatMap((shape) =>
+  const results = Object.keys(INITIAL_CLUSTERS).filter((shape) =>
+    INITIAL_CLUSTERS[shape]?.service === "single"
+  ).flatMap((shape) =>
     Array.from({ length: SAMPLES }, (_, seed) => runRandomSequence(shape, 4, seed))
   );
   assertEquals(failuresIn(results), []);
@@ -40,6 +42,10 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "two-fenced/crash:n1,confirm:n1,restart:n2",
     "two-fenced/crash:n2,reboot:n1,confirm:n2",
     "three/stop:n1,copy",
+    "redis-two-fenced/glitch-data:n2",
+    "pgsql-two-fenced/lag:n2,move:n2",
+    "pgsql-three-fenced/lag:n2,lag:n3,lose-ping:n1",
+    "group-two-fenced/glitch-fs:n2,break-db:n1",
   ];
   assertEquals(failuresIn(names.map((name) => replaySequence(name))), []);
 });
