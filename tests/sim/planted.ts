@@ -112,7 +112,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: "src/model/time.ts",
     guards: [["export const LEASE_FRACTION = 0.75;", "export const LEASE_FRACTION = 0.95;"]],
     focus: "cuts",
-    seed: 2,
+    seed: 19,
   },
   {
     bug: "a node activates a new configuration without waiting for its peers",
