@@ -46,6 +46,7 @@ export * from "./state/readiness.ts";
 export * from "./state/report.ts";
 export * from "./config/resource_config.ts";
 export * from "./config/resource_options.ts";
+export * from "./state/on_fail.ts";
 export * from "./state/retry.ts";
 export * from "./config/revision.ts";
 export * from "./config/notify.ts";

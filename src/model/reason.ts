@@ -112,6 +112,8 @@ interface Retried {
 }
 
 interface ExclusionReasons {
+  /** The `on_fail` of a failure keeps the resource stopped, or its node in standby. */
+  held: { resource: ResourceId; node: NodeName; policy: "stop" | "standby" };
   standing: { node: NodeName; standing: Exclude<NodeState, "online"> };
   otherConfig: { node: NodeName };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };

@@ -36,6 +36,9 @@ const FORMATTERS: {
   leftFailed: ({ resource, node }) =>
     `${resource} failed on ${node} and automatic recovery is disabled (on_fail = ` +
     `"block")${cleanup(resource)}`,
+  held: ({ resource, node, policy }) =>
+    `${resource} failed on ${node}, and on_fail keeps ` +
+    `${policy === "stop" ? "it stopped" : "that node in standby"}${cleanup(resource)}`,
   notStopped: ({ resource, node }) =>
     `${resource} could not be stopped on ${node}${cleanup(resource)}`,
   before: ({ action }) => `another operation must finish before ${action}`,

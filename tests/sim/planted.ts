@@ -223,7 +223,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "a start fails if its health check never passes",
     file: "src/engine/executor/monitoring/check_failures.ts",
-    guards: [['(record.config?.onFail[action] ?? "restart") !== "restart" ||', "true ||"]],
+    guards: [['policyOf(record, { action, interval: 0, role: null }) !== "restart" ||', "true ||"]],
     focus: "outages",
     seed: 7,
   },

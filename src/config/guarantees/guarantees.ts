@@ -252,7 +252,7 @@ function stopFails(properties: ConfigSafetyProperties): ActiveNodeBounds {
   const { ignoresStop, fencing, runners } = properties;
   if (ignoresStop !== null && runners.length > 1) {
     return splitBrainPossible(
-      `the stop operation of ${ignoresStop} has on_fail = "ignore"`,
+      `the stop or demote operation of ${ignoresStop} has on_fail = "ignore"`,
       'on_fail = "fence" or "block"',
     );
   }

@@ -71,8 +71,7 @@ export interface ConfigSafetyProperties {
   readonly waitForAll: boolean;
   readonly deadtime: Millis;
   /**
-   * The name of the first resource that ignores a failed stop (`on_fail = "ignore"`), or null if
-   * there is none.
+   * The first resource that ignores a failed stop or demotion (`on_fail = "ignore"`), or null.
    */
   readonly ignoresStop: string | null;
 }
@@ -125,7 +124,9 @@ export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyPropertie
     latestWatchdog,
     waitForAll: config.waitForAll && nodes.length > 1,
     deadtime,
-    ignoresStop: config.resources.find(({ onFail }) => onFail.stop === "ignore")?.id ?? null,
+    ignoresStop:
+      config.resources.find(({ onFail }) => onFail.stop === "ignore" || onFail.demote === "ignore")
+        ?.id ?? null,
   };
 }
 

@@ -16,8 +16,9 @@ import {
 import { recordHealthCheckStatus } from "./monitoring/check_status.ts";
 import {
   buildFailCountEvent,
-  configuredOnFail,
   failcountOf,
+  markHealthy,
+  policyOf,
   recordOperationFailure,
 } from "./failure/failures.ts";
 import {
@@ -28,6 +29,7 @@ import {
 } from "./agent/exit_status.ts";
 import {
   clearMonitorScheduleAndResults,
+  isMonitored,
   monitorKeyOf,
   rescheduleMonitor,
   scheduleMonitors,
@@ -126,7 +128,9 @@ export function applyOperationResult(
   const state = stateOf(record);
   const result: Result = { operation, meaning, entry, ended, notBegun };
   const events = repeated ? [] : eventsOf(record, result);
-  const changes = apply(record, result, repeated);
+  const changes = isIgnored(record, result)
+    ? applyAsSuccess(record, result)
+    : apply(record, result, repeated);
   const failcount = failcountOf(record);
   const answers = recordAddressConflicts(record, outcome);
   const { check } = record;
@@ -249,6 +253,19 @@ function checkRole(
   return { ...meaning, verdict: "failed", severity: "soft", reason: meaning.reason || reason };
 }
 
+/** True for a failed action with `on_fail = "ignore"`. A failed monitor stays visible instead. */
+const isIgnored = (record: ExecutorResourceState, { meaning, entry, notBegun }: Result): boolean =>
+  entry.action !== "monitor" && entry.action !== "notify" && meaning.verdict !== "done" &&
+  !notBegun && policyOf(record, entry) === "ignore";
+
+function applyAsSuccess(record: ExecutorResourceState, result: Result): readonly Event[] {
+  const { meaning, entry, ended } = result;
+  const events = apply(record, { ...result, meaning: { ...meaning, verdict: "done" } }, false);
+  // An earlier failure that still awaits its recovery must remain the last failure.
+  if (record.state !== "failed") recordOperationFailure(record, entry, false, ended.now);
+  return events;
+}
+
 function apply(record: ExecutorResourceState, result: Result, repeated: boolean): readonly Event[] {
   if (!result.notBegun) record.monitorProblem = null;
   const { operation: { action }, meaning, entry, ended: { now } } = result;
@@ -315,7 +332,9 @@ function applyProbe(
     case "failed":
       record.state = "failed";
       record.runningAs ??= record.config;
-      recordOperationFailure(record, entry, isHardFailure(meaning), now);
+      // After a daemon restart, the probe finds the failure that the monitor ignores or blocks on.
+      if (record.startedAt !== null && isMonitored(record)) scheduleMonitors(record, now);
+      else recordOperationFailure(record, entry, isHardFailure(meaning), now);
       return [];
   }
 }
@@ -326,7 +345,7 @@ function applyMonitor(record: ExecutorResourceState, result: Result, repeated: b
   rescheduleMonitor(record, operation, now);
   record.lastMonitorResults.set(monitorKeyOf(operation), resultKeyOf(meaning));
   if (meaning.verdict === "running") {
-    if (!record.failedByCheck) record.state = "started";
+    if (!record.failedByCheck) markHealthy(record);
     return;
   }
   record.state = "failed";
@@ -378,8 +397,7 @@ function applyStop(record: ExecutorResourceState, { meaning, entry, ended }: Res
 /**
  * Applies the result of a demotion.
  *
- * If the demotion failed, the resource is still recorded as demoted, unless `on_fail` is "block".
- * hb therefore stops the resource next, and does not retry the demotion forever.
+ * If the demotion failed, the instance may be promoted until a stop or a probe proves otherwise.
  *
  * If the demotion succeeded, a resource that had already failed stays failed. The exception is a
  * failure with `on_fail = "demote"`, which the demotion repairs.
@@ -387,14 +405,13 @@ function applyStop(record: ExecutorResourceState, { meaning, entry, ended }: Res
 function applyDemote(record: ExecutorResourceState, result: Result): void {
   const { meaning, entry, ended: { now } } = result;
   if (meaning.verdict !== "done") {
-    record.promoted = configuredOnFail(record, entry) === "block";
     record.state = "failed";
     clearMonitorScheduleAndResults(record);
     return recordOperationFailure(record, entry, isHardFailure(meaning), now);
   }
   record.promoted = false;
   const failure = record.state === "failed" ? record.lastFailure : null;
-  if (failure !== null && configuredOnFail(record, failure) !== "demote") {
+  if (failure !== null && policyOf(record, failure) !== "demote") {
     return clearMonitorScheduleAndResults(record);
   }
   applyRole(record, now);

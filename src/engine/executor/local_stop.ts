@@ -5,7 +5,7 @@
  * resources follow the stop order. A failed stop does not block later stops. The other nodes take
  * over in any case, so this node stops as many resources as it can.
  */
-import { isIpAddressAgent } from "../../model/mod.ts";
+import { hasFailedDemotion, isIpAddressAgent } from "../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "./clone_traits.ts";
 import {
   type ExecutorResourceState,
@@ -46,8 +46,7 @@ export function nextStopActionsWithoutDc(
 function nextAction(record: ExecutorResourceState): Action {
   const busy = pendingActionOf(record);
   if (busy === "promote" || busy === "demote" || isProbingRole(record)) return "demote";
-  const demotionFailed = record.state === "failed" && record.lastFailure?.action === "demote";
-  return record.promoted && !demotionFailed ? "demote" : "stop";
+  return record.promoted && !hasFailedDemotion(record) ? "demote" : "stop";
 }
 
 function canBegin(record: ExecutorResourceState): boolean {

@@ -16,6 +16,7 @@ import {
   type OperationFailCountRecord,
   type ResourceConfig,
   type ResourceId,
+  type ResourceReport,
   type ResourceState,
 } from "../../model/mod.ts";
 import type { RetryBackoff } from "./failure/backoff.ts";
@@ -61,6 +62,9 @@ export interface ExecutorResourceState {
   /** A hash of the configuration that the resource had when it last failed. */
   failedAs: string | null;
   backoff: RetryBackoff | null;
+  /** When the back-off after a failed promotion ends. `NEVER` until the instance runs again. */
+  promotableAt: Instant | null;
+  checkFault: ResourceReport["checkFault"];
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
   /**
@@ -160,6 +164,8 @@ export function newExecutorResourceState(
     lastFailure: null,
     failedAs: null,
     backoff: null,
+    promotableAt: null,
+    checkFault: undefined,
     hasFailedCheck: false,
     isCauseGone: false,
     usualStartTime: null,
@@ -276,6 +282,7 @@ export function markResourceStopped(record: ExecutorResourceState): void {
   record.migration = null;
   record.runningAs = null;
   record.check = null;
+  record.checkFault = undefined;
   record.startedAt = null;
 }
 

@@ -7,8 +7,10 @@ import {
   brandedNameSchema,
   castSchemaType,
   formatAgentRef,
+  hasFailedDemotion,
   type Infer,
   type Instant,
+  lastingPolicyOf,
   liveMigrationReportSchema,
   MAX_SENT_EXPLANATION_LENGTH,
   millisBetween,
@@ -43,11 +45,14 @@ export function resourceReportOf(
   const { config, runningAs, addressConflicts, monitorProblem, startedAt, manualControl } = record;
   const reloads = config !== null && runningAs !== null &&
     canReloadDefinition(runningAs, config, agents);
+  const busy = pendingActionOf(record);
+  const awaitsStop = hasFailedDemotion(record) && lastingPolicyOf(config, failures) !== "block";
+  const checkFault = (record.check?.state === "failing" || busy === "stop") && record.checkFault;
   return {
     state,
-    promoted,
+    promoted: promoted && !awaitsStop,
     migration,
-    busy: pendingActionOf(record),
+    busy,
     instruction,
     failcount: failcountOf(record),
     failures,
@@ -57,6 +62,8 @@ export function resourceReportOf(
     reloadsTo: reloads ? digest(config) : null,
     startedFor: startedAt === null ? null : millisBetween(startedAt, now),
     ...record.check === null ? {} : { check: record.check },
+    ...checkFault && { checkFault },
+    ...record.promotableAt === null ? {} : { promotionBackoff: true },
     ...record.retry === null ? {} : { retry: record.retry },
     ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
     ...record.isUnmonitored ? { manualControl: MANUAL_CONTROL_UNMONITORED } : {},

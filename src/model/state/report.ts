@@ -110,6 +110,11 @@ export const operationFailCountSchema = ({ duration, addedLater }: WireOrSavedFi
     count: WHOLE_NUMBER_SCHEMA,
     /** The time of the last failure. */
     wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
+    /**
+     * The operation failed under a lasting `on_fail`, and the resource has not run since. Without
+     * this mark, a new `on_fail` would apply to an old failure and stop a healthy service.
+     */
+    unresolved: v.optional(v.boolean()),
   });
 const OPERATION_FAILURES = operationFailCountSchema(WIRE_FIELD_SCHEMAS);
 export interface OperationFailCountRecord extends Infer<typeof OPERATION_FAILURES> {}
@@ -121,7 +126,7 @@ export interface LiveMigrationReport extends Infer<ReturnType<typeof liveMigrati
 
 export const RESOURCE_REPORT_SCHEMA = v.object({
   state: RESOURCE_STATE,
-  /** True while the resource is, or may be, promoted. */
+  /** True while the resource is, or may be, promoted. `hasFailedDemotion` is the exception. */
   promoted: v.boolean(),
   /**
    * The direction and the other node of the resource's live migration, or null. The value is kept
@@ -169,6 +174,13 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   /** The status of the resource's health check. Absent unless one is active. */
   check: v.optional(HEALTH_CHECK_STATUS_SCHEMA),
   /**
+   * How the health check of the running service fails: since the start, with a wrong response,
+   * without a response, or still after the retry delay.
+   */
+  checkFault: v.optional(v.picklist(["sinceStart", "wrongResponse", "noResponse", "persistent"])),
+  /** True from a failed promotion until its back-off ends. */
+  promotionBackoff: v.optional(v.boolean()),
+  /**
    * The state of the back-off before hb retries the failed resource. Absent if the resource has no
    * failure to retry.
    */
@@ -191,6 +203,14 @@ export const isResourceKnownToHaveRun = (
   state === "started" ||
   ((state === "failed" || state === "stopFailed") &&
     history.findLast(({ action }) => action !== "stop")?.action !== "probe");
+
+/**
+ * True between a failed demotion and the stop. The instance may still be promoted, but its report
+ * has `promoted: false`, because a DC with hb 0.3.0 would otherwise repeat the demotion forever.
+ */
+export const hasFailedDemotion = (
+  { state, lastFailure }: Pick<ResourceReport, "state" | "lastFailure">,
+): boolean => state === "failed" && lastFailure?.action === "demote";
 
 /** The resource is started, and no stop has begun. */
 export const isStartedAndNotStopping = (

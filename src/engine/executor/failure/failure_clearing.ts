@@ -7,15 +7,22 @@ import {
   type Event,
   type FailureClearReason,
   type Instant,
+  instantAfter,
+  isStartedAndNotStopping,
   NEVER,
   type ResourceReport,
 } from "../../../model/mod.ts";
-import { backoffAfterFailure } from "./backoff.ts";
+import { backoffAfterFailure, nonDisruptiveRetryDelay } from "./backoff.ts";
 import {
   hasPeerRecoveredWithoutRestart,
   recordUsualStartDuration,
 } from "../monitoring/check_failures.ts";
-import { clearFailures, failuresExpireAt, hasDefinitionChangedSinceFailure } from "./failures.ts";
+import {
+  clearFailures,
+  failuresExpireAt,
+  hasDefinitionChangedSinceFailure,
+  resolveFailures,
+} from "./failures.ts";
 import { interpretAgentOutcome, isHardFailure } from "../agent/exit_status.ts";
 import type { FinishedOperation } from "../operation.ts";
 import {
@@ -63,6 +70,7 @@ export class ResourceFailureClearer {
    * that it grows if the retry fails.
    */
   noteStart(record: ExecutorResourceState): void {
+    resolveFailures(record, () => true);
     const { cause, stage } = record.retry ?? {};
     if (cause !== "failures" || stage === "waiting") return;
     const { lastFailure, failedAt, failedAs } = record;
@@ -82,6 +90,13 @@ export class ResourceFailureClearer {
   }
 
   notePeerReport(record: ExecutorResourceState, report: ResourceReport): void {
+    // Another node took over while this one was away, so there is nothing left to keep stopped.
+    const isReplaced = record.clone === null && isStartedAndNotStopping(report) &&
+      (record.state === "stopped" || record.state === "unknown");
+    if (isReplaced && resolveFailures(record, (policy) => policy !== "standby")) {
+      this.owner.changed(record, []);
+      this.owner.save();
+    }
     if (report.check?.state !== "passing") return;
     if (record.backoff?.passedElsewhere === false) {
       record.backoff = { ...record.backoff, passedElsewhere: true };
@@ -124,6 +139,7 @@ export class ResourceFailureClearer {
       this.cleanUp(record, "redefined");
     }
     this.#updateRetry(record, now);
+    this.#timePromotionBackoff(record, now);
     const { cause, stage } = record.retry ?? {};
     if (
       record.isCauseGone && cause === "check" && stage === "due" &&
@@ -138,7 +154,22 @@ export class ResourceFailureClearer {
   deadline(record: ExecutorResourceState): Instant {
     if (record.failedAs === null) return NEVER;
     const stageEndsAt = retryStageEndsAt(record, this.owner.isRetryEnabled());
-    return earliestInstant(failuresExpireAt(record), stageEndsAt);
+    return earliestInstant(
+      earliestInstant(failuresExpireAt(record), stageEndsAt),
+      record.promotableAt ?? NEVER,
+    );
+  }
+
+  /** The delay begins after the instance's recovery, because other promotions wait for that. */
+  #timePromotionBackoff(record: ExecutorResourceState, now: Instant): void {
+    const { promotableAt, state, promoted, backoff } = record;
+    if (promotableAt === null) return;
+    if (promotableAt <= now || (state === "started" && promoted)) {
+      record.promotableAt = null;
+      this.owner.changed(record, []);
+    } else if (promotableAt === NEVER && state === "started" && pendingActionOf(record) === null) {
+      record.promotableAt = instantAfter(now, nonDisruptiveRetryDelay(backoff?.failures ?? 1));
+    }
   }
 
   #clear(record: ExecutorResourceState, why: FailureClearReason): void {

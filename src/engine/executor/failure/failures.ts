@@ -2,18 +2,19 @@
 import { digestOfResourceDefinition } from "../../../config/mod.ts";
 import {
   type Event,
+  type FailedOperation,
   type FinishedOperationReport,
   INFINITY,
   type Instant,
   instantAfter,
+  isLastingPolicy,
   NEVER,
   type OnFail,
+  onFailOf,
   type OperationFailCountRecord,
 } from "../../../model/mod.ts";
 import { backoffAfterFailure } from "./backoff.ts";
 import { type ExecutorResourceState, haveSameAgentAndParams } from "../resource_record.ts";
-
-type FailedOperation = Pick<FinishedOperationReport, "action" | "interval" | "role">;
 
 export const failcountOf = ({ failures }: Pick<ExecutorResourceState, "failures">): number =>
   Math.min(INFINITY, failures.reduce((sum, { count }) => sum + count, 0));
@@ -46,7 +47,12 @@ export function recordOperationFailure(
   record.failedAt = now;
   record.lastFailure = entry;
   record.failedAs = digestOfFailingDefinition(record);
-  if (!(final || COUNTED.has(entry.action)) || configuredOnFail(record, entry) === "ignore") return;
+  const policy = policyOf(record, entry);
+  // Once a resource has stopped, a failed stop is no longer a reason for fencing.
+  const unresolved = entry.action === "stop" ? policy === "block" : isLastingPolicy(policy);
+  if (policy === "ignore" && !entry.notExecuted) return;
+  if (!final && !unresolved && !COUNTED.has(entry.action)) return;
+  if (entry.action === "promote" && !unresolved) record.promotableAt = NEVER;
   record.backoff = backoffAfterFailure(record.backoff, entry.wall, now);
   if (!mayBan && failcountOf(record) + 1 >= thresholdOf(record)) return;
   const same = (each: OperationFailCountRecord) =>
@@ -55,8 +61,36 @@ export function recordOperationFailure(
   const { action, interval, role, wall } = entry;
   record.failures = [
     ...record.failures.filter((each) => !same(each)),
-    { action, interval, role, wall, count: final ? INFINITY : Math.min(INFINITY, count + 1) },
+    {
+      action,
+      interval,
+      role,
+      wall,
+      count: final ? INFINITY : Math.min(INFINITY, count + 1),
+      ...unresolved && { unresolved },
+    },
   ];
+}
+
+/** Ends the lasting `on_fail` of the selected failures. Returns true if there was one. */
+export function resolveFailures(
+  record: ExecutorResourceState,
+  selects: (policy: OnFail, failed: FailedOperation) => boolean,
+): boolean {
+  const ended = record.failures.filter((one) =>
+    one.unresolved && selects(policyOf(record, one), one)
+  );
+  if (ended.length === 0) return false;
+  record.failures = record.failures.map((one) =>
+    ended.includes(one) ? { ...one, unresolved: false } : one
+  );
+  return true;
+}
+
+/** Marks a resource whose monitors and health check pass. That ends a monitor's "block". */
+export function markHealthy(record: ExecutorResourceState): void {
+  record.state = "started";
+  resolveFailures(record, (policy, { action }) => policy === "block" && action === "monitor");
 }
 
 /**
@@ -98,6 +132,7 @@ export function clearFailures(record: ExecutorResourceState): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
+  record.promotableAt = null;
   // Keep `hasFailedCheck` set while the health check is still failing. Otherwise the DC would
   // consider this node healthy.
   if (record.check?.state === "failing" && record.hasFailedCheck) return;
@@ -118,22 +153,9 @@ export function failuresExpireAt(record: ExecutorResourceState): Instant {
   const failed = record.lastFailure === null
     ? record.failures
     : [...record.failures, record.lastFailure];
-  const blocks = failed.some((each) => configuredOnFail(record, each) === "block");
+  const blocks = failed.some((each) => policyOf(record, each) === "block");
   return blocks ? NEVER : instantAfter(record.failedAt, after);
 }
 
-/** Returns the configured `on_fail` of an operation, or null if there is none. */
-export function configuredOnFail(
-  record: ExecutorResourceState,
-  failed: FailedOperation,
-): OnFail | null {
-  const config = record.config ?? record.runningAs;
-  if (config === null || failed.action === "announce") return null;
-  if (failed.action === "probe") return config.onFail.monitor ?? null;
-  const monitor = failed.action === "monitor"
-    ? config.monitors.find(({ interval, role }) =>
-      interval === failed.interval && (role === "promoted") === (failed.role === "promoted")
-    )
-    : undefined;
-  return monitor?.onFail ?? config.onFail[failed.action] ?? null;
-}
+export const policyOf = (record: ExecutorResourceState, failed: FailedOperation): OnFail =>
+  onFailOf(record.config ?? record.runningAs, failed);

@@ -8,7 +8,7 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import { disruptiveRetryDelay, nonDisruptiveRetryDelay, type RetryBackoff } from "./backoff.ts";
-import { configuredOnFail, hasReachedMigrationThreshold } from "./failures.ts";
+import { hasReachedMigrationThreshold, policyOf } from "./failures.ts";
 import type { ExecutorResourceState } from "../resource_record.ts";
 
 /**
@@ -18,7 +18,7 @@ import type { ExecutorResourceState } from "../resource_record.ts";
 export function mayRetryStoppedResource(record: ExecutorResourceState): boolean {
   return record.state === "stopped" &&
     record.failures.every((failed) =>
-      failed.action !== "stop" && (configuredOnFail(record, failed) ?? "restart") === "restart"
+      failed.action !== "stop" && policyOf(record, failed) === "restart"
     );
 }
 

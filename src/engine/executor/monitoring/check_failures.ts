@@ -2,24 +2,29 @@
  * Updates a resource's state when its health check fails or recovers.
  *
  * A health check can fail on all nodes at the same time, for example while a backend is down. By
- * default, a failure therefore never bans the resource from a node. It only sets `hasFailedCheck`,
- * and the DC prefers nodes without that flag (`engine/scheduler/planner/rules/flaws.ts`).
- * Setting `on_fail` overrides this default.
+ * default, the resource therefore stays "started", and the node only reports how the check fails.
+ * The DC decides whether to move or restart it. With `on_fail`, a failed check is a failed monitor.
  */
 import {
   type ActionWithConfigurableTimeout,
   type Event,
+  type FailedOperation,
   type FinishedOperationReport,
   type HealthCheck,
   type HealthCheckResult,
   type Instant,
   MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
-  type OnFail,
   type ResourceReport,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import { buildFailCountEvent, failcountOf, recordOperationFailure } from "../failure/failures.ts";
+import {
+  buildFailCountEvent,
+  failcountOf,
+  markHealthy,
+  policyOf,
+  recordOperationFailure,
+} from "../failure/failures.ts";
 import { enabledMonitorsForCurrentRole, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
 import { addToOperationHistory, type ExecutorResourceState } from "../resource_record.ts";
 
@@ -30,10 +35,7 @@ export interface HealthCheckFailure
   readonly isStarting: boolean;
 }
 
-/**
- * Failure causes that show that the service has responded. It is neither frozen nor dead, so a
- * restart seldom helps.
- */
+/** Failure causes that show that the service has responded. */
 const WRONG_RESPONSES: ReadonlySet<HealthCheckResult["cause"]> = new Set(["status", "body", "tls"]);
 
 /**
@@ -87,12 +89,12 @@ export function recordUsualStartDuration(
   if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
 }
 
-/**
- * Returns the `on_fail` policy for a failed health check. It is taken from the first monitor that
- * is configured for the resource's current role.
- */
-const onFailOf = (record: ExecutorResourceState): OnFail =>
-  enabledMonitorsForCurrentRole(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
+/** A failed check is recorded as a failure of the first monitor for the current role. */
+const monitorOf = (record: ExecutorResourceState): FailedOperation => ({
+  action: "monitor",
+  interval: (enabledMonitorsForCurrentRole(record)[0] ?? record.config?.check)?.interval ?? 0,
+  role: roleExpectedByMonitor(record),
+});
 
 /**
  * True if a start or promotion must be reported as failed when the resource's health check never
@@ -102,8 +104,8 @@ export const shouldFailOperationOnFailedCheck = (
   record: ExecutorResourceState,
   action: ActionWithConfigurableTimeout,
 ): boolean =>
-  (record.config?.onFail[action] ?? "restart") !== "restart" ||
-  !["restart", "ignore", "block"].includes(onFailOf(record));
+  policyOf(record, { action, interval: 0, role: null }) !== "restart" ||
+  !["restart", "ignore", "block"].includes(policyOf(record, monitorOf(record)));
 
 /**
  * True if this start retries a resource whose health check has failed on this node and will
@@ -121,7 +123,7 @@ export function applyHealthCheckFailure(
   failure: HealthCheckFailure,
   now: Instant,
 ): readonly Event[] {
-  if (onFailOf(record) !== "restart") {
+  if (policyOf(record, monitorOf(record)) !== "restart") {
     record.failedByCheck = true;
     if (record.state !== "started") return [];
     record.state = "failed";
@@ -129,9 +131,8 @@ export function applyHealthCheckFailure(
   }
   const isKnown = record.hasFailedCheck;
   if (record.state !== "started" || (isKnown && record.retry?.stage !== "due")) return [];
-  const restarts = !failure.isStarting && (isKnown || !WRONG_RESPONSES.has(failure.cause));
-  if (restarts) record.state = "failed";
-  record.failedByCheck = restarts;
+  const response = WRONG_RESPONSES.has(failure.cause) ? "wrongResponse" : "noResponse";
+  record.checkFault = failure.isStarting ? "sinceStart" : isKnown ? "persistent" : response;
   record.hasFailedCheck = true;
   record.isCauseGone = false;
   record.retry = null;
@@ -144,13 +145,13 @@ function countFailure(
   now: Instant,
   limit: { readonly mayBan: boolean },
 ): readonly Event[] {
-  const interval = enabledMonitorsForCurrentRole(record)[0]?.interval ?? check.interval;
+  const { interval, role } = monitorOf(record);
   const reason = truncateWithEllipsis(check.reason, MAX_SENT_EXPLANATION_LENGTH);
   const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
   const entry = {
     ...result,
     interval,
-    role: roleExpectedByMonitor(record),
+    role,
     status: 1,
     wall: check.wall,
     checkInterval: check.interval,
@@ -180,5 +181,5 @@ export function applyHealthCheckRecovery(record: ExecutorResourceState): void {
   const monitorsPass = record.lastMonitorResults.values().every((key) =>
     key.startsWith("running ")
   );
-  if (monitorsPass) record.state = "started";
+  if (monitorsPass) markHealthy(record);
 }

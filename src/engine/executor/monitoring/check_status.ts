@@ -19,6 +19,7 @@ export function recordHealthCheckStatus(
     truncateWithEllipsis(status.detail, MAX_SENT_EXPLANATION_LENGTH),
   ];
   record.check = { ...status, name, detail };
+  if (state === "pending" || state === "passing") record.checkFault = undefined;
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");
   return isRoutine || state === before
     ? []

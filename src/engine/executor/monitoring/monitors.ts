@@ -4,10 +4,9 @@ import {
   instantAfter,
   type MonitorConfig,
   NEVER,
-  type OnFail,
   type OperationPromotionRole,
 } from "../../../model/mod.ts";
-import { configuredOnFail } from "../failure/failures.ts";
+import { policyOf } from "../failure/failures.ts";
 import { type ExecutorResourceState, isPromotable } from "../resource_record.ts";
 
 type MonitorKey = Pick<MonitorConfig, "interval" | "depth" | "role">;
@@ -113,6 +112,6 @@ export function monitorsDueAt(record: ExecutorResourceState): Instant {
 export function isMonitored(record: ExecutorResourceState): boolean {
   if (record.state === "started") return true;
   if (record.state !== "failed" || record.lastFailure?.action !== "monitor") return false;
-  const onFail: OnFail | null = configuredOnFail(record, record.lastFailure);
+  const onFail = policyOf(record, record.lastFailure);
   return onFail === "ignore" || onFail === "block";
 }

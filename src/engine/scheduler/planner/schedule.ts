@@ -20,6 +20,7 @@ import { deferBlockedCloneInstances, withoutCircularMigrations } from "./rules/c
 import { isAtBestStateOfPlanLoop, retryDelayAfterPlanLoop } from "./rules/cycles.ts";
 import { plannedFencingsOf, unitsBlockedByFencing } from "./rules/fencing.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
+import { unreplacedStops } from "./output/last_copy.ts";
 import { reorderMovesToStartBeforeStop } from "./rules/overlap_move.ts";
 import { findPlacementsToStopMoveLoop, findStartsUndoneByLaterPlans } from "./rules/stable_plan.ts";
 import {
@@ -63,7 +64,7 @@ interface Plan extends TransitionPlan {
  * actions.
  */
 export function* computeSafetyCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
-  const plan = yield* stablePlan(input);
+  const plan = yield* planKeepingLastCopies(input);
   // `targets` has the destination nodes that earlier plans chose. An empty plan means that those
   // moves are complete. Plan again without `targets`, because better nodes may be available now.
   if (input.targets.length > 0 && planChangesNothing(plan)) {
@@ -72,6 +73,20 @@ export function* computeSafetyCheckedPlan(input: ScheduleInput): Generator<void,
   const { schedulerInput } = plan;
   const finished = isAtBestStateOfPlanLoop(input) ? withoutChanges(plan, input) : plan;
   return { ...withholdUnsafeActions(finished, schedulerInput, input), schedulerInput };
+}
+
+/** Computes a plan that stops no last copy needlessly (`output/last_copy.ts`). */
+function* planKeepingLastCopies(input: ScheduleInput): Generator<void, Plan> {
+  const plan = yield* stablePlan(input);
+  const { spared = [] } = input;
+  const isIn = (actions: readonly PlannedAction[], { id }: PlannedAction): boolean =>
+    actions.some((one) => one.id === id);
+  const stops = unreplacedStops(plan.actions, input).filter((stop) => !isIn(spared, stop));
+  if (stops.length === 0) return plan;
+  const units = unitsIn(stops, input);
+  const targets = input.targets.filter(({ unit }) => !units.has(unit));
+  const other = yield* planKeepingLastCopies({ ...input, targets, spared: [...spared, ...stops] });
+  return stops.every((stop) => isIn(other.actions, stop)) ? plan : other;
 }
 
 /** Computes a plan, and leaves out the actions that later plans would undo. */

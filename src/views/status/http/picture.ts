@@ -57,6 +57,8 @@ const RESOURCE = {
   startedFor: "public",
   remark: "public",
   check: "public",
+  checkFault: "public",
+  promotionBackoff: "public",
   retry: "public",
   manualControl: "public",
 } as const satisfies Visibility<ResourceReport>;

@@ -94,8 +94,8 @@ Deno.test("a single failed health check between passing checks causes no new rep
 
 Deno.test("a health check that reaches its `fall` threshold counts as one resource failure, even if a concurrent monitor succeeds", () => {
   const rig = answer(answer(started(), FAIL).tick(10_000), FAIL).end(OK);
-  assertEquals(summary(rig), ["failed", 1, "failing"]);
-  assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
+  assertEquals(summary(rig), ["started", 1, "failing"]);
+  assertEquals(summary(answer(rig, FAIL, FAIL)), ["started", 1, "failing"]);
   assertEquals([rig.of("a").lastFailure?.reason, rig.kinds()], [REASON, ["operation", "failures"]]);
   assertEquals([...rig.order("a", "stop").running.values()][0]?.resumesService, true);
 });
@@ -121,10 +121,11 @@ Deno.test("a health check that cannot run for lack of file descriptors is report
   assertEquals(summary(answer(start.tick(5000), EXHAUSTED)), ["started", 0, "unknown"]);
 });
 
-Deno.test("a restarted daemon adopts a frozen service, and marks it failed when its health check fails", () => {
+Deno.test("a restarted daemon adopts a frozen service, and reports that its health check gets no response", () => {
   const rig = new ExecutorRig([A], started().executor.saved()).tick().end(OK).tick();
   assertEquals(summary(rig), ["started", 0, "pending"]);
-  assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
+  assertEquals(summary(answer(rig, FAIL, FAIL)), ["started", 1, "failing"]);
+  assertEquals(rig.of("a").checkFault, "noResponse");
 });
 
 Deno.test("if the daemon restarts while a resource is starting, failed health checks do not count until the start timeout has passed", () => {

@@ -80,9 +80,11 @@ Deno.test("a resource that is not promotable counts as started if its monitor re
   assertEquals(summary(rig), ["started", false, 0]);
 });
 
-Deno.test("a failed promotion leaves a clone instance recorded as promoted, but a failed demotion does so only with on_fail = block", () => {
+Deno.test("after a failed promotion or demotion an instance is reported as promoted, except while a DC with 0.3.0 must plan its stop", () => {
   assertEquals(summary(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
   assertEquals(summary(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
+  const stuck = started(DB, true).order("db", "demote").end(ERROR).order("db", "stop").end(ERROR);
+  assertEquals(summary(stuck).slice(0, 2), ["stopFailed", true]);
   const blocked = dummyResource("db", { monitors: MONITORS, onFail: { demote: "block" } });
   assertEquals(summary(started(blocked, true).order("db", "demote").end(ERROR)), [
     "failed",

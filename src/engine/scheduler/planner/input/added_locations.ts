@@ -3,6 +3,7 @@
  * cover:
  * - an administrator's moves and bans;
  * - the ban of a node that reaches no ping node;
+ * - the back-off after a failed promotion, and the pin of a last copy;
  * - a preference for the node on which a resource last ran.
  */
 import {
@@ -14,6 +15,7 @@ import {
   type NodeName,
   type ResourceRole,
   type Score,
+  stripInstanceSuffix,
   type Unit,
 } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint } from "../../input.ts";
@@ -41,6 +43,9 @@ export const locationConstraintsAddedPerPlan = (
   ...input.units.flatMap((unit) => locationsOf(unit, input, marked)),
   ...bansOfUnknown(input),
   ...runtimeBans(input),
+  ...input.units.flatMap((
+    unit,
+  ) => [...promotionBackoffs(unit, input), ...sparedCopies(unit, input)]),
   ...bansFromNodesAwaitingUnfencing(input),
 ];
 
@@ -61,6 +66,36 @@ const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly PlannerLocat
       role: ban.promoted ? "promoted" : null,
     }))
   );
+
+const isMemberOf = ({ members }: Unit, instance: string): boolean =>
+  members.some(({ id }) => id === stripInstanceSuffix(instance));
+
+function promotionBackoffs(
+  unit: Unit,
+  { nodes }: ScheduleInput,
+): readonly PlannerLocationConstraint[] {
+  if (!unit.clone?.meta.promotable) return [];
+  return nodes.filter(({ resources }) =>
+    Object.entries(resources ?? {}).some(([id, one]) =>
+      one.promotionBackoff && isMemberOf(unit, id)
+    )
+  ).map(({ name }) => ({
+    ...locationConstraintForNode("back-off after a failed promotion", unit.name, name, -INFINITY),
+    role: "promoted",
+  }));
+}
+
+/** Pins the spared copies that would move. A restart in place needs no pin. */
+const sparedCopies = (
+  unit: Unit,
+  { spared = [] }: ScheduleInput,
+): readonly PlannerLocationConstraint[] =>
+  spared.filter(({ resource, because }) => isMemberOf(unit, resource) && because.kind !== "failed")
+    .map(({ kind, node }) => ({
+      ...locationConstraintForNode("kept here until it can be replaced", unit.name, node, INFINITY),
+      aim: "stay",
+      role: kind === "demote" ? "promoted" : null,
+    }));
 
 function locationsOf(
   unit: Unit,

@@ -57,6 +57,8 @@ const REPORT: Readonly<Record<keyof ResourceReport, "plan" | "progress" | "displ
   failures: "plan",
   lastFailure: "plan",
   check: "plan",
+  checkFault: "plan",
+  promotionBackoff: "plan",
   retry: "plan",
   manualControl: "plan",
   busy: "progress",

@@ -13,8 +13,6 @@ import {
   formatReasonClause,
   INFINITY,
   isNodePending,
-  type OnFail,
-  type ResourceConfig,
   type ResourceId,
   type ResourceReport,
   type ResourceRole,
@@ -24,14 +22,10 @@ import type {
   ResourceStateOnNode,
   SchedulerFailCount,
   SchedulerNodeInput,
-  SchedulerOnFailPolicy,
 } from "../../input.ts";
-import {
-  type ConcurrentNodeLimitLookup,
-  type ConfiguredResourceInstance,
-  toSchedulerAgentName,
-} from "./configured_input.ts";
-import { type FencingRequirements, mustFenceNodeAfterQuorumLoss } from "../rules/fencing.ts";
+import { type ConfiguredResourceInstance, toSchedulerAgentName } from "./configured_input.ts";
+import { mustFenceNodeAfterQuorumLoss } from "../rules/fencing.ts";
+import { holdOf, needsRestartForCheck, type ReactionContext, reactionTo } from "./reactions.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
@@ -67,19 +61,17 @@ const uncleanText = ({ unclean }: ClusterNodeState): string =>
 const WITHOUT_QUORUM = formatReasonClause({ kind: "quorumLost" });
 
 /** The cluster-wide data that is needed to convert a node's report into scheduler input. */
-export interface ReportConversionContext {
-  readonly byId: ReadonlyMap<string, ResourceConfig>;
-  readonly limitOf: ConcurrentNodeLimitLookup;
-  readonly fencing: FencingRequirements;
+export interface ReportConversionContext extends ReactionContext {
   /** Whether another member of the resource's group is active on the node. */
   readonly isGroupOn: (id: string, node: ClusterNodeState) => boolean;
 }
 
 export function reportedResourceStatesOf(
   node: ClusterNodeState,
-  { byId, limitOf, fencing, isGroupOn }: ReportConversionContext,
-  { definitions, nodes }: Pick<ScheduleInput, "definitions" | "nodes">,
+  context: ReportConversionContext,
+  { definitions, nodes, spared = [] }: Pick<ScheduleInput, "definitions" | "nodes" | "spared">,
 ): readonly ResourceStateOnNode[] {
+  const { byId, limitOf, fencing, isGroupOn } = context;
   if (node.standing === "offline" || node.standing === "witness") return [];
   return Object.entries(node.resources ?? {}).flatMap(
     ([key, report]): readonly ResourceStateOnNode[] => {
@@ -90,26 +82,33 @@ export function reportedResourceStatesOf(
       const migration = migrationFrom(node, id, report, nodes);
       // Ignore a resource that is no longer configured, unless it is still active or migrating.
       if (config === undefined && !active && migration === null) return [];
-      const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
+      const hold = holdOf(id, node, nodes, context);
+      const current = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
+      const restarts = needsRestartForCheck(report) &&
+        !spared.some((one) => one.resource === id && one.node === node.name);
+      // A stopped instance has no identity in the scheduler, so a ban expresses its hold.
+      const isBanned = !active && (hold === "stop" || hold === "block");
+      const reaction = isBanned || current === "fence" || current === "block"
+        ? current
+        : hold ?? (restarts ? "recover" : current);
       // The state is "unknown" until the resource has been probed. Assume that it is started if
       // another member of its group is active on this node. Otherwise, omit it from the scheduler's
       // input.
       const isUnknown = report.state === "unknown" && pending !== "start";
-      if (isUnknown && !isGroupOn(id, node)) return [];
+      if (isUnknown && hold === null && !isGroupOn(id, node)) return [];
       return [{
         ...NO_DETAILS,
         resource: id,
         node: node.name,
         agent: config === undefined ? REMOVED : toSchedulerAgentName(config.agent),
-        role: isUnknown
+        role: isUnknown && hold === null
           ? "started"
           : migration?.role ?? roleOf(report, pending, limitOf(id).promoted > 0),
         failureIgnored: reaction === "ignore",
         reaction,
-        // As in Pacemaker, another instance is promoted after a failed promotion.
-        nextRole: reaction === "recover" && report.lastFailure?.action === "promote"
-          ? "unpromoted"
-          : null,
+        bans: isBanned
+          ? [{ node: limitOf(id).active === 1 ? null : node.name, why: `on_fail = "${hold}"` }]
+          : [],
         definition: active
           ? reloadOrRestartNeededFor(resourceIdWithoutInstanceNumber(id), report, definitions)
           : "same",
@@ -145,62 +144,6 @@ function roleOf(
   if (promoted || pending === "promote") return "promoted";
   if (state !== "stopped" && state !== "unknown") return up;
   return pending === "start" || pending === "migrate_from" ? up : "stopped";
-}
-
-/**
- * Returns the on-fail policy for a resource's reported failure, or null if it has not failed. If
- * the node cannot be fenced, "fence" becomes "block" for a failed stop, and "stop" for other
- * failures. Source: Pacemaker Explained, `on-fail` and its defaults.
- */
-function reactionTo(
-  { state, lastFailure }: ResourceReport,
-  config: ResourceConfig | undefined,
-  mayFence: boolean,
-): SchedulerOnFailPolicy | null {
-  if (state === "stopFailed") {
-    const configured = config?.onFail.stop;
-    if (configured === "ignore" || configured === "block") return configured;
-    // If the stop failed because the agent could not be executed, block the resource instead of
-    // fencing the node. Only an administrator can repair a missing agent.
-    return mayFence && !lastFailure?.notExecuted ? "fence" : "block";
-  }
-  if (state !== "failed") return null;
-  const configured = lastFailure === null || config === undefined
-    ? undefined
-    : onFailOf(config, lastFailure);
-  if (configured === "fence" && !mayFence) return "stop";
-  return configured === undefined || configured === "restart" ? "recover" : configured;
-}
-
-function onFailOf(
-  config: ResourceConfig,
-  { action, interval, role }: NonNullable<ResourceReport["lastFailure"]>,
-): OnFail | undefined {
-  switch (action) {
-    case "probe":
-    case "announce":
-      return undefined;
-    case "monitor": {
-      const monitor = config.monitors.find((one) =>
-        one.interval === interval && (role === null || one.role === role)
-      );
-      return monitor?.onFail ?? config.onFail.monitor;
-    }
-    case "demote": {
-      const promoted = config.monitors.find((one) => one.role === "promoted");
-      // If demote has no on-fail policy, use the policy of the promoted role's monitor. Ignore that
-      // policy if it is "demote", because a second demote cannot recover from a failed one.
-      return config.onFail.demote ?? (promoted?.onFail === "demote" ? undefined : promoted?.onFail);
-    }
-    case "start":
-    case "stop":
-    case "promote":
-    case "notify":
-    case "reload":
-    case "migrate_to":
-    case "migrate_from":
-      return config.onFail[action];
-  }
 }
 
 /**

@@ -3,7 +3,7 @@
  * report with the actions that were dispatched to the node and are not finished.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
-import { findResourceStopEvidence } from "../../../../model/mod.ts";
+import { findResourceStopEvidence, hasFailedDemotion } from "../../../../model/mod.ts";
 import type {
   AgentAction,
   ClusterNodeState,
@@ -16,7 +16,7 @@ import type {
 
 export interface PlannerResourceStatus {
   readonly state: "off" | "on" | "failed" | "stopFailed" | "unknown";
-  /** The resource is promoted or is being promoted. */
+  /** The resource may be promoted, or is being promoted. */
   readonly promoted: boolean;
   /** An operation is running or dispatched, so no other action may begin. */
   readonly busy: boolean;
@@ -54,13 +54,14 @@ export function resourceStatusOn(
     return instances.length > 0 ? combinedStatus(instances) : { ...presumed, ...workOf([ordered]) };
   }
   const idleStatus = report.state === "stopped" ? presumed : IDLE_STATUS[report.state];
-  const isIdle = ordered === null && report.busy === null && !report.promoted &&
+  const promoted = report.promoted || hasFailedDemotion(report);
+  const isIdle = ordered === null && report.busy === null && !promoted &&
     report.migration === null;
   if (isIdle) return idleStatus;
   const promoting = report.busy === "promote" || ordered === "promote";
   return {
     state: idleStatus.state,
-    promoted: report.promoted || promoting,
+    promoted: promoted || promoting,
     migratedAway: report.migration?.kind === "to" && report.state === "stopped" &&
       [ordered, report.busy].every((action) => action === null || action === "stop"),
     ...workOf([ordered, report.busy]),

@@ -22,6 +22,8 @@ export interface ScheduleInput extends ClusterState {
    * undo them.
    */
   readonly shortLived: readonly BlockedResourceAction[];
+  /** The stops and demotions that this plan avoids if it can (`output/last_copy.ts`). */
+  readonly spared?: readonly PlannedAction[];
 }
 
 /**

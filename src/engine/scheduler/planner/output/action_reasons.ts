@@ -18,6 +18,7 @@ import { type Primitive, type Resource, topLevelResourceOf } from "../../state/r
 import type { PlacementDecision } from "../../transition_plan.ts";
 import { flawAgainst, flawAgainstPromotion } from "../../assign/mod.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
+import { needsRestartForCheck } from "../input/reactions.ts";
 import { reloadOrRestartNeededFor } from "../input/reported_facts.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
@@ -107,7 +108,7 @@ export class ActionReasons {
     const node = this.input.nodes.find((one) => one.name === name);
     const report = node?.resources?.[id as ResourceId];
     if (node === undefined || report === undefined) return null;
-    if (report.state === "failed") {
+    if (report.state === "failed" || needsRestartForCheck(report)) {
       const meaning = report.lastFailure?.meaning ?? "not running";
       return { kind: "failed", resource: id, node: name, meaning };
     }

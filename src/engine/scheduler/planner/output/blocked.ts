@@ -29,6 +29,7 @@ import { blockedByUnknownResourceState } from "../rules/obstacles.ts";
 import { unitPrimitivesIn } from "./placements.ts";
 import { resourceIdInReports } from "./read_plan.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import { holdOf, type ReactionContext } from "../input/reactions.ts";
 import { reasonWithNextRetryTime } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
@@ -38,7 +39,7 @@ import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.t
  */
 export function findBlockedUnits(
   working: WorkingSet,
-  live: SchedulerInput,
+  live: SchedulerInput & ReactionContext,
   input: ScheduleInput,
   placements: readonly PlacementDecision[],
   actions: readonly PlannedAction[],
@@ -62,6 +63,7 @@ export function findBlockedUnits(
       ...heldByObstacles(instances, obstaclesOf.get(unit) ?? [], placement),
       ...notProbed(unit, placement, input),
       ...leftFailed(unit, live, input),
+      ...heldByPolicy(unit, live, input),
       ...afterOperation(waitingOf.get(unit) ?? []),
       ...noEligibleNode(working, unit, placement, input, lacking, isChanging),
     ];
@@ -172,6 +174,24 @@ const leftFailed = (
       }
       const kind = state === "failed" ? "failedThere" : "notStoppedThere";
       return [uncleanNodeBlockReason(node, { kind, resource: id })];
+    })
+  );
+
+/** Finds the resources that `on_fail` holds, although their state is no longer "failed". */
+const heldByPolicy = (
+  { members }: Unit,
+  context: ReactionContext,
+  { nodes }: ScheduleInput,
+): readonly BlockedActionReason[] =>
+  nodes.flatMap((node) =>
+    members.flatMap(({ id }): readonly BlockedActionReason[] => {
+      const policy = holdOf(id, node, nodes, context);
+      if (policy === null || policy === "standby") return [];
+      const where = { resource: id, node: node.name };
+      const reason: ClusterDecisionReason = policy === "block"
+        ? { kind: "leftFailed", ...where }
+        : { kind: "held", ...where, policy };
+      return [{ reason, passing: false }];
     })
   );
 

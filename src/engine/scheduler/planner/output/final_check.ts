@@ -5,7 +5,7 @@
  *
  * A violation indicates a bug in an earlier stage, so the tests and the simulator assert that there
  * is none. In production, the check removes the action from the plan and reports the resource as
- * blocked.
+ * blocked. `last_copy.ts` has the rule for availability.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import type { ClusterNodeState, DispatchedActionName, NodeName } from "../../../../model/mod.ts";

@@ -10,6 +10,7 @@ import {
   type NodeExclusionReason,
   type NodeName,
   type ResourceConfig,
+  type ResourceId,
   type ResourceReport,
   type Score,
   type Unit,
@@ -32,7 +33,7 @@ export const unitPlacementsWithScores = (
     const instance = firstInstance(working, unit);
     const stickiness = stickinessName(input);
     const candidates = input.nodes.map((node) =>
-      evaluateCandidate(unit, instance, node, stickiness)
+      evaluateCandidate(unit, instance, node, stickiness, standbyOnFail(working, node))
     );
     const node = input.quorum ? assignedNodeOf(instance) : nodeWithoutQuorum(instance);
     return { unit: unit.name, node, candidates };
@@ -77,18 +78,29 @@ function stickinessName(input: ScheduleInput): string {
   return input.config.autoFailback ? "stays (failback_delay)" : "stays (auto_failback = false)";
 }
 
+function standbyOnFail(
+  working: WorkingSet,
+  { name }: ClusterNodeState,
+): NodeExclusionReason | null {
+  if (!working.nodeByName.get(name)?.standbyOnFail) return null;
+  const fact = working.input.facts.find((one) => one.node === name && one.reaction === "standby");
+  if (fact === undefined) return null;
+  return { kind: "held", resource: fact.resource as ResourceId, node: name, policy: "standby" };
+}
+
 function evaluateCandidate(
   unit: Unit,
   instance: Resource | undefined,
   node: ClusterNodeState,
   stickiness: string,
+  standby: NodeExclusionReason | null,
 ): PlacementCandidateNode {
   const members = instance?.kind === "group" ? instance.children : instance ? [instance] : [];
   let against: PlacementCandidateNode["against"] = null;
   let room = 0;
   for (const member of unit.members) {
     const resource = members.find(({ baseId }) => baseId === member.id);
-    against = objectionTo(member, resource, node);
+    against = standby ?? objectionTo(member, resource, node);
     if (against !== null) break;
     room += 1;
   }

@@ -5,6 +5,7 @@ import {
   INFINITY,
   isFencingEnabled,
   type MonitorConfig,
+  onFailOf,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
@@ -80,12 +81,13 @@ function failed(
   const monitor = config?.monitors.find((one) =>
     one.enabled !== false && (one.role === "promoted") === report.promoted
   );
-  const ignored = (monitor?.onFail ?? config?.onFail.monitor) === "ignore";
+  const lastFailure = failureOf(monitor, now);
+  const ignored = onFailOf(config, lastFailure) === "ignore";
   return {
     ...report,
     state: "failed",
     failcount: Math.min(INFINITY, report.failcount + (ignored ? 0 : 1)),
-    lastFailure: failureOf(monitor, now),
+    lastFailure,
   };
 }
 

@@ -84,7 +84,8 @@ function reportAfter(
   before: ResourceReport,
   definition: string | undefined,
 ): ResourceReport {
-  const report = { ...before, busy: null };
+  const { checkFault: _, ...cured } = before;
+  const report = { ...kind === "stop" || kind === "demote" ? cured : before, busy: null };
   switch (kind) {
     case "start":
     case "migrate_from": {

@@ -189,7 +189,8 @@ function summaryOf(
 ): Omit<NodeStateFingerprint, "conditions"> {
   const descriptions = instances.map(({ resource: { id } }) => {
     const report = node.resources?.[id];
-    return `${report?.state} ${report?.promoted} ${report?.migration?.kind} ${report?.definition}`;
+    const { state, promoted, migration, definition, checkFault } = report ?? {};
+    return `${state} ${promoted} ${migration?.kind} ${definition} ${checkFault}`;
   });
   return {
     resources: node.resources,
