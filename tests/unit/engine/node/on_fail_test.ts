@@ -232,3 +232,17 @@ Deno.test("a new on_fail does not apply to a failure from which the resource has
   for (const name of rig.names) rig.reload(name, clusterConfig(shape));
   assertEquals(rig.during(3000), ["stop other n1"]);
 });
+
+Deno.test("no dependent starts without a resource that on_fail holds", () => {
+  for (const policy of ["block", "stop"]) {
+    const operation = `operation = [{ name = "start", on_fail = "${policy}" }]`;
+    const groups = ["all: fs db app prefer n1"];
+    const rig = new ServiceRig({ nodes: 2, groups, resource: { db: [DUMMY, operation] } });
+    rig.agent = (_, { action, resource }) =>
+      action === "start" && resource.id === db ? exitOutcome(1) : null;
+    assertEquals(rig.boot().nodesRunning("app"), [], policy);
+    rig.kill(n1);
+    rig.start(n1);
+    assertEquals(rig.during(3000), [], policy);
+  }
+});

@@ -86,8 +86,8 @@ export function reportedResourceStatesOf(
       const current = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
       const restarts = needsRestartForCheck(report) &&
         !spared.some((one) => one.resource === id && one.node === node.name);
-      // A stopped instance has no identity in the scheduler, so a ban expresses its hold.
-      const isBanned = !active && (hold === "stop" || hold === "block");
+      // A stopped clone instance has no identity in the scheduler, so a ban expresses its hold.
+      const isBanned = !active && (hold === "stop" || hold === "block") && limitOf(id).active > 1;
       const reaction = isBanned || current === "fence" || current === "block"
         ? current
         : hold ?? (restarts ? "recover" : current);
@@ -106,9 +106,7 @@ export function reportedResourceStatesOf(
           : migration?.role ?? roleOf(report, pending, limitOf(id).promoted > 0),
         failureIgnored: reaction === "ignore",
         reaction,
-        bans: isBanned
-          ? [{ node: limitOf(id).active === 1 ? null : node.name, why: `on_fail = "${hold}"` }]
-          : [],
+        bans: isBanned ? [{ node: node.name, why: `on_fail = "${hold}"` }] : [],
         definition: active
           ? reloadOrRestartNeededFor(resourceIdWithoutInstanceNumber(id), report, definitions)
           : "same",
