@@ -167,11 +167,16 @@ const REMOVED: ResourceStateOnNode["agent"] = { class: "ocf", provider: null, ty
 
 /**
  * Converts a node's fail counts for the scheduler. The time of the last failure is omitted, because
- * the node, not the scheduler, expires fail counts after `failure_timeout`.
+ * the node, not the scheduler, expires fail counts after `failure_timeout`. A blocked resource
+ * has no count, which would only drive the rest of its group away.
  */
-export const toSchedulerFailCounts = (node: ClusterNodeState): readonly SchedulerFailCount[] =>
+export const toSchedulerFailCounts = (
+  node: ClusterNodeState,
+  nodes: readonly ClusterNodeState[],
+  context: ReactionContext,
+): readonly SchedulerFailCount[] =>
   Object.entries(node.resources ?? {}).flatMap(([resource, { failcount }]) =>
-    failcount === 0 ? [] : [{
+    failcount === 0 || holdOf(resource as ResourceId, node, nodes, context) === "block" ? [] : [{
       resource,
       node: node.name,
       operation: null,

@@ -97,7 +97,7 @@ export function schedulerInputForLiveCluster(input: ScheduleInput): LiveClusterS
         ? resourceStatesOnUncleanNode(node, instances, known, shown)
         : reportedResourceStatesOf(node, known, { ...input, nodes: shown })
     ),
-    failures: nodes.flatMap(toSchedulerFailCounts),
+    failures: nodes.flatMap((node) => toSchedulerFailCounts(node, nodes, known)),
     obstacles,
     ensureConvergence: true,
     ranOn: last,
