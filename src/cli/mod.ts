@@ -106,6 +106,8 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
     takeover: async () => (await import("./control/takeover.ts")).takeoverCommand,
     drill: async () => (await import("./control/drill.ts")).drillCommand,
     cleanup: async () => (await import("./control/cleanup.ts")).cleanupCommand,
+    "accept-data-loss": async () =>
+      (await import("./control/accept_data_loss.ts")).acceptDataLossCommand,
     acknowledge: async () => (await import("./control/acknowledge.ts")).acknowledgeCommand,
     unmanage: async () => (await import("./control/manage.ts")).unmanageCommand,
     manage: async () => (await import("./control/manage.ts")).manageCommand,

@@ -33,6 +33,7 @@ export * from "./names.ts";
 export * from "./config/dependencies.ts";
 export * from "./state/node_entry.ts";
 export * from "./state/node_state.ts";
+export * from "./state/outdated_replica.ts";
 export * from "./state/overrides.ts";
 export * from "./config/pair.ts";
 export * from "./config/part.ts";

@@ -10,6 +10,7 @@ import type { NodeName, ResourceId, UnitName } from "./names.ts";
 import type { Millis, WallTime } from "./time.ts";
 import type { DiscriminatedUnionOnKind } from "../base/mod.ts";
 import type { NodeState } from "./state/node_state.ts";
+import type { OutdatedReplica } from "./state/outdated_replica.ts";
 
 export type ClusterDecisionReason =
   | UncleanReason
@@ -68,6 +69,8 @@ interface WaitingReasons {
   notStopped: { resource: ResourceId; node: NodeName };
   /** Another action in progress must finish first. */
   before: { action: string };
+  /** Only outdated replicas are left to promote. */
+  outdatedReplica: { replica: OutdatedReplica };
   stopAll: null;
   nowhere: { what: string; objections: readonly ClusterDecisionReason[] };
   /**

@@ -3,6 +3,7 @@ import { describeFlaw } from "./flaw.ts";
 import { describeBan, formatClearBanCommand } from "./state/ban.ts";
 import type { ClusterDecisionReason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
+import { describeOutdatedReplica, outdatedReplicaRemedy } from "./state/outdated_replica.ts";
 
 export const formatReasonClause = (reason: ClusterDecisionReason): string =>
   (FORMATTERS[reason.kind] as (reason: ClusterDecisionReason) => string)(reason);
@@ -42,6 +43,9 @@ const FORMATTERS: {
   notStopped: ({ resource, node }) =>
     `${resource} could not be stopped on ${node}${cleanup(resource)}`,
   before: ({ action }) => `another operation must finish before ${action}`,
+  outdatedReplica: ({ replica }) =>
+    `no current replica is available: ${describeOutdatedReplica(replica)}. ` +
+    outdatedReplicaRemedy(replica),
   stopAll: () => "all resources are disabled (stop_all_resources)",
   nowhere: ({ what, objections }) =>
     `${what} cannot run anywhere: ${objections.map(formatReasonClause).join("; ")}`,

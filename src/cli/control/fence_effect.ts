@@ -18,6 +18,7 @@ import {
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
+import { outdatedReplicaNotes } from "./outdated_replicas.ts";
 
 /**
  * True if hb can call a fence agent for the device. Manual and watchdog devices have no such agent.
@@ -114,6 +115,7 @@ export function formatFenceConfirmWarning(node: NodeName, document: StatusDocume
     "two nodes will write to the same disks and use the same virtual IPs (split brain).",
     "Check the node's console or disconnect its power, then run:",
     `  hb fence confirm ${node} --yes`,
+    ...outdatedReplicaNotes(document),
   ];
 }
 
@@ -125,7 +127,7 @@ export const trackFenceConfirmProgress =
   (nodes: readonly NodeName[]) => (document: StatusDocument): ControlRequestProgress => {
     const [obstacle] = nodes.flatMap((node) => obstacleTo(node, document) ?? []);
     const text = `${nodes.join(", ")} ${nodes.length === 1 ? "is" : "are"} confirmed off`;
-    return obstacle ?? { kind: "done", text };
+    return obstacle ?? { kind: "done", text, more: outdatedReplicaNotes(document) };
   };
 
 function obstacleTo(node: NodeName, { snapshot }: StatusDocument): ControlRequestProgress | null {

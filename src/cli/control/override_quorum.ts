@@ -20,6 +20,7 @@ import { trackFenceConfirmProgress } from "./fence_effect.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 import { hasTargetRoleStopped, startRequestProgressOf } from "./start_stop.ts";
 import type { CliIo } from "../io.ts";
+import { outdatedReplicaNotes } from "./outdated_replicas.ts";
 
 export async function overrideQuorum(
   nodes: readonly NodeName[],
@@ -38,6 +39,7 @@ export async function overrideQuorum(
       ...risks(self),
       "Check the console of each node or disconnect its power, then run:",
       `  ${quorumOverrideCommand(nodes)} --yes`,
+      ...outdatedReplicaNotes(before.value),
     ]);
     return ExitCode.usage;
   }
@@ -93,6 +95,9 @@ function judgeOverride(
   const isolated = describeMissingQuorum(snapshot);
   if (isolated !== null) return { kind: "waiting", what: isolated };
   if (confirmed.kind === "waiting") return confirmed;
+  const text = `${confirmed.text}, and this partition has quorum`;
+  // Resources that wait for a second confirmation will not start.
+  if (confirmed.more?.length) return { ...confirmed, text };
   const more = [];
   for (const unit of snapshot.units) {
     const { name, resources, lacks } = unit;
@@ -107,5 +112,5 @@ function judgeOverride(
       };
     }
   }
-  return { kind: "done", text: `${confirmed.text}, and this partition has quorum`, more };
+  return { kind: "done", text, more };
 }

@@ -95,6 +95,7 @@ export function clusterStateFromStatus(
     definitions: {},
     wishes: snapshot?.wishes ?? NO_RUNTIME_RESOURCE_OVERRIDES,
     bans: snapshot?.bans ?? [],
+    outdatedReplicas: snapshot?.outdatedReplicas,
     moves: {},
     kept: {},
     lastHolders: {},

@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import {
   OPERATION_HISTORY_ENTRY_SCHEMA,
+  OUTDATED_REPLICA_SCHEMA,
   RESOURCE_BAN_SCHEMA,
   RESOURCE_REPORT_SCHEMA,
   RUNTIME_RESOURCE_OVERRIDES_SCHEMA,
@@ -67,5 +68,6 @@ const STATE = v.object({
     ),
     wishes: RUNTIME_RESOURCE_OVERRIDES_SCHEMA,
     bans: v.optional(v.array(RESOURCE_BAN_SCHEMA)),
+    outdatedReplicas: v.optional(v.array(OUTDATED_REPLICA_SCHEMA)),
   }),
 });

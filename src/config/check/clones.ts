@@ -124,7 +124,7 @@ function checkAgents(
   }
 }
 
-const PROMOTABLE_ONLY = ["promoted_max", "promoted_node_max"] as const;
+const PROMOTABLE_ONLY = ["promoted_max", "promoted_node_max", "promote_outdated"] as const;
 
 function checkNumbers(
   checking: ConfigValidationContext,

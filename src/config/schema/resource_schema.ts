@@ -257,6 +257,13 @@ export const CLONE_META_SCHEMA = {
     "The maximum number of promoted instances on one node.",
     "1",
   ),
+  promote_outdated: optionalKey(
+    tomlBooleanReader,
+    null,
+    "If true, hb may promote an instance that was stopped or unreachable while another was " +
+      "promoted. That loses the writes of a replicated database. Use it for clones without data.",
+    "false, but true for conntrackd",
+  ),
   max: optionalKey(
     withConfigValueHelp(COUNT, { example: 2 }),
     null,

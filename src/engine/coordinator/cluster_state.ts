@@ -29,6 +29,7 @@ export interface ClusterStateInputs {
   readonly coordinator: NodeName | null;
   readonly quorum: boolean;
   readonly hadQuorum: boolean;
+  readonly outdatedReplicas?: ClusterState["outdatedReplicas"];
   /** The latest wall-clock time passed to the engine, in seconds since 1970. */
   readonly wallSeconds: number;
 }
@@ -52,8 +53,16 @@ export const EMPTY_COORDINATOR_EPOCH_STATE: CoordinatorEpochState = {
 };
 
 export const buildClusterState = (
-  { config, definitions, settings, coordinator, quorum, hadQuorum, wallSeconds }:
-    ClusterStateInputs,
+  {
+    config,
+    definitions,
+    settings,
+    coordinator,
+    quorum,
+    hadQuorum,
+    wallSeconds,
+    outdatedReplicas = [],
+  }: ClusterStateInputs,
   nodes: readonly ClusterNodeState[],
   { kept, announce, lastHolders, isFailbackDue }: CoordinatorEpochState,
 ): ClusterState => ({
@@ -66,6 +75,7 @@ export const buildClusterState = (
   definitions,
   wishes: runtimeOverridesIn(settings),
   bans: bansInRuntimeSettings(settings, config),
+  ...outdatedReplicas.length > 0 && { outdatedReplicas },
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
   lastHolders: Object.fromEntries(lastHolders),

@@ -268,13 +268,15 @@ export class Coordinator {
   }
 
   #cacheKeyOf(
-    { config, definitions, nodes, quorum, settings, wallSeconds }: CoordinatorInput,
+    { config, definitions, nodes, quorum, settings, wallSeconds, outdatedReplicas }:
+      CoordinatorInput,
   ): PlanCacheKey {
     return [
       config,
       definitions,
       quorum,
       settings,
+      JSON.stringify(outdatedReplicas),
       // Date rules are evaluated again every minute.
       Math.floor(wallSeconds / 60),
       this.#orders.version,

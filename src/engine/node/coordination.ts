@@ -107,7 +107,8 @@ export class Coordination {
   #common(view: ActiveConfigWithRuntimeState, now: Instant) {
     const { leadership: { coordinator, quorum, hadQuorum }, wall } = this.parts;
     const wallSeconds = Math.floor(wall.at(now) / 1000);
-    return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds };
+    const outdatedReplicas = this.parts.replicas.outdated(view);
+    return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds, outdatedReplicas };
   }
 
   /**

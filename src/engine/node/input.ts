@@ -170,6 +170,8 @@ export type AdminOrAgentRequest =
    * null, all such records are cleared.
    */
   | { readonly kind: "acknowledge"; readonly unit: string | null }
+  /** Allows one promotion of an outdated replica. */
+  | { readonly kind: "acceptDataLoss"; readonly unit: string; readonly node: NodeName }
   /** Changes nothing, and succeeds if a quorum is reachable. */
   | { readonly kind: "checkQuorum" }
   /**

@@ -46,7 +46,7 @@ import {
 } from "./readiness/planned_move.ts";
 import { validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleNodeStepFastPath } from "./idle_fast_path.ts";
-import { deriveNodeStates, hasNodeShutDownCleanly } from "./node_states.ts";
+import { attributesOf, deriveNodeStates, hasNodeShutDownCleanly } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageFencingTracker } from "./safeguards/storage_access.ts";
 import { takeClusterSnapshot } from "./snapshot/take_snapshot.ts";
@@ -450,6 +450,7 @@ export class Node {
     this.#updateEntries(now);
     this.#updateSafeguards(now);
     this.#parts.attributes.dampen(this.#activeConfig.config.nodes, now);
+    this.#updateReplicas(now);
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#activeConfig.config, now));
     this.#emit(...this.#parts.strays.settle());
@@ -573,6 +574,13 @@ export class Node {
     safeguards.unfence(this.#storage.obstacle(config, now), now);
     safeguards.settle({ config, overdue, runs, leaves: lifecycle.phase === "left" }, now);
     this.#out.push(...safeguards.drain(), ...this.#parts.addressHold.settle(config, now));
+  }
+
+  /** Records which replicas follow this node's primaries. The planner reads that record. */
+  #updateReplicas(now: Instant): void {
+    const { attributes, replicas, runtimeSettings: { settings } } = this.#parts;
+    const view = { ...this.#activeConfig, settings, attributes };
+    this.#adoptSettings(replicas.settle(view, (node) => attributesOf(node, view), now));
   }
 
   /**

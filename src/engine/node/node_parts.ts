@@ -28,6 +28,7 @@ import { SplitBrainSafeguards } from "./safeguards/safeguards.ts";
 import { ShutdownStallDetector } from "./shutdown_progress.ts";
 import { StrayResourceTracker } from "./resources/strays.ts";
 import { RuntimeSettingsReplica } from "./requests/runtime_settings.ts";
+import { Replicas } from "./replicas/replicas.ts";
 
 export type NodeEngineComponents = Readonly<ReturnType<typeof createNodeEngineComponents>>;
 
@@ -100,6 +101,7 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
     persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),
     readiness: new ResourceReadinessTracker(self, generation, membership, reports, executor),
     rejoining: new RejoiningNodeTracker(watched),
+    replicas: new Replicas({ ...watched, executor, wall }, config, lease, now),
     reports,
     safeguards: new SplitBrainSafeguards(
       config,

@@ -108,9 +108,9 @@ function unfencingState(
  * Merges a node's attributes. From highest to lowest precedence, the sources are transient
  * attributes, runtime settings and cluster.toml.
  */
-function attributesOf(
+export function attributesOf(
   name: NodeName,
-  { config, settings, attributes }: Sources,
+  { config, settings, attributes }: Pick<Sources, "config" | "settings" | "attributes">,
 ): Readonly<Record<string, string>> {
   const configured = config.nodes.find((node) => node.name === name)?.attributes ?? {};
   return {

@@ -49,6 +49,13 @@ export {
   setPendingMove,
   setRuntimeOverride,
 } from "./overrides.ts";
+export type { ReplicaRecord } from "./replica_record.ts";
+export {
+  acceptDataLoss,
+  isDataLossAccepted,
+  replicaRecordOf,
+  setReplicaRecord,
+} from "./replicas.ts";
 export { clearResourceRuntimeSettings } from "./resource_settings.ts";
 export { describeRuntimeSettingChange } from "./setting_kinds.ts";
 export {

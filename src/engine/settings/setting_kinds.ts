@@ -22,6 +22,7 @@ import {
   type WallTime,
 } from "../../model/mod.ts";
 import { RuntimeSettingDefinition, type RuntimeSettingValueCodec } from "./setting_kind.ts";
+import { REPLICA_RECORD, type ReplicaRecord } from "./replica_record.ts";
 
 /**
  * The wildcard. In a key it means all resources or nodes, and in a value it lets the planner choose
@@ -267,6 +268,19 @@ export const RUNTIME_SETTING_KINDS = {
     "exemptionAuthor/NODE",
     GENERATION_CODEC,
     () => null,
+  ),
+  /** The replicas that followed a clone's primary on the node. */
+  replicas: new RuntimeSettingDefinition<[UnitName, NodeName], ReplicaRecord>(
+    "replicas/CLONE/NODE",
+    REPLICA_RECORD,
+    () => null,
+  ),
+  /** The term of the primary whose writes an administrator has given up. */
+  dataLoss: new RuntimeSettingDefinition<[UnitName, NodeName], string>(
+    "dataLoss/CLONE/NODE",
+    TEXT,
+    (text, clone, node) =>
+      text === null ? null : `data loss is accepted to promote ${clone} on ${node}`,
   ),
   /** A permanent node attribute, which rules can read. */
   attribute: new RuntimeSettingDefinition<[NodeName, string], string>(

@@ -55,6 +55,8 @@ export interface ResourceMetaAttributes {
   readonly promotable?: boolean;
   readonly promotedMax?: number;
   readonly promotedNodeMax?: number;
+  /** If true, a replica that was away may be promoted. Pacemaker has no such attribute. */
+  readonly promoteOutdated?: boolean;
 }
 
 /** The consequence of a failed operation. */

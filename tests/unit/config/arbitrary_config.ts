@@ -238,7 +238,7 @@ const CLONE: fc.Arbitrary<ResourceMetaAttributes> = fc.tuple(
   ...one,
   ...two,
   ...three,
-  ...(two.promotable ? { promotedMax: 2, promotedNodeMax: 1 } : {}),
+  ...(two.promotable ? { promotedMax: 2, promotedNodeMax: 1, promoteOutdated: true } : {}),
 }));
 
 const options: fc.Arbitrary<ClusterOptionsConfig> = fc.record({

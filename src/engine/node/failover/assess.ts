@@ -35,6 +35,7 @@ import {
   explainFlaw,
   explainImpossibleFailover,
   explainNoQuorumAfterNodeLoss,
+  explainOutdatedReplica,
   explainWhyNodeIsNotChosen,
   explainWhyUnitMustNotRunOnNode,
 } from "./obstacles.ts";
@@ -235,6 +236,7 @@ class Loss {
   #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverBlocker | null {
     const { bans = [] } = this.input.cluster;
     return explainWhyUnitMustNotRunOnNode(unit, node, this.#objectionTo(node, unit), bans) ??
+      explainOutdatedReplica(unit, node, this.input.cluster) ??
       explainFlaw(unit, node, this.input.cluster);
   }
 

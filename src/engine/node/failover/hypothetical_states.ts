@@ -108,7 +108,7 @@ export function healthyClusterAfterNodeLoss(
       ordered: {},
     }
   );
-  return { ...cluster, nodes, quorum: true, bans: [] };
+  return { ...cluster, nodes, quorum: true, bans: [], outdatedReplicas: [] };
 }
 
 const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>

@@ -11,6 +11,8 @@ import {
   type ClusterState,
   describeBan,
   describeFlaw,
+  describeOutdatedReplica,
+  findOutdatedReplica,
   FLAWS,
   formatClearBanCommand,
   formatReasonClause,
@@ -77,6 +79,18 @@ function remedyFor(objection: ClusterDecisionReason): string | null {
   }
 }
 
+export function explainOutdatedReplica(
+  { name, members }: Unit,
+  { name: node, resources }: ClusterNodeState,
+  cluster: ClusterState,
+): FailoverBlocker | null {
+  const replica = findOutdatedReplica(cluster, name, node);
+  if (!replica || members.some(({ id }) => resources?.[id]?.state !== "started")) return null;
+  return { node, reason: describeOutdatedReplica(replica), remedy: CHECK_REPLICATION };
+}
+
+const CHECK_REPLICATION = "check its replication and its promotion score with: hb status -A";
+
 /** The flaw that would make the unit fail on the node, which remains a last resort. */
 export function explainFlaw(
   unit: Unit,
@@ -108,7 +122,7 @@ export function explainWhyNodeIsNotChosen(
     : {
       node,
       reason: `${unit.name} cannot be promoted on ${node}`,
-      remedy: "check its replication and its promotion score with: hb status -A",
+      remedy: CHECK_REPLICATION,
     };
 }
 

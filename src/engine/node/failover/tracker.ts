@@ -132,6 +132,7 @@ const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverPredictionInpu
   view.definitions,
   view.settings,
   hasArbiter,
+  JSON.stringify(cluster.outdatedReplicas),
   dependsOnDate(view.config) ? Math.floor(cluster.now / 60) : null,
   ...versions,
   ...cluster.nodes.flatMap(nodeKeyFor("forecast")),

@@ -129,6 +129,7 @@ function requirementsOf(
     case "manage":
     case "target":
       return REQUIRED;
+    case "acceptDataLoss":
     case "acknowledge":
     case "checkQuorum":
     case "move":

@@ -7,9 +7,11 @@ import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "..
 import {
   bansOfUnitOnNode,
   describeBan,
+  describeOutdatedReplica,
   errorIfRuntimeSettingsTooLarge,
   type Event,
   type FenceAction,
+  findOutdatedReplica,
   formatClearBanCommand,
   formatScore,
   INFINITY,
@@ -52,6 +54,7 @@ import { applyStageOfDrbdBanRemoval } from "./lift_ban.ts";
 import type { NodeEngineComponents } from "../node_parts.ts";
 import { clearFailuresOnCarrierReturn } from "../resources/reconnection.ts";
 import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
+import { acceptDataLossRequest } from "./accept_data_loss.ts";
 
 export interface AdminRequestContext extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly generation: number;
@@ -171,6 +174,8 @@ function acceptOne(
     case "checkQuorum":
     case "verifyReadiness":
       return ok(settings);
+    case "acceptDataLoss":
+      return unknownNode(request.node, view) ?? acceptDataLossRequest(request, view, seconds);
     case "acknowledge": {
       const acknowledged = acknowledgeSplitBrains(settings, request.unit, self, seconds);
       return acknowledged === settings && request.unit !== null
@@ -337,6 +342,7 @@ function badTarget(
   if (node.standing !== "online") return `${to} is ${node.standing}`;
   return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view) ??
     whyIneligible(unit, to, { ...node.attributes.permanent, ...node.attributes.transient }) ??
+    whyOutdated(unit, to, view) ??
     movesBackAtOnce(unit, to, view);
 }
 
@@ -351,6 +357,11 @@ function whyIneligible(
     : `its agent does not allow a promotion on ${to} (promotion score ${
       formatScore(score)
     }); check the replication`;
+}
+
+function whyOutdated({ name }: Unit, to: NodeName, view: AdminRequestContext): string | null {
+  const replica = findOutdatedReplica(view.snapshot(), name, to);
+  return replica ? `${describeOutdatedReplica(replica)}; wait until it has caught up` : null;
 }
 
 function whyBanned(
@@ -419,6 +430,7 @@ function nowhereElse(
   if (others.length === 0) return "no other node is online";
   const problems = others.map(({ name }) =>
     whyBanned(unit, name, view) ?? failedTooOften(unit, name, view) ??
+      whyOutdated(unit, name, view) ??
       movesBackAtOnce(unit, name, view)
   );
   return problems.every((problem) => problem !== null) ? problems[0] ?? null : null;

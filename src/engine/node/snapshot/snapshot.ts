@@ -19,6 +19,7 @@ import type {
   NodeName,
   NodeState,
   OperationFailCountRecord,
+  OutdatedReplica,
   PendingFencing,
   PingNodeName,
   ResourceBan,
@@ -114,6 +115,8 @@ export interface ClusterStatusSnapshot {
   readonly unacknowledged?: readonly ResourceId[];
   /** Split brains that no administrator has acknowledged. Absent if there are none. */
   readonly splitBrains?: readonly UnitSplitBrainRecord[];
+  /** The replicas that must not be promoted. Absent if there are none. */
+  readonly outdatedReplicas?: readonly OutdatedReplica[];
   readonly links: readonly LinkView[];
   readonly pace: LoadThrottleView;
   /** Pacemaker's cluster properties, including those that agents have set. */

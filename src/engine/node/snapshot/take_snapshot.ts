@@ -83,6 +83,7 @@ export function takeClusterSnapshot(
   const unacknowledged = sources.exemption.unacknowledged.filter(
     sources.runtimeSettings.unmanaged.here,
   );
+  const outdatedReplicas = sources.replicas.outdated(sources);
   const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
   return {
     cluster: config.name,
@@ -120,6 +121,7 @@ export function takeClusterSnapshot(
     ...bans.length === 0 ? {} : { bans },
     ...unacknowledged.length === 0 ? {} : { unacknowledged },
     ...splitBrains.length === 0 ? {} : { splitBrains },
+    ...outdatedReplicas.length > 0 && { outdatedReplicas },
     links: sources.links.all(),
     pace: sources.throttle.view(sources.lifecycle.phase, config, now),
     properties: {

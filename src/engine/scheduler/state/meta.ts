@@ -8,7 +8,13 @@ import { INFINITY, type ResourceMetaAttributes } from "../../../model/mod.ts";
  * The meta attributes that have no fixed default. Their default depends on the kind of resource or
  * on the cluster.
  */
-type ContextDependent = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
+type ContextDependent =
+  | "targetRole"
+  | "requires"
+  | "stickiness"
+  | "cloneMax"
+  | "ordered"
+  | "promoteOutdated";
 
 export type ResolvedMetaAttributes =
   & Readonly<Required<Omit<ResourceMetaAttributes, ContextDependent>>>

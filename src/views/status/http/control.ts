@@ -182,6 +182,11 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
     { resource: AnyResource, node: AnyNode },
     (parsed) => ({ kind: "cleanup", ...parsed }),
   ),
+  "/control/accept-data-loss": controlRoute(
+    '{"resource": "CLONE", "node": "NODE"}',
+    { resource: v.string(), node: Node },
+    ({ resource: unit, node }) => ({ kind: "acceptDataLoss", unit, node }),
+  ),
   "/control/acknowledge": controlRoute(
     '{"resource": "RESOURCE" or null}',
     { resource: AnyResource },

@@ -19,6 +19,7 @@ const CLUSTER = {
   definitions: "public",
   wishes: "public",
   bans: "public",
+  outdatedReplicas: "internal",
   moves: "public",
   kept: "public",
   lastHolders: "public",

@@ -4,6 +4,7 @@
  * - an administrator's moves and bans;
  * - the ban of a node that reaches no ping node;
  * - the back-off after a failed promotion, and the pin of a last copy;
+ * - the ban on promoting an outdated replica;
  * - a preference for the node on which a resource last ran.
  */
 import {
@@ -25,6 +26,7 @@ import { membersBannedByConfigMismatch } from "../rules/other_config.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { bansFromNodesAwaitingUnfencing } from "../rules/unfencing.ts";
+import { bansOfOutdatedReplicas } from "../rules/outdated_replicas.ts";
 
 /**
  * The conditions that decide whether resources can move:
@@ -46,6 +48,7 @@ export const locationConstraintsAddedPerPlan = (
   ...input.units.flatMap((
     unit,
   ) => [...promotionBackoffs(unit, input), ...sparedCopies(unit, input)]),
+  ...bansOfOutdatedReplicas(input),
   ...bansFromNodesAwaitingUnfencing(input),
 ];
 

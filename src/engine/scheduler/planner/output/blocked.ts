@@ -32,6 +32,7 @@ import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_st
 import { holdOf, type ReactionContext } from "../input/reactions.ts";
 import { reasonWithNextRetryTime } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
+import { onlyOutdatedReplicas } from "../rules/outdated_replicas.ts";
 
 /**
  * Returns the resources, groups and clones that the plan cannot bring to their desired state. Each
@@ -65,6 +66,7 @@ export function findBlockedUnits(
       ...leftFailed(unit, live, input),
       ...heldByPolicy(unit, live, input),
       ...afterOperation(waitingOf.get(unit) ?? []),
+      ...lacking(unit.name) === null ? onlyOutdatedReplicas(unit, instances, input) : [],
       ...noEligibleNode(working, unit, placement, input, lacking, isChanging),
     ];
     const lasting = all.find(({ passing }) => !passing) ?? all[0];

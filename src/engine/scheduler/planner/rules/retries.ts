@@ -13,6 +13,7 @@ import {
   type ClusterNodeState,
   DependencyGraph,
   effectiveMetaAttributes,
+  findOutdatedReplica,
   INFINITY,
   isHealthCheckFailing,
   isIpAddressAgent,
@@ -24,7 +25,6 @@ import { promotionScoreOf } from "../../score_text.ts";
 import { topLevelResourceOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import { colocationClosureOf, configuredInstancesOf } from "../input/configured_input.ts";
-import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
@@ -62,7 +62,7 @@ function retryStageOf(
     if (statuses.some(({ promoted }) => promoted)) {
       return mayAddInstance(id, unit, input) ? "due" : null;
     }
-    if ((lastActiveNodeOfResource(id, input) ?? node.name) !== node.name) return null;
+    if (findOutdatedReplica(input, unit.name, node.name)) return null;
     return nodes.some((other) => isSuccessor(id, unit, other, input)) ? "overdue" : "due";
   }
   const served = isDown(id, input) ? [id] : [id, ...dependentsOf(id, unit, input)];
@@ -87,11 +87,12 @@ const isSuccessor = (
   id: ResourceId,
   unit: Unit,
   node: ClusterNodeState,
-  { bans = [] }: ScheduleInput,
+  input: ScheduleInput,
 ): boolean =>
   node.standing === "online" && resourceStatusOn(node, { id }).state === "on" &&
   (promotionScoreOf(unit, node.attributes) ?? -1) >= 0 &&
-  bansOfUnitOnNode(bans, unit, node.name).length === 0;
+  !findOutdatedReplica(input, unit.name, node.name) &&
+  bansOfUnitOnNode(input.bans ?? [], unit, node.name).length === 0;
 
 /** The enabled resources that cannot run without `id`. */
 function dependentsOf(id: ResourceId, own: Unit, input: ScheduleInput): readonly ResourceId[] {

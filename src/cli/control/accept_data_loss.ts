@@ -1,0 +1,66 @@
+/** `hb accept-data-loss`: allows the promotion of a replica that may lack writes. */
+import {
+  asNodeName,
+  describeOutdatedReplica,
+  findOutdatedReplica,
+  type UnitName,
+} from "../../model/mod.ts";
+import { promotedNodesOf, type StatusDocument } from "../../views/status/mod.ts";
+import type { Command } from "../command.ts";
+import { ExitCode } from "../exit_code.ts";
+import { resolveResourceOperand } from "../target.ts";
+import {
+  AWAIT_REQUEST_CLI_OPTIONS,
+  type ControlRequestProgress,
+  FAILED_BECAUSE_RESOURCE_REMOVED,
+  statusDependentCommand,
+} from "./await_effect.ts";
+
+export const acceptDataLossCommand: Command = {
+  name: "accept-data-loss",
+  operands: "CLONE NODE",
+  summary: "Allow the promotion of an outdated replica",
+  details:
+    "hb does not promote a replica that was stopped or unreachable while a primary ran. If the\n" +
+    "primary cannot be recovered, this command allows one promotion on NODE. The writes that\n" +
+    "the replica has missed are lost. Without --yes, it only shows the time that is at stake.\n\n" +
+    "The command does not replace fencing, and does not override bans or promotion scores.",
+  examples: [{ args: "db-clone node2 --yes", purpose: "Continue with the older data on node2" }],
+  options: [
+    { name: "yes", help: "State that you accept the loss of acknowledged writes" },
+    ...AWAIT_REQUEST_CLI_OPTIONS,
+  ],
+  run: statusDependentCommand(({ operands: [name = "", node = ""], flags }, before, io) => {
+    const unit = resolveResourceOperand(name, before)?.unit.name ?? name as UnitName;
+    const what = `promote ${unit} on ${node}`;
+    if (!flags.has("yes")) {
+      const replica = findOutdatedReplica(before.snapshot, unit, asNodeName(node));
+      io.printError(
+        replica === undefined
+          ? `Cannot ${what}: no such replica is marked as outdated; see hb status`
+          : [
+            `Cannot ${what}: --yes is required, because ${describeOutdatedReplica(replica)}`,
+            `When hb starts on ${replica.primary} again, replication can overwrite them there too.`,
+            `To lose these writes, run: hb accept-data-loss ${unit} ${node} --yes`,
+          ],
+      );
+      return ExitCode.usage;
+    }
+    return {
+      what,
+      path: "/control/accept-data-loss",
+      body: { resource: unit, node },
+      asked: `accepted the data loss of ${unit} on ${node}`,
+      judge: (document) => progressOf(unit, document),
+    };
+  }),
+};
+
+function progressOf(name: UnitName, { snapshot }: StatusDocument): ControlRequestProgress {
+  const unit = snapshot.units.find((one) => one.name === name);
+  if (unit === undefined) return FAILED_BECAUSE_RESOURCE_REMOVED;
+  const [primary] = promotedNodesOf(unit, snapshot);
+  return primary === undefined
+    ? { kind: "waiting", what: unit.blocked ?? "check its promotion score with: hb status -A" }
+    : { kind: "done", text: `${name} is promoted on ${primary}` };
+}

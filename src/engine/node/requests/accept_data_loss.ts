@@ -1,0 +1,34 @@
+/** Validates `hb accept-data-loss`. */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import {
+  findOutdatedReplica,
+  type NodeName,
+  type RuntimeSettingsByKey,
+} from "../../../model/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
+import { acceptDataLoss, replicaRecordOf } from "../../settings/mod.ts";
+import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
+
+export function acceptDataLossRequest(
+  { unit: name, node }: { readonly unit: string; readonly node: NodeName },
+  view: RuntimeSettingRequestContext & ActiveConfigWithRuntimeState,
+  seconds: number,
+): Result<RuntimeSettingsByKey, string> {
+  const { self, units, settings, definitions } = view;
+  const unit = units.find((one) => one.name === name);
+  if (!unit?.clone?.meta.promotable) return refuse(`${name} is not a promotable clone`);
+  const snapshot = view.snapshot();
+  const primary = snapshot.units.find((one) => one.name === name)?.resources
+    .flatMap(({ on }) => on).find(({ promoted }) => promoted);
+  if (primary !== undefined) {
+    return refuse(`${name} is promoted on ${primary.node}, so its replicas can catch up`);
+  }
+  const record = replicaRecordOf(settings, unit, definitions);
+  if (record === null || !findOutdatedReplica(snapshot, unit.name, node)) {
+    return refuse(`the replica on ${node} is not marked as outdated; run: hb explain ${name}`);
+  }
+  if (snapshot.nodes.find((one) => one.name === node)?.standing !== "online") {
+    return refuse(`${node} is not online`);
+  }
+  return ok(acceptDataLoss(settings, unit.name, node, record, self, seconds));
+}

@@ -1,0 +1,49 @@
+/** The format of a replica record, in which a primary's node lists the replicas that follow it. */
+import * as v from "valibot";
+import {
+  brandedNameSchema,
+  type Infer,
+  MAX_VALUE_OR_MESSAGE_LENGTH,
+  type NodeName,
+  WALL_CLOCK_TIMESTAMP_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+} from "../../model/mod.ts";
+import type { RuntimeSettingValueCodec } from "./setting_kind.ts";
+
+const NODE = brandedNameSchema<NodeName>();
+
+const SCHEMA = v.object({
+  /** Rises with each new primary. The record with the highest term is the valid one. */
+  term: WHOLE_NUMBER_SCHEMA,
+  primary: NODE,
+  /** The clone's first resource and its digest, which identify the clone after a rename. */
+  resource: v.string(),
+  definition: v.string(),
+  writtenAt: WALL_CLOCK_TIMESTAMP_SCHEMA,
+  /** The replicas that may be promoted, beginning with the primary. */
+  current: v.array(NODE),
+  /** The replicas that were current once. Only messages use this list. */
+  former: v.array(
+    v.object({ node: NODE, since: WALL_CLOCK_TIMESTAMP_SCHEMA, diverged: v.boolean() }),
+  ),
+});
+
+export interface ReplicaRecord extends Infer<typeof SCHEMA> {}
+
+/** Shortens the lists to the size of a setting. That never makes a replica current. */
+export function fitRecord(record: ReplicaRecord): ReplicaRecord {
+  if (JSON.stringify(record).length <= MAX_VALUE_OR_MESSAGE_LENGTH) return record;
+  const list = record.former.length > 0 ? "former" : "current";
+  return fitRecord({ ...record, [list]: record[list].slice(0, -1) });
+}
+
+export const REPLICA_RECORD: RuntimeSettingValueCodec<ReplicaRecord> = {
+  write: (record) => JSON.stringify(record),
+  read: (text) => {
+    try {
+      return v.parse(SCHEMA, JSON.parse(text));
+    } catch {
+      return null;
+    }
+  },
+};

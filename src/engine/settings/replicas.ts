@@ -1,0 +1,67 @@
+/** Reads and writes the replica records, and administrators' acceptances of data loss. */
+import {
+  candidateIdsOfRenamedResource,
+  type ClusterState,
+  type NodeName,
+  type RuntimeSettingsByKey,
+  type Unit,
+  type UnitName,
+} from "../../model/mod.ts";
+import { fitRecord, type ReplicaRecord } from "./replica_record.ts";
+import type { RuntimeSettingUpdater } from "./setting_kind.ts";
+import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
+
+const { replicas, dataLoss } = RUNTIME_SETTING_KINDS;
+
+/** The record of the clone's latest primary, also under a former name. Null if there was none. */
+export function replicaRecordOf(
+  settings: RuntimeSettingsByKey,
+  { name, members }: Unit,
+  definitions: ClusterState["definitions"],
+): ReplicaRecord | null {
+  const isMember = (resource: string): boolean => members.some(({ id }) => id === resource);
+  const all = replicas.entriesIn(settings);
+  const named = all.filter(({ names: [clone], value }) =>
+    clone === name || isMember(value.resource)
+  );
+  const own = named.length > 0
+    ? named
+    : all.filter(({ value }) =>
+      candidateIdsOfRenamedResource(value.resource, value.definition, definitions).some(isMember)
+    );
+  const [latest] = own.toSorted((one, other) =>
+    other.value.term - one.value.term || other.stamp.counter - one.stamp.counter ||
+    (one.key < other.key ? -1 : 1)
+  );
+  return latest?.value ?? null;
+}
+
+/** Stores the record unless only its time differs. A running primary also ends all acceptances. */
+export const setReplicaRecord: RuntimeSettingUpdater<[unit: UnitName, record: ReplicaRecord]> = (
+  settings,
+  unit,
+  whole,
+  ...now
+) => {
+  const record = fitRecord(whole);
+  const stored = replicas.valueIn(settings, unit, record.primary);
+  const isSame = JSON.stringify({ ...record, ...stored, writtenAt: record.writtenAt }) ===
+    JSON.stringify(record);
+  return dataLoss.entriesIn(settings, unit).reduce(
+    (all, { names }) => dataLoss.write(all, names, null, ...now),
+    stored && isSame ? settings : replicas.write(settings, [unit, record.primary], record, ...now),
+  );
+};
+
+export const isDataLossAccepted = (
+  settings: RuntimeSettingsByKey,
+  unit: UnitName,
+  node: NodeName,
+  { term }: ReplicaRecord,
+): boolean => dataLoss.valueIn(settings, unit, node) === String(term);
+
+/** Lets the replica on `node` succeed the primary of `record`, but no later primary. */
+export const acceptDataLoss: RuntimeSettingUpdater<
+  [unit: UnitName, node: NodeName, record: ReplicaRecord]
+> = (settings, unit, node, { term }, ...now) =>
+  dataLoss.write(settings, [unit, node], String(term), ...now);

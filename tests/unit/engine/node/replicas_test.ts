@@ -1,0 +1,209 @@
+/** Tests that a replica which was away needs consent to be promoted, and that no other does. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import type { NodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { hb, isolateNode } from "../../cli/simulated_cluster.ts";
+import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
+
+const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
+const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "4s"';
+const ADVICE = /n2 may lack the writes since 1970-.* from n1\. .*hb accept-data-loss data n2/;
+const ACCEPT = "accept-data-loss data n2 --yes";
+
+const shapeOf = (nodes: number, more = "", clone = "data", of = "db"): ClusterShape => ({
+  nodes,
+  alone: [of],
+  resource: { [of]: ['agent = "ocf:heartbeat:redis"'] },
+  more: [`[[clone]]\nname = "${clone}"\nof = "${of}"\npromotable = true\n${more}`],
+});
+
+/** A primary on n1. Like Redis's, the agent gives every started replica a score. */
+function cluster(shape = shapeOf(2)): ServiceRig {
+  const rig = new ServiceRig(shape);
+  rig.restorePower = () => {};
+  rig.names.forEach((node, at) => score(rig, node, 100 - 10 * at));
+  assertEquals(primaries(rig.boot(), 1000), [n1]);
+  return rig;
+}
+
+function score(rig: ServiceRig, node: NodeName, value: number): void {
+  rig.host(node).scoreAfter = ({ action }) => action === "start" ? String(value) : null;
+}
+
+function primaries(rig: ServiceRig, after = 15_000): readonly NodeName[] {
+  rig.during(after);
+  return rig.names.filter((node) => rig.host(node).promoted.size > 0);
+}
+
+function failStarts(rig: ServiceRig, on: NodeName | null): void {
+  rig.agent = (node, { action }) =>
+    node === on && action === "start" ? { kind: "exited", status: 1, output: "", notes: [] } : null;
+}
+
+/** n1 runs without n2 and crashes. Then n2 boots. */
+function inTurn(rig: ServiceRig): ServiceRig {
+  rig.crash(n2);
+  rig.during(8000);
+  rig.crash(n1);
+  rig.start(n2);
+  return rig;
+}
+
+for (
+  const [name, more] of Object.entries({
+    "no third vote": "",
+    fencing: FENCING,
+    "an arbiter": ARBITER,
+  })
+) {
+  Deno.test(`with ${name}, a current replica takes over, but one that boots alone needs consent`, async () => {
+    const ordinary = cluster(shapeOf(2, more));
+    ordinary.crash(n1);
+    assertEquals(primaries(ordinary), [n2]);
+    const rig = inTurn(cluster(shapeOf(2, more)));
+    assertEquals(primaries(rig, 25_000), []);
+    assertMatch(rig.nagios(n2), ADVICE);
+    assertMatch(await hb(rig, n2, ACCEPT), /^\[0\] data is promoted on n2/);
+  });
+}
+
+Deno.test("confirming that the primary is off does not accept the loss of its writes", async () => {
+  const rig = inTurn(cluster({ ...shapeOf(2, FENCING), cluster: ["wait_for_all = true"] }));
+  rig.during(3000);
+  assertMatch(await hb(rig, n2, "fence confirm n1"), ADVICE);
+  assertMatch(await hb(rig, n2, "fence confirm n1 --yes"), ADVICE);
+  assertMatch(await hb(rig, n2, "accept-data-loss db n2"), /^\[2\].*--yes is required/);
+  rig.kill(n2);
+  rig.start(n2);
+  assertEquals(primaries(rig), []);
+  rig.start(n1);
+  assertEquals(primaries(rig, 5000), [n1]);
+});
+
+Deno.test("a quorum override does not promote a replica that was partitioned", async () => {
+  const rig = cluster(shapeOf(3));
+  isolateNode(rig, n2);
+  rig.during(15_000);
+  for (const node of [n1, n3]) rig.crash(node);
+  assertMatch(await hb(rig, n2, "fence confirm n1 n3 --override-quorum --yes"), ADVICE);
+  assertEquals(primaries(rig, 5000), []);
+  assertMatch(await hb(rig, n2, ACCEPT), /^\[0\]/);
+});
+
+Deno.test("a majority promotes the current replica, not a returning one with a higher score", () => {
+  assertEquals(primaries(inTurn(cluster(shapeOf(3))), 25_000), [n3]);
+});
+
+Deno.test("a failed replica is not retried in place of the primary without consent", async () => {
+  const rig = cluster();
+  failStarts(rig, n2);
+  rig.host(n2).running.clear();
+  rig.during(12_000);
+  rig.crash(n1);
+  rig.during(3000);
+  failStarts(rig, null);
+  assertEquals(rig.during(40_000), []);
+  assertMatch(rig.nagios(n2), ADVICE);
+  assertMatch(await hb(rig, n2, ACCEPT), /^\[0\]/);
+});
+
+Deno.test("a replica is current again once it has started beside the primary with a score", async () => {
+  for (const [value, expected] of [[10, [n2]], [-1, []]] as const) {
+    const rig = cluster();
+    score(rig, n2, value);
+    for (const command of ["standby n2", "online n2"]) await hb(rig, n1, command);
+    rig.during(500);
+    rig.crash(n1);
+    const attribute = { name: "master-db", value: "10", scope: "reboot" } as const;
+    rig.sendRequest(n2, { kind: "attribute", node: n2, ...attribute });
+    assertEquals(primaries(rig, 8000), expected);
+  }
+});
+
+Deno.test("after a cluster restart, an outdated replica gets time to catch up despite its score", async () => {
+  const rig = cluster();
+  score(rig, n2, 1000);
+  inTurn(rig).start(n1);
+  assertEquals(primaries(rig, 5000), [n1]);
+  assertMatch(await hb(rig, n1, "move data n2"), /^\[1\].*wait until it has caught up/);
+  assertEquals(primaries(rig, 10_000), [n2]);
+});
+
+const INTERRUPTIONS: Record<string, (rig: ServiceRig) => unknown> = {
+  "a power loss": (rig) => {
+    for (const node of rig.names) rig.crash(node);
+    rig.boot();
+  },
+  "a loss of quorum": (rig) => {
+    for (const node of rig.names) isolateNode(rig, node);
+    rig.during(10_000);
+    rig.network.heal();
+  },
+  "hb stop and hb start": async (rig) => {
+    for (const command of ["stop data", "start data"]) await hb(rig, n1, command);
+  },
+};
+
+for (const [name, interrupt] of Object.entries(INTERRUPTIONS)) {
+  Deno.test(`after ${name}, a replica replaces a primary that cannot start`, async () => {
+    const rig = cluster(shapeOf(3));
+    failStarts(rig, n1);
+    await interrupt(rig);
+    assertEquals(primaries(rig, 8000), [n2]);
+  });
+}
+
+Deno.test("a replica takes over although its daemon restarts during the failover", () => {
+  const rig = cluster();
+  rig.crash(n1);
+  rig.kill(n2);
+  rig.start(n2);
+  assertEquals(primaries(rig, 25_000), [n2]);
+});
+
+Deno.test("a primary that ran alone needs no consent after its reboot", () => {
+  const rig = inTurn(cluster());
+  rig.crash(n2);
+  rig.start(n1);
+  assertEquals(primaries(rig, 25_000), [n1]);
+});
+
+Deno.test("consent covers one promotion, after which the former primary is outdated", async () => {
+  const rig = inTurn(cluster());
+  rig.during(25_000);
+  await hb(rig, n2, ACCEPT);
+  rig.during(1000);
+  rig.crash(n2);
+  assertEquals(primaries(rig.boot(), 2000), [n2]);
+  assertEquals(rig.status().snapshot.outdatedReplicas?.map(({ cause }) => cause), ["diverged"]);
+  assertEquals(primaries(rig), [n1]);
+  assertEquals(primaries(inTurn(rig), 25_000), []);
+});
+
+Deno.test("consent is refused while a primary runs, and for wrong names", async () => {
+  const rig = cluster();
+  assertMatch(await hb(rig, n1, ACCEPT), /^\[1\].*is promoted on n1/);
+  assertMatch(await hb(rig, n1, "accept-data-loss web n2 --yes"), /not a promotable clone/);
+  assertMatch(await hb(rig, n1, "accept-data-loss data n9 --yes"), /no node n9/);
+  await hb(rig, n1, "stop data");
+  assertMatch(await hb(rig, n1, ACCEPT), /^\[1\].*not marked as outdated/);
+});
+
+Deno.test("a replica stays outdated if its clone or resource is renamed", async () => {
+  const rig = cluster();
+  for (const command of ["standby n2", "standby n1", "online n2"]) await hb(rig, n1, command);
+  for (const [clone, of] of [["store", "db"], ["data", "kv"], ["store", "kv"]]) {
+    for (const node of rig.names) rig.reload(node, clusterConfig(shapeOf(2, "", clone, of)));
+    assertEquals(primaries(rig, 3000), []);
+    assertMatch(rig.nagios(), new RegExp(`hb accept-data-loss ${clone} n2`));
+  }
+});
+
+Deno.test("promote_outdated and conntrackd need no consent", () => {
+  const resource = { db: ['agent = "ocf:heartbeat:conntrackd"'] };
+  for (const shape of [shapeOf(2, "promote_outdated = true"), { ...shapeOf(2), resource }]) {
+    const rig = inTurn(cluster(shape));
+    assertEquals(primaries(rig, 25_000), [n2]);
+    assertNotMatch(rig.nagios(n2), ADVICE);
+  }
+});
