@@ -60,6 +60,9 @@ export class WallClock {
 export const formatUtcTime = (wall: WallTime): string =>
   `${new Date(wall).toISOString().slice(11, 19)} UTC`;
 
+export const formatUtcDateTime = (wall: WallTime): string =>
+  `${new Date(wall).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+
 /** Formats a time as ISO 8601 in this host's time zone. */
 export function formatLocalTime(wall: WallTime): string {
   const date = new Date(wall);

@@ -2,7 +2,7 @@
 import * as v from "valibot";
 import type { NodeName, UnitName } from "../names.ts";
 import { brandedNameSchema, type Infer, WALL_CLOCK_TIMESTAMP_SCHEMA } from "../schema.ts";
-import { formatUtcTime } from "../time.ts";
+import { formatUtcDateTime } from "../time.ts";
 
 export const OUTDATED_REPLICA_SCHEMA = v.object({
   unit: brandedNameSchema<UnitName>(),
@@ -29,7 +29,7 @@ export const findOutdatedReplica = (
 
 export const describeOutdatedReplica = ({ node, primary, since }: OutdatedReplica): string =>
   `the replica on ${node} may lack ${
-    since === null ? "all writes" : `the writes since ${formatUtcTime(since)}`
+    since === null ? "all writes" : `the writes since ${formatUtcDateTime(since)}`
   } from ${primary}`;
 
 /** The two ways to get a primary if only outdated replicas are left. */

@@ -3,7 +3,7 @@
  * recover safely. The pgsql agent advises deleting the lock file, but the server would then start
  * with data that may have diverged.
  */
-import { formatAgentRef } from "../../../model/mod.ts";
+import { findOutdatedReplica, formatAgentRef } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";
 import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { allReportedResources, promotedNodesOf } from "../queries.ts";
@@ -19,6 +19,13 @@ export function warnOfLockedFormerPgsqlPrimaries(
     const { node } = here;
     const [primary] = promotedNodesOf(unit, snapshot);
     const cleanup = `hb cleanup ${id} --node ${node}`;
+    if (findOutdatedReplica(snapshot, unit.name, node)?.cause === "diverged") {
+      return mediumSeverityWarning(
+        `Former primary has newer data: ${node} may have the only copy of some commits of ${id}, ` +
+          "because an outdated replica was promoted. Copy its data directory to a safe place " +
+          "before you change anything there (see docs/operate/replicas.md)",
+      );
+    }
     return mediumSeverityWarning(
       primary === undefined
         ? `Former primary locked: ${id} cannot start on ${node}, and no node is promoted. Delete ` +

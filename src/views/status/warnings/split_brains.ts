@@ -3,6 +3,7 @@ import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { splitBrainUnits } from "../queries.ts";
+import { formatUtcDateTime } from "../../../model/mod.ts";
 
 /**
  * Warns of split brains that have ended and that no administrator has acknowledged yet. An ongoing
@@ -23,7 +24,7 @@ export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly
         `${promotable.has(unit) ? "was promoted" : "ran"} on ${
           joinWithAnd(nodes)
         } at the same time ` +
-        `for ${formatElapsedTime(duration)}, from ${formatUtc(began)}` +
+        `for ${formatElapsedTime(duration)}, from ${formatUtcDateTime(began)}` +
         `${count > 1 ? ` (the last of ${count} times)` : ""}. Check the data, then run: ` +
         `hb acknowledge${unit === null ? "" : ` ${unit}`}`,
     )
@@ -45,5 +46,3 @@ export function pastSplitBrainHeadlineParts(snapshot: ClusterStatusSnapshot): re
 }
 
 /** Uses UTC so that the warning is identical on all nodes and clients. */
-const formatUtc = (wall: number): string =>
-  `${new Date(wall).toISOString().slice(0, 19).replace("T", " ")} UTC`;

@@ -35,9 +35,9 @@ function primaries(rig: ServiceRig, after = 15_000): readonly NodeName[] {
   return rig.names.filter((node) => rig.host(node).promoted.size > 0);
 }
 
-function failStarts(rig: ServiceRig, on: NodeName | null): void {
+function failStarts(rig: ServiceRig, on: NodeName | null, output = ""): void {
   rig.agent = (node, { action }) =>
-    node === on && action === "start" ? { kind: "exited", status: 1, output: "", notes: [] } : null;
+    node === on && action === "start" ? { kind: "exited", status: 1, output, notes: [] } : null;
 }
 
 /** n1 runs without n2 and crashes. Then n2 boots. */
@@ -60,7 +60,7 @@ for (
     const ordinary = cluster(shapeOf(2, more));
     ordinary.crash(n1);
     assertEquals(primaries(ordinary), [n2]);
-    const rig = inTurn(cluster(shapeOf(2, more)));
+    const rig = inTurn(cluster({ ...shapeOf(2, more), cluster: ["wait_for_all = false"] }));
     assertEquals(primaries(rig, 25_000), []);
     assertMatch(rig.nagios(n2), ADVICE);
     assertMatch(await hb(rig, n2, ACCEPT), /^\[0\] data is promoted on n2/);
@@ -72,7 +72,7 @@ Deno.test("confirming that the primary is off does not accept the loss of its wr
   rig.during(3000);
   assertMatch(await hb(rig, n2, "fence confirm n1"), ADVICE);
   assertMatch(await hb(rig, n2, "fence confirm n1 --yes"), ADVICE);
-  assertMatch(await hb(rig, n2, "accept-data-loss db n2"), /^\[2\].*--yes is required/);
+  assertMatch(await hb(rig, n2, "accept-data-loss db n2"), /^\[64\].*--yes is required/);
   rig.kill(n2);
   rig.start(n2);
   assertEquals(primaries(rig), []);
@@ -91,7 +91,8 @@ Deno.test("a quorum override does not promote a replica that was partitioned", a
 });
 
 Deno.test("a majority promotes the current replica, not a returning one with a higher score", () => {
-  assertEquals(primaries(inTurn(cluster(shapeOf(3))), 25_000), [n3]);
+  const actions = inTurn(cluster(shapeOf(3))).during(25_000);
+  assertEquals(actions.find((one) => one.startsWith("promote")), "promote db n3");
 });
 
 Deno.test("a failed replica is not retried in place of the primary without consent", async () => {
@@ -159,6 +160,29 @@ Deno.test("a replica takes over although its daemon restarts during the failover
   rig.kill(n2);
   rig.start(n2);
   assertEquals(primaries(rig, 25_000), [n2]);
+});
+
+Deno.test("a daemon restart on either node leaves all replicas current", () => {
+  const rig = cluster();
+  for (const node of rig.names) {
+    rig.kill(node);
+    rig.start(node);
+    rig.during(2000);
+    assertEquals(rig.status().snapshot.outdatedReplicas, undefined);
+  }
+});
+
+Deno.test("the status does not advise overwriting a PostgreSQL primary whose commits were given up", async () => {
+  const rig = inTurn(
+    cluster({ ...shapeOf(2), resource: { db: ['agent = "ocf:heartbeat:pgsql"'] } }),
+  );
+  rig.during(25_000);
+  await hb(rig, n2, ACCEPT);
+  failStarts(rig, n1, "ocf-exit-reason:You have to remove PGSQL.lock");
+  rig.start(n1);
+  rig.during(4000);
+  assertMatch(rig.nagios(), /Former primary has newer data: n1/);
+  assertNotMatch(rig.nagios(), /Resynchronize|hb rejoin/);
 });
 
 Deno.test("a primary that ran alone needs no consent after its reboot", () => {

@@ -94,6 +94,8 @@ const CLUSTER: Readonly<Record<Exclude<keyof ClusterState, "config" | "nodes">, 
   lastHolders: false,
   announce: false,
   isFailbackDue: false,
+  // It follows hb's own starts and stops, and its bans outrank a target.
+  outdatedReplicas: false,
 };
 
 export const invalidatesTargets = (old: ClusterState, now: ClusterState): boolean =>
