@@ -68,7 +68,7 @@ Deno.test("the help and the man page list each command under its heading", async
     const under = (parts: readonly string[]): string =>
       parts.find((part) => part.startsWith(`${heading}\n`)) ?? "";
     assertStringIncludes(under(blocks), `\n  ${name} `);
-    assertStringIncludes(under(sections), `\n.B hb ${name}`);
+    assertStringIncludes(under(sections), `\n.B hb ${name.replaceAll("-", "\\-")}`);
   }
 });
 
