@@ -1,6 +1,7 @@
 /** Decides whether a cluster has converged after the faults. */
 import { resourceIdWithoutInstanceNumber } from "../../../src/engine/executor/mod.ts";
 import {
+  findOutdatedReplica,
   type Millis,
   type NodeName,
   type ResourceId,
@@ -12,6 +13,7 @@ import { describeQuorumConfig } from "../generate/config_files.ts";
 import { frozenServiceProblem } from "../faults/frozen_services.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 import type { SimulatedHost } from "../cluster/host.ts";
+import { promotionScoreOf } from "../../../src/engine/scheduler/mod.ts";
 
 /**
  * Returns null if there is one DC, its plan is empty, and every resource runs as planned. Otherwise
@@ -30,6 +32,7 @@ export function findConvergenceProblem(context: RunContext): string | null {
   const lasting = load === "groups" ? blocked : blocked.filter(({ passing }) => passing);
   if (lasting.length !== 0) return JSON.stringify(lasting);
   const behind = outdatedConfig(context) ?? expiringFailure(plan.input) ??
+    replicaCatchingUp(plan.input, context) ??
     frozenServiceProblem(context) ??
     unsavedState(context);
   if (behind !== null) return behind;
@@ -38,6 +41,19 @@ export function findConvergenceProblem(context: RunContext): string | null {
       ? notWhole(unit, activeHostsOf(unit, context))
       : notAsPlanned(unit, activeHostsOf(unit, context), plan);
     if (problem !== null) return problem;
+  }
+  return null;
+}
+
+/** A replica that runs beside a primary with a score must become current, and may then replace it. */
+function replicaCatchingUp(input: Plan["input"], context: RunContext): string | null {
+  for (const unit of input.units) {
+    const { whole, promoted } = activeHostsOf(unit, context);
+    const waiting = input.nodes.find(({ name, attributes }) =>
+      findOutdatedReplica(input, unit.name, name) && promoted.length > 0 && whole.includes(name) &&
+      (promotionScoreOf(unit, attributes) ?? -1) >= 0
+    );
+    if (waiting !== undefined) return `${unit.name} is still outdated on ${waiting.name}`;
   }
   return null;
 }
