@@ -36,7 +36,7 @@ export function keepInPlace({ children, promotable }: Clone): void {
 }
 
 function exchangeScores(one: Primitive, other: Primitive): void {
-  [one.allowed.scores, other.allowed.scores] = [other.allowed.scores, one.allowed.scores];
+  [one.allowed, other.allowed] = [other.allowed, one.allowed];
   other.parts?.push(...one.parts?.splice(0, Infinity, ...other.parts.splice(0)) ?? []);
 }
 

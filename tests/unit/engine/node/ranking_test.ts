@@ -138,6 +138,13 @@ Deno.test("a failed replica is retried beside the primary, which it neither dist
   assertEquals(roleChanges(rig.during(10_000)), ["promote db n2"]);
 });
 
+Deno.test("a failed replica is not promoted in place of a lost primary", () => {
+  const rig = failing(replicated([10, 100]), "start db n1").boot();
+  rig.during(15_000);
+  failing(rig).crash(n2);
+  assertEquals(roleChanges(rig.during(MINUTE)), []);
+});
+
 Deno.test("a failed primary is retried if no replica can replace it", () => {
   const rig = replicated([100, -1000], { defaults: ["migration_threshold = 1"] }).boot();
   rig.host(n1).running.clear();
