@@ -72,7 +72,8 @@ export interface ScenarioOptions {
   readonly prepare?: (lab: DemoLab) => void;
 }
 
-const general = await generalSkipReason();
+/** Why this machine cannot run the executable in namespaces, or null. */
+export const SKIP_REASON = await generalSkipReason();
 
 /**
  * Registers a test that runs in a new lab. If the machine cannot run it, it is skipped with the
@@ -83,7 +84,7 @@ export function scenario(
   wanted: ScenarioOptions,
   play: (lab: DemoLab) => Promise<void>,
 ): void {
-  const problem = general ?? (wanted.rootOnly && Deno.uid() !== 0 ? "it needs root" : null) ??
+  const problem = SKIP_REASON ?? (wanted.rootOnly && Deno.uid() !== 0 ? "it needs root" : null) ??
     missing(wanted.needs ?? {});
   Deno.test({
     name: problem === null ? name : `${name} (because ${problem})`,

@@ -7,7 +7,7 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { COMPILED_HB, EVENTUAL_TIMEOUT_MS } from "./scenario.ts";
+import { COMPILED_HB, EVENTUAL_TIMEOUT_MS, SKIP_REASON } from "./scenario.ts";
 
 /**
  * Caches that compiled Deno programs are known to read, and files that Deno or Node.js search for.
@@ -118,47 +118,54 @@ addresses = { n1 = "127.0.0.1" }
 listen = "off"
 `;
 
-Deno.test("commands and the daemon read no file from the working directory or Deno's cache directories", async () => {
-  const outside = await Deno.makeTempDir();
-  const [keys, file, socket] = ["keys", "c.toml", "run/hb.sock"].map((name) =>
-    `${outside}/${name}`
-  );
-  try {
-    await inPlantedField(async (directory, env) => {
-      const command = (...args: readonly string[]) => {
-        const [hb, ...first] = COMPILED_HB;
-        const options = { cwd: `${directory}/here`, clearEnv: true, env: { ...env } };
-        return { hb, options: { ...options, args: [...first, ...args] } };
-      };
-      const run = async (...args: readonly string[]) => {
-        const { hb, options } = command(...args);
-        const { stdout, code } = await new Deno.Command(hb!, options).output();
-        return { output: new TextDecoder().decode(stdout), code };
-      };
-      assertMatch((await run("version")).output, /^hb \d/);
-      await Deno.writeTextFile(keys!, (await run("keygen")).output, { mode: 0o600 });
-      await Deno.writeTextFile(file!, CLUSTER(keys!), { mode: 0o600 });
-      assertMatch((await run("check", file!, "--node", "n1")).output, /: \d+ warnings?\n$|: good/);
-      const { hb, options } = command();
-      const daemon = `ip link set lo up && exec "$0" run --config ${file} --node n1 ` +
-        `--state ${outside}/state --socket ${socket}`;
-      const child = new Deno.Command("unshare", {
-        ...options,
-        args: ["-Urnm", "/bin/sh", "-c", daemon, hb!],
-        stdout: "null",
-        stderr: "null",
-      }).spawn();
-      try {
-        await until("the daemon answers", EVENTUAL_TIMEOUT_MS, async () => {
-          const { code, output } = await run("status", "--socket", socket!);
-          return code === 0 && /n1/.test(output);
-        });
-      } finally {
-        child.kill("SIGTERM");
-        await child.status;
-      }
-    });
-  } finally {
-    await Deno.remove(outside, { recursive: true });
-  }
-});
+Deno.test(
+  "commands and the daemon read no file from the working directory or Deno's cache directories",
+  { ignore: SKIP_REASON !== null },
+  async () => {
+    const outside = await Deno.makeTempDir();
+    const [keys, file, socket] = ["keys", "c.toml", "run/hb.sock"].map((name) =>
+      `${outside}/${name}`
+    );
+    try {
+      await inPlantedField(async (directory, env) => {
+        const command = (...args: readonly string[]) => {
+          const [hb, ...first] = COMPILED_HB;
+          const options = { cwd: `${directory}/here`, clearEnv: true, env: { ...env } };
+          return { hb, options: { ...options, args: [...first, ...args] } };
+        };
+        const run = async (...args: readonly string[]) => {
+          const { hb, options } = command(...args);
+          const { stdout, code } = await new Deno.Command(hb!, options).output();
+          return { output: new TextDecoder().decode(stdout), code };
+        };
+        assertMatch((await run("version")).output, /^hb \d/);
+        await Deno.writeTextFile(keys!, (await run("keygen")).output, { mode: 0o600 });
+        await Deno.writeTextFile(file!, CLUSTER(keys!), { mode: 0o600 });
+        assertMatch(
+          (await run("check", file!, "--node", "n1")).output,
+          /: \d+ warnings?\n$|: good/,
+        );
+        const { hb, options } = command();
+        const daemon = `ip link set lo up && exec "$0" run --config ${file} --node n1 ` +
+          `--state ${outside}/state --socket ${socket}`;
+        const child = new Deno.Command("unshare", {
+          ...options,
+          args: ["-Urnm", "/bin/sh", "-c", daemon, hb!],
+          stdout: "null",
+          stderr: "null",
+        }).spawn();
+        try {
+          await until("the daemon answers", EVENTUAL_TIMEOUT_MS, async () => {
+            const { code, output } = await run("status", "--socket", socket!);
+            return code === 0 && /n1/.test(output);
+          });
+        } finally {
+          child.kill("SIGTERM");
+          await child.status;
+        }
+      });
+    } finally {
+      await Deno.remove(outside, { recursive: true });
+    }
+  },
+);
