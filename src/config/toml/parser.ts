@@ -13,8 +13,10 @@ type Attempt =
   | { readonly fault: TomlSyntaxError };
 
 export function tryParseToml(source: string): Attempt {
+  // The parser gives a 0 at the very end of its input an empty range.
+  const text = /=[ \t]*0$/.test(source) ? `${source} ` : source;
   try {
-    return { program: parseTOML(source, { tomlVersion: "1.0" }) };
+    return { program: parseTOML(text, { tomlVersion: "1.0" }) };
   } catch (error) {
     if (error instanceof ParseError) {
       return { fault: faultOf(error, source) };

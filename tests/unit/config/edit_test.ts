@@ -100,3 +100,16 @@ Deno.test("setConfigValueByDottedPath selects a link by its name as shown in hb 
     why: "there is no link other; the file defines bcast:eth0.7",
   });
 });
+
+Deno.test("a typed 0 is written as a number", () => {
+  for (const key of ["stickiness", "migration_threshold"]) {
+    assertEquals(edited(`defaults.${key}`, "0"), `${FILE}\n[defaults]\n${key} = 0\n`);
+  }
+});
+
+Deno.test("a file that ends with a 0 and no newline can be edited", () => {
+  const edit = (key: string, value: string | null) =>
+    String(edited(`defaults.${key}`, value, '[defaults]\nmonitor = "5s"\nstickiness = 0')).trim();
+  assertEquals(edit("stickiness", "5"), '[defaults]\nmonitor = "5s"\nstickiness = 5');
+  assertEquals(edit("stickiness", null), '[defaults]\nmonitor = "5s"');
+});
