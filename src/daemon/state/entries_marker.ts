@@ -4,8 +4,8 @@
  * down cleanly or was fenced.
  *
  * An outdated entry could make hb skip the fencing of a running node (docs/internals/safety.md,
- * "Node entries"). hb uses a separate file because it can remove a file on a full disk, but cannot
- * rewrite state.json there.
+ * "Node entries"). hb uses a separate file because it can remove a file even if the disk has no
+ * room for the state.
  */
 import type { SavedState } from "../../engine/node/mod.ts";
 import { syncDirectory, writeFileDurably } from "../../host/file/durable_file.ts";
@@ -44,7 +44,9 @@ export class DownNodeRecordsValidityFile {
     if (this.#exists || Object.keys(nodes).length === 0) return null;
     this.#exists = null;
     try {
-      await writeFileDurably(this.directory, NAME, "");
+      // A full disk may have no room even for an empty file.
+      await Deno.stat(`${this.directory}/${NAME}`)
+        .catch(() => writeFileDurably(this.directory, NAME, ""));
       this.#exists = true;
       return null;
     } catch (error) {

@@ -5,6 +5,7 @@
  *                                 later replaced by the number reserved for the next daemon
  *     /var/lib/hb/state.json      the engine's last saved state, replaced atomically
  *     /var/lib/hb/entries-valid   see `entries_marker.ts`
+ *     …/*.new                     space for the next write; see `host/file/reserved_file.ts`
  *     …/state.json.bad            a damaged state file
  *     …/state.json.format2        a newer hb's state file; see `saved_state.ts`
  *
@@ -20,6 +21,7 @@ import type { Millis, WallTime } from "../../model/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";
 import type { SavedState } from "../../engine/node/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
+import { writeReservedFile } from "../../host/file/reserved_file.ts";
 import { DownNodeRecordsValidityFile } from "./entries_marker.ts";
 import { GENERATION_FILE_NAME, lockStateDirectory, parseGenerationFile } from "./own_directory.ts";
 import { readSavedState, serializeSavedState, stateFormatVersionIfNewer } from "./saved_state.ts";
@@ -40,6 +42,8 @@ const ACCEPTED = "cluster.toml";
 const RESTART_WRITE_LIMIT: Millis = 100;
 /** The size limit of a state file. The state of ten thousand resources has about 20 MiB. */
 const MAX_MIB = 64;
+/** The bytes by which the state can grow on a full disk. A ban needs less than a thousand. */
+const HEADROOM = 32 * 1024;
 
 export interface OpenedStateDirectory {
   readonly store: StateDirectoryWriter;
@@ -288,7 +292,7 @@ export class StateDirectoryWriter {
     const text = this.#textOf(waiting.state);
     if (text === this.#written) return null;
     const problem = (this.#generationSaved ? null : await this.#saveGeneration()) ??
-      await this.#replace(STATE, text) ?? await this.marker.create(waiting.state);
+      await this.#replace(STATE, text, HEADROOM) ?? await this.marker.create(waiting.state);
     if (problem !== null) await this.marker.remove();
     this.#written = problem === null ? text : null;
     return problem;
@@ -315,9 +319,9 @@ export class StateDirectoryWriter {
     }
   }
 
-  async #replace(name: string, text: string): Promise<string | null> {
+  async #replace(name: string, text: string, headroom = 0): Promise<string | null> {
     try {
-      await writeFileDurably(this.directory, name, text);
+      await writeReservedFile(this.directory, name, text, headroom);
       return null;
     } catch (error) {
       return `Cannot write ${this.directory}/${name}: ${(error as Error).message}`;

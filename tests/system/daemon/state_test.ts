@@ -2,24 +2,28 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { inDirectory, open, STATE, WALL } from "../../unit/daemon/state_rig.ts";
 
-/** Mounts a full 64 KiB file system and returns a function that unmounts it. */
-async function fullDisk(directory: string): Promise<() => Promise<void>> {
+const run = (command: string, ...args: string[]) =>
+  new Deno.Command(command, { args, stderr: "null" }).output();
+
+/** Mounts a small file system and returns a function that unmounts it. */
+async function smallDisk(directory: string): Promise<() => Promise<void>> {
   await Deno.mkdir(directory, { recursive: true });
-  const run = (command: string, ...args: string[]) =>
-    new Deno.Command(command, { args, stderr: "null" }).output();
-  const mounted = await run("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", directory);
+  const mounted = await run("mount", "-t", "tmpfs", "-o", "size=512k", "tmpfs", directory);
   assert(mounted.success, "cannot mount a tmpfs");
-  await run("dd", "if=/dev/zero", `of=${directory}/fill`, "bs=4096");
   return async () => void await run("umount", "-l", directory);
 }
+
+const fill = (directory: string) =>
+  run("dd", "if=/dev/zero", `of=${directory}/fill`, "bs=4096", "oflag=append", "conv=notrunc");
 
 Deno.test(
   "if the disk is full, the daemon still starts, reports the problem, and saves its state once space is free",
   { ignore: Deno.uid() !== 0 },
   () =>
     inDirectory(async (directory) => {
-      const unmount = await fullDisk(directory);
+      const unmount = await smallDisk(directory);
       try {
+        await fill(directory);
         const { store, generation, problems } = await open(directory);
         assertEquals(generation, WALL);
         assertMatch(problems.join(), /Cannot write .*generation: No space left on device/);
@@ -28,6 +32,30 @@ Deno.test(
         assertEquals(await store.save(STATE), null);
         assertEquals(await Deno.readTextFile(`${directory}/generation`), `${WALL}\n`);
         await store.close();
+      } finally {
+        await unmount();
+      }
+    }),
+);
+
+Deno.test(
+  "if the disk fills up later, the state is saved across restarts until it outgrows the reserve",
+  { ignore: Deno.uid() !== 0 },
+  () =>
+    inDirectory(async (directory) => {
+      const grownBy = (bytes: number) => ({ ...STATE, attributes: { large: "x".repeat(bytes) } });
+      const unmount = await smallDisk(directory);
+      try {
+        let last = null;
+        for (const bytes of [0, 10_000, 30_000, 100, 200_000, 20_000, 0]) {
+          const { store, saved, problems } = await open(directory);
+          const problem = await store.save(grownBy(bytes));
+          await store.close();
+          assertEquals([saved, problems], [last, []]);
+          assertMatch(problem ?? "saved", bytes > 100_000 ? /No space left/ : /^saved$/);
+          if (problem === null) last = grownBy(bytes);
+          await fill(directory);
+        }
       } finally {
         await unmount();
       }

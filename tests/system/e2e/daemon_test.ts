@@ -175,7 +175,7 @@ scenarioServedByN1(
     const { lab, n1, n2, probe, addressMonitor } = stage;
     // Restart n2 with its state on a separate disk, and then fill that disk.
     await n2.stop();
-    await ownDisk(n2, 64);
+    await ownDisk(n2, 512);
     n2.start();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     await fill(n2);
@@ -205,7 +205,7 @@ scenarioServedByN1(
   PATIENT,
   async ({ lab, n1, n2 }) => {
     await n2.stop();
-    await ownDisk(n2, 32);
+    await ownDisk(n2, 512);
     await fill(n2);
     n2.start();
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
@@ -248,11 +248,11 @@ async function ownDisk(node: LabNode, kilobytes: number): Promise<void> {
 
 /**
  * Fills the disk of the node's state directory with a filler file. A background loop keeps the disk
- * full until that file is removed.
+ * full until that file is removed. The filler also gets the space that hb has reserved.
  */
 async function fill(node: LabNode): Promise<void> {
   const filler = `${node.directory}/state/filler`;
   const more = `dd if=/dev/zero bs=1k >>${filler} 2>/dev/null`;
-  await node.shell(`${more}
+  await node.shell(`rm ${node.state}/*.new; ${more}
     while sleep 0.1; [ -e ${filler} ]; do ${more}; done >/dev/null 2>&1 </dev/null &`);
 }

@@ -39,6 +39,7 @@ Deno.test("if a daemon fails to write state.json, the next daemon ignores the ou
   };
   try {
     assertEquals(await runDaemon(left), [undefined, true]);
+    await Deno.remove(`${directory}/state.json.new`);
     await Deno.mkdir(`${directory}/state.json.new/obstacle`, { recursive: true });
     assertEquals(await runDaemon(returned), [left, false]);
     await Deno.remove(`${directory}/state.json.new`, { recursive: true });
