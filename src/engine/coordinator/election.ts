@@ -30,10 +30,7 @@ export interface DcElectionInput {
   readonly hasVote: boolean;
   /** True if this node has the latest report from every connected peer. */
   readonly hasAllReports: boolean;
-  /**
-   * True if this node has failed to install the latest cluster.toml, or has been waiting `deadtime`
-   * to install it.
-   */
+  /** True if this node cannot plan with its cluster.toml (`ConfigTransactions.staysBehind`). */
   readonly lacksRevision: boolean;
   /** The number of peers from which this node receives heartbeats. */
   readonly reachablePeerCount: number;

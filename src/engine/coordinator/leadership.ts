@@ -91,7 +91,7 @@ export class Leadership {
    * while the node was a member.
    */
   #readSince: ReadonlySet<NodeName> = new Set();
-  /** True if this node cannot install the latest revision of cluster.toml. */
+  /** True if this node cannot plan with its cluster.toml. */
   lacksRevision = false;
   readonly missing: OverduePeerReportDetector;
 

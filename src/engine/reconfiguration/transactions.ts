@@ -9,6 +9,7 @@ import {
   type ConfigRevision,
   digestListsOverlap,
   type Instant,
+  isWitness,
   millisBetween,
   type NodeName,
 } from "../../model/mod.ts";
@@ -150,15 +151,30 @@ export class ConfigTransactions {
   }
 
   /**
-   * True if this node has failed to install the cluster's latest cluster.toml, or has not installed
-   * it within `deadtime`. A shorter delay is normal during a change, and must not cause a DC
-   * election.
+   * True if this node should not be DC: it has failed to install the latest cluster.toml, or has
+   * had the wrong file for `deadtime`. A shorter delay is normal during a change, and must not
+   * cause a DC election.
    */
   staysBehind(now: Instant): boolean {
-    this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
+    this.#behindSince = this.isBehind || this.#isOddWitness ? this.#behindSince ?? now : null;
     if (this.#behindSince === null) return false;
     const { deadtime } = this.#replica.parts.change.active.config;
     return this.#installer.problem !== null || millisBetween(this.#behindSince, now) >= deadtime;
+  }
+
+  /**
+   * True if this node is a witness whose configuration no node that can run resources shares. It
+   * could not start what only their files define, and it keeps those files from being committed.
+   */
+  get #isOddWitness(): boolean {
+    const { self, change, leadership } = this.#replica.parts;
+    const { config } = change.active;
+    if (!isWitness(config, self)) return false;
+    const peers = leadership.mutualPeers().filter(({ name, keepalive }) =>
+      !isWitness(config, name) && !keepalive.lacksRevision
+    );
+    return peers.length > 0 &&
+      peers.every(({ keepalive }) => change.compareWith(keepalive) === "other");
   }
 
   /**

@@ -166,7 +166,7 @@ const HEARTBEAT = v.object({
    * sender counts as its own.
    */
   proxyFor: v.optional(v.array(node)),
-  /** True if the sender cannot install the latest configuration revision. Absent otherwise. */
+  /** True if the sender cannot plan with its cluster.toml. Absent otherwise. */
   lacksRevision: v.optional(v.boolean()),
   /**
    * True if the sender receives neither heartbeats nor ping replies. The sender then guarantees

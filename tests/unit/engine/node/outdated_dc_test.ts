@@ -81,3 +81,25 @@ Deno.test("if a node cannot install the latest cluster.toml, it starts no resour
   const { units: [db] } = rig.snapshot(n1);
   assertEquals([db?.blocked, db?.resources[0]?.targetRole], [null, "stopped"]);
 });
+
+const WITNESS = { nodes: 3, node: { n1: ["witness = true"] }, groups: ["db: postgres prefer n2"] };
+const WITH_MAIL = configOf({ ...WITNESS, groups: [...WITNESS.groups, "mail: postfix prefer n2"] });
+
+Deno.test("a resource starts and fails over although the file of the witness, which was DC, lacks it", () => {
+  const rig = RecordRig.of(WITNESS);
+  assertEquals(rig.snapshot(n2).coordinator, n1);
+  for (const name of [n2, n3]) rig.reload(name, WITH_MAIL);
+  rig.settle();
+  assertEquals(rig.activeNodesOf("postfix"), [n2]);
+  rig.crash(n2);
+  rig.settle();
+  assertEquals([rig.active, rig.activeNodesOf("postfix")], [[n3], [n3]]);
+  rig.powerCycle(n1, n3);
+  assertEquals([rig.active, rig.activeNodesOf("postfix")], [[n3], [n3]]);
+});
+
+Deno.test("a witness remains DC during a change that reaches all nodes", () => {
+  const rig = RecordRig.of(WITNESS);
+  commit(rig, configTextOf(WITH_MAIL));
+  assertEquals([rig.snapshot(n2).coordinator, rig.activeNodesOf("postfix")], [n1, [n2]]);
+});
