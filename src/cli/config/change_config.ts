@@ -194,6 +194,16 @@ async function prepare(
     io.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
+  const { override } = status.value.snapshot.quorum;
+  if (override !== undefined) {
+    io.printError(
+      `Warning: quorum is overridden, and ${
+        joinWithAnd(override.nodes)
+      } may have a configuration ` +
+        "change that this node missed. If so, hb discards this change when the nodes rejoin, and " +
+        "stops any resource that it adds",
+    );
+  }
   const warnings = await agentWarningsAddedByChange(
     previous,
     parsed,

@@ -175,23 +175,29 @@ export class MajorityLease {
    */
   reviewOverride(now: Instant): void {
     if (this.#override.nodes.length === 0) return;
-    const leaseEnd = (name: NodeName, peer: Peer): Instant => this.leaseEnd(name, peer);
-    if (
-      this.#quorumConfigs.every((quorumConfig) => now < this.#majorityLease(quorumConfig, leaseEnd))
-    ) {
-      this.#override.end();
-    }
+    const hasMajority = (quorumConfig: VoteTable): boolean =>
+      now <
+        this.#majorityLease(
+          quorumConfig,
+          (name, peer) => this.#ownVoteEnd(name, peer, quorumConfig),
+        );
+    if (this.#quorumConfigs.every(hasMajority)) this.#override.end();
+  }
+
+  #ownVoteEnd(name: NodeName, peer: Peer, quorumConfig: QuorumConfig): Instant {
+    return votesFor(peer, quorumConfig) ? this.leaseEnd(name, peer) : this.#startedAt;
   }
 
   /**
    * Returns the time until which this node may count the peer's vote. Normally the vote expires
    * with the lease that the peer granted. After `--override-quorum`, another node may vote on the
-   * peer's behalf, which can extend the time.
+   * peer's behalf, which can extend the time. That vote counts even if the peer has returned with
+   * another quorum configuration.
    */
   #voteEnd(name: NodeName, peer: Peer, quorumConfig: QuorumConfig): Instant {
     const vote = this.#override.voteOf(name);
     const counts = vote !== undefined && votesFor(this.#peers.get(vote.proxy), quorumConfig);
-    return latest(this.leaseEnd(name, peer), counts ? vote.until : null);
+    return latest(this.#ownVoteEnd(name, peer, quorumConfig), counts ? vote.until : null);
   }
 
   /**
@@ -468,9 +474,11 @@ export class MajorityLease {
     const isSurvivor = arePairs && this.isAlone;
     const proxyFor = this.#override.nodes;
     const endOf = (name: NodeName, peer: Peer): Instant =>
-      proxyFor.includes(name)
-        ? this.#startedAt
-        : latest(this.#voteEnd(name, peer, this.#quorumConfigs[0]), this.#isolationEnd(peer));
+      proxyFor.includes(name) ? this.#startedAt : Math.max(
+        this.leaseEnd(name, peer),
+        this.#voteEnd(name, peer, this.#quorumConfigs[0]),
+        this.#isolationEnd(peer),
+      ) as Instant;
     const peers = Object.fromEntries(
       [...this.#peers].map(([name, peer]) => [name, isSurvivor ? NEVER : endOf(name, peer)]),
     );
@@ -506,11 +514,10 @@ export class MajorityLease {
    * Returns the time at which this node loses its majority of votes unless its leases are renewed.
    */
   #majorityLease(quorumConfig: VoteTable, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
-    const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, quorumConfig))
-      .map(([name, peer]): VotesWithExpiryTime => ({
-        votes: votesIn(quorumConfig, name),
-        until: endOf(name, peer),
-      }));
+    const peers = [...this.#peers].map(([name, peer]): VotesWithExpiryTime => ({
+      votes: votesIn(quorumConfig, name),
+      until: endOf(name, peer),
+    }));
     const arbiterGrant = quorumConfig.hasArbiterVote
       ? latest(this.#arbiterEnd, this.#lentEnd)
       : DISTANT_PAST;

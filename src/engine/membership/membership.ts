@@ -437,6 +437,11 @@ export class Membership {
     return this.#override.nodes;
   }
 
+  /** True if this node has its lease, and a vote from a quorum override has not expired yet. */
+  hasOverrideLease(now: Instant): boolean {
+    return this.#override.ends.some((end) => now <= end) && this.hasQuorumLease(now);
+  }
+
   /**
    * Describes the quorum override that is in effect for this node: `proxy` is the node that votes
    * on behalf of the absent `nodes`. Null if no such votes count.

@@ -402,7 +402,7 @@ export class ConfigActivationStateMachine {
 
   #compare(
     advertised: readonly AdvertisedQuorumConfig[],
-    { leadership }: ConsensusComponents,
+    { leadership, membership }: ConsensusComponents,
     now: Instant,
   ): void {
     const alike = advertised.filter(({ inForce }) => this.#isActive(inForce));
@@ -414,8 +414,10 @@ export class ConfigActivationStateMachine {
     );
     // Mark this node as behind if its peers use newer quorum settings that it has not loaded. The
     // mark stays even if those peers become unreachable. A node with quorum is not marked, unless
-    // its own settings have never been in use (`number` is 0).
-    this.#isBehind ||= isLate && (number === 0 || !leadership.quorum.held);
+    // its own settings have never been in use (`number` is 0). The end of a quorum override can
+    // cause an election, which must not cut short the time for installing the peers' file.
+    this.#isBehind ||= isLate &&
+      (number === 0 || !(leadership.quorum.held || membership.hasOverrideLease(now)));
     const isOutdated = this.#isBehind ||
       this.#hasSeenOtherCluster(this.#loaded.config.deadtime, now);
     if (number === this.#number && isOutdated === this.#isOutdated) return;

@@ -33,7 +33,7 @@ export function buildConfigRevisionProposal(
   revision: ConfigRevision,
   now: Instant,
 ): { readonly ballot: SettingLogicalTimestamp; readonly entry: EncryptedConfigRevision } | null {
-  const { settings, parts: { change } } = replica;
+  const { settings, parts: { change, membership } } = replica;
   const sealed = encryptRevisionContent(
     { ...content, ...ancestryOf(replica, loaded) },
     change.keys,
@@ -49,6 +49,8 @@ export function buildConfigRevisionProposal(
       after: committedConfigRevisionId(settings),
       revision,
       sealed,
+      ...membership.override(now) !== null &&
+        { overrideBase: COMMITTED_REVISION_REGISTER.stamp(settings)?.counter ?? 0 },
     },
   };
 }

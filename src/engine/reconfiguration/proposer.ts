@@ -19,13 +19,13 @@ import {
 import {
   ACCEPTED_REVISION_REGISTER,
   acceptedUncommittedRevision,
+  commitStampOf,
   COMMITTED_REVISION_REGISTER,
   committedConfigRevisionId,
   CONFIG_PAXOS_PROPOSAL_REGISTER,
   type ConfigChangePaxosVote,
   type EncryptedConfigRevision,
   formatPaxosBallot,
-  makeLogicalTimestamp,
   paxosVoteRegisterOf,
 } from "./records.ts";
 import { isSameLogicalTimestamp } from "./register.ts";
@@ -144,13 +144,7 @@ export class ConfigChangeProposer {
   #commit(round: RunningRound, entry: EncryptedConfigRevision, now: Instant): void {
     if (!this.#hasQuorum(round, "accepted", now)) return;
     const settings = ACCEPTED_REVISION_REGISTER.clear(this.replica.settings, round.ballot);
-    this.replica.update(
-      COMMITTED_REVISION_REGISTER.write(
-        settings,
-        entry,
-        makeLogicalTimestamp(entry.revision.number, entry.id),
-      ),
-    );
+    this.replica.update(COMMITTED_REVISION_REGISTER.write(settings, entry, commitStampOf(entry)));
     this.#end(round, "committed", "");
   }
 

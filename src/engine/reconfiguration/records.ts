@@ -27,6 +27,11 @@ const REVISION_ENTRY_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
   /** The encrypted `ConfigRevisionContent`, which includes the text of cluster.toml. */
   sealed: v.string(),
+  /**
+   * Set if the revision was proposed under a quorum override. It is the number of the latest
+   * ancestor that was not, or 0.
+   */
+  overrideBase: v.optional(REVISION_SCHEMA.entries.number),
 });
 /** A revision of cluster.toml, in the form in which it is proposed and replicated. */
 export interface EncryptedConfigRevision extends Infer<typeof REVISION_ENTRY_SCHEMA> {}
@@ -95,7 +100,7 @@ export const ACCEPTED_REVISION_REGISTER = new ReplicatedJsonRegister<EncryptedCo
 );
 /**
  * The replicated value that stores the latest committed revision of cluster.toml. Revisions are
- * ordered by number. If two partitions commit the same number, the revision id breaks the tie.
+ * ordered by `commitStampOf`.
  */
 export const COMMITTED_REVISION_REGISTER = new ReplicatedJsonRegister<EncryptedConfigRevision>(
   "committed",
@@ -174,6 +179,18 @@ export const makeLogicalTimestamp = (
   counter,
   by: tieBreak as NodeName,
 });
+
+/**
+ * Orders committed revisions by number, and then by id. Revisions from a quorum override rank
+ * directly above their base, so they lose to any revision that the absent nodes committed since.
+ * "~" sorts after every id.
+ */
+export const commitStampOf = (
+  { id, revision: { number }, overrideBase }: EncryptedConfigRevision,
+): SettingLogicalTimestamp =>
+  overrideBase === undefined
+    ? makeLogicalTimestamp(number, id)
+    : makeLogicalTimestamp(overrideBase, `~${String(number).padStart(13, "0")} ${id}`);
 
 export const formatPaxosBallot = ({ counter, by }: SettingLogicalTimestamp): string =>
   `${counter} ${by}`;

@@ -6,7 +6,7 @@ import { hashOfConfigText } from "../../../src/config/mod.ts";
 import type { ConfigChangeRequest } from "../../../src/engine/node/mod.ts";
 import type { ConfigRolloutStatus } from "../../../src/engine/reconfiguration/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { n2, statusDocumentOf } from "../views/status/documents.ts";
+import { n1, n2, statusDocumentOf } from "../views/status/documents.ts";
 import { fakeIo } from "./fake_io.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
@@ -123,5 +123,14 @@ Deno.test("hb set and hb check warn of split brain if a peer still uses the old 
     const { code, errors } = await run(SET, ["committed"], "installed", status);
     const warnings = [io.printed.join(), errors].map((text) => warning.test(text));
     assertEquals([code, ...warnings], [0, status === document, status === document]);
+  }
+});
+
+Deno.test("hb set warns that its change can be discarded only under a quorum override", async () => {
+  for (const override of [{ proxy: n1, nodes: [n2] }, undefined]) {
+    const { snapshot: before, ...rest } = statusDocumentOf();
+    const snapshot = { ...before, quorum: { ...before.quorum, override } };
+    const { code, errors } = await run(SET, ["committed"], "installed", { ...rest, snapshot });
+    assertEquals([code, /Warning: .* n2 .*discards/.test(errors)], [0, override !== undefined]);
   }
 });
