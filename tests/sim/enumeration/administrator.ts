@@ -11,7 +11,7 @@ import type {
 } from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "../cluster/config_distribution.ts";
 import { Violation } from "../checks/violation.ts";
-import { configForVariant, type ConfigVariant, DB, GROUP, variantOf } from "./shapes.ts";
+import { CLONE, configForVariant, type ConfigVariant, DB, GROUP, variantOf } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";
 
 const COMMAND_TIMEOUT: Millis = 10_000;
@@ -66,6 +66,8 @@ export class Administrator {
    * become active.
    */
   readonly inDoubt: ConfigVariant[] = [];
+  /** The replicas whose missing writes the administrator has given up, until the next write. */
+  readonly acceptedLosses = new Set<NodeName>();
   /** Called each time that hb confirms a change of a runtime setting or of the configuration. */
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
   /** Called after hb has accepted `hb fence confirm` for the node. */
@@ -141,6 +143,14 @@ export class Administrator {
 
   confirmOff(node: NodeName): void {
     if (this.submit({ kind: "fenceConfirm", node })) this.onConfirmed(node);
+  }
+
+  acceptLoss(node: NodeName): void {
+    // The promotion can precede the reply.
+    this.acceptedLosses.add(node);
+    if (!this.submit({ kind: "acceptDataLoss", unit: CLONE, node })) {
+      this.acceptedLosses.delete(node);
+    }
   }
 
   cleanUp(): void {

@@ -22,18 +22,17 @@ export class PromotionChecker {
   readonly #knownAway = new Set<NodeName>();
   /** The nodes that have left the cluster since the last write, and may have missed a primary. */
   readonly #interrupted = new Set<NodeName>();
-  readonly #accepted = new Set<NodeName>();
 
-  constructor(private readonly site: SimulatedSite, private readonly excuse: Excuse) {
+  constructor(
+    private readonly site: SimulatedSite,
+    private readonly accepted: Set<NodeName>,
+    private readonly excuse: Excuse,
+  ) {
     site.replicas.onWrite = (primary) => this.#onWrite(primary);
   }
 
   onColdStart(name: NodeName): void {
     this.#interrupted.add(name);
-  }
-
-  onLossAccepted(name: NodeName): void {
-    this.#accepted.add(name);
   }
 
   beforePromotion(name: NodeName): void {
@@ -43,7 +42,7 @@ export class PromotionChecker {
     }
     const missing = replicas.missingOn(name);
     if (missing === 0) return;
-    if (this.#accepted.has(name)) return this.excuse("lost writes: accepted by the administrator");
+    if (this.accepted.has(name)) return this.excuse("lost writes: accepted by the administrator");
     if (replicas.isSynchronous || this.#knownAway.has(name)) {
       throw new Violation(`stale: ${name} promotes ${DATA} without ${missing} acknowledged writes`);
     }
@@ -55,7 +54,7 @@ export class PromotionChecker {
     const { replicas, stack, absent, runners } = this.site;
     if (!stack.includes(DATA)) return null;
     if (replicas.isExcluded(name)) return "stale replica";
-    if (this.#accepted.has(name)) return null;
+    if (this.accepted.has(name)) return null;
     if (this.#away.has(name)) return "stale replica";
     return this.#interrupted.has(name) && absent.some((other) => runners.includes(other))
       ? "absent replica may be newer"
@@ -65,7 +64,7 @@ export class PromotionChecker {
   #onWrite(primary: NodeName): void {
     const { connected, runners, replicas, cluster: { now } } = this.site;
     if (!connected.includes(primary)) return;
-    this.#accepted.clear();
+    this.accepted.clear();
     for (const name of runners) {
       const isOnline = connected.includes(name);
       if (isOnline && replicas.runsOn(name)) {

@@ -89,7 +89,7 @@ export class SequenceChecker {
   ) {
     const { cluster } = site;
     this.#failures = new FailureChecker(site, excuse);
-    this.#promotions = new PromotionChecker(site, excuse);
+    this.#promotions = new PromotionChecker(site, admin.acceptedLosses, excuse);
     this.#harm = new HarmChecker(cluster, {
       get config() {
         return site.config;

@@ -54,6 +54,8 @@ function serviceSteps(site: SimulatedSite, admin: Administrator): readonly Seque
   const { defects, replicas, runners, stack } = site;
   const isReplicated = stack.includes(DATA);
   const managed = site.connected.filter((node) => !admin.isPausedOn(node));
+  const mayAccept = (node: NodeName): boolean =>
+    isReplicated && site.holders(DATA).length === 0 && !admin.acceptedLosses.has(node);
   const losePing = (node: NodeName): void => {
     defects.losePing(node);
     site.cluster.run(2 * DEADTIME);
@@ -61,6 +63,7 @@ function serviceSteps(site: SimulatedSite, admin: Administrator): readonly Seque
   return [
     ...managed.flatMap((node) => [
       ...[STACKS[site.shape.service][0], DB].flatMap((id) => agentSteps(site, node, id)),
+      ...commandIf(mayAccept(node), "accept-loss", node, () => admin.acceptLoss(node)),
       ...commandIf(
         isReplicated,
         "fail-promote",
