@@ -17,6 +17,7 @@ export * from "./state/certificate.ts";
 export * from "./config/cluster.ts";
 export * from "./config/constraint.ts";
 export * from "./digest.ts";
+export * from "./renames.ts";
 export * from "./effects.ts";
 export * from "./state/epoch.ts";
 export * from "./event.ts";

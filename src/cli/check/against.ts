@@ -13,6 +13,7 @@ import { ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
 import {
   asResourceId,
   type ClusterConfig,
+  findRenames,
   type NodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
@@ -159,10 +160,15 @@ function resourceLines(
 ): readonly string[] {
   const isRedefined = (resource: string) =>
     redefined.has(asResourceId(stripInstanceSuffix(resource)));
+  const renamed = new Map(
+    findRenames(before.resources, after.resources).filter(({ isEdited }) => !isEdited)
+      .map(({ from, to }) => [from.id, to.id]),
+  );
   const changed = plannerInputAfterConfigChange(
     initialScheduleInput(clusterStateFromStatus(before, document, now)),
     initialScheduleInput(clusterStateFromStatus(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
+    renamed,
   );
   const { resources, actions } = buildSimulationResultJson(simulateHbCluster(changed));
   // Take each resource's new node from its start action. Do not take it from the simulation's final
@@ -170,7 +176,10 @@ function resourceLines(
   const starts = new Map(
     actions.filter(({ task }) => task === "start").map(({ resource, node }) => [resource, node]),
   );
-  return resources.flatMap(({ id, change, because, before, after }) => {
+  const renames = [...renamed].map(([from, to]) =>
+    `${from}: rename to ${to}; restart only if the agent does not find it under the new name`
+  );
+  const changes = resources.flatMap(({ id, change, because, before, after }) => {
     if (change === null) return [];
     const from = before.nodes.join(" ");
     const to = starts.get(id) ?? after.nodes.join(" ");
@@ -181,6 +190,7 @@ function resourceLines(
     const why = because === null ? "" : ` (${because})`;
     return [`${id}: ${change.toLowerCase()} ${where}${reload}${why}`];
   });
+  return [...renames, ...changes];
 }
 
 /**

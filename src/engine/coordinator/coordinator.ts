@@ -38,7 +38,7 @@ import {
   type PlannedAction,
   plannerInputForNextPlan,
 } from "../scheduler/mod.ts";
-import { leaseExemptionOf, runtimeOverridesIn } from "../settings/mod.ts";
+import { leaseExemptionOf, resourceListOf, runtimeOverridesIn } from "../settings/mod.ts";
 import {
   CloneNotificationTracker,
   type ConcurrentActionLimits,
@@ -70,8 +70,7 @@ import {
   updateRequestedMoves,
 } from "./moves_and_restarts.ts";
 import { type PlanCacheKey, Planner, type PlanWithInputClusterState } from "./planner.ts";
-import { RemovedResourceTracker } from "./removed_resources.ts";
-import { delayActionsForRenamedResources } from "./renamed_resources.ts";
+import type { RemovedResources } from "./removed_resources.ts";
 import { ReplanNeedDetector } from "./seen_resources.ts";
 import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
@@ -82,6 +81,7 @@ export interface CoordinatorInput
     Omit<CoordinatorFencingInput, "fencing"> {
   readonly units: readonly Unit[];
   readonly nodes: readonly NodeStateWithoutDcOrders[];
+  readonly removed: RemovedResources;
   readonly cutOffFor: (node: NodeName) => number | null;
   /**
    * True while this node shuts down. The DC then does not log blocked resources, because they are
@@ -116,7 +116,6 @@ export class Coordinator {
   readonly #planner = new Planner();
   readonly #cleanups = new FailcountCleanupBarrier();
   readonly #failback = new FailbackDelayTimer();
-  readonly #removed = new RemovedResourceTracker();
   readonly #seen = new ReplanNeedDetector();
   readonly fencing: CoordinatorFencing;
 
@@ -204,8 +203,7 @@ export class Coordinator {
       ...this.#splitBrainResolver.resolve(view, nodes, now),
       ...this.#unitLocations.observe(view.units, nodes),
     ];
-    this.#removed.configure(view.config);
-    const cleared = this.#removed.clearSettings(view, nodes);
+    const cleared = view.removed.clearSettings(view, nodes);
     const current = this.#splitBrains.record(
       cleared,
       view,
@@ -239,10 +237,7 @@ export class Coordinator {
       (name) => reportsOf(nodes.find((node) => node.name === name)),
       (resource, name) => this.#orders.underWay(name).has(resource),
     );
-    const ordered = this.#removed.orderStops(
-      delayActionsForRenamedResources(prepared, { ...view, nodes }),
-      nodes,
-    );
+    const ordered = view.removed.order(prepared, nodes, view.definitions);
     const begun = this.#orders.dispatch(ordered, limitsOf(view.config));
     this.#notices.begin(begun, transition);
     this.#lastActiveNodes.begin(begun);
@@ -319,7 +314,7 @@ export class Coordinator {
       const exemption = leaseExemptionOf(settings, name);
       return exemption === "all"
         ? configuredInstancesOf(config).map(({ resource }) => resource.id)
-        : exemption;
+        : [...exemption, ...resourceListOf(settings, "manualStart", name)];
     }));
     this.#lastActiveNodes.observe(nodes, config, exempt);
     if (exempt.size > 0) {

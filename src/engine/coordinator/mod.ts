@@ -28,3 +28,4 @@ export { doesSenderFollowDcInEpoch, Leadership } from "./leadership.ts";
 export { DampenedPingCounts } from "./ping_scores.ts";
 export { PeerReportStore } from "./reports.ts";
 export { chooseSplitBrainWinner, type SplitBrainWinnerCandidate } from "./split_brain.ts";
+export { RemovedResources } from "./removed_resources.ts";

@@ -59,6 +59,7 @@ import {
 } from "./resource_record.ts";
 import type { ResourceExecutorConfig } from "./executor_rules.ts";
 import {
+  MANUAL_CONTROL_UNMANAGED,
   resourceReportOf,
   resourceStatesToSave,
   restoreSavedResourceState,
@@ -67,7 +68,7 @@ import {
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceIdPredicate } from "./monitoring/paused_monitors.ts";
 import { nextStopActionsWithoutDc } from "./local_stop.ts";
-import { sharesAgentWithRemovedResource, wasRenamedTo } from "./renames.ts";
+import { findFormerNames, sharesAgentWithRemovedResource, unrelatedResources } from "./orphans.ts";
 import type { LocalStopOrDemoteStep } from "./stop_order.ts";
 import { OperationQueue } from "./operation_queue.ts";
 
@@ -117,7 +118,7 @@ export class Executor {
 
   #restore(id: ResourceId, savedResource: SavedResourceState): void {
     const record = this.#records.get(id) ??
-      (savedResource.running && newExecutorResourceState(savedResource.running, null));
+      (savedResource.running && newExecutorResourceState({ ...savedResource.running, id }, null));
     if (!record) return;
     if (!this.#records.has(id)) record.config = null;
     restoreSavedResourceState(record, savedResource);
@@ -215,6 +216,10 @@ export class Executor {
     return [...this.#records.keys()];
   }
 
+  unrelatedTo(ids: ReadonlySet<ResourceId>): readonly ResourceId[] {
+    return unrelatedResources(ids, [...this.#records.values()]);
+  }
+
   /** The active resources, and those whose probe has not finished. */
   notStopped(): readonly ResourceId[] {
     return [...this.#records.values()]
@@ -250,7 +255,13 @@ export class Executor {
   tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
     for (const record of this.#records.values()) {
       const tag = tagOf(record.id);
-      if (tag !== record.manualControl && record.state === "stopped") this.#changes.note(record);
+      if (tag === record.manualControl) continue;
+      // The last monitor of a resource that is managed again may precede a manual move.
+      if (record.manualControl === MANUAL_CONTROL_UNMANAGED && record.state === "started") {
+        this.#paused.requireProbe(record);
+        record.isUnmonitored = true;
+      }
+      this.#changes.note(record);
       record.manualControl = tag;
     }
   }
@@ -458,27 +469,34 @@ export class Executor {
       : applyOperationResult(record, done, outcome, { wall, took, now, startFailureIsFatal });
     this.#end(record, done.action, conclusion);
     if (needsRecheck) scheduleImmediateMonitor(record, now);
-    const isAdopted = isAdoption && record.state === "started";
-    const isRemoved = done.action === "stop" && record.config === null;
-    if (!isAdopted && !isRemoved) return;
+    if (isAdoption && record.state === "started") this.#adoptOrphans(record, done.resource);
+    if (done.action !== "stop" || (record.config !== null && done.resource.id === record.id)) {
+      return;
+    }
+    // Stopping a former name proves nothing about the current one, and may have stopped others.
+    this.reprobe((id) => id === record.id);
     for (const other of this.#records.values()) {
-      if (isAdopted && wasRenamedTo(other, done.resource)) this.#dropFormerName(other, record.id);
-      if (isRemoved && sharesAgentWithRemovedResource(other, done.resource)) {
+      if (sharesAgentWithRemovedResource(other, done.resource)) {
         scheduleImmediateMonitor(other, now);
       }
     }
   }
 
   /**
-   * Handles a renamed resource: drops the old name without stopping the service. The service now
-   * runs under the name `successor`.
+   * Drops the former names of a service without stopping it. An edited resource keeps its former
+   * definition, so that the DC restarts it and its dependents as after any other edit.
    */
-  #dropFormerName(record: ExecutorResourceState, successor: ResourceId): void {
-    this.#cancel(record);
-    clearMonitorScheduleAndResults(record);
-    markResourceStopped(record);
-    this.#noteChange(record, [{ kind: "renamed", resource: successor, from: record.id }]);
-    this.#dropRemoved([record]);
+  #adoptOrphans(record: ExecutorResourceState, probed: ResourceConfig): void {
+    const found = findFormerNames(probed, [...this.#records.values()]);
+    if (found === null) return;
+    if (found.isEdited) record.runningAs = found.from;
+    for (const orphan of found.orphans) {
+      this.#cancel(orphan);
+      clearMonitorScheduleAndResults(orphan);
+      markResourceStopped(orphan);
+      this.#noteChange(orphan, [{ kind: "renamed", resource: record.id, from: orphan.id }]);
+    }
+    this.#dropRemoved(found.orphans);
   }
 
   #noteChange(record: ExecutorResourceState, events: readonly Event[]): void {

@@ -42,6 +42,7 @@ export * from "./agent/metadata.ts";
 export * from "./agent/metadata_query.ts";
 export * from "./operation.ts";
 export {
+  MANUAL_CONTROL_UNMANAGED,
   MANUAL_CONTROL_UNMONITORED,
   SAVED_RESOURCE_STATES_SCHEMA,
   type SavedResourceState,

@@ -34,6 +34,8 @@ import { type ExecutorResourceState, pendingActionOf } from "./resource_record.t
  * `ResourceReport.manualControl`.
  */
 export const MANUAL_CONTROL_UNMONITORED = "unmonitored";
+/** Marks an unmanaged resource, which an administrator may start or stop at any time. */
+export const MANUAL_CONTROL_UNMANAGED = "*";
 
 export function resourceReportOf(
   record: ExecutorResourceState,
@@ -65,7 +67,8 @@ export function resourceReportOf(
     ...checkFault && { checkFault },
     ...record.promotableAt === null ? {} : { promotionBackoff: true },
     ...record.retry === null ? {} : { retry: record.retry },
-    ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
+    ...manualControl !== undefined &&
+      (state === "stopped" || manualControl === MANUAL_CONTROL_UNMANAGED) && { manualControl },
     ...record.isUnmonitored ? { manualControl: MANUAL_CONTROL_UNMONITORED } : {},
     remark: monitorProblem === null
       ? addressConflictRemark(addressConflicts) ?? metadataRemark(runningAs, agents)

@@ -136,7 +136,9 @@ export class Coordination {
     // Do not plan until this node has loaded the cluster's latest cluster.toml. A plan from an
     // outdated configuration could start a disabled resource, or skip fencing.
     if (this.parts.transactions.isBehind) return null;
-    return coordinating.decide(this.#coordinatorView(view, nodes, now), now);
+    const decision = coordinating.decide(this.#coordinatorView(view, nodes, now), now);
+    const settings = this.parts.manualStarts.revise(decision.settings, config, nodes, now);
+    return { ...decision, settings };
   }
 
   /**
@@ -168,6 +170,7 @@ export class Coordination {
       ...this.#common(view, now),
       ...this.#fencingView(view.config, now),
       nodes,
+      removed: this.parts.removed,
       cutOffFor: (name: NodeName) =>
         name === self ? view.cutOffFor : reports.of(name)?.cutOffFor ?? null,
       settingsOf: (name: NodeName) => name === self ? view.settings : reports.settingsOf(name),

@@ -35,6 +35,7 @@ import type { EngineInput } from "./input.ts";
 import { ActionDispatcher } from "./messaging/action_dispatch.ts";
 import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
 import { createNodeEngineComponents, type NodeEngineComponents } from "./node_parts.ts";
+import { moveRenamedScores } from "./resources/renamed_scores.ts";
 import { storeNodeAttributeFromAgentResult } from "./requests/operation_attribute.ts";
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
 import { buildPublishedNodeState, type PublishedNodeState } from "./messaging/own_state.ts";
@@ -225,6 +226,7 @@ export class Node {
         // causes, and those must come after it.
         const effects = executor.drain(now);
         this.#parts.readiness.noteResults(effects);
+        moveRenamedScores(effects, this.#parts);
         return void this.#out.push(...effects);
       }
       case "processEnded":
@@ -432,6 +434,7 @@ export class Node {
     membership.configure(members);
     leadership.resetAbsences();
     links.configure(config.links);
+    this.#parts.removed.configure(config);
     executor.configure(deriveResourceExecutorConfig(config, change.agents, self), now);
     safeguards.configure(config, now);
   }
@@ -531,6 +534,7 @@ export class Node {
     const { config, units } = this.#activeConfig;
     this.#emit(...lifecycle.settle(config, units, now));
     this.#out.push(...lifecycle.drain());
+    this.#parts.manualStarts.publish(config, lifecycle.phase, now);
     leadership.lacksRevision = this.#parts.transactions.staysBehind(now);
     this.#emit(...leadership.settle(lifecycle.phase, config, now));
     this.#dispatch.settle(config, now);

@@ -3,12 +3,12 @@
  * class then passes each input to these components in turn.
  */
 import { deriveResourceExecutorConfig, Executor } from "../executor/mod.ts";
-import { Leadership, PeerReportStore } from "../coordinator/mod.ts";
+import { Leadership, PeerReportStore, RemovedResources } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
 import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
-import { VirtualIpTakeoverGuard } from "./safeguards/address_hold.ts";
+import { AddressHold } from "./safeguards/address_hold.ts";
 import { TransientAttributes } from "./requests/attributes.ts";
 import { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
 import { DatagramInbox } from "./messaging/inbox.ts";
@@ -23,6 +23,7 @@ import { LocalLinkStateTracker } from "./messaging/own_links.ts";
 import { LoadThrottle } from "./load_throttle.ts";
 import { SavedStateWriteTracker } from "./persistence.ts";
 import { ResourceReadinessTracker } from "./readiness/readiness.ts";
+import { ManualStarts } from "./resources/manual_starts.ts";
 import { RejoiningNodeTracker } from "./resources/rejoining.ts";
 import { SplitBrainSafeguards } from "./safeguards/safeguards.ts";
 import { ShutdownStallDetector } from "./shutdown_progress.ts";
@@ -74,7 +75,7 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
   const entries = new NodeEntries(watched, saved?.nodes ?? {}, stateSavedInThisBoot(init) !== null);
   return {
     self,
-    addressHold: new VirtualIpTakeoverGuard(membership, entries),
+    addressHold: new AddressHold(membership, entries),
     attributes: new TransientAttributes(self, generation, reports, kept, now),
     change,
     codec,
@@ -95,7 +96,9 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
     ),
     links: new LocalLinkStateTracker(self, config.links),
     manualControl: new ManualStartStopRiskTracker(self, executor, reports, runtimeSettings),
+    manualStarts: new ManualStarts(self, membership, reports, executor, runtimeSettings),
     membership,
+    removed: new RemovedResources(config),
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),
     persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),

@@ -5,7 +5,6 @@
  * Invariant: only the function `departed` marks a node as offline, and it requires evidence that
  * the node's resources have stopped (`model/state/stop_evidence.ts`).
  */
-import { resourceInstancesOf } from "../executor/mod.ts";
 import { doesSenderFollowDcInEpoch, type NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
 import {
   type AlivePeer,
@@ -32,13 +31,16 @@ import {
   type ResourceStopEvidence,
   type UncleanReason,
   unfencingDevicesOf,
+  withPossibleSuccessors,
 } from "../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
+import { configuredInstancesOf } from "../scheduler/mod.ts";
 import {
   isInMaintenance,
   isNodeInStandby,
   leaseExemptionOf,
   nodeAttributesOrUtilizationOf,
+  resourceListOf,
 } from "../settings/mod.ts";
 import type { FullHeartbeatMessage, SenderLifecyclePhase } from "../wire/mod.ts";
 import type { NodeEngineComponents } from "./node_parts.ts";
@@ -227,7 +229,7 @@ function stateAfterShutdown(
       sources,
     );
   }
-  return departed(name, "reported", Object.keys(left) as ResourceId[], left);
+  return absent(name, "reported", sources, left);
 }
 
 /**
@@ -398,18 +400,29 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * Returns the state of a node that is gone. Its resources count as stopped, with two exceptions:
- * - The node may have declared resources that it keeps running after its lease expires.
- * - If hb has no proof of the stop and one of the node's virtual IPs still answers pings, all
- *   resources may still be running.
+ * Returns the state of a node that is gone. Its resources count as stopped, except:
+ * - those in its lease exemption, under any later name;
+ * - those that an administrator may have started there manually;
+ * - all, if hb has no proof of the stop and a virtual IP has answered a ping.
+ *
+ * @param left the running resources in its final report. They add nothing to the exemption, unless
+ * the node runs release 0.1.0, which publishes none.
  */
-function absent(name: NodeName, evidence: ResourceStopEvidence, sources: Sources): SeenResources {
-  const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;
-  const exempt = isRefuted ? "all" : leaseExemptionOf(sources.settings, name);
-  const except = exempt === "all"
-    ? resourceInstancesOf(sources.config).map(([{ id }]) => id)
-    : exempt;
-  return departed(name, evidence, except);
+function absent(
+  name: NodeName,
+  evidence: ResourceStopEvidence,
+  { addressHold, manualStarts, settings, config, now }: Sources,
+  left: Readonly<Record<ResourceId, ResourceReport>> = {},
+): SeenResources {
+  const isRefuted = evidence === "assumed" && addressHold.current?.node === name;
+  const exempt = isRefuted ? "all" : leaseExemptionOf(settings, name);
+  const all = configuredInstancesOf(config).map(({ resource }) => resource.id);
+  const running = [...exempt === "all" ? all : exempt, ...Object.keys(left) as ResourceId[]];
+  const except = new Set([
+    ...withPossibleSuccessors(running, all, resourceListOf(settings, "notExempt", name)),
+    ...manualStarts.on(name, config, now),
+  ]);
+  return departed(name, evidence, [...except], left);
 }
 
 function departed(

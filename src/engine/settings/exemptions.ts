@@ -2,18 +2,11 @@
  * Stores each node's lease exemption in the runtime settings. A lease exemption is the list of
  * resources that the node may keep running after its lease expires.
  *
- * For example, the key `exemption/n1/0` with the value `db vip` exempts db and vip on node n1. A
- * long list continues in `exemption/n1/1`. See `node/safeguards/lease_exemption.ts` for the
- * protocol.
+ * See `node/safeguards/lease_exemption.ts` for the protocol.
  */
-import {
-  MAX_NAME_LENGTH,
-  MAX_VALUE_OR_MESSAGE_LENGTH,
-  type NodeName,
-  type ResourceId,
-  type RuntimeSettingsByKey,
-} from "../../model/mod.ts";
+import type { NodeName, ResourceId, RuntimeSettingsByKey } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
+import { resourceListOf, writeResourceList } from "./resource_lists.ts";
 import { RUNTIME_SETTING_KINDS, RUNTIME_SETTING_WILDCARD } from "./setting_kinds.ts";
 
 /** The resources that a node may keep running without a lease. */
@@ -23,9 +16,7 @@ export function leaseExemptionOf(
   settings: RuntimeSettingsByKey,
   node: NodeName,
 ): LeaseExemptResources {
-  const names = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) =>
-    value.split(" ")
-  );
+  const names: readonly string[] = resourceListOf(settings, "exemption", node);
   return names.includes(RUNTIME_SETTING_WILDCARD) ? "all" : names as ResourceId[];
 }
 
@@ -46,22 +37,14 @@ export function leaseExemptionChangeToken(
  * Replaces the list of resources that the node may keep running without a lease. An empty list
  * removes the setting.
  */
-export function withLeaseExemptResources(
+function withLeaseExemptResources(
   settings: RuntimeSettingsByKey,
   node: NodeName,
   exemption: LeaseExemptResources,
   by: NodeName,
 ): RuntimeSettingsByKey {
-  const cleared = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node)
-    .reduce(
-      (all, { names }) => RUNTIME_SETTING_KINDS.exemption.write(all, names, null, by, 0),
-      settings,
-    );
-  return (exemption === "all" ? [RUNTIME_SETTING_WILDCARD] : splitIntoValues(exemption)).reduce(
-    (all, value, index) =>
-      RUNTIME_SETTING_KINDS.exemption.write(all, [node, String(index)], value, by, 0),
-    cleared,
-  );
+  const names = exemption === "all" ? [RUNTIME_SETTING_WILDCARD] : exemption;
+  return writeResourceList(settings, "exemption", node, names, by);
 }
 
 /**
@@ -93,13 +76,3 @@ export const currentLeaseExemptionOf = (
   RUNTIME_SETTING_KINDS.exemptionAuthor.valueIn(settings, node) === generation
     ? leaseExemptionOf(settings, node)
     : [];
-
-function splitIntoValues(ids: readonly ResourceId[]): readonly string[] {
-  const values: string[] = [];
-  for (const id of ids) {
-    const hasRoom =
-      (values.at(-1)?.length ?? Infinity) < MAX_VALUE_OR_MESSAGE_LENGTH - MAX_NAME_LENGTH;
-    values.push(hasRoom ? `${values.pop()} ${id}` : id);
-  }
-  return values;
-}

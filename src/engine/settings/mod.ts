@@ -24,8 +24,8 @@ export {
   leaseExemptionChangeToken,
   leaseExemptionOf,
   withLeaseExemptionAndGeneration,
-  withLeaseExemptResources,
 } from "./exemptions.ts";
+export { changeResourceList, resourceListOf } from "./resource_lists.ts";
 export {
   addFenceRequestToSettings,
   clearFenceConfirmation,

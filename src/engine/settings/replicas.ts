@@ -1,8 +1,8 @@
 /** Reads and writes the replica records, and administrators' acceptances of data loss. */
 import {
-  candidateIdsOfRenamedResource,
   type ClusterState,
   type NodeName,
+  otherNamesOf,
   type RuntimeSettingsByKey,
   type Unit,
   type UnitName,
@@ -27,7 +27,7 @@ export function replicaRecordOf(
   const own = named.length > 0
     ? named
     : all.filter(({ value }) =>
-      candidateIdsOfRenamedResource(value.resource, value.definition, definitions).some(isMember)
+      otherNamesOf(value.resource, value.definition, definitions).some(isMember)
     );
   const [latest] = own.toSorted((one, other) =>
     other.value.term - one.value.term || other.stamp.counter - one.stamp.counter ||

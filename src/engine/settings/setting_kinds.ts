@@ -282,6 +282,18 @@ export const RUNTIME_SETTING_KINDS = {
     (text, clone, node) =>
       text === null ? null : `data loss is accepted to promote ${clone} on ${node}`,
   ),
+  /** The node's other resources, which therefore are not new names of the exempt ones. */
+  notExempt: new RuntimeSettingDefinition<[NodeName, string], string>(
+    "notExempt/NODE/PART",
+    TEXT,
+    () => null,
+  ),
+  /** See `node/resources/manual_starts.ts`. */
+  manualStart: new RuntimeSettingDefinition<[NodeName, string], string>(
+    "manualStart/NODE/PART",
+    TEXT,
+    () => null,
+  ),
   /** A permanent node attribute, which rules can read. */
   attribute: new RuntimeSettingDefinition<[NodeName, string], string>(
     "attribute/NODE/NAME",

@@ -32,6 +32,6 @@ export const usesPingsToDetectIsolation = (config: ClusterConfig): boolean =>
 export const formatBlockedTakeoverWarning = (
   { node, address }: { node: NodeName; address: string },
 ): string =>
-  `Takeover held back: virtual IP ${address} answers pings, so ${node} may be running resources ` +
+  `Takeover held back: virtual IP ${address} answered a ping, so ${node} may be running resources ` +
   `although no heartbeat has arrived from it. Start hb on ${node}, or check the firewall and the ` +
   `keys on both nodes. If ${node} is powered off, run: hb fence confirm ${node}`;

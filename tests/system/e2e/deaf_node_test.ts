@@ -99,15 +99,23 @@ scenarioServedByN1(
     await n2.crash();
     for (const node of [n1, n2]) await dropInput(node, "meta l4proto udp");
     await n2.powerOn();
-    await warns(n2, `Takeover held back: virtual IP ${SERVICE_ADDRESS} answers pings`);
+    await warns(n2, `Takeover held back: virtual IP ${SERVICE_ADDRESS} answered a ping`);
     await n1KeepsServing(stage);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     await n1.crash();
+    assertEquals((await n2.hb("fence", "confirm", "n1", "--yes")).code, 0);
     await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
+  },
+);
 
-    // n2 pings the virtual IP to detect whether another node uses it. Now that n2 has the address
-    // itself, it must not mistake its own replies for another node's.
+scenarioServedByN1(
+  "a node that boots alone takes over, and does not mistake its own ping replies for its peer's",
+  { cluster: TIMES },
+  async ({ n1, n2, addressMonitor }) => {
+    for (const node of [n2, n1]) await node.crash();
+    await n2.powerOn();
+    await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     await sleepMillis(1500);
-    assertEquals((await eventKindsOf(n2)).filter((kind) => kind === "addressHold").length, 2);
+    assertEquals((await eventKindsOf(n2)).filter((kind) => kind === "addressHold"), []);
   },
 );

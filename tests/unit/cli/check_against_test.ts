@@ -139,6 +139,13 @@ Deno.test("renaming the cluster or changing a link's port is reported as unsafe 
   );
 });
 
+Deno.test("the preview of a rename lists no stop or start, unless a parameter changes too", async () => {
+  const preview = async (draft: Draft): Promise<string> =>
+    (await check(toml(), toml(draft).replaceAll('"vip"', '"ip"'))).compared;
+  assertMatch(await preview({}), /healthy:\n {4}vip: rename to ip; restart only if .*$/);
+  assertMatch(await preview({ address: "10.0.0.10" }), /vip: stop n1/);
+});
+
 Deno.test("hb check --against lists the resource actions that the new configuration would cause", async () => {
   const scene = () => running(statusDocumentOf());
   const vip = await check(toml(), toml({ address: "10.0.0.10" }), scene());

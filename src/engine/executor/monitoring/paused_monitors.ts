@@ -26,6 +26,10 @@ export class PausedMonitors {
     return resumed;
   }
 
+  requireProbe(record: ExecutorResourceState): void {
+    this.#toProbe.add(record);
+  }
+
   /**
    * Whether the resource's monitors are paused. After maintenance ends, they stay paused until the
    * resource is probed.

@@ -20,7 +20,11 @@
  * start a service that an administrator has stopped.
  */
 import { createHash } from "node:crypto";
-import { type Executor, MANUAL_CONTROL_UNMONITORED } from "../../executor/mod.ts";
+import {
+  type Executor,
+  MANUAL_CONTROL_UNMANAGED as UNMANAGED,
+  MANUAL_CONTROL_UNMONITORED,
+} from "../../executor/mod.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
@@ -36,13 +40,6 @@ import {
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
 import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts";
 import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
-
-/**
- * The fixed value of an unmanaged resource's `manualControl` field in a node's report. For other
- * resources, that field changes to trigger a probe after a possible manual start. An unmanaged
- * resource needs no such probe, because hb never starts it.
- */
-const UNMANAGED = "*";
 
 type Resources = NodeReport["resources"];
 

@@ -1,6 +1,5 @@
 /**
- * Delays a takeover from a peer that has never sent a heartbeat, for as long as a virtual IP
- * answers pings.
+ * Delays a takeover from a peer that has never sent a heartbeat, if a virtual IP answers a ping.
  *
  * In a two-node cluster without fencing, a starting node waits for its peer for the time
  * `initdead`. It then assumes that the peer runs nothing (`node_states.ts`). That is wrong if
@@ -8,8 +7,8 @@
  * virtual IP that this host does not have answers a ping, the assumption is false. A missing reply
  * proves nothing, so this is only a heuristic.
  *
- * The delay ends after several unanswered pings. It has no timeout, because a timeout could expire
- * while this daemon is paused.
+ * Only the peer's heartbeats or `hb fence confirm` end the hold. An address that stops answering
+ * may be behind a network outage.
  */
 import type { Membership } from "../../membership/mod.ts";
 import {
@@ -30,27 +29,23 @@ import type { Effect } from "../effect.ts";
 import type { NodeEntries } from "../node_entries.ts";
 
 export const VIRTUAL_IP_PING_INTERVAL: Millis = 1000;
-/**
- * The number of consecutive unanswered pings of the virtual IPs after which this node takes over.
- */
-const MAX_UNANSWERED = 3;
 
 interface Hold {
   readonly node: NodeName;
   readonly address: string;
 }
 
-export class VirtualIpTakeoverGuard {
+export class AddressHold {
   #nextPing: Instant = NEVER;
-  /** The virtual IP that last answered a ping, and the number of pings since then. */
-  #reply: { readonly address: string; requests: number } | null = null;
+  /** The first virtual IP that answered a ping. */
+  #reply: string | null = null;
   #hold: Hold | null = null;
 
   constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
 
   /**
    * The peer and virtual IP that are delaying a takeover, or null. A takeover is delayed if the
-   * peer has sent no heartbeat, but the virtual IP answers pings. This is null during the startup
+   * peer has sent no heartbeat, but the virtual IP has answered. This is null during the startup
    * wait (`initdead`), because a healthy peer may answer pings before its first heartbeat.
    */
   get current(): Hold | null {
@@ -62,7 +57,7 @@ export class VirtualIpTakeoverGuard {
   }
 
   noteReply(address: string): void {
-    this.#reply = { address, requests: 0 };
+    this.#reply ??= address;
   }
 
   settle(config: ClusterConfig, now: Instant): readonly Effect[] {
@@ -73,8 +68,8 @@ export class VirtualIpTakeoverGuard {
       return this.#setHold(null);
     }
     const pings = this.#pingIfDue(node, config, now);
-    const address = this.membership.off(node) ? this.#reply?.address : undefined;
-    return [...this.#setHold(address === undefined ? null : { node, address }), ...pings];
+    const address = this.membership.off(node) ? this.#reply : null;
+    return [...this.#setHold(address === null ? null : { node, address }), ...pings];
   }
 
   /**
@@ -99,7 +94,6 @@ export class VirtualIpTakeoverGuard {
   #pingIfDue(node: NodeName, config: ClusterConfig, now: Instant): readonly Effect[] {
     if (this.#nextPing !== NEVER && now < this.#nextPing) return [];
     this.#nextPing = instantAfter(now, VIRTUAL_IP_PING_INTERVAL);
-    if (this.#reply !== null && ++this.#reply.requests > MAX_UNANSWERED) this.#reply = null;
     // Do not ping cloned virtual IPs, because they may be anycast addresses that other hosts also
     // serve.
     const single = singleInstanceResources(config, node);

@@ -28,10 +28,10 @@ import {
   type ResourceId,
 } from "../../../model/mod.ts";
 import {
+  changeResourceList,
   leaseExemptionChangeToken,
   leaseExemptionOf,
   withLeaseExemptionAndGeneration,
-  withLeaseExemptResources,
 } from "../../settings/mod.ts";
 import { resourcesToLeaveRunning } from "../resources/left_running.ts";
 import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
@@ -114,11 +114,10 @@ export class LeaseExemptionTracker {
    */
   revoke(isOff: (peer: NodeName) => boolean): void {
     const { self, membership, runtimeSettings } = this;
-    for (const peer of membership.names) {
-      if (leaseExemptionChangeToken(runtimeSettings.settings, peer) === null || !isOff(peer)) {
-        continue;
+    for (const peer of membership.names.filter(isOff)) {
+      for (const kind of ["exemption", "notExempt", "manualStart"] as const) {
+        runtimeSettings.adopt(changeResourceList(runtimeSettings.settings, kind, peer, [], self));
       }
-      runtimeSettings.adopt(withLeaseExemptResources(runtimeSettings.settings, peer, [], self));
     }
   }
 
@@ -156,9 +155,17 @@ export class LeaseExemptionTracker {
         withLeaseExemptionAndGeneration(runtimeSettings.settings, author, asAll ? "all" : ids),
       );
     }
+    this.#publishOthers(asAll ? [] : ids);
     this.#published = ids;
     this.#isPublishedAsAll = asAll;
     this.#revision = isCurrent ? stored : leaseExemptionChangeToken(runtimeSettings.settings, self);
+  }
+
+  /** Lets the DC tell this node's other resources from a later name of an exempt resource. */
+  #publishOthers(exempt: readonly ResourceId[]): void {
+    const { self, executor, runtimeSettings, runtimeSettings: { settings } } = this;
+    const others = exempt.length === 0 ? [] : executor.unrelatedTo(new Set(exempt));
+    runtimeSettings.adopt(changeResourceList(settings, "notExempt", self, others, self));
   }
 
   #countAcknowledgements(config: ClusterConfig): void {

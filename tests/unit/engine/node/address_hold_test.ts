@@ -50,7 +50,7 @@ function held(): Rig {
   blockHeartbeats(rig);
   rig.start(N2);
   assertEquals(rig.until(() => rig.runsOn(N2).length > 0, LONG), null);
-  assertMatch(warnings(rig), /virtual IP 10\.0\.0\.5 answers pings.*hb fence confirm n1/);
+  assertMatch(warnings(rig), /virtual IP 10\.0\.0\.5 answered a ping.*hb fence confirm n1/);
   return rig;
 }
 
@@ -75,10 +75,14 @@ Deno.test("if a node boots alone while its peer's resources still run in mainten
   assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
 });
 
-Deno.test("a node that booted alone takes over within seconds after the peer's virtual IP stops answering pings", () => {
+Deno.test("the hold outlasts a network outage, and ends when the peer returns", () => {
   const rig = held();
-  rig.crash(N1);
-  takesOver(rig, 4300);
+  rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
+  rig.external.virtualIpsAnswer = false;
+  rig.run(10_000);
+  assertMatch(warnings(rig), /hb fence confirm n1/);
+  rig.network.heal();
+  rig.run(DEADTIME);
   assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
 });
 

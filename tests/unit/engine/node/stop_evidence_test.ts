@@ -316,3 +316,68 @@ for (const outdated of [N2, N3]) {
     assertEquals(hostsOf(rig), [N1]);
   });
 }
+
+function moveManually(rig: Rig, from: NodeName, to: NodeName): void {
+  rig.host(from).running.delete(DB);
+  rig.host(to).running.add(DB);
+}
+
+const mayRunOn = (rig: Rig, node: NodeName) =>
+  snapshot(rig, N2).nodes.find(({ name }) => name === node)?.mayRun;
+
+const NODE_MODE = ["node maintenance", maintenance(true, N1), maintenance(false, N1)] as const;
+
+for (const [mode, on, off] of [...MODES, NODE_MODE]) {
+  for (const when of ["before", "during"]) {
+    Deno.test(`a manual move to a node that shut down ${when} ${mode} mode starts no second copy`, () => {
+      const rig = cluster({ more: POWER });
+      if (when === "before") stopDaemons(rig, N3);
+      command(rig, N1, on, 500);
+      if (when === "during") stopDaemons(rig, N3);
+      rig.run(500);
+      assertEquals(mayRunOn(rig, N3), undefined);
+      moveManually(rig, N1, N3);
+      command(rig, N2, off, 3000);
+      assertEquals([hostsOf(rig), mayRunOn(rig, N3)], [[N3], [DB]]);
+      rig.crash(N3);
+      if (when === "before") rig.start(N3);
+      else command(rig, N2, { kind: "fenceConfirm", node: N3 });
+      rig.run(3000);
+      assertEquals([hostsOf(rig), mayRunOn(rig, N3)], [[N1], undefined]);
+    });
+  }
+}
+
+Deno.test("a manual move while hb is stopped on all nodes starts no second copy", () => {
+  const rig = cluster();
+  command(rig, N1, maintenance(true));
+  stopDaemons(rig, N3);
+  stopDaemons(rig, N1, N2);
+  moveManually(rig, N1, N3);
+  for (const name of [N1, N2]) rig.start(name);
+  rig.run(7000);
+  command(rig, N2, maintenance(false), 3000);
+  assertEquals([hostsOf(rig), mayRunOn(rig, N3)], [[N3], [DB]]);
+});
+
+for (const [mode, on, off] of [MODES[0], NODE_MODE]) {
+  Deno.test(`a resource left running in ${mode} mode does not start under a new name`, () => {
+    const shape = (name: string): ClusterShape => ({
+      ...SHAPE,
+      groups: [`data: ${name} prefer n1`, "web: vip prefer n2"],
+      more: POWER,
+    });
+    const rig = cluster(shape("db"));
+    command(rig, N2, on);
+    for (const name of rig.names) stopDaemons(rig, name);
+    for (const name of rig.names) rig.reload(name, clusterConfig(shape("pg")));
+    for (const name of [N2, N3]) rig.start(name);
+    rig.run(7000);
+    command(rig, N2, off, 3000);
+    assertEquals([hostsOf(rig), hostsOf(rig, "pg"), hostsOf(rig, "vip")], [[N1], [], [N2]]);
+    assertEquals(mayRunOn(rig, N1)?.join(), "db,pg");
+    rig.crash(N1);
+    command(rig, N2, { kind: "fenceConfirm", node: N1 }, 3000);
+    assertEquals(hostsOf(rig, "pg").length, 1);
+  });
+}

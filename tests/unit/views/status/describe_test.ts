@@ -222,7 +222,7 @@ const TABLE: EventDescriptionCases = {
     [
       { node: n2, address: "10.0.0.5", held: true },
       "error",
-      "Takeover held back: virtual IP 10.0.0.5 answers pings, so n2 may be running resources " +
+      "Takeover held back: virtual IP 10.0.0.5 answered a ping, so n2 may be running resources " +
       "although no heartbeat has arrived from it. Start hb on n2, or check the firewall and the " +
       "keys on both nodes. If n2 is powered off, run: hb fence confirm n2",
     ],

@@ -13,7 +13,7 @@
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
-  digestListsOverlap,
+  otherNamesOf,
   type ResourceId,
   type ResourceReport,
   STOPPED_RESOURCE_REPORT,
@@ -83,7 +83,7 @@ function translate(
 ): Record<ResourceId, ResourceReport> {
   const { definitions } = input;
   const reports: Record<ResourceId, ResourceReport> = {};
-  const foreign: string[] = [];
+  const renamed: ResourceId[] = [];
   for (
     const [id, report] of Object.entries(node.resources ?? {}) as [ResourceId, ResourceReport][]
   ) {
@@ -94,7 +94,7 @@ function translate(
       reports[id] = { ...report, definition: null };
       continue;
     }
-    if (report.definition !== null) foreign.push(report.definition);
+    renamed.push(...otherNamesOf(id, report.definition, definitions));
     // The node reports a resource that the DC's cluster.toml lacks. The node's file may be newer
     // and add a service that is already running. If that is possible, hide the resource from the
     // DC, which would otherwise stop it as an orphan.
@@ -105,11 +105,7 @@ function translate(
   // A resource from the DC's cluster.toml may have a different name in this node's file. If the
   // node reports an identical definition under another name, set the resource's state to unknown.
   // Otherwise the resource would seem to be missing there, and its group would move.
-  for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
-    if (!Object.hasOwn(reports, id) && foreign.some((other) => digestListsOverlap(digest, other))) {
-      reports[id] = { ...STOPPED_RESOURCE_REPORT, state: "unknown" };
-    }
-  }
+  for (const id of renamed) reports[id] ??= { ...STOPPED_RESOURCE_REPORT, state: "unknown" };
   return reports;
 }
 

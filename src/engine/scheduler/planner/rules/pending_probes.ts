@@ -6,7 +6,13 @@
  * The stops of its dependents therefore wait for the probe's result.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
-import type { ConstraintResourceSet, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
+import type {
+  ClusterNodeState,
+  ConstraintResourceSet,
+  NodeName,
+  ResourceId,
+  Unit,
+} from "../../../../model/mod.ts";
 import type { BlockedActionReason } from "../../input.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
 import { blockedByUnknownResourceState } from "./obstacles.ts";
@@ -77,8 +83,12 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
       );
     const isCandidate = (name: NodeName): boolean =>
       clone !== null || (!isFound && isResourcePossiblyActiveOn(id, name, input));
+    // A node with another file reports a renamed resource as unknown until the files agree.
+    const willProbe = (node: ClusterNodeState): boolean =>
+      isNodeExpectedToProbeResources(node) ||
+      (node.standing === "online" && node.resources?.[id] !== undefined);
     return input.nodes.filter((node) =>
-      isNodeExpectedToProbeResources(node) && resourceStatusOn(node, { id }).state === "unknown" &&
+      willProbe(node) && resourceStatusOn(node, { id }).state === "unknown" &&
       isCandidate(node.name)
     ).map(({ name }) => ({ resource: id, node: name, affectsAllNodes: !isFound }));
   });
