@@ -55,8 +55,8 @@ export const PLANNER_REGRESSIONS: readonly Regression[] = [
   },
   {
     bug: "with on_fail = demote, a failed demotion was repeated forever",
-    file: "src/engine/scheduler/planner/input/reported_facts.ts",
-    guards: [['promoted?.onFail === "demote"', "false"]],
+    file: "src/model/state/on_fail.ts",
+    guards: [["isLastingPolicy(inherited)", "true"]],
     test: ["tests/unit/engine/scheduler/clones_test.ts", "only if its demotion fails"],
   },
   {
