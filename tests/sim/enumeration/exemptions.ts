@@ -28,6 +28,7 @@ export type Obstacle =
   | "check fails"
   | "network flaw"
   | "stale replica"
+  | "replica catches up"
   | "absent replica may be newer";
 
 export type Excuse = (exemption: Exemption) => void;

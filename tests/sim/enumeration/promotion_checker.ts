@@ -14,6 +14,8 @@ import type { SimulatedSite } from "./site.ts";
 
 /** The time that hb gets to record a failure after it could first detect it. */
 const MARGIN: Millis = 1500;
+/** The manual's delay until a replica is current, unless it started beside a running primary. */
+const CATCH_UP: Millis = 10_000;
 
 export class PromotionChecker {
   /** The replicas that were stopped or absent at the last write, and since when. */
@@ -22,6 +24,9 @@ export class PromotionChecker {
   readonly #knownAway = new Set<NodeName>();
   /** The nodes that have left the cluster since the last write, and may have missed a primary. */
   readonly #interrupted = new Set<NodeName>();
+  /** The returning replicas to which `CATCH_UP` applies, and since when. */
+  readonly #catchingUp = new Map<NodeName, Instant>();
+  #promotedAt = -Infinity;
 
   constructor(
     private readonly site: SimulatedSite,
@@ -36,7 +41,8 @@ export class PromotionChecker {
   }
 
   beforePromotion(name: NodeName): void {
-    const { replicas } = this.site;
+    const { replicas, cluster } = this.site;
+    this.#promotedAt = cluster.now;
     if (replicas.isExcluded(name)) {
       throw new Violation(`stale: ${name} promotes ${DATA} despite a negative promotion score`);
     }
@@ -56,6 +62,7 @@ export class PromotionChecker {
     if (replicas.isExcluded(name)) return "stale replica";
     if (this.accepted.has(name)) return null;
     if (this.#away.has(name)) return "stale replica";
+    if (this.#catchingUp.has(name)) return "replica catches up";
     return this.#interrupted.has(name) && absent.some((other) => runners.includes(other))
       ? "absent replica may be newer"
       : null;
@@ -67,6 +74,13 @@ export class PromotionChecker {
     this.accepted.clear();
     for (const name of runners) {
       const isOnline = connected.includes(name);
+      if (
+        this.#away.has(name) && replicas.runsOn(name) &&
+        (!isOnline || now - this.#promotedAt < MARGIN)
+      ) this.#catchingUp.set(name, now);
+      if (name === primary || now - (this.#catchingUp.get(name) ?? now) > CATCH_UP + MARGIN) {
+        this.#catchingUp.delete(name);
+      }
       if (isOnline && replicas.runsOn(name)) {
         for (const set of [this.#away, this.#knownAway, this.#interrupted]) set.delete(name);
         continue;

@@ -10,15 +10,18 @@
  */
 import {
   type AgentAction,
+  type Instant,
   instantAfter,
   type Millis,
   type NodeName,
   type ResourceId,
 } from "../../../src/model/mod.ts";
-import { DATA } from "./shapes.ts";
+import { DATA, DEADTIME } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";
 
 const WRITE_INTERVAL: Millis = 250;
+/** `wal_sender_timeout`: a primary notices a network partition only after this time. */
+const SENDER_TIMEOUT: Millis = DEADTIME;
 const MARK = "data-status";
 /** The negative score is finite, so that a preference which hb adds could outweigh it. */
 const SCORES = { primary: 1000, streaming: 100, started: 1, stale: -1000 } as const;
@@ -43,6 +46,7 @@ export class Replicas {
   readonly #scores = new Map<NodeName, number>();
   /** The replicas for which a synchronous primary no longer waits. */
   readonly #detached = new Set<NodeName>();
+  readonly #streamedAt = new Map<NodeName, Instant>();
   #acknowledged: Write | undefined;
   #promotedLast: NodeName | undefined;
 
@@ -100,6 +104,9 @@ export class Replicas {
   #markReplicas(primary: NodeName, id: ResourceId): void {
     const marks = this.#marksOn(primary);
     for (const name of this.site.runners) {
+      const silence = this.site.cluster.now - (this.#streamedAt.get(name) ?? -Infinity);
+      const isCut = name !== primary && [primary, name].some((one) => this.site.isolated.has(one));
+      if (isCut && silence < SENDER_TIMEOUT) continue;
       const isStale = name !== primary && !this.#streams(name);
       if (isStale && marks.has(name)) this.#detached.add(name);
       else this.#detached.delete(name);
@@ -148,7 +155,9 @@ export class Replicas {
     const primary = this.#primary;
     if (primary === undefined) return;
     for (const name of this.site.runners) {
-      if (this.#streams(name)) this.#disks.set(name, this.#disks.get(primary));
+      if (!this.#streams(name)) continue;
+      this.#disks.set(name, this.#disks.get(primary));
+      this.#streamedAt.set(name, this.site.cluster.now);
     }
   }
 
