@@ -46,6 +46,13 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "pgsql-two-fenced/lag:n2,move:n2",
     "pgsql-three-fenced/lag:n2,lag:n3,lose-ping:n1",
     "group-two-fenced/glitch-fs:n2,break-db:n1",
+    "redis-three/jam-data:n1,standby:n1",
+    "group-three/kill-fs:n1,restart:n1",
+    "pgsql-three-fenced/crash:n3,fail-check:n1",
+    "pgsql-three-fenced/break-db:n1,lose-ping:n2",
+    "pgsql-two-fenced/stop:n2,crash:n1,start:n2,confirm:n1,accept-loss:n2",
+    "redis-two-fenced/stop:n1",
+    "redis-three/crash:n2",
   ];
   assertEquals(failuresIn(names.map((name) => replaySequence(name))), []);
 });

@@ -118,13 +118,25 @@ const decidingFlaw = (loser: readonly Flaw[], winner: readonly Flaw[]): Flaw | n
     ? null
     : worstFlaw(loser.filter((flaw) => rankOfFlaws([...winner, flaw]) > rankOfFlaws(winner)));
 
-/** The best rank. During `hb move` only its targets count, so that no flaw prevents the move. */
+/**
+ * The best rank among the nodes that can run most of the set, so that no flaw leaves a dependent
+ * down. During `hb move` only its targets count, so that no flaw prevents the move.
+ */
 function bestRank(ranks: ReadonlyMap<SchedulerNode, number>, set: ReadonlySet<Resource>): number {
   const moves = [...set].flatMap((one) => topLevelResourceOf(one).locations)
     .filter(({ aim }) => aim === "move");
   const targets = [...ranks].filter(([{ index }]) => moves.some(({ scores }) => scores.has(index)));
-  return Math.min(...(targets.length > 0 ? targets : [...ranks]).map(([, rank]) => rank));
+  const choices = (targets.length > 0 ? targets : [...ranks])
+    .map(([node, rank]) => ({ rank, banned: countBanned(set, node) }));
+  const fewest = Math.min(...choices.map(({ banned }) => banned));
+  return Math.min(...choices.filter(({ banned }) => banned === fewest).map(({ rank }) => rank));
 }
+
+const countBanned = (set: ReadonlySet<Resource>, { index }: SchedulerNode): number =>
+  [...set].filter((one) =>
+    one.kind === "primitive" && enclosingCloneOf(one) === null &&
+    one.meta.targetRole !== "stopped" && (one.allowed.scores[index] as number) < 0
+  ).length;
 
 function placementFlaws(
   working: WorkingSet,
