@@ -53,6 +53,8 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "pgsql-two-fenced/stop:n2,crash:n1,start:n2,confirm:n1,accept-loss:n2",
     "redis-two-fenced/stop:n1",
     "redis-three/crash:n2",
+    "three-fenced/maintenance,stop:n3,manual-move:n3,end-maintenance",
+    "three-fenced/maintenance,stop:n1,rename,upgrade,end-maintenance",
   ];
   assertEquals(failuresIn(names.map((name) => replaySequence(name))), []);
 });
