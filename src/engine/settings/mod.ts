@@ -52,6 +52,7 @@ export {
 export type { ReplicaRecord } from "./replica_record.ts";
 export {
   acceptDataLoss,
+  clearFormerRecords,
   isDataLossAccepted,
   replicaRecordOf,
   setReplicaRecord,

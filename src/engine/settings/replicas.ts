@@ -53,6 +53,14 @@ export const setReplicaRecord: RuntimeSettingUpdater<[unit: UnitName, record: Re
   );
 };
 
+/** Deletes the records under the clone's former name, which a rollback would bring back. */
+export const clearFormerRecords: RuntimeSettingUpdater<
+  [unit: UnitName, last: ReplicaRecord | null]
+> = (settings, unit, last, ...now) =>
+  replicas.entriesIn(settings)
+    .filter(({ names: [clone], value }) => clone !== unit && value.resource === last?.resource)
+    .reduce((all, { names }) => replicas.write(all, names, null, ...now), settings);
+
 export const isDataLossAccepted = (
   settings: RuntimeSettingsByKey,
   unit: UnitName,

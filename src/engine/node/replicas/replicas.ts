@@ -31,7 +31,12 @@ import {
 import type { Executor } from "../../executor/mod.ts";
 import type { ActiveConfig } from "../../reconfiguration/mod.ts";
 import { promotionScoreOf } from "../../scheduler/mod.ts";
-import { isDataLossAccepted, replicaRecordOf, setReplicaRecord } from "../../settings/mod.ts";
+import {
+  clearFormerRecords,
+  isDataLossAccepted,
+  replicaRecordOf,
+  setReplicaRecord,
+} from "../../settings/mod.ts";
 import type { NodeEntriesDependencies } from "../node_entries.ts";
 import { KnownRecords } from "./known_records.ts";
 import { nextRecord, type ReplicaObservation } from "./next_record.ts";
@@ -133,7 +138,8 @@ export class Replicas {
     const last = replicaRecordOf(settings, unit, definitions);
     const isForced = last !== null && isDataLossAccepted(settings, unit.name, self, last);
     const own = { primary: self, resource, definition: definitions[resource] ?? "", writtenAt };
-    return setReplicaRecord(settings, unit.name, nextRecord(last, own, peers, isForced), self, 0);
+    const cleared = clearFormerRecords(settings, unit.name, last, self, 0);
+    return setReplicaRecord(cleared, unit.name, nextRecord(last, own, peers, isForced), self, 0);
   }
 
   #isOnlyPrimary(id: ResourceId, now: Instant): boolean {

@@ -223,6 +223,16 @@ Deno.test("a replica stays outdated if its clone or resource is renamed", async 
   }
 });
 
+Deno.test("undoing a rename does not restore the earlier record of the replicas", async () => {
+  const rig = cluster();
+  for (const node of rig.names) rig.reload(node, clusterConfig(shapeOf(2, "", "store", "kv")));
+  assertEquals(primaries(rig, 3000), [n1]);
+  for (const command of ["standby n2", "standby n1", "online n2"]) await hb(rig, n1, command);
+  for (const node of rig.names) rig.reload(node, clusterConfig(shapeOf(2)));
+  assertEquals(primaries(rig, 3000), []);
+  assertMatch(rig.nagios(), ADVICE);
+});
+
 Deno.test("promote_outdated and conntrackd need no consent", () => {
   const resource = { db: ['agent = "ocf:heartbeat:conntrackd"'] };
   for (const shape of [shapeOf(2, "promote_outdated = true"), { ...shapeOf(2), resource }]) {
