@@ -115,8 +115,10 @@ function settle({ cluster, config, last }: RunContext, checker: InvariantChecker
   const limit = config.fencing.devices.length > 0
     ? CONVERGENCE_LIMIT_WITH_FENCING
     : CONVERGENCE_LIMIT;
+  // The time that a replica gets to catch up does not scale with deadtime.
+  const extra = config.clones.some(({ meta }) => meta.promotable) ? 10_000 / config.deadtime : 0;
   let problem: string | null = "";
-  for (let waited = 0; waited < limit && problem !== null; waited += 1) {
+  for (let waited = 0; waited < limit + extra && problem !== null; waited += 1) {
     if (waited === limit / 2 && last !== null) {
       catchUp(cluster, last);
       checker.operator.intervene();
