@@ -44,6 +44,7 @@ import {
   type FailoverPredictionInput,
   healthyClusterAfterNodeLoss,
   nodeAttributesIfHealthy,
+  withRolesHandedOver,
 } from "./hypothetical_states.ts";
 import type { FailoverBlocker, FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
 
@@ -102,7 +103,10 @@ function* assessLoss(
   input: FailoverPredictionInput,
 ): Generator<void, readonly UnitFailoverPrediction[]> {
   const hypothetical = clusterStateAfterNodeLoss(lost, input);
-  const actual = yield* project(hypothetical, services);
+  const unaided = yield* project(hypothetical, services);
+  const waiting = new Set(missingIn(unaided.outcome, services).map(({ unit }) => unit));
+  const handedOver = waiting.size === 0 ? null : withRolesHandedOver(lost, hypothetical);
+  const actual = handedOver === null ? unaided : yield* project(handedOver, services);
   const missing = new Set(missingIn(actual.outcome, services));
   const healthy = missing.size === 0
     ? actual
@@ -125,7 +129,7 @@ function* assessLoss(
       return to === undefined ? { ...entry, to: null, state: "pinned", obstacles: [] } : {
         ...entry,
         to: to.name,
-        state: stateOf(unit, to, input.cluster),
+        state: stateOf(unit, to, input.cluster, handedOver !== null && waiting.has(unit)),
         obstacles: loss.nodeObstacles(unit),
       };
     },
@@ -164,10 +168,11 @@ function stateOf(
   unit: Unit,
   node: ClusterNodeState,
   cluster: ClusterState,
+  needsRole: boolean,
 ): UnitFailoverPrediction["state"] {
   if (explainFlaw(unit, node, cluster) !== null) return "unready";
   const { readiness } = node;
-  const isVerified = readiness?.state === "current" &&
+  const isVerified = !needsRole && readiness?.state === "current" &&
     unit.members.every(({ id }) => readiness.inconclusive[id] === undefined);
   return isVerified ? "ready" : "unverified";
 }

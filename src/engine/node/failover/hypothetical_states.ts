@@ -3,6 +3,7 @@
  * the cluster after the loss of one node, with or without its other current faults.
  */
 import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
+import { isCheckAgent, nodeAttributeForCheckResult } from "../../executor/mod.ts";
 import { hasQuorum, totalVotesOf } from "../../membership/mod.ts";
 import {
   type ClusterNodeState,
@@ -55,6 +56,25 @@ export function clusterStateAfterNodeLoss(
     lastHolders: {},
     announce: [],
   };
+}
+
+/**
+ * A role check (`warn = "false"`) is expected to fail on standbys, until another program, such as
+ * Patroni, chooses a successor. Gives the nodes that run such a check the result of `lost`. Returns
+ * null if there is no role check.
+ */
+export function withRolesHandedOver(lost: NodeName, cluster: ClusterState): ClusterState | null {
+  const names = cluster.config.resources
+    .filter(({ agent, params }) => isCheckAgent(agent) && params["warn"] === "false")
+    .map(nodeAttributeForCheckResult);
+  const roles = Object.entries(cluster.nodes.find(({ name }) => name === lost)?.attributes ?? {})
+    .filter(([name]) => names.includes(name));
+  if (roles.length === 0) return null;
+  const nodes = cluster.nodes.map((node): ClusterNodeState => {
+    const checked = roles.filter(([name]) => Object.hasOwn(node.attributes, name));
+    return { ...node, attributes: { ...node.attributes, ...Object.fromEntries(checked) } };
+  });
+  return { ...cluster, nodes };
 }
 
 function keepsQuorum(lost: NodeName, input: FailoverPredictionInput): boolean {

@@ -20,7 +20,8 @@ export interface UnitFailoverPrediction {
    * The predicted result of the failover:
    * - ready: node `to` would take over, and has passed the checks of whether it can start the
    *   resources.
-   * - unverified: node `to` would take over, but those checks are pending or inconclusive.
+   * - unverified: node `to` would take over, but those checks are pending or inconclusive, or
+   *   another program must first give it a role.
    * - unready: node `to` would be chosen as a last resort, and is expected to fail.
    * - impossible: no node would take over.
    * - pinned: no node would take over, even in a healthy cluster. The resources are unmanaged, or

@@ -392,3 +392,29 @@ for (const nodes of [2, 3]) {
     );
   });
 }
+
+function followingLeader(warn: boolean): Rig {
+  const rig = cluster({
+    more: [
+      `[[resource]]\nname = "leader"\nagent = "ocf:hb:check"\nparams = { command = "x", warn = "${warn}" }`,
+      '[[clone]]\nname = "leaders"\nof = "leader"',
+      '[[location]]\nresource = "web"\nrule = "not_defined leader or leader lt 1"\nscore = "-INFINITY"',
+    ],
+  });
+  setAttribute(rig, n2, "leader", "0");
+  setAttribute(rig, n1, "leader", "1");
+  return rig;
+}
+
+Deno.test("a check that is expected to fail on the standby is no obstacle, and hides no other", () => {
+  assertEquals(states(status(followingLeader(true))), ["web impossible null"]);
+  const rig = followingLeader(false);
+  assertEquals(states(status(rig)), ["web unverified n2"]);
+  assertNotMatch(headline(status(rig)), /no node is ready/);
+  setAttribute(rig, n2, "leader", null);
+  assertEquals(states(status(rig)), ["web impossible null"]);
+  setAttribute(rig, n2, "leader", "0");
+  rig.crash(n2);
+  rig.run(5000);
+  assert(states(status(rig)).includes("web impossible null"));
+});
