@@ -15,6 +15,7 @@
  *     help/      the text of hb help, the man pages and bash completion
  *     inspect/   status, why, history, explain, simulate, failcount, node and resource lists
  *     install/   install: the executable, systemd units, symlinks and firewall ports
+ *     rejoin/    rejoin: makes a former PostgreSQL primary a standby
  *     report/    report: collects a diagnostic archive from all nodes
  *     setup/     setup, node add, node remove, key rotate and pcs cluster, which work over SSH
  *
@@ -109,6 +110,7 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
     "accept-data-loss": async () =>
       (await import("./control/accept_data_loss.ts")).acceptDataLossCommand,
     acknowledge: async () => (await import("./control/acknowledge.ts")).acknowledgeCommand,
+    rejoin: async () => (await import("./rejoin/rejoin.ts")).rejoinCommand,
     unmanage: async () => (await import("./control/manage.ts")).unmanageCommand,
     manage: async () => (await import("./control/manage.ts")).manageCommand,
     maintenance: async () => (await import("./control/manage.ts")).maintenanceCommand,

@@ -198,8 +198,12 @@ async (given, io) => {
 };
 
 /** Parses --timeout. Prints an error and returns null if the value is invalid. */
-export function parseTimeoutOption(given: ParsedArgs, io: CliIo): Millis | null {
-  const typed = given.values.get("timeout") ?? DEFAULT_TIMEOUT;
+export function parseTimeoutOption(
+  given: ParsedArgs,
+  io: CliIo,
+  byDefault: string = DEFAULT_TIMEOUT,
+): Millis | null {
+  const typed = given.values.get("timeout") ?? byDefault;
   const bound = parseDurationMillis(typed);
   if (bound === null) {
     io.printError(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);

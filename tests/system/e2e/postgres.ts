@@ -135,6 +135,7 @@ unix_socket_directories = '${POSTGRES_HOME}/run'
 wal_level = replica
 max_wal_senders = 10
 wal_keep_size = 64
+wal_log_hints = on
 hot_standby = on
 restart_after_crash = off
 wal_sender_timeout = 3s
@@ -146,11 +147,11 @@ shared_buffers = 16MB
 fsync = off
 `;
 
-/** Replaces the node's data with a base backup of the server at `address`. */
-export async function takeBaseBackup(node: LabNode, address: string): Promise<void> {
+/** Copies the database of the server at `address` to the node. */
+async function takeBaseBackup(node: LabNode, address: string): Promise<void> {
   await asPostgres(
     node,
-    `rm -rf ${POSTGRES_DATA_DIRECTORY} ${POSTGRES_HOME}/agent/PGSQL.lock; mkdir -p ${POSTGRES_HOME}/run`,
+    `mkdir -p ${POSTGRES_HOME}/run`,
   );
   await asPostgres(
     node,
@@ -190,6 +191,8 @@ export async function awaitSyncStandby(node: LabNode, bound: number): Promise<st
 export class RowWriter {
   readonly committed: number[] = [];
   #stopped = false;
+  #lastCommitAt = performance.now();
+  #longestGap = 0;
   readonly #done: Promise<void>;
 
   /** @param pause The milliseconds between two inserts. */
@@ -204,9 +207,20 @@ export class RowWriter {
   async #write(): Promise<void> {
     for (let number = 1; !this.#stopped; number += 1) {
       const { code } = await this.#psql(`insert into written values (${number})`);
-      if (code === 0) this.committed.push(number);
+      if (code === 0) {
+        this.committed.push(number);
+        this.#longestGap = Math.max(this.#longestGap, performance.now() - this.#lastCommitAt);
+        this.#lastCommitAt = performance.now();
+      }
       await delay(this.pause);
     }
+  }
+
+  /** Returns the longest time between two commits since the last call, in milliseconds. */
+  takeLongestGap(): number {
+    const gap = this.#longestGap;
+    this.#longestGap = 0;
+    return gap;
   }
 
   async stop(): Promise<void> {
@@ -220,15 +234,19 @@ export class RowWriter {
    */
   async lost(): Promise<readonly number[]> {
     const committed = [...this.committed];
-    const { code, output } = await this.#psql("select number from written");
+    const { code, output } = await this.#psql("select number from written", 60);
     assertEquals(code, 0, output);
     const there = new Set(output.trim().split("\n").map(Number));
     return committed.filter((number) => !there.has(number));
   }
 
-  async #psql(statement: string): Promise<{ readonly code: number; readonly output: string }> {
-    const client = ["psql", "-h", SERVICE_ADDRESS, "-U", "postgres", "-qAt", "-c", statement];
-    const command = ["env", "PGCONNECT_TIMEOUT=1", "timeout", "2", ...client];
+  async #psql(
+    statement: string,
+    seconds = 2,
+  ): Promise<{ readonly code: number; readonly output: string }> {
+    const server = `host=${SERVICE_ADDRESS} user=postgres sslmode=disable`;
+    const client = [`${POSTGRES_BIN_DIRECTORY}/psql`, server, "-qAtc", statement];
+    const command = ["timeout", String(seconds), ...client];
     const [program = "", ...args] = this.lab.client.enter(command);
     const { code, stdout } = await new Deno.Command(program, { args, stderr: "null" }).output();
     return { code, output: new TextDecoder().decode(stdout) };

@@ -7,7 +7,7 @@
  * second, polls once a second while it waits, and needs three equal readings before the first
  * promotion.
  */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { type DemoLab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitSyncStandby,
@@ -16,7 +16,6 @@ import {
   postgresClusterToml,
   promotedNodeSeenBy,
   RowWriter,
-  takeBaseBackup,
 } from "./postgres.ts";
 import {
   awaitSoleActiveNode,
@@ -36,7 +35,7 @@ const AGENTS = 240_000;
 const TAKEOVER = DEADTIME + AGENTS;
 
 scenario(
-  "if the PostgreSQL primary crashes, no committed row is lost, and the crashed node needs a new base backup to rejoin",
+  "if the PostgreSQL primary crashes, no committed row is lost, and hb rejoin makes the crashed node a standby",
   {
     nodes: 3,
     needs: POSTGRES_REQUIRED_PROGRAMS,
@@ -66,17 +65,16 @@ scenario(
       const here = await databaseOn(second, primary.name);
       return here?.failcount === INFINITY && here.state === "stopped" && here.busy === null;
     }, () => primary.diagnostics());
-    await takeBaseBackup(primary, SERVICE_ADDRESS);
-    assertEquals((await second.hb("cleanup", "db")).code, 0);
+    const { code, output } = await primary.hb("rejoin", "db");
+    assertEquals(code, 0, output);
+    assertStringIncludes(output, "rewinding from last common checkpoint");
+    const row = writer.committed.at(-1);
+    const query =
+      `psql -h localhost -U postgres -Atc 'select 1 from written where number = ${row}'`;
     await until(
-      "the old primary replicates as a standby",
+      "the old primary has a new row",
       AGENTS,
-      async () =>
-        (await second.status())?.snapshot.nodes.some(({ name, attributes }) =>
-          (name as string) === primary.name &&
-          /^HS:(sync|async|potential)$/.test(attributes.transient["db-status"] ?? "")
-        ) ?? false,
-      () => primary.diagnostics(),
+      async () => await primary.shell(query) === "1\n",
     );
     await writer.stop();
     assert(writer.committed.length > before);

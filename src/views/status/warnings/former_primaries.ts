@@ -32,8 +32,8 @@ export function warnOfLockedFormerPgsqlPrimaries(
           `${LOCK_FILE} only if hb status -A shows ${id}-data-status LATEST for ${node} and ` +
           `DISCONNECT for the others (see ${GUIDE}), then run: ${cleanup}`
         : `Former primary not rejoined: the data of ${id} on ${node} may have diverged, so do ` +
-          `not just delete ${LOCK_FILE}. Resynchronize it from ${primary} with pg_rewind or ` +
-          `pg_basebackup (see ${GUIDE}), then run: ${cleanup}`,
+          `not just delete ${LOCK_FILE}. To resynchronize it from ${primary}, run on ${node}: ` +
+          `hb rejoin ${id}`,
     );
   });
 }

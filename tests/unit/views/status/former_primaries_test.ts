@@ -34,11 +34,11 @@ function adviceFor(former: ResourceStatusOnNode, promoted = true, agent = "pgsql
     .filter((text) => text.startsWith("Former primary")).join("\n");
 }
 
-Deno.test("if a former PostgreSQL primary was demoted or is locked against starting, hb status suggests pg_rewind", () => {
+Deno.test("if a former PostgreSQL primary was demoted or is locked against starting, hb status suggests hb rejoin", () => {
   for (const report of [DEMOTED, LOCKED]) {
     assertMatch(
       adviceFor(reportOnNode(n1, "stopped", report)),
-      /^Former primary not rejoined: .* from n2 with pg_rewind .* hb cleanup db --node n1$/,
+      /^Former primary not rejoined: .* from n2, run on n1: hb rejoin db$/,
     );
   }
 });
@@ -50,7 +50,7 @@ Deno.test("if no node is promoted, hb status does not suggest resynchronizing a 
   );
 });
 
-Deno.test("hb status does not suggest pg_rewind for a crashed PostgreSQL standby, a running instance or a MySQL resource", () => {
+Deno.test("hb status does not suggest hb rejoin for a crashed PostgreSQL standby, a running instance or a MySQL resource", () => {
   const history = [operationEntry({ action: "demote" }), operationEntry()];
   assertEquals(
     adviceFor(reportOnNode(n1, "stopped", { lastFailure: FAILED_MONITOR, history })),

@@ -1,0 +1,151 @@
+/**
+ * Resynchronizes the local data directory of an `ocf:heartbeat:pgsql` resource with PostgreSQL's
+ * own tools. They run as the database's owner, and connect as the standby would.
+ *
+ * Invariant: the agent's lock file exists until the data is fit to start.
+ */
+import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
+import type { RootShell } from "../../host/mod.ts";
+import type { ResourceConfig } from "../../model/mod.ts";
+
+/** A script's output, or the reason why it failed. */
+type Outcome = Promise<Result<string, string>>;
+
+const FUNCTIONS = `
+fail() { echo "$*" >&2; exit 1; }
+unfit() { fail "$*; use --base-backup, which keeps the old data directory"; }
+query() { "$psql" -XAtqw -d "$source" -c "$1"; }
+control() { "$bin/pg_controldata" "$data" | sed -n "s/^$1: *//p"; }
+exec 9<"$(dirname "$lock")"
+flock -n 9 || fail "another hb rejoin is running"
+`;
+
+const CHECK_SOURCE = `
+recovering=$(query 'select pg_is_in_recovery()')
+[ "$recovering" = f ] || fail "the server at master_ip is not a primary"
+`;
+
+const CHECK_STOPPED = `
+! "$bin/pg_ctl" status -D "$data" >/dev/null 2>&1 || fail "PostgreSQL still runs in $data"
+`;
+
+const CHECK_REWIND = `
+[ -e "$lock" ] || unfit "this node is not a former primary, because $lock does not exist"
+[ ! -s "$lock" ] || unfit "an earlier pg_rewind did not finish"
+version=$(cat "$data/PG_VERSION")
+[ "\${version%.*}" -ge 13 ] || unfit "PostgreSQL $version is older than 13"
+`;
+
+const CHECK_BACKUP = `
+data=$(readlink -f "$data")
+if mountpoint -q "$data" || [ -L "$data/pg_wal" ] || [ ! -w "$(dirname "$data")" ]; then
+  fail "$(id -un) cannot rename $data, or its pg_wal is a symlink; run pg_basebackup manually"
+fi
+`;
+
+/** CHECKPOINT needs a privilege. Without it, the checkpoint that follows a promotion must do. */
+const CHECKPOINT = `
+is_done() {
+  query "select lpad(upper(to_hex(timeline_id)), 8, '0') =
+    left(pg_walfile_name(pg_current_wal_lsn()), 8) from pg_control_checkpoint()"
+}
+[ "$(is_done)" = t ] || query CHECKPOINT 2>/dev/null || true
+is_done
+`;
+
+/**
+ * pg_rewind's own crash recovery fails on the agent's standby.signal, can recycle the WAL that the
+ * rewind needs, and before version 15 misses a configuration outside the data directory. pg_rewind
+ * also accepts equal timeline numbers as proof of a common history.
+ */
+const REWIND = `
+case $(control 'Database cluster state') in
+  'shut down'*) ;;
+  'in archive recovery') unfit "PostgreSQL crashed here as a standby" ;;
+  *)
+    rm -f "$data/standby.signal"
+    log=$("$bin/postgres" --single -D "$data" -c config_file="$config" -c wal_keep_size=1TB \\
+      template1 2>&1) || unfit "crash recovery failed: $log" ;;
+esac
+theirs=$(query 'select timeline_id from pg_control_checkpoint()')
+ours=$(control "Latest checkpoint's TimeLineID")
+[ "$ours" -lt "$theirs" ] ||
+  unfit "this node may have newer data: it is on timeline $ours, and the primary on $theirs"
+rewind() { log=$("$bin/pg_rewind" -D "$data" --source-server="$source" "$@" 2>&1) || unfit "$log"; }
+rewind --dry-run
+echo 'pg_rewind has not finished' >"$lock.new"
+mv -f "$lock.new" "$lock" # the agent's file belongs to root
+sync "$lock" "$(dirname "$lock")"
+rewind
+rm -f "$lock"
+echo "$log"
+`;
+
+const BACKUP = `
+[ -e "$lock" ] || touch "$lock"
+now=$(date +%Y%m%d-%H%M%S)
+"$bin/pg_basebackup" -w -d "$source" -c fast -D "$data.new-$now"
+if [ -e "$data" ]; then
+  mv -T "$data" "$data.old-$now"
+  echo "The old data is in $data.old-$now; delete it when you no longer need it"
+fi
+mv -T "$data.new-$now" "$data"
+sync "$(dirname "$data")"
+rm -f "$lock"
+`;
+
+const PASSWORD = /\bpassword\s*=\s*([^\s'\\]+)(?=\s|$)/;
+
+export class DataDirectory {
+  constructor(
+    private readonly shell: RootShell,
+    private readonly params: ResourceConfig["params"],
+    readonly tool: "pg_rewind" | "pg_basebackup",
+  ) {}
+
+  /** Checks the preconditions, and changes nothing. */
+  check(): Outcome {
+    return this.#run(this.#checks);
+  }
+
+  /** Returns true once the primary's control file, which pg_rewind reads, shows its promotion. */
+  async requestCheckpoint(): Promise<Result<boolean, string>> {
+    const done = await this.#run(CHECKPOINT);
+    return done.ok ? ok(done.value === "t") : done;
+  }
+
+  resynchronize(): Outcome {
+    return this.#run(this.#checks + CHECK_STOPPED + (this.tool === "pg_rewind" ? REWIND : BACKUP));
+  }
+
+  get #checks(): string {
+    return (this.tool === "pg_rewind" ? CHECK_REWIND : CHECK_BACKUP) + CHECK_SOURCE;
+  }
+
+  async #run(script: string): Outcome {
+    const variables = Object.entries(variablesOf(this.params))
+      .map(([name, value]) => `export ${name}=${quoteShellArgument(value)}\n`).join("");
+    const { status, stdout, stderr } = await this.shell.run(
+      `runuser -u ${quoteShellArgument(this.params["pgdba"] || "postgres")} -- sh -es`,
+      `{ ${variables}${FUNCTIONS}${script}} </dev/null`,
+    );
+    return status === 0 ? ok(stdout.trim()) : refuse(stderr.trim() || `exit status ${status}`);
+  }
+}
+
+/** Applies the agent's defaults, and keeps a password off the tools' command lines. */
+function variablesOf(params: ResourceConfig["params"]): Readonly<Record<string, string>> {
+  const data = params["pgdata"] || "/var/lib/pgsql/data";
+  const options = params["primary_conninfo_opt"] ?? "";
+  return {
+    data,
+    bin: (params["pgctl"] || "/usr/bin/pg_ctl").replace(/\/[^/]*$/, ""),
+    psql: params["psql"] || "/usr/bin/psql",
+    config: params["config"] || `${data}/postgresql.conf`,
+    lock: `${params["tmpdir"] || "/var/lib/pgsql/tmp"}/PGSQL.lock`,
+    source: `host=${params["master_ip"]} port=${params["pgport"] || 5432} dbname=postgres ` +
+      `user=${params["repuser"] || "postgres"} connect_timeout=10 keepalives_idle=10 ` +
+      `keepalives_interval=5 ${options.replace(PASSWORD, "")}`,
+    PGPASSWORD: PASSWORD.exec(options)?.[1] ?? "",
+  };
+}

@@ -1,0 +1,77 @@
+/** Decides from the cluster status whether this node's PostgreSQL data may be replaced. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { NodeView, ResourceStatusOnNode } from "../../engine/node/mod.ts";
+import {
+  findOutdatedReplica,
+  formatAgentRef,
+  type NodeName,
+  type ResourceConfig,
+  type UnitName,
+} from "../../model/mod.ts";
+import {
+  describeMissingQuorum,
+  promotedNodesOf,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
+import { explainWhyUnmanaged, resolveResourceOperand } from "../target.ts";
+
+/** This node's instance of a pgsql clone whose only primary runs on another node. */
+export interface LocalReplica {
+  readonly clone: UnitName;
+  readonly resource: ResourceConfig;
+  readonly here: ResourceStatusOnNode;
+  readonly primary: NodeName;
+  /** True if it streams from the primary, and the clone has the synchronous standby it needs. */
+  readonly replicates: boolean;
+  /** Why it may have acknowledged commits that the primary lacks, or null. */
+  readonly whyNewer: string | null;
+}
+
+export function findLocalReplica(
+  name: string,
+  resources: readonly ResourceConfig[],
+  document: StatusDocument,
+): Result<LocalReplica, string> {
+  const { snapshot, madeBy: node } = document;
+  const target = resolveResourceOperand(name, document);
+  if (target === null) return refuse("there is no such resource or clone");
+  const [view, second] = target.resources
+    .filter(({ agent }) => formatAgentRef(agent) === "ocf:heartbeat:pgsql");
+  const resource = resources.find(({ id }) => id === view?.id);
+  if (!view || second || !resource || !target.unit.clone?.promotable) {
+    return refuse("specify one ocf:heartbeat:pgsql resource in a promotable clone");
+  }
+  const obstacle = describeMissingQuorum(snapshot) ?? explainWhyUnmanaged(target, document);
+  if (obstacle !== null) return refuse(obstacle);
+
+  const primaries = promotedNodesOf(target.unit, snapshot);
+  if (primaries.includes(node)) {
+    return refuse(`${node} is the primary; run hb rejoin on the former primary`);
+  }
+  if (primaries.length > 1) return refuse(`it is promoted on ${primaries.join(" and ")}`);
+  const primary = view.on.find((one) => one.node === primaries[0]);
+  if (primary?.state !== "started" || primary.busy === "demote") {
+    return refuse(`no primary is running, so ${node} may have the newest data; see hb status`);
+  }
+  const local = snapshot.nodes.find((one) => one.name === node);
+  const here = view.on.find((one) => one.node === node);
+  if (local?.standby) return refuse(`${node} is in standby; first run: hb online`);
+  if (local?.standing !== "online" || local.witness || here === undefined) {
+    return refuse(`hb cannot start it on ${node}; see hb explain ${name}`);
+  }
+
+  const clone = target.unit.name;
+  const isSync = resource.params["rep_mode"] === "sync";
+  const statusOf = (one: NodeView): string => one.attributes.transient[`${view.id}-status`] ?? "";
+  const replicates = here.state === "started" &&
+    /^HS:(sync|async|potential)$/.test(statusOf(local)) &&
+    (!isSync || snapshot.nodes.some((one) => statusOf(one) === "HS:sync"));
+  const whyNewer = findOutdatedReplica(snapshot, clone, node)?.cause === "diverged"
+    ? "an outdated replica was promoted"
+    : local.attributes.permanent[`${view.id}-data-status`] === "LATEST"
+    ? `its ${view.id}-data-status is LATEST`
+    : isSync
+    ? null
+    : "replication is asynchronous";
+  return ok({ clone, resource, here, primary: primary.node, replicates, whyNewer });
+}
