@@ -2,29 +2,22 @@
  * `deno task postgresql-guide` runs the commands of docs/operate/postgresql.md on test hosts while
  * a client inserts rows. It changes only the names, addresses and fence agent in those commands.
  */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
+import { ADMIT_CLIENT, CREATE_TABLE, guideConfig, STEPS } from "../postgresql/guide_steps.ts";
 import { RowWriter } from "../e2e/postgres.ts";
 import { HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { withLabNamesAndAddresses } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
 import { bareHostScenario } from "./host_scenario.ts";
 
-const GUIDE = withLabNamesAndAddresses(readPage("docs/operate/postgresql.md"));
-const stepsOf = (heading: string) => codeBlocks(sectionText(GUIDE, `## ${heading}`), "sh");
-const [variables, configure, createUser, copy, share, start] = stepsOf("Set-up");
-const [switchover] = stepsOf("Planned switchover");
-const [checkpoint, standby, rewind, baseBackup, online] = stepsOf("Rejoin a former primary");
-const [unlock] = stepsOf("No node is promoted");
+const { variables, configure, createUser, copy, share, start } = STEPS;
+const { switchover, rewind, baseBackup, unlock } = STEPS;
 
 const PROTECTED = /^(?![^]*(Former primary|Failover not possible))[^]*HS:sync/;
 const WITHIN = 240_000;
-const CLIENT_ACCESS = withLabNamesAndAddresses("host postgres postgres 192.168.1.0/24 trust");
 
-function follow(host: BootedHost, step: string | undefined): Promise<string> {
-  assert(step !== undefined, "the guide lacks a step");
+function follow(host: BootedHost, step: string): Promise<string> {
   return host.shell(`set -e; cd /root\n${variables}${step}`);
 }
 
@@ -46,7 +39,6 @@ bareHostScenario(
       crash: () => host.powerOff(),
       powerOn: () => Promise.resolve(host.switchOn()),
     })));
-    const [config = ""] = codeBlocks(GUIDE, "toml");
     await enableSsh(lab.hosts);
     await n2.shell(`sed -i '1i Subsystem sftp internal-sftp' /etc/ssh/sshd_config
     systemctl restart ssh`);
@@ -57,13 +49,12 @@ bareHostScenario(
       await host.shell(`set -e; update-rc.d -f postgresql remove; update-rc.d postgresql defaults
       systemctl enable --now postgresql`);
       await follow(host, configure);
-      await follow(host, `echo '${CLIENT_ACCESS}' >>$PGCONF/pg_hba.conf`);
+      await follow(host, ADMIT_CLIENT);
     }));
     await follow(n1, createUser);
-    await follow(n1, "as_postgres psql -c 'create table written (number int primary key)'");
+    await follow(n1, CREATE_TABLE);
     await follow(n2, copy);
-    const device = `agent = "command"\ncommand = ["${power.command}"]`;
-    await n1.write("/etc/hb/cluster.toml", config.replaceAll(/agent = "fence_.*\n.*/g, device));
+    await n1.write("/etc/hb/cluster.toml", guideConfig(power.command));
     await follow(n1, share);
     for (const output of await Promise.all(lab.hosts.map((host) => follow(host, start)))) {
       assertEquals(output.match(/warning: [^:]*/g), ["warning: No redundant link"]);
@@ -80,12 +71,9 @@ bareHostScenario(
       assertEquals(await writer.lost(), []);
       console.log(`${primary.name} has all ${writer.committed.length} committed rows`);
     }
-    async function rejoin(former: BootedHost, primary: BootedHost, step?: string): Promise<string> {
+    async function rejoin(former: BootedHost, primary: BootedHost, step: string): Promise<string> {
       await awaitStatus(primary, new RegExp(`Former primary not rejoined: .* on ${former.name} `));
-      await follow(primary, checkpoint);
-      await follow(former, standby);
       const output = await follow(former, step);
-      await follow(former, online);
       await awaitStatus(primary, PROTECTED);
       await assertServes(primary);
       return output;

@@ -1,0 +1,137 @@
+/**
+ * `deno task postgresql-faults [COUNT | NAME…]` applies faults and commands to the cluster of the
+ * PostgreSQL guide while a client inserts rows. No acknowledged row may be missing after any of
+ * them. SEED determines their order and the pauses between them.
+ */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { setTimeout as delay } from "node:timers/promises";
+import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import { SEED, seededRandom } from "../../support/seed.ts";
+import { POSTGRES_REQUIRED_PROGRAMS } from "../e2e/postgres.ts";
+import { scenario } from "../e2e/scenario.ts";
+import { STEPS } from "./guide_steps.ts";
+import { eventually, follow, Pair, warns } from "./pair.ts";
+
+type Fault = (primary: LabNode, standby: LabNode, pair: Pair) => Promise<unknown>;
+
+/** Longer than the four monitors after which the agent gives a lone standby a promotion score. */
+const ELECTION = 40_000;
+
+const FAULTS: Readonly<Record<string, Fault>> = {
+  "switchover": (_, standby) => follow(standby, STEPS.switchover),
+  "primary-power": (primary) => primary.crash(),
+  "primary-killed": (primary) => Promise.resolve(assert(primary.killAll("postgres") > 0)),
+  "primary-standby-mode": (primary, _, pair) => standbyMode(primary, pair),
+  "standby-power": (_, standby) => standby.crash(),
+  "standby-standby-mode": (_, standby, pair) => standbyMode(standby, pair),
+  // Fencing restarts one node, and the link returns once it has begun.
+  "partition": async (primary, _, { power }) => {
+    const before = power.calls.length;
+    await primary.disconnectSilently();
+    await eventually(
+      "a node is fenced",
+      () => power.calls.slice(before).some(({ action }) => action === "reboot"),
+    );
+    await primary.reconnectSilently();
+  },
+  "daemon-killed": async (primary) => {
+    await primary.killDaemon();
+    primary.start();
+  },
+  "wrong-rejoin": (primary) => assertRefused(primary, /is the primary/),
+  "cleanup": (_, standby) => follow(standby, "hb cleanup"),
+};
+
+/** These take minutes, so a run has each only once. */
+const LONG_FAULTS: Readonly<Record<string, Fault>> = {
+  // The standby boots alone, and has missed commits that only the dead primary has.
+  "standby-away-primary-dies": async (primary, standby, pair) => {
+    await standby.stop();
+    await standby.crash();
+    await pair.serving();
+    pair.power.behaviour = "fails";
+    await primary.crash();
+    await standby.powerOn();
+    await eventually("the daemon responds", () => standby.status());
+    await follow(standby, `hb fence confirm ${primary.name} --yes`);
+    await eventually("PostgreSQL starts", () => standby.processes("postgres").length > 0);
+    const rows = pair.writer.committed.length;
+    await delay(ELECTION);
+    assertEquals(pair.writer.committed.length, rows, "the outdated standby was promoted");
+    pair.power.behaviour = "works";
+    await primary.powerOn();
+    await eventually("the primary is locked", () => warns(primary, "Former primary locked"));
+    await assertRefused(primary, /no primary is running/);
+    await follow(primary, STEPS.unlock);
+  },
+  "site-power": async (primary, standby) => {
+    await Promise.all([primary.crash(), standby.crash()]);
+    await Promise.all([primary.powerOn(), standby.powerOn()]);
+  },
+  // hb retries the locked node, and notifies the primary of each attempt.
+  "late-base-backup": async (former, primary, pair) => {
+    await follow(primary, STEPS.switchover);
+    await pair.serving();
+    const refusals = (): number =>
+      Deno.readTextFileSync(former.logFile).split("My data may be inconsistent").length;
+    const [before, first] = [refusals(), pair.writer.committed.length];
+    await eventually("hb retries the former primary", () => refusals() > before);
+    await delay(5000);
+    const rows = pair.writer.committed.slice(first);
+    assertEquals(rows, rows.map((_, at) => (rows[0] ?? 0) + at), "an insert failed");
+    assertEquals((await pair.serving())[0].name, primary.name);
+    await follow(former, STEPS.baseBackup);
+  },
+};
+
+async function standbyMode(node: LabNode, pair: Pair): Promise<void> {
+  await follow(node, "hb standby");
+  await pair.serving();
+  await follow(node, "hb online");
+}
+
+async function assertRefused(node: LabNode, reason: RegExp): Promise<void> {
+  const { code, output } = await node.hb("rejoin", "postgresql", "--discard-commits");
+  assertEquals(code, 1, output);
+  assertMatch(output, reason);
+}
+
+const random = seededRandom();
+
+function sequenceOf(args: readonly string[]): readonly string[] {
+  const count = Number(args[0] ?? 33);
+  if (Number.isNaN(count)) return args;
+  const names = Object.keys(LONG_FAULTS);
+  while (names.length < count) names.push(...Object.keys(FAULTS));
+  return names.slice(0, count).map((name) => ({ name, rank: random.between(0, 1e6) }))
+    .sort((one, other) => one.rank - other.rank).map(({ name }) => name);
+}
+
+scenario(`PostgreSQL loses no acknowledged row (SEED=${SEED})`, {
+  needs: POSTGRES_REQUIRED_PROGRAMS,
+  rootOnly: true,
+}, async (lab) => {
+  const steps = sequenceOf(Deno.args).map((name) => {
+    const fault = FAULTS[name] ?? LONG_FAULTS[name];
+    assert(fault, `unknown fault ${name}; use ${Object.keys({ ...FAULTS, ...LONG_FAULTS })}`);
+    return { name, fault };
+  });
+  const pair = await Pair.start(lab);
+  try {
+    let nodes = await pair.restore();
+    for (const [at, { name, fault }] of steps.entries()) {
+      pair.writer.takeLongestGap();
+      await fault(...nodes, pair);
+      nodes = await pair.restore();
+      await delay(random.between(0, 3000));
+      console.log(
+        `${at + 1} ${name}: downtime ${(pair.writer.takeLongestGap() / 1000).toFixed(1)} s, ` +
+          `primary ${nodes[0].name}, load ${Deno.loadavg()[0]?.toFixed(1)}`,
+      );
+    }
+  } finally {
+    await pair.writer.stop();
+  }
+  assertEquals(await pair.writer.lost(), []);
+  console.log(`All ${pair.writer.committed.length} acknowledged rows are present`);
+});
