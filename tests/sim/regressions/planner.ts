@@ -60,6 +60,12 @@ export const PLANNER_REGRESSIONS: readonly Regression[] = [
     test: ["tests/unit/engine/scheduler/clones_test.ts", "only if its demotion fails"],
   },
   {
+    bug: "a failed promotion was repeated without a pause",
+    file: "src/engine/scheduler/planner/input/added_locations.ts",
+    guards: [["one.promotionBackoff", "false"]],
+    test: ["tests/unit/engine/node/reactions_test.ts", "after a growing delay"],
+  },
+  {
     bug: "a pending notification blocked a promotion and was repeated forever",
     file: "src/engine/scheduler/planner/input/resource_status.ts",
     guards: [['"notify", ', ""]],

@@ -21,7 +21,8 @@ function replicas(scores: readonly number[], ...more: string[]): ServiceRig {
     more: ['[[clone]]\nname = "data"\nof = "db"\npromotable = true', ...more],
   });
   rig.names.forEach((name, at) => {
-    rig.host(name).scoreAfter = ({ action }) => action === "start" ? String(scores[at]) : null;
+    rig.host(name).scoreAfter = ({ action }) =>
+      action === "start" ? String(scores[at]) : action === "stop" ? "-1" : null;
   });
   assertEquals(primaries(rig.boot()), [n1]);
   return rig;

@@ -165,9 +165,11 @@ Deno.test("a pending notification does not block a promotion", () => {
 Deno.test("with on_fail = demote, an instance stops only if its demotion fails", () => {
   const monitor = { name: "monitor", interval: "1s", role: "promoted", on_fail: "demote" };
   const tables = { ...clone({ promotable: true }), "resource.operation": [monitor] };
-  const stopsAfter = (action: "monitor" | "demote") =>
-    plan(tableInput(tables, { has: { db: { ...failed(action), promoted: true } } })).includes(
-      "stop db on n1",
-    );
+  const stopsAfter = (action: "monitor" | "demote") => {
+    const report = failed(action);
+    const lastFailure = { ...report.lastFailure!, role: "promoted" } as const;
+    const db = { ...report, lastFailure, promoted: true };
+    return plan(tableInput(tables, { has: { db } })).includes("stop db on n1");
+  };
   assertEquals([stopsAfter("monitor"), stopsAfter("demote")], [false, true]);
 });
