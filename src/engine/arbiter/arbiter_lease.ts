@@ -318,10 +318,10 @@ export class ArbiterLease {
 
   /**
    * True if this node's previous daemon acquired the arbiter's vote, and that daemon's lease may
-   * not have ended yet.
+   * not have ended yet. A peer may still count that lease, even if this daemon has a new one.
    */
   #isInherited(now: Instant): boolean {
-    return this.#own === null && this.inheritedUntil !== null && now <= this.inheritedUntil;
+    return this.inheritedUntil !== null && now <= this.inheritedUntil;
   }
 
   /**

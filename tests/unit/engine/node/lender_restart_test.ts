@@ -40,3 +40,26 @@ for (const role of ["lender", "borrower"]) {
     }
   });
 }
+
+Deno.test("a partitioned lender that restarts without its lease file does not release the borrowed vote", () => {
+  const config = clusterConfig({
+    nodes: 3,
+    groups: ["web: vip"],
+    more: [`${ARBITER}\nttl = "3s"`],
+  });
+  const rig = LossyRig.started(config, 4000);
+  const [lender, borrower] = [asNodeName("n1"), asNodeName("n2")];
+  rig.crashPermanently(asNodeName("n3"));
+  rig.run(5000);
+  assertEquals(rig.external.arbiter.holder, lender);
+  rig.partition(lender, borrower);
+  rig.kill(lender);
+  rig.host(lender).runtime.lease = null;
+  rig.steps.length = 0;
+  rig.start(lender);
+  rig.run(900);
+  assertEquals(
+    rig.effects(lender, "askArbiter").filter(({ request }) => request.kind === "release"),
+    [],
+  );
+});
