@@ -2,20 +2,25 @@
  * The test suites, and the order in which they and their files run.
  *
  * The system tests mostly wait, and the long simulations only compute. The simulations therefore
- * run beside the other suites, on one thread at the lowest priority.
+ * run beside the other suites, at the lowest priority.
+ *
+ * `deno test --parallel` would reorder the files, and load and compile the engine anew for each.
+ * So a pool of processes runs the jobs. A job is one file, or a batch of files from one module.
  */
-import { ROOT, runSuite, type SuiteResult } from "./suite.ts";
+import { ROOT, runSuite, type SuiteOptions, type SuiteResult } from "./suite.ts";
 
 interface Suite {
   readonly name: string;
   /** Matches paths below `tests`. */
   readonly files: RegExp;
   readonly needsBinary?: true;
+  /** The files are small, and share processes. */
+  readonly isBatched?: true;
   readonly runs?: "beside" | "alone";
 }
 
 export const SUITES: readonly Suite[] = [
-  { name: "unit", files: /^(?!system\/|sim\/long\/)/ },
+  { name: "unit", files: /^(?!system\/|sim\/long\/)/, isBatched: true },
   { name: "sim", files: /^sim\/long\//, runs: "beside" },
   { name: "integration", files: /^system\/(blackbox|browser|conformance|daemon)\// },
   { name: "e2e", files: /^system\/e2e\/(?!many_test)/, needsBinary: true },
@@ -38,10 +43,7 @@ export const SLOW: readonly string[] = [
   "system/hosts/package_test.ts",
 ];
 
-/**
- * Lists the test files below `tests`: the slow ones, then by size, so that no long file runs last.
- * `deno test` keeps this order only within a directory.
- */
+/** The test files below `tests`: the slow ones, then by size, so that no long file runs last. */
 export function testFiles(): readonly string[] {
   const below = (directory: string): string[] =>
     [...Deno.readDirSync(`${ROOT}/tests/${directory}`)].flatMap(({ name, isDirectory }) =>
@@ -60,13 +62,71 @@ export async function runSuites(
   const results: SuiteResult[] = [];
   const run = async (when: Suite["runs"]): Promise<void> => {
     const background = when === "beside" && chosen.length > 1;
-    for (const { name, files } of chosen.filter(({ runs }) => runs === when)) {
-      const paths = testFiles().filter((path) => files.test(path)).map((path) => `tests/${path}`);
-      const args = background ? paths : ["--parallel", ...paths];
-      results.push(await runSuite(name, args, { env, background }));
+    for (const suite of chosen.filter(({ runs }) => runs === when)) {
+      results.push(await runJobs(suite.name, jobsOf(suite), { env, background }));
     }
   };
   await Promise.all([run("beside"), run(undefined)]);
   await run("alone");
   return results;
+}
+
+type Job = readonly string[];
+
+const BATCH_SIZE = 20;
+
+function jobsOf({ files, isBatched }: Suite): readonly Job[] {
+  const paths = testFiles().filter((path) => files.test(path));
+  if (!isBatched) return paths.map((path) => [path]);
+  // support/pure.ts disables the clocks of every file in its process.
+  const isPure = (path: string): boolean =>
+    Deno.readTextFileSync(`${ROOT}/tests/${path}`).includes('support/pure.ts"');
+  const modules = Map.groupBy(
+    paths,
+    (path) => `${path.split("/").slice(0, -1).slice(0, 2)} ${isPure(path)}`,
+  );
+  return [...modules.values()].flatMap((all) => {
+    const batches = Math.ceil(all.length / BATCH_SIZE);
+    return [...Map.groupBy(all, (_, at) => at % batches).values()];
+  });
+}
+
+async function runJobs(
+  name: string,
+  jobs: readonly Job[],
+  options: SuiteOptions,
+): Promise<SuiteResult> {
+  const start = performance.now();
+  const queue = jobs.entries();
+  const results: SuiteResult[] = [];
+  const workers = Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency;
+  await Promise.all(Array.from({ length: workers }, async () => {
+    for (const [at, job] of queue) results.push(await runJob(`${name}-${at}`, job, options));
+  }));
+  return {
+    name,
+    seconds: (performance.now() - start) / 1000,
+    passed: results.reduce((sum, { passed }) => sum + passed, 0),
+    failures: results.flatMap(({ failures }) => failures),
+    failedFiles: results.flatMap(({ failedFiles }) => failedFiles),
+    skippedTests: results.flatMap(({ skippedTests }) => skippedTests),
+    files: results.flatMap(({ files }) => files),
+  };
+}
+
+async function runJob(name: string, job: Job, options: SuiteOptions): Promise<SuiteResult> {
+  if (job.length === 1) {
+    const path = `./tests/${job[0]}`;
+    const result = await runSuite(name, [path], { ...options, buffered: true });
+    // Deno's report would name the helper that registered the tests.
+    return { ...result, files: [{ name: path, seconds: result.seconds }] };
+  }
+  const batch = await Deno.makeTempFile({ prefix: `hb-${name}-`, suffix: ".js" });
+  try {
+    const urls = job.map((path) => JSON.stringify(import.meta.resolve(`../tests/${path}`)));
+    await Deno.writeTextFile(batch, urls.map((url) => `import ${url};\n`).join(""));
+    return await runSuite(name, ["--config=deno.json", batch], { ...options, buffered: true });
+  } finally {
+    await Deno.remove(batch);
+  }
 }

@@ -26,8 +26,10 @@ export interface SuiteResult extends TestCounts {
 
 export interface SuiteOptions {
   readonly env?: Record<string, string>;
-  /** Runs at the lowest priority, and shows the output only at the end. */
+  /** Runs at the lowest priority. */
   readonly background?: boolean;
+  /** Shows the output only at the end, so that parallel runs do not mix theirs. */
+  readonly buffered?: boolean;
 }
 
 /**
@@ -37,7 +39,7 @@ export interface SuiteOptions {
 export async function runSuite(
   name: string,
   what: readonly string[],
-  { env = {}, background = false }: SuiteOptions = {},
+  { env = {}, background = false, buffered = false }: SuiteOptions = {},
 ): Promise<SuiteResult> {
   const start = performance.now();
   const report = `${ROOT}/.cache/junit-${name}.xml`;
@@ -55,15 +57,17 @@ export async function runSuite(
   ], {
     cwd: ROOT,
     env,
-    inheritOutput: !background,
+    inheritOutput: !buffered,
   });
-  if (background) console.log(output);
+  if (buffered) console.log(output);
   const xml = await Deno.readTextFile(report).catch(() => "");
   const tally = { ...parseJunitCounts(xml), name, seconds: (performance.now() - start) / 1000 };
   // Count one failure if `deno test` failed although no test case did. That happens if a file does
   // not compile or a test leaks resources.
   if (code === 0 || tally.failures.length > 0) return tally;
-  const error = `deno test exited with status ${code}, but reported no failed test`;
+  const error = `deno test exited with status ${code}, but reported no failed test\n${
+    output.slice(-2000)
+  }`;
   return { ...tally, failures: [{ title: `suite ${name}`, error }] };
 }
 
