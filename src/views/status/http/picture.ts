@@ -58,8 +58,8 @@ const RESOURCE = {
   startedFor: "public",
   remark: "public",
   check: "public",
-  checkFault: "public",
-  promotionBackoff: "public",
+  checkFault: "internal",
+  promotionBackoff: "internal",
   retry: "public",
   manualControl: "public",
 } as const satisfies Visibility<ResourceReport>;
