@@ -93,7 +93,7 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
     case "confirm":
       return lasts;
     case "ask":
-      return causeOfRequest(fault.request);
+      return causeOfRequest(fault.request, cluster.aliases);
     // A configuration change can redefine any resource or node, and takes effect at an unknown
     // time. So the checker accepts resource stops and fencing on any node from then on.
     case "set":
@@ -106,12 +106,15 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
   }
 }
 
-function causeOfRequest(request: AdminOrAgentRequest): DisruptionCause {
+function causeOfRequest(
+  request: AdminOrAgentRequest,
+  aliases: ReadonlyMap<string, string>,
+): DisruptionCause {
   switch (request.kind) {
     case "standby":
       return { evacuated: request.on ? [request.node] : [], for: request.lasts ?? 0 };
     case "move":
-      return { resources: [request.unit] };
+      return { resources: [aliases.get(request.unit) ?? request.unit] };
     case "target":
     case "restart":
     case "ban":

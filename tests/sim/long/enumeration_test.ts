@@ -12,7 +12,7 @@ import {
 import { INITIAL_CLUSTERS } from "../enumeration/shapes.ts";
 import { runMutated, type SourceMutation } from "../mutation.ts";
 
-const SAMPLES = 8;
+const SAMPLES = 3;
 
 const failuresIn = (results: readonly NamedSequenceResult[]): readonly string[] =>
   results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
@@ -24,9 +24,7 @@ Deno.test("simulator: sequences of two faults or commands violate no invariant i
 });
 
 Deno.test("simulator: random sequences of four faults or commands violate no invariant in any cluster setup", () => {
-  const results = Object.keys(INITIAL_CLUSTERS).filter((shape) =>
-    INITIAL_CLUSTERS[shape]?.service === "single"
-  ).flatMap((shape) =>
+  const results = Object.keys(INITIAL_CLUSTERS).flatMap((shape) =>
     Array.from({ length: SAMPLES }, (_, seed) => runRandomSequence(shape, 4, seed))
   );
   assertEquals(failuresIn(results), []);
