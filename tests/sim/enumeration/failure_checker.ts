@@ -48,6 +48,10 @@ export class FailureChecker {
     return backoff + START_TIMEOUT * runners.filter((one) => defects.failsCheck(one)).length;
   }
 
+  hasFailedStop(name: NodeName): boolean {
+    return this.#unstopped.has(name);
+  }
+
   onCleanup(): void {
     this.#hold = null;
     this.#unstopped.clear();

@@ -18,7 +18,7 @@ const MARGIN: Millis = 1500;
 const CATCH_UP: Millis = 10_000;
 
 export class PromotionChecker {
-  /** The replicas that were stopped or absent at the last write, and since when. */
+  /** The replicas that were stopped or absent at a write and are not yet eligible, and since when. */
   readonly #away = new Map<NodeName, Instant>();
   /** The replicas that were away for long enough that the cluster knows it. */
   readonly #knownAway = new Set<NodeName>();
@@ -82,7 +82,8 @@ export class PromotionChecker {
         this.#catchingUp.delete(name);
       }
       if (isOnline && replicas.runsOn(name)) {
-        for (const set of [this.#away, this.#knownAway, this.#interrupted]) set.delete(name);
+        for (const set of [this.#knownAway, this.#interrupted]) set.delete(name);
+        if (!replicas.isExcluded(name)) this.#away.delete(name);
         continue;
       }
       const since = this.#away.get(name) ?? now;

@@ -281,9 +281,10 @@ export class SequenceChecker {
 
   /**
    * Handles a daemon's exit. The node counts as known to be off, unless a network partition may
-   * have blocked its final heartbeat.
+   * have blocked its final heartbeat, or a stop has failed.
    */
   #onExit(name: NodeName): void {
+    if (this.#failures.hasFailedStop(name)) return;
     const { connected, isolated } = this.site;
     if (![name, ...connected].some((each) => isolated.has(each))) this.#noteOff(name);
   }
