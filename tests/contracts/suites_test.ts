@@ -19,7 +19,7 @@ Deno.test("the files listed as slow exist and come first", () => {
 Deno.test("only the system tests can be skipped", async () => {
   const skipping = (await readSources()).filter(({ path, code, imports }) =>
     /^tests\/(unit|contracts|sim)\/.*\.ts$/.test(path) &&
-    (/\bignore[:] |\btest\.ignore\b/.test(code) ||
+    (/\bignore[:] (?!\[)|\btest\.ignore\b/.test(code) ||
       imports.some((to) => /^tests\/system\/.*\.ts$/.test(to)))
   );
   assertEquals(skipping.map(({ path }) => path), []);

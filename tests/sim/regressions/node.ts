@@ -116,7 +116,7 @@ export const NODE_REGRESSIONS: readonly Regression[] = [
     file: "src/engine/node/messaging/inbox.ts",
     guards: [["!first || hops >= MAX_HOPS", "true"]],
     test: [
-      "tests/unit/engine/node/broken_links_test.ts",
+      "tests/sim/long/node/broken_links_test.ts",
       "even if it has no direct link to the DC",
     ],
   },
@@ -137,7 +137,7 @@ export const NODE_REGRESSIONS: readonly Regression[] = [
     file: "src/engine/node/node_states.ts",
     guards: [["isSure || absence.isShutdownFinal", "true"]],
     test: [
-      "tests/unit/engine/node/split_brain_prevention_test.ts",
+      "tests/sim/long/node/split_brain_prevention_test.ts",
       "shuts down and restarts during a network partition",
     ],
   },
@@ -178,13 +178,13 @@ export const NODE_REGRESSIONS: readonly Regression[] = [
     bug: "the first request to a new arbiter was scheduled in the past",
     file: "src/engine/node/safeguards/safeguards.ts",
     guards: [["this.#emit(...this.#arbiter.tick(now));", ""]],
-    test: ["tests/unit/engine/node/config_change_test.ts", "add an arbiter"],
+    test: ["tests/sim/long/node/config_change_test.ts", "add an arbiter"],
   },
   {
     bug: "a new witness's resources started elsewhere before they had stopped",
     file: "src/engine/reconfiguration/config_agreement.ts",
     guards: [["obstacleToWitness(node, agreement);", "null;"]],
-    test: ["tests/unit/engine/node/config_change_test.ts", "becomes a witness only after"],
+    test: ["tests/sim/long/node/config_change_test.ts", "becomes a witness only after"],
   },
   {
     bug: "abbreviated heartbeats after a peer's replay check granted no lease",

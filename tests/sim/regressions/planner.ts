@@ -148,7 +148,7 @@ export const PLANNER_REGRESSIONS: readonly Regression[] = [
     file: "src/engine/scheduler/planner/rules/flaws.ts",
     guards: [['retry.stage === "overdue"', "false"]],
     test: [
-      "tests/unit/engine/node/failing_check_test.ts",
+      "tests/sim/long/node/failing_check_test.ts",
       "even though a start failed there earlier",
     ],
   },
@@ -178,7 +178,7 @@ export const PLANNER_REGRESSIONS: readonly Regression[] = [
     file: "src/engine/scheduler/planner/rules/stable_plan.ts",
     guards: [["!isAfterPromotion || gains.length === 0", "true"]],
     test: [
-      "tests/unit/engine/scheduler/convergence_test.ts",
+      "tests/sim/long/planner/convergence_test.ts",
       "would have to stop right after starting",
     ],
   },

@@ -6,8 +6,11 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape, ETCD_ARBITER } from "../../../support/cluster_config.ts";
-import { type ConfigEdit, ReconfigurationRig } from "./reconfiguration_rig.ts";
-import { Rig } from "./rig.ts";
+import {
+  type ConfigEdit,
+  ReconfigurationRig,
+} from "../../../unit/engine/node/reconfiguration_rig.ts";
+import { Rig } from "../../../unit/engine/node/rig.ts";
 
 const WEB = { groups: ["web: vip"] };
 

@@ -10,8 +10,8 @@ import {
   type OnFail,
 } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { exitOutcome, SimulatedHost } from "../../../sim/cluster/host.ts";
-import { n1, n2, ServiceRig } from "./service_rig.ts";
+import { exitOutcome, SimulatedHost } from "../../cluster/host.ts";
+import { n1, n2, ServiceRig } from "../../../unit/engine/node/service_rig.ts";
 
 const db = asResourceId("db");
 const DUMMY = 'agent = "ocf:heartbeat:Dummy"';

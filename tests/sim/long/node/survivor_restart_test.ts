@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { asNodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy_rig.ts";
+import { LossyRig } from "../../../unit/engine/node/lossy_rig.ts";
 
 const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';

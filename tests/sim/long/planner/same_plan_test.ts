@@ -17,9 +17,12 @@ import {
   type SimulatedTransition,
 } from "../../../../src/views/simulation/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
-import { arbitraryScheduleInput } from "../../engine/scheduler/arbitrary_input.ts";
-import { randomCluster } from "../../engine/scheduler/random_cluster.ts";
-import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/schedule_scenario.ts";
+import { arbitraryScheduleInput } from "../../../unit/engine/scheduler/arbitrary_input.ts";
+import { randomCluster } from "../../../unit/engine/scheduler/random_cluster.ts";
+import {
+  parseScheduleScenario,
+  STOPPED,
+} from "../../../unit/engine/scheduler/schedule_scenario.ts";
 
 const simulated = (input: ScheduleInput): SimulatedTransition =>
   simulatedClusterFromState(input).simulate([], true);

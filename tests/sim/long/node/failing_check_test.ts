@@ -14,8 +14,8 @@ import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
 import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
 import { evaluateNodeHealthEndpoint } from "../../../../src/views/status/http/health_endpoints.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
-import { exitOutcome } from "../../../sim/cluster/host.ts";
-import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
+import { exitOutcome } from "../../cluster/host.ts";
+import { MINUTE, n1, n2, n3, ServiceRig } from "../../../unit/engine/node/service_rig.ts";
 
 const BAD_GATEWAY: HealthCheckResult = {
   verdict: "failed",

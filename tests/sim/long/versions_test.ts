@@ -3,11 +3,11 @@
  * cluster. `spread_test.ts` runs that workload with more random seeds.
  */
 import { assert, assertEquals } from "@std/assert";
-import { Random } from "../../src/base/mod.ts";
-import { asNodeName } from "../../src/model/mod.ts";
-import { clusterConfig } from "../support/cluster_config.ts";
-import { CURRENT_RELEASE, IDEAL_HARDWARE, SimulatedCluster } from "./cluster/cluster.ts";
-import { NEWER_RELEASE, releaseOf } from "./cluster/versions.ts";
+import { Random } from "../../../src/base/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
+import { clusterConfig } from "../../support/cluster_config.ts";
+import { CURRENT_RELEASE, IDEAL_HARDWARE, SimulatedCluster } from "../cluster/cluster.ts";
+import { NEWER_RELEASE, releaseOf } from "../cluster/versions.ts";
 
 const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
 const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };

@@ -7,7 +7,7 @@ import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { Rig, WEB } from "./rig.ts";
+import { Rig, WEB } from "../../../unit/engine/node/rig.ts";
 
 const SLOW = { slowestStart: 50, slowestStop: 9000, startFails: 0 };
 

@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { LossyRig } from "./lossy_rig.ts";
+import { LossyRig } from "../../../unit/engine/node/lossy_rig.ts";
 
 const started = (nodes: number) =>
   LossyRig.started(

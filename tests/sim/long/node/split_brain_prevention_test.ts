@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { Rig, WEB } from "./rig.ts";
+import { Rig, WEB } from "../../../unit/engine/node/rig.ts";
 
 /** Returns the resources that ran on two hosts simultaneously while `play` ran. */
 function splitBrainsDuring(rig: Rig, play: () => void): readonly string[] {

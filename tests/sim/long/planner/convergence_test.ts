@@ -12,9 +12,13 @@ import {
 } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
-import { randomCluster } from "./random_cluster.ts";
-import { executeUntilIdle } from "./execute_plans.ts";
-import { aResourceConfig, parseScheduleScenario, STOPPED } from "./schedule_scenario.ts";
+import { randomCluster } from "../../../unit/engine/scheduler/random_cluster.ts";
+import { executeUntilIdle } from "../../../unit/engine/scheduler/execute_plans.ts";
+import {
+  aResourceConfig,
+  parseScheduleScenario,
+  STOPPED,
+} from "../../../unit/engine/scheduler/schedule_scenario.ts";
 
 /** Asserts that the random cluster for `seed` converges. */
 function assertConverges(seed: number, picks: readonly number[]): void {

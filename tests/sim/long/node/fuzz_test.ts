@@ -13,11 +13,11 @@ import { createStatusHttpApp } from "../../../../src/views/status/mod.ts";
 import { type DecodedPeerMessage, encodeAndSignDatagram } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { fuzzRuns, mutatedData, mutatedText } from "../../../support/fuzz.ts";
-import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
-import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
-import { FIXTURE_TIME, statusDocumentOf } from "../../views/status/documents.ts";
-import { anyMessage } from "../wire/arbitrary_message.ts";
-import { Rig } from "./rig.ts";
+import { TEST_KEYS, TEST_LINK } from "../../cluster/cluster.ts";
+import { MessageSniffer } from "../../cluster/message_sniffer.ts";
+import { FIXTURE_TIME, statusDocumentOf } from "../../../unit/views/status/documents.ts";
+import { anyMessage } from "../../../unit/engine/wire/arbitrary_message.ts";
+import { Rig } from "../../../unit/engine/node/rig.ts";
 
 const [N1, N2] = nodes(3) as [NodeName, NodeName];
 

@@ -19,9 +19,9 @@ import type {
 import type { ScheduleInput, TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { pendingMoves, setPendingMove } from "../../../../src/engine/settings/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
-import { executeUntilIdle } from "./execute_plans.ts";
-import { randomCluster } from "./random_cluster.ts";
-import { parseScheduleScenario } from "./schedule_scenario.ts";
+import { executeUntilIdle } from "../../../unit/engine/scheduler/execute_plans.ts";
+import { randomCluster } from "../../../unit/engine/scheduler/random_cluster.ts";
+import { parseScheduleScenario } from "../../../unit/engine/scheduler/schedule_scenario.ts";
 
 /**
  * Returns the node on which all resources of a group, clone or standalone resource are started. For

@@ -3,7 +3,7 @@
  * surviving node of a three-node cluster.
  */
 import { assertEquals } from "@std/assert";
-import { replaySequence } from "./enumeration/explore.ts";
+import { replaySequence } from "../enumeration/explore.ts";
 
 for (const shape of ["three", "witness-fenced"]) {
   for (const steps of ["restart:n1,start:n2", "start:n2,partition:n1,start:n3"]) {

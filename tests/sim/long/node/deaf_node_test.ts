@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
-import { Rig, WEB } from "./rig.ts";
+import { Rig, WEB } from "../../../unit/engine/node/rig.ts";
 
 const [N1, N2] = nodes(2) as [NodeName, NodeName];
 const DEADTIME = 2000;
