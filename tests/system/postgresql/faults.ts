@@ -17,6 +17,11 @@ type Fault = (primary: LabNode, standby: LabNode, pair: Pair) => Promise<unknown
 /** Longer than the four monitors after which the agent gives a lone standby a promotion score. */
 const ELECTION = 40_000;
 
+const DROP_ALL = `table ip partition {
+  chain in { type filter hook input priority 0; iifname eth0 drop; }
+  chain out { type filter hook output priority 0; oifname eth0 drop; }
+}`;
+
 const FAULTS: Readonly<Record<string, Fault>> = {
   "switchover": (_, standby) => follow(standby, STEPS.switchover),
   "primary-power": (primary) => primary.crash(),
@@ -24,15 +29,22 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   "primary-standby-mode": (primary, _, pair) => standbyMode(primary, pair),
   "standby-power": (_, standby) => standby.crash(),
   "standby-standby-mode": (_, standby, pair) => standbyMode(standby, pair),
-  // Fencing restarts one node, and the link returns once it has begun.
-  "partition": async (primary, _, { power }) => {
-    const before = power.calls.length;
+  "partition": async (primary, _, pair) => {
     await primary.disconnectSilently();
-    await eventually(
-      "a node is fenced",
-      () => power.calls.slice(before).some(({ action }) => action === "reboot"),
-    );
+    await awaitFencing(pair);
     await primary.reconnectSilently();
+  },
+  // The client still reaches the primary, which cannot fence. The standby's device takes 8 s.
+  "lost-fence-race": async (primary, standby, pair) => {
+    const { command } = pair.power;
+    await primary.shell(`mount --bind /bin/false ${command}`);
+    await standby.shell(`sed '1a sleep 8;' ${command} | install /dev/stdin ${command}.slow &&
+      mount --bind ${command}.slow ${command}`);
+    await standby.shell(`nft '${DROP_ALL}'`);
+    await awaitFencing(pair);
+    await eventually("the primary is off", () => primary.isOff);
+    await standby.shell(`umount -l ${command} && nft delete table ip partition`);
+    await primary.shell(`umount -l ${command}`);
   },
   "daemon-killed": async (primary) => {
     await primary.killDaemon();
@@ -84,6 +96,14 @@ const LONG_FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
+async function awaitFencing({ power: { calls } }: Pair): Promise<void> {
+  const before = calls.length;
+  await eventually(
+    "a node is fenced",
+    () => calls.slice(before).some(({ action }) => action === "reboot"),
+  );
+}
+
 async function standbyMode(node: LabNode, pair: Pair): Promise<void> {
   await follow(node, "hb standby");
   await pair.serving();
@@ -99,7 +119,7 @@ async function assertRefused(node: LabNode, reason: RegExp): Promise<void> {
 const random = seededRandom();
 
 function sequenceOf(args: readonly string[]): readonly string[] {
-  const count = Number(args[0] ?? 33);
+  const count = Number(args[0] ?? 36);
   if (Number.isNaN(count)) return args;
   const names = Object.keys(LONG_FAULTS);
   while (names.length < count) names.push(...Object.keys(FAULTS));
@@ -108,7 +128,7 @@ function sequenceOf(args: readonly string[]): readonly string[] {
 }
 
 scenario(`PostgreSQL loses no acknowledged row (SEED=${SEED})`, {
-  needs: POSTGRES_REQUIRED_PROGRAMS,
+  needs: { ...POSTGRES_REQUIRED_PROGRAMS, nft: "nftables" },
   rootOnly: true,
 }, async (lab) => {
   const steps = sequenceOf(Deno.args).map((name) => {

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { statusWarningsOf } from "../../../src/views/status/warnings/warnings.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/address_monitor.ts";
-import { installPowerSwitch, type PowerSwitch } from "../../support/lab/power_switch.ts";
+import { PowerSwitch, type SwitchedNode } from "../../support/lab/power_switch.ts";
 import { RowWriter } from "../e2e/postgres.ts";
 import { HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { ADMIT_CLIENT, CREATE_TABLE, guideConfig, STEPS } from "./guide_steps.ts";
@@ -27,6 +27,18 @@ export async function warns(node: LabNode, phrase: string): Promise<boolean> {
   return status !== null && statusWarningsOf(status).some(({ text }) => text.startsWith(phrase));
 }
 
+/** A namespace would return from fencing within a second, and reset its peer's connections. */
+const BOOT_TIME = 15_000;
+
+const withBootTime = (node: LabNode): SwitchedNode => ({
+  name: node.name,
+  get isOff() {
+    return node.isOff;
+  },
+  crash: () => node.crash(),
+  powerOn: () => Promise.resolve(setTimeout(() => node.powerOn(), BOOT_TIME)),
+});
+
 export class Pair {
   readonly writer: RowWriter;
   readonly addresses: AddressMonitor;
@@ -45,7 +57,7 @@ export class Pair {
     await follow(lab.node(1), `${STEPS.createUser}${CREATE_TABLE}`);
     await follow(lab.node(2), STEPS.copy.replace("-h n1", "-h 10.77.0.1"));
     await follow(lab.node(1), STEPS.share.replace(/\n.*/s, ""));
-    const power = await installPowerSwitch(lab);
+    const power = lab.attach(await PowerSwitch.install(lab.nodes.map(withBootTime), lab.directory));
     await lab.configure(
       guideConfig(power.command).replace("[cluster]", `$&\nkeys = "${lab.directory}/keys"`),
     );
