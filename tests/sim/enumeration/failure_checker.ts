@@ -9,7 +9,7 @@ import type {
 import type { Millis, NodeName, ResourceId } from "../../../src/model/mod.ts";
 import { Violation } from "../checks/violation.ts";
 import type { Excuse, Obstacle } from "./exemptions.ts";
-import { START_TIMEOUT } from "./shapes.ts";
+import { START_TIMEOUT, variantOf } from "./shapes.ts";
 import type { SimulatedSite } from "./site.ts";
 
 /** The manual's delays before a retry that moves a running resource. */
@@ -20,6 +20,7 @@ const LONGEST_RETRY: Millis = 3_600_000;
 interface Hold {
   readonly node: NodeName;
   readonly id: ResourceId;
+  readonly isRenamed: boolean;
   /** Failures are part of their node's report, and leave the cluster with it. */
   hasLeft: boolean;
 }
@@ -75,11 +76,18 @@ export class FailureChecker {
       throw new Violation(`order: ${name} starts ${id} without ${below}`);
     }
     if (this.#hold?.id !== id) return;
+    if (this.#hold.isRenamed !== this.#isRenamedOn(name)) {
+      this.#hold = null;
+      return this.excuse("lost on_fail: rename");
+    }
     if (!this.#hold.hasLeft && site.connected.includes(this.#hold.node)) {
       throw new Violation(`lost: ${name} starts ${id} despite on_fail = "stop"`);
     }
     this.excuse("lost on_fail: the failed node left");
-    this.#hold = null;
+  }
+
+  #isRenamedOn(name: NodeName): boolean {
+    return variantOf(this.site.fileOn(name)).isRenamed;
   }
 
   afterAction(
@@ -97,7 +105,7 @@ export class FailureChecker {
     if (!hasFailed) return;
     if (action === "stop") this.#unstopped.set(name, cluster.host(name).boot);
     if (action === "monitor" && monitors.some(({ onFail }) => onFail === "stop")) {
-      this.#hold = { node: name, id, hasLeft: false };
+      this.#hold = { node: name, id, isRenamed: this.#isRenamedOn(name), hasLeft: false };
     }
   }
 }

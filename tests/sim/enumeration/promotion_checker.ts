@@ -14,7 +14,7 @@ import type { SimulatedSite } from "./site.ts";
 
 /** The time that hb gets to record a failure after it could first detect it. */
 const MARGIN: Millis = 1500;
-/** The manual's delay until a replica is current, unless it started beside a running primary. */
+/** The manual's delay until a replica is current, if its node or the primary is new. */
 const CATCH_UP: Millis = 10_000;
 
 export class PromotionChecker {
@@ -75,8 +75,7 @@ export class PromotionChecker {
     for (const name of runners) {
       const isOnline = connected.includes(name);
       if (
-        this.#away.has(name) && replicas.runsOn(name) &&
-        (!isOnline || now - this.#promotedAt < MARGIN)
+        this.#away.has(name) && (!isOnline || now - this.#promotedAt < MARGIN)
       ) this.#catchingUp.set(name, now);
       if (name === primary || now - (this.#catchingUp.get(name) ?? now) > CATCH_UP + MARGIN) {
         this.#catchingUp.delete(name);
