@@ -142,7 +142,7 @@ export class SequenceChecker {
     const { site, admin } = this;
     this.#harm.expireCauses();
     for (const node of HOSTS) {
-      if (site.isHung(node) || site.isolated.has(node)) {
+      if (site.isHung(node) || site.isolated.has(node) || this.#failures.hasFailedStop(node)) {
         this.#harm.onFault({ kind: "stop", node, for: Infinity });
       }
       if ((["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }))) {
