@@ -100,4 +100,6 @@ const READERS: Readonly<Record<string, Reader>> = {
   collocated: flag("colocated"),
   interleave: flag("interleave"),
   promotable: flag("promotable"),
+  // Only hb reads this attribute. Pacemaker accepts and ignores it.
+  "promote-outdated": flag("promoteOutdated"),
 };

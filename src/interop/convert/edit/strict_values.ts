@@ -55,6 +55,7 @@ const FORMATS: readonly Format[] = [
   ],
   [
     "is-managed is-managed-default maintenance critical allow-migrate allow-unhealthy-nodes " +
+    "promote-outdated " +
     "globally-unique notify ordered collocated interleave promotable enabled symmetrical " +
     "sequential require-all influence",
     "true or false",
