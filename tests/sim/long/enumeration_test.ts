@@ -12,14 +12,14 @@ import {
 import { INITIAL_CLUSTERS } from "../enumeration/shapes.ts";
 import { runMutated, type SourceMutation } from "../mutation.ts";
 
-const SAMPLES = 3;
+const SAMPLES = 8;
 
 const failuresIn = (results: readonly NamedSequenceResult[]): readonly string[] =>
   results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
 
 Deno.test("simulator: sequences of two faults or commands violate no invariant in a two-node cluster with fencing", () => {
-  const results = [...allSequences("two-fenced", 2, { index: 0, count: 4 })];
-  assert(results.length > 100, `only ${results.length} sequences`);
+  const results = [...allSequences("two-fenced", 2, { index: 0, count: 2 })];
+  assert(results.length > 150, `only ${results.length} sequences`);
   assertEquals(failuresIn(results), []);
 });
 
