@@ -142,6 +142,15 @@ class Sequence {
       for (const name of site.members) site.setFull(name, false);
       for (const name of site.members) this.#revive(name);
     });
+    // A node that returns with a failed stop is fenced only now.
+    const fenced = site.members.filter((name) => !site.isUp(name));
+    if (fenced.length > 0) {
+      this.perform(
+        "fenced nodes boot",
+        "return",
+        () => fenced.forEach((name) => this.#revive(name)),
+      );
+    }
     this.#checker.checkChanges();
     const paused = [...admin.entries.values()].map(({ setting }) => setting)
       .filter((one) =>
