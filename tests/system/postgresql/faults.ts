@@ -27,7 +27,8 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   "primary-power": (primary) => primary.crash(),
   "primary-killed": (primary) => Promise.resolve(assert(primary.killAll("postgres") > 0)),
   "primary-standby-mode": (primary, _, pair) => standbyMode(primary, pair),
-  "standby-power": (_, standby) => standby.crash(),
+  // The link goes first, or the kernel would close the replication connection in time.
+  "standby-power": (_, standby) => standby.disconnectSilently().then(() => standby.crash()),
   "standby-standby-mode": (_, standby, pair) => standbyMode(standby, pair),
   "partition": async (primary, _, pair) => {
     await primary.disconnectSilently();
