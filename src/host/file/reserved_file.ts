@@ -29,21 +29,22 @@ export async function writeReservedFile(
   const path = `${directory}/${name}`;
   const bytes = new TextEncoder().encode(text);
   const size = headroom === 0 ? bytes.length : (Math.ceil(bytes.length / headroom) + 1) * headroom;
-  await withSpare(directory, path, async (file) => {
+  const fill = async (file: Deno.FsFile): Promise<void> => {
     const padded = new Uint8Array(Math.max(bytes.length, Math.min(size, await grow(file, size))));
     padded.fill(SPACE).set(bytes);
     await file.seek(0, Deno.SeekMode.Start);
     await writeAllBytes(file, padded);
     await file.truncate(padded.length);
-    await file.sync();
-  });
+  };
+  await withSpare(directory, path, (file) => fill(file).then(() => file.sync()));
   // If there is no old file to link, the next spare is a new file.
   await Deno.link(path, `${path}.swap`).catch(() => {});
   await Deno.rename(`${path}.new`, path);
   await syncDirectory(directory);
   // The text is saved. The next write repeats these steps, and reports their errors.
   await Deno.rename(`${path}.swap`, `${path}.new`).catch(() => {});
-  await withSpare(directory, path, (file) => grow(file, size)).catch(() => {});
+  // The old text may hold a replaced secret or a refused change, so the spare must not keep it.
+  await withSpare(directory, path, fill).catch(() => {});
 }
 
 async function withSpare(
