@@ -25,13 +25,13 @@ async function withFile(
 const read = (path: string): string => Deno.readTextFileSync(path).trimEnd();
 
 for (const [name, crash] of Object.entries(CRASHES)) {
-  Deno.test(`after ${name}, a write reuses the spare and leaves the current file intact`, () =>
+  Deno.test(`after ${name}, a write swaps the two files and leaves no old text`, () =>
     withFile(async (path, write) => {
       const inodes = () => [path, `${path}.new`].map((one) => Deno.statSync(one).ino);
       const before = inodes();
       crash(path);
       await write("second");
-      assertEquals([read(path), read(`${path}.new`)], ["second", "the first text"]);
+      assertEquals([read(path), read(`${path}.new`)], ["second", "second"]);
       assertEquals(inodes(), before.toReversed());
       await write("third");
       assertEquals(read(path), "third");
