@@ -39,6 +39,7 @@ export const SLOW: readonly string[] = [
   "system/e2e/build_test.ts",
   "system/e2e/chaos_test.ts",
   "system/e2e/demo_test.ts",
+  "system/e2e/postgresql_test.ts",
   "system/hosts/blackbox_test.ts",
   "system/hosts/package_test.ts",
 ];
@@ -99,7 +100,9 @@ async function runJobs(
   const start = performance.now();
   const queue = jobs.entries();
   const results: SuiteResult[] = [];
-  const workers = Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency;
+  const cores = Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency;
+  // Agents run in their own sessions, where `nice` gives them no advantage. They need a free core.
+  const workers = options.background ? Math.ceil(cores / 2) : cores;
   await Promise.all(Array.from({ length: workers }, async () => {
     for (const [at, job] of queue) results.push(await runJob(`${name}-${at}`, job, options));
   }));
