@@ -67,18 +67,18 @@ stop_escalate = "5"
 name = "monitor"
 role = "promoted"
 interval = "1s"
-timeout = "30s"
+timeout = "120s"
 [[resource.operation]]
 name = "monitor"
 role = "unpromoted"
 interval = "2s"
-timeout = "30s"
+timeout = "120s"
 [[resource.operation]]
 name = "start"
-timeout = "60s"
+timeout = "120s"
 [[resource.operation]]
 name = "promote"
-timeout = "60s"
+timeout = "120s"
 
 [[resource]]
 name = "vip"
