@@ -2,6 +2,7 @@
  * Converts the executor's state of a resource into two forms: the report that other nodes receive,
  * and the state that is saved across daemon restarts.
  */
+import { isDemotedForRestart } from "./monitoring/check_status.ts";
 import * as v from "valibot";
 import {
   brandedNameSchema,
@@ -49,7 +50,9 @@ export function resourceReportOf(
     canReloadDefinition(runningAs, config, agents);
   const busy = pendingActionOf(record);
   const awaitsStop = hasFailedDemotion(record) && lastingPolicyOf(config, failures) !== "block";
-  const checkFault = (record.check?.state === "failing" || busy === "stop") && record.checkFault;
+  const checkFault =
+    (record.check?.state === "failing" || busy === "stop" || isDemotedForRestart(record)) &&
+    record.checkFault;
   return {
     state,
     promoted: promoted && !awaitsStop,

@@ -5,7 +5,7 @@ import {
   MAX_SENT_EXPLANATION_LENGTH,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import type { ExecutorResourceState } from "../resource_record.ts";
+import { type ExecutorResourceState, pendingActionOf } from "../resource_record.ts";
 
 /** Stores the status of a resource's health check. Returns an event if a problem begins or ends. */
 export function recordHealthCheckStatus(
@@ -19,9 +19,21 @@ export function recordHealthCheckStatus(
     truncateWithEllipsis(status.detail, MAX_SENT_EXPLANATION_LENGTH),
   ];
   record.check = { ...status, name, detail };
-  if (state === "pending" || state === "passing") record.checkFault = undefined;
+  if (state === "passing" || (state === "pending" && !isDemotedForRestart(record))) {
+    record.checkFault = undefined;
+  }
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");
   return isRoutine || state === before
     ? []
     : [{ kind: "healthCheck", resource: record.id, check: name, state, detail }];
 }
+
+/**
+ * One of several primaries is demoted before its restart, so its check's fault must outlast the
+ * demotion. A single primary hands over first, and is checked again as a replica.
+ */
+export const isDemotedForRestart = (record: ExecutorResourceState): boolean =>
+  (record.clone?.promoted?.max ?? 0) > 1 &&
+  (record.promoted
+    ? pendingActionOf(record) === "demote"
+    : record.history.findLast(({ action }) => action !== "monitor")?.action === "demote");

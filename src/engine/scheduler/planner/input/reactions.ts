@@ -66,8 +66,21 @@ export function holdOf(
 
 /**
  * True if a restart may cure the failing health check. A service that responds is not frozen, and
- * one that has just started has had its restart. A primary only hands over, because some databases
- * cannot be promoted again after a demotion.
+ * one that has just started has had its restart. The last working primary only hands over, because
+ * some databases cannot be promoted again after a demotion.
  */
-export const needsRestartForCheck = ({ state, promoted, checkFault }: ResourceReport): boolean =>
-  state === "started" && !promoted && (checkFault === "noResponse" || checkFault === "persistent");
+export function needsRestartForCheck(
+  id: ResourceId,
+  { state, promoted, checkFault }: ResourceReport,
+  nodes: readonly ClusterNodeState[],
+): boolean {
+  if (state !== "started" || (checkFault !== "noResponse" && checkFault !== "persistent")) {
+    return false;
+  }
+  return !promoted || hasHealthyPrimary(id, nodes);
+}
+
+export const hasHealthyPrimary = (id: ResourceId, nodes: readonly ClusterNodeState[]): boolean =>
+  nodes.some((node) =>
+    resourceStatusOn(node, { id }).promoted && node.resources?.[id]?.check?.state === "passing"
+  );

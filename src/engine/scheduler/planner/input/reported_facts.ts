@@ -84,7 +84,7 @@ export function reportedResourceStatesOf(
       if (config === undefined && !active && migration === null) return [];
       const hold = holdOf(id, node, nodes, context);
       const current = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
-      const restarts = needsRestartForCheck(report) &&
+      const restarts = needsRestartForCheck(id, report, nodes) &&
         !spared.some((one) => one.resource === id && one.node === node.name);
       // A stopped clone instance has no identity in the scheduler, so a ban expresses its hold.
       const isBanned = !active && (hold === "stop" || hold === "block") && limitOf(id).active > 1;

@@ -108,7 +108,9 @@ export class ActionReasons {
     const node = this.input.nodes.find((one) => one.name === name);
     const report = node?.resources?.[id as ResourceId];
     if (node === undefined || report === undefined) return null;
-    if (report.state === "failed" || needsRestartForCheck(report)) {
+    if (
+      report.state === "failed" || needsRestartForCheck(id as ResourceId, report, this.input.nodes)
+    ) {
       const meaning = report.lastFailure?.meaning ?? "not running";
       return { kind: "failed", resource: id, node: name, meaning };
     }

@@ -9,7 +9,7 @@
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { type PlannedAction, prerequisitesOf } from "../../transition_plan.ts";
 import { colocationClosureOf } from "../input/configured_input.ts";
-import { needsRestartForCheck } from "../input/reactions.ts";
+import { hasHealthyPrimary, needsRestartForCheck } from "../input/reactions.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
@@ -36,9 +36,13 @@ export function unreplacedStops(
     const gains = own.filter((one) =>
       kind === "demote" ? one.kind === "promote" : ["start", "migrate_from"].includes(one.kind)
     );
+    const hasOtherPrimary = hasHealthyPrimary(
+      resource,
+      input.nodes.filter(({ name }) => name !== node),
+    );
     const canWork = (gain: PlannedAction): boolean =>
       kind === "demote"
-        ? gain.node !== node
+        ? gain.node !== node || hasOtherPrimary
         : nodes.get(gain.node)?.readiness?.failed[base] === undefined;
     // The ranking has already weighed the readiness of a move's target.
     if (gains.some((gain) => !isRestart || canWork(gain))) return true;
@@ -52,7 +56,7 @@ export function unreplacedStops(
   };
   return stops.filter((stop) => {
     const report = nodes.get(stop.node)?.resources?.[stop.resource];
-    if (report !== undefined && needsRestartForCheck(report)) {
+    if (report !== undefined && needsRestartForCheck(stop.resource, report, input.nodes)) {
       const before = prerequisitesOf(stop, byId);
       return stops.some((one) => (one === stop || before.has(one.id)) && !isReplaced(one, true));
     }
