@@ -58,7 +58,9 @@ async function withSpare(
     await syncDirectory(directory);
     await Deno.rename(swap, spare);
   }
-  const exists = await keepIfUnshared(spare) || await createFileIfMissing(spare, MODE);
+  await keepIfUnshared(spare);
+  // Deno 2.4 opens files on the main thread, so a hung disk must stall this call first.
+  const exists = await createFileIfMissing(spare, MODE);
   const file = await Deno.open(spare, { write: true, ...!exists && { create: true, mode: MODE } });
   try {
     await Deno.chmod(spare, MODE);
