@@ -77,6 +77,9 @@ bareHostScenario(
   "if the active node loses its own IP address or its default route, the service moves to the other node",
   async (lab) => {
     const { n1, n2, probe, addressMonitor, serves, recovered } = await startCluster(lab, {
+      // NetworkManager interrupts the only link while it reactivates the profile.
+      deadtime: "8s",
+      initdead: "16s",
       more: PING,
     });
 
