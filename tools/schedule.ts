@@ -2,7 +2,7 @@
  * The test suites, and the order in which they and their files run.
  *
  * The system tests mostly wait, and the long simulations only compute. The simulations therefore
- * run beside the other suites, at the lowest priority.
+ * run beside the first suites, at the lowest priority.
  *
  * `deno test --parallel` would reorder the files, and load and compile the engine anew for each.
  * So a pool of processes runs the jobs. A job is one file, or a batch of files from one module.
@@ -24,7 +24,8 @@ export const SUITES: readonly Suite[] = [
   { name: "sim", files: /^sim\/long\//, runs: "beside" },
   { name: "integration", files: /^system\/(blackbox|browser|conformance|daemon)\// },
   { name: "e2e", files: /^system\/e2e\/(?!many_test)/, needsBinary: true },
-  { name: "hosts", files: /^system\/hosts\//, needsBinary: true },
+  // Booting hosts need all cores.
+  { name: "hosts", files: /^system\/hosts\//, needsBinary: true, runs: "alone" },
   // Its five real-time daemons would starve a parallel test.
   { name: "e2e-exclusive", files: /^system\/e2e\/many_test/, needsBinary: true, runs: "alone" },
 ];
