@@ -1,7 +1,7 @@
 /** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
 import { guaranteesOf, parseConfig, removeNodeFromConfig } from "../../config/mod.ts";
 import { formatSpellingSuggestion } from "../../base/mod.ts";
-import { isUnitUnableToFailOver, type NodeView } from "../../engine/node/mod.ts";
+import type { NodeView } from "../../engine/node/mod.ts";
 import {
   nodesWithAnyResourceActive,
   type StatusDocument,
@@ -36,6 +36,7 @@ import {
 } from "./procedure.ts";
 import { wouldKeepQuorum } from "./votes.ts";
 import { hasNodeJoinedCluster } from "./verify.ts";
+import { isUnitUnableToFailOver } from "../../engine/failover/mod.ts";
 
 export const nodeRemoveCommand: Command = {
   name: "node remove",

@@ -4,14 +4,11 @@
  */
 import { describeBug } from "../../base/mod.ts";
 import { type Event, type Millis, millisBetween } from "../../model/mod.ts";
-import {
-  type FailoverPredictionInput,
-  FailoverPredictionTracker,
-  type FailoverReadinessView,
-} from "../../engine/node/mod.ts";
+import type { FailoverInput } from "../../engine/node/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { type FailoverReadinessView, FailoverTracker } from "../../engine/failover/mod.ts";
 
 const POLL_INTERVAL: Millis = 1000;
 /**
@@ -26,7 +23,7 @@ const PAUSE_FACTOR = 4;
 const MAX_IMMEDIATE_SIZE = 100;
 
 export interface FailoverReadinessMonitorCallbacks {
-  readonly input: () => FailoverPredictionInput;
+  readonly input: () => FailoverInput;
   /**
    * Emits an event when the prediction of whether a failover would succeed changes. It is called
    * only on the DC, so that the cluster sends each alert once.
@@ -36,7 +33,7 @@ export interface FailoverReadinessMonitorCallbacks {
 }
 
 export class FailoverReadinessMonitor {
-  #tracker = new FailoverPredictionTracker();
+  #tracker = new FailoverTracker();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
   #lastBug: string | null = null;
@@ -89,11 +86,11 @@ export class FailoverReadinessMonitor {
    * remain. It catches exceptions, because every node checks the same state and a bug would crash
    * all nodes.
    */
-  #advance(input: FailoverPredictionInput): boolean {
+  #advance(input: FailoverInput): boolean {
     try {
       return this.#tracker.advance(input, bootNow());
     } catch (error) {
-      this.#tracker = new FailoverPredictionTracker();
+      this.#tracker = new FailoverTracker();
       const bug = describeBug(error);
       if (bug !== this.#lastBug) {
         this.host.warn(`Cannot assess failover readiness: ${bug}. Please report this bug`);

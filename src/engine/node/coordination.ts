@@ -30,7 +30,6 @@ import {
 } from "../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
 import type { NodeEngineComponents } from "./node_parts.ts";
 import { deriveNodeStates } from "./node_states.ts";
 
@@ -45,6 +44,16 @@ const STALE_ORDER_DEADTIMES = 1.5;
  * discard the planner's compiled code, and the first real plan would be slow.
  */
 const REHEARSE_EVERY: Millis = 300_000;
+
+/** The facts from which `engine/failover` predicts the loss of a node. */
+export interface FailoverInput {
+  readonly view: ActiveConfigWithRuntimeState;
+  readonly cluster: ClusterState;
+  /** The version number of each node's resource report. */
+  readonly versions: readonly NodeStateWithoutDcOrders["version"][];
+  /** True if an arbiter is configured and could grant its vote now. */
+  readonly hasArbiter: boolean;
+}
 
 export class Coordination {
   #rehearseAt = -Infinity as Instant;
@@ -79,7 +88,7 @@ export class Coordination {
     return this.#buildClusterState(deriveNodeStates(this.parts, view, now), view, now);
   }
 
-  failoverInput(view: ActiveConfigWithRuntimeState, now: Instant): FailoverPredictionInput {
+  failoverInput(view: ActiveConfigWithRuntimeState, now: Instant): FailoverInput {
     const seen = deriveNodeStates(this.parts, view, now);
     return {
       view,

@@ -27,10 +27,10 @@ import {
 } from "../../model/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
-import type { LeaseExemptionTracker } from "./safeguards/lease_exemption.ts";
+import type { LeaseExemptionTracker } from "./resources/lease_exemption.ts";
 import { resourcesToLeaveRunning } from "./resources/left_running.ts";
 import type { ShutdownStallDetector } from "./shutdown_progress.ts";
-import type { RuntimeSettingsReplica } from "./requests/runtime_settings.ts";
+import type { RuntimeSettingsReplica } from "./settings/runtime_settings.ts";
 
 /** A local stop: this node stops its resources without orders from a DC. */
 interface LocalStopState {

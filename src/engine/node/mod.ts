@@ -33,17 +33,12 @@
 export { VIRTUAL_IP_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";
 export type { Event } from "../../model/mod.ts";
-export type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
-export {
-  describeWhyFailoverIsBlocked,
-  FailoverPredictionTracker,
-  isUnitUnableToFailOver,
-} from "./failover/tracker.ts";
-export type { FailoverReadinessView, UnitFailoverPrediction } from "./failover/view.ts";
+export type { FailoverInput } from "./coordination.ts";
+export { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
 export { handleProcessExitOrInterfaceEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
 export { ComponentDeadlines } from "./deadlines.ts";
-export { RejectedDatagramCounter } from "./messaging/limited_events.ts";
+export { RejectedDatagramCounter } from "./limited_events.ts";
 export { LeftoverResourceStopper } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeEngineOptions } from "./node_init.ts";

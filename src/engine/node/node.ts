@@ -26,17 +26,16 @@ import {
 import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
-import { Coordination } from "./coordination.ts";
+import { Coordination, type FailoverInput } from "./coordination.ts";
 import { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
-import type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
 import { handleProcessExitOrInterfaceEvent } from "./resources/host_events.ts";
 import type { EngineInput } from "./input.ts";
 import { ActionDispatcher } from "./messaging/action_dispatch.ts";
 import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
 import { createNodeEngineComponents, type NodeEngineComponents } from "./node_parts.ts";
 import { moveRenamedScores } from "./resources/renamed_scores.ts";
-import { storeNodeAttributeFromAgentResult } from "./requests/operation_attribute.ts";
+import { storeNodeAttributeFromAgentResult } from "./settings/operation_attribute.ts";
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
 import { buildPublishedNodeState, type PublishedNodeState } from "./messaging/own_state.ts";
 import { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
@@ -44,13 +43,13 @@ import type { ResourceReadinessProblem } from "./readiness/findings.ts";
 import {
   reasonToRefuseMoveToUnreadyNode,
   requiresReadyDestinationNode,
-} from "./readiness/planned_move.ts";
+} from "./requests/planned_move.ts";
 import { validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleNodeStepFastPath } from "./idle_fast_path.ts";
 import { attributesOf, deriveNodeStates, hasNodeShutDownCleanly } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageFencingTracker } from "./safeguards/storage_access.ts";
-import { takeClusterSnapshot } from "./snapshot/take_snapshot.ts";
+import { takeClusterSnapshot } from "./take_snapshot.ts";
 
 export class Node {
   #generation: number;
@@ -165,7 +164,7 @@ export class Node {
     return this.#coordination.clusterState(this.#view(now), now);
   }
 
-  failoverInput(now: Instant): FailoverPredictionInput {
+  failoverInput(now: Instant): FailoverInput {
     return this.#coordination.failoverInput(this.#view(now), now);
   }
 

@@ -1,8 +1,9 @@
 /** The status document that every view renders, and the type of the warnings derived from it. */
 import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
-import type { ClusterStatusSnapshot, Event, FailoverReadinessView } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, Event } from "../../engine/node/mod.ts";
 import type { ActiveNodeHistory } from "./events/activity.ts";
+import type { FailoverReadinessView } from "../../engine/failover/mod.ts";
 
 /**
  * The data that all status views render: one node's snapshot of the cluster, and its recent events.

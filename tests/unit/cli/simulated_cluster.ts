@@ -3,11 +3,7 @@ import { main } from "../../../src/cli/mod.ts";
 import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
-import {
-  type AdminOrAgentRequest,
-  FailoverPredictionTracker,
-  type Node,
-} from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest, Node } from "../../../src/engine/node/mod.ts";
 import {
   createControlApp,
   RECHECK_FAILOVER_STATUS_URL_PATH,
@@ -16,6 +12,7 @@ import type { Rig } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 import { fakeIo } from "./fake_io.ts";
+import { FailoverTracker } from "../../../src/engine/failover/mod.ts";
 
 export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name)!.node;
 
@@ -47,7 +44,7 @@ export async function hb(
   changes: Partial<UnescapedCliIo> = {},
 ): Promise<string> {
   const text = (): string => configTextOf(rig.host(name).file ?? rig.config);
-  const tracker = new FailoverPredictionTracker();
+  const tracker = new FailoverTracker();
   const app = createControlApp(
     () => ({
       ...statusDocumentOf(),

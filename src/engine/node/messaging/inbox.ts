@@ -27,7 +27,7 @@ import {
   wrapForRelay,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
-import { ProtocolIncompatiblePeerTracker, RejectedDatagramCounter } from "./limited_events.ts";
+import { ProtocolIncompatiblePeerTracker, RejectedDatagramCounter } from "../limited_events.ts";
 
 /** The result of receiving one datagram. */
 export interface DatagramReceiveResult {

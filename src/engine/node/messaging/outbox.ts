@@ -28,9 +28,9 @@ import type {
   ReportMessage,
   WireMessage,
 } from "../../wire/mod.ts";
-import type { TransientAttributes } from "../requests/attributes.ts";
+import type { TransientAttributes } from "../settings/attributes.ts";
 import type { Effect } from "../effect.ts";
-import { OversizedValueEventLimiter } from "./limited_events.ts";
+import { OversizedValueEventLimiter } from "../limited_events.ts";
 import type { NodeEngineOptions } from "../node_init.ts";
 import type { PublishedNodeState } from "./own_state.ts";
 import {

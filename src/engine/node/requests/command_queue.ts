@@ -41,7 +41,7 @@ import {
 import type { Effect } from "../effect.ts";
 import type { AdminOrAgentRequest, EngineInput } from "../input.ts";
 import type { NodeEngineComponents } from "../node_parts.ts";
-import { needsStandbyReadinessRecheck } from "../readiness/planned_move.ts";
+import { needsStandbyReadinessRecheck } from "./planned_move.ts";
 
 type Command = EngineInput & { readonly kind: "request" };
 

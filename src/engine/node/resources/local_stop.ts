@@ -26,7 +26,7 @@ import {
 } from "../../../model/mod.ts";
 import { leaseExemptionOf } from "../../settings/mod.ts";
 import type { SavedState } from "../saved_state.ts";
-import { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
+import { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
 
 export class LeftoverResourceStopper {
   readonly #executor: Executor;

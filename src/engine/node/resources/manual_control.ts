@@ -39,7 +39,7 @@ import {
 } from "../../../model/mod.ts";
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
 import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts";
-import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
+import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
 
 type Resources = NodeReport["resources"];
 

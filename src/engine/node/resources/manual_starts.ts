@@ -26,7 +26,7 @@ import {
 import { configuredInstancesOf, type ConfiguredResourceInstance } from "../../scheduler/mod.ts";
 import { changeResourceList, isInMaintenance, resourceListOf } from "../../settings/mod.ts";
 import type { SenderLifecyclePhase } from "../../wire/mod.ts";
-import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
+import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
 
 export class ManualStarts {
   constructor(

@@ -15,7 +15,7 @@ import {
   startsAtBoot,
   type StrayResource,
 } from "../../../model/mod.ts";
-import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
+import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
 
 /**
  * The maximum number of strays that a node lists in its report. The limit keeps reports small.

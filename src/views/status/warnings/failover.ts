@@ -3,12 +3,7 @@
  * metrics.
  */
 import type { NodeName } from "../../../model/mod.ts";
-import {
-  describeWhyFailoverIsBlocked,
-  isUnitUnableToFailOver,
-  type NodeView,
-  type UnitFailoverPrediction,
-} from "../../../engine/node/mod.ts";
+import type { NodeView } from "../../../engine/node/mod.ts";
 import {
   criticalWarning,
   lowSeverityWarning,
@@ -20,6 +15,11 @@ import type { MetricSample } from "../metrics/exposition.ts";
 import { countWithNoun, formatAbbreviatedList } from "../format.ts";
 import { hasPassedReadinessVerification } from "./readiness.ts";
 import { isNodeUp } from "../queries.ts";
+import {
+  describeWhyFailoverIsBlocked,
+  isUnitUnableToFailOver,
+  type UnitFailoverPrediction,
+} from "../../../engine/failover/mod.ts";
 
 /**
  * The maximum number of separate "Failover not possible" warnings. One more warning counts the

@@ -10,11 +10,7 @@ import {
   carrierLossAttributeName,
   type NodeName,
 } from "../../../../src/model/mod.ts";
-import {
-  type AdminOrAgentRequest,
-  type Event,
-  FailoverPredictionTracker,
-} from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest, Event } from "../../../../src/engine/node/mod.ts";
 import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import {
@@ -28,6 +24,7 @@ import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { n1, n2, n3, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 import { ServiceRig } from "./service_rig.ts";
+import { FailoverTracker } from "../../../../src/engine/failover/mod.ts";
 
 const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "4s"';
@@ -71,7 +68,7 @@ function failStartOn(rig: Rig, node: NodeName): void {
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 }
 
-function status(rig: Rig, node = n1, tracker = new FailoverPredictionTracker()): StatusDocument {
+function status(rig: Rig, node = n1, tracker = new FailoverTracker()): StatusDocument {
   const engine = engineOf(rig, node);
   while (tracker.advance(engine.failoverInput(rig.now), rig.now));
   return statusDocumentOf(engine.snapshot(rig.now), { failover: tracker.view, madeBy: node });
@@ -231,7 +228,7 @@ for (const { name, make, fault, warning } of CASES) {
 Deno.test("if a resource failed to start on a standby, the status reports that failover is impossible until hb cleanup", async () => {
   const rig = cluster();
   failStartOn(rig, n2);
-  const tracker = new FailoverPredictionTracker();
+  const tracker = new FailoverTracker();
   const document = status(rig, n1, tracker);
   assertEquals(states(document), ["web impossible null"]);
   assertMatch(renderMetrics(document), /^hb_node_ready\{node="n2"\} 0$/m);
@@ -330,7 +327,7 @@ for (const [name, shape, command] of QUIET) {
 
 Deno.test("during a planned move, no node warns that failover is impossible", () => {
   const rig = cluster();
-  const trackers = rig.names.map((node) => [node, new FailoverPredictionTracker()] as const);
+  const trackers = rig.names.map((node) => [node, new FailoverTracker()] as const);
   for (const [node, tracker] of trackers) status(rig, node, tracker);
   const before = trackers[0]![1].view;
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
@@ -346,7 +343,7 @@ Deno.test("during a planned move, no node warns that failover is impossible", ()
 
 Deno.test("while the cluster state does not change, the status reuses its prediction of whether a failover would succeed", () => {
   const rig = cluster();
-  const tracker = new FailoverPredictionTracker();
+  const tracker = new FailoverTracker();
   const { failover } = status(rig, n1, tracker);
   rig.run(130_000);
   assertStrictEquals(status(rig, n1, tracker).failover, failover);
@@ -354,7 +351,7 @@ Deno.test("while the cluster state does not change, the status reuses its predic
 
 Deno.test("if failover stays impossible for more than a few seconds, hb sends one alert, and another when failover is possible again", () => {
   const rig = cluster();
-  const tracker = new FailoverPredictionTracker();
+  const tracker = new FailoverTracker();
   const alerts = (on: boolean, seconds: number): readonly string[] => {
     rig.sendRequest(n1, { kind: "standby", node: n2, on });
     const events: Event[] = [];

@@ -4,12 +4,13 @@ import type {
   ResourceAgentOperation,
 } from "../../../../src/engine/executor/mod.ts";
 import { asNodeName, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
-import { type EngineInput, FailoverPredictionTracker } from "../../../../src/engine/node/mod.ts";
+import type { EngineInput } from "../../../../src/engine/node/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
 import { Rig } from "./rig.ts";
+import { FailoverTracker } from "../../../../src/engine/failover/mod.ts";
 
 export const [n1, n2, n3] = ["n1", "n2", "n3"].map(asNodeName) as [NodeName, NodeName, NodeName];
 export const MINUTE = 60_000;
@@ -76,7 +77,7 @@ export class ServiceRig extends Rig {
 
   status(node = n1): StatusDocument {
     const engine = this.daemons.get(node)!.node;
-    const tracker = new FailoverPredictionTracker();
+    const tracker = new FailoverTracker();
     while (tracker.advance(engine.failoverInput(this.now), this.now));
     return statusDocumentOf(engine.snapshot(this.now), { failover: tracker.view });
   }

@@ -10,7 +10,7 @@ import {
   type NodeName,
   type RuntimeSettingsByKey,
 } from "../../../../src/model/mod.ts";
-import { RuntimeSettingExpirer } from "../../../../src/engine/node/requests/setting_expiry.ts";
+import { RuntimeSettingExpirer } from "../../../../src/engine/node/settings/setting_expiry.ts";
 import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import {
   setNodeStandby,

@@ -2,7 +2,6 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
-import type { UnitFailoverPrediction } from "../../../../src/engine/node/mod.ts";
 import { renderStatusPageHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
   localNodeView,
@@ -15,6 +14,7 @@ import {
   web,
   webResourcesOn,
 } from "./documents.ts";
+import type { UnitFailoverPrediction } from "../../../../src/engine/failover/mod.ts";
 
 const silent = peerView({
   standing: "offline",

@@ -33,8 +33,8 @@ import {
   leaseExemptionOf,
   withLeaseExemptionAndGeneration,
 } from "../../settings/mod.ts";
-import { resourcesToLeaveRunning } from "../resources/left_running.ts";
-import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
+import { resourcesToLeaveRunning } from "./left_running.ts";
+import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
 
 /**
  * The state from the previous daemon process that determines which resources may keep running

@@ -1,7 +1,7 @@
 /** Builds a snapshot of the cluster's status from this node's state and its peers' reports. */
-import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
-import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
-import type { Peer } from "../../membership/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
+import type { NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
+import type { Peer } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   digestListsOverlap,
@@ -19,8 +19,8 @@ import {
   type ResourceId,
   type ResourceReport,
   sbdFenceDevicesTargeting,
-} from "../../../model/mod.ts";
-import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
+} from "../../model/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
 import {
   bansInRuntimeSettings,
   clusterPropertiesInRuntimeSettings,
@@ -31,15 +31,15 @@ import {
   runtimeOverridesIn,
   runtimeSettingKeyOfBan,
   unacknowledgedSplitBrainsIn,
-} from "../../settings/mod.ts";
-import type { BlockedUnit } from "../../wire/mod.ts";
-import { buildQuorumOverrideView } from "../requests/accept_override.ts";
-import { isOwnSettingUnsavedByQuorum } from "../requests/confirmation.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
-import { describeBlockedUnits } from "../messaging/own_state.ts";
-import { twoNodeNoTakeoverWarnings } from "./pair_warnings.ts";
-import { buildStartReadinessStatus } from "../readiness/view.ts";
-import { resourcesLeftRunningOn } from "../node_states.ts";
+} from "../settings/mod.ts";
+import type { BlockedUnit } from "../wire/mod.ts";
+import { buildQuorumOverrideView } from "./requests/accept_override.ts";
+import { isOwnSettingUnsavedByQuorum } from "./requests/confirmation.ts";
+import type { NodeEngineComponents } from "./node_parts.ts";
+import { describeBlockedUnits } from "./messaging/own_state.ts";
+import { twoNodeNoTakeoverWarnings } from "./snapshot/pair_warnings.ts";
+import { buildStartReadinessStatus } from "./readiness/view.ts";
+import { resourcesLeftRunningOn } from "./node_states.ts";
 import type {
   ClusterStatusSnapshot,
   FencingView,
@@ -47,8 +47,8 @@ import type {
   NodeLifecyclePhase,
   NodeStatus,
   NodeView,
-} from "./snapshot.ts";
-import { buildUnitViews } from "./unit_view.ts";
+} from "./snapshot/snapshot.ts";
+import { buildUnitViews } from "./snapshot/unit_view.ts";
 
 export interface ClusterSnapshotSources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly generation: number;

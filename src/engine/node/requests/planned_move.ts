@@ -9,7 +9,7 @@ import {
   nodesWithActiveUnitMember,
 } from "../../scheduler/mod.ts";
 import type { AdminOrAgentRequest } from "../input.ts";
-import { buildStartReadinessStatus } from "./view.ts";
+import { buildStartReadinessStatus } from "../readiness/view.ts";
 
 /**
  * True for a move, standby or ban request that hb refuses if the destination node could not start

@@ -2,7 +2,7 @@
  * Builds the messages that explain why a resource, group or clone could not fail over. The planner,
  * not this file, decides whether failover is possible.
  */
-import { totalVotesOf } from "../../membership/mod.ts";
+import { totalVotesOf } from "../membership/mod.ts";
 import {
   banAppliesToNode,
   cleanupRemedy,
@@ -22,10 +22,11 @@ import {
   type ResourceBan,
   type Unit,
   worstFlaw,
-} from "../../../model/mod.ts";
-import { flawsOf } from "../../scheduler/mod.ts";
-import { type FailoverPredictionInput, votesAfterNodeLoss } from "./hypothetical_states.ts";
+} from "../../model/mod.ts";
+import { flawsOf } from "../scheduler/mod.ts";
+import { votesAfterNodeLoss } from "./hypothetical_states.ts";
 import type { FailoverBlocker } from "./view.ts";
+import type { FailoverInput } from "../node/mod.ts";
 
 /**
  * Explains why a resource, group or clone must not run on the node. The reason is either a fault or
@@ -154,7 +155,7 @@ const simulate = (lost: NodeName): string =>
 
 export function explainNoQuorumAfterNodeLoss(
   lost: NodeName,
-  input: FailoverPredictionInput,
+  input: FailoverInput,
 ): FailoverBlocker {
   const { config, nodes } = input.cluster;
   if (isTwoNodeCluster(config)) {

@@ -15,11 +15,11 @@ import {
   type Millis,
   millisBetween,
   type Rule,
-} from "../../../model/mod.ts";
-import { nodeKeyFor } from "../../scheduler/mod.ts";
+} from "../../model/mod.ts";
+import { nodeKeyFor } from "../scheduler/mod.ts";
 import { assessFailoverReadiness } from "./assess.ts";
-import type { FailoverPredictionInput } from "./hypothetical_states.ts";
 import type { FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
+import type { FailoverInput } from "../node/mod.ts";
 
 /**
  * The longest time for which the failover prediction is postponed while resources start or stop.
@@ -38,7 +38,7 @@ const REPORT_AFTER: Millis = 10_000;
  */
 type Basis = readonly unknown[];
 
-export class FailoverPredictionTracker {
+export class FailoverTracker {
   #view: FailoverReadinessView | null = null;
   #basis: Basis = [];
   #work: { readonly basis: Basis; readonly stages: Generator<void, FailoverReadinessView> } | null =
@@ -59,7 +59,7 @@ export class FailoverPredictionTracker {
    * Runs at most one step of the incremental computation that predicts whether resources could fail
    * over. Returns true if the next step can run immediately.
    */
-  advance(input: FailoverPredictionInput, now: Instant): boolean {
+  advance(input: FailoverInput, now: Instant): boolean {
     if (input.cluster.coordinator === null) {
       [this.#view, this.#basis, this.#work, this.#outdatedSince] = [null, [], null, null];
       return false;
@@ -127,7 +127,7 @@ const isInTransition = ({ nodes, moves }: ClusterState): boolean =>
     Object.values(resources ?? {}).some(({ busy }) => busy !== null && busy !== "monitor")
   );
 
-const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverPredictionInput): Basis => [
+const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverInput): Basis => [
   view.config,
   view.definitions,
   view.settings,

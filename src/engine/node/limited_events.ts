@@ -2,7 +2,7 @@
  * Keeps a remote host from flooding the log. Events about rejected datagrams, incompatible hb
  * versions and oversized values are each logged at most once a minute.
  */
-import { getOwnProperty } from "../../../base/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
 import {
   type Event,
   type HbReleaseInfo,
@@ -11,12 +11,12 @@ import {
   type Millis,
   millisBetween,
   type NodeName,
-} from "../../../model/mod.ts";
+} from "../../model/mod.ts";
 import {
   type DatagramRejectionReason,
   haveCommonProtocolLevel,
   type MessageDecodeError,
-} from "../../wire/mod.ts";
+} from "../wire/mod.ts";
 
 const LOG_INTERVAL: Millis = 60_000;
 

@@ -1,7 +1,7 @@
 /**
  * The part of the status that predicts whether a failover would succeed if an active node failed.
  */
-import type { NodeName, UnitName } from "../../../model/mod.ts";
+import type { NodeName, UnitName } from "../../model/mod.ts";
 
 export interface FailoverReadinessView {
   /** One entry for each resource, group or clone that the loss of a node would move or stop. */

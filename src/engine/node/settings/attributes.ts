@@ -27,7 +27,7 @@ import {
 import { explainInvalidAttributeNameOrValue } from "../../settings/mod.ts";
 import type { TransientAttributeWrite } from "../../wire/mod.ts";
 import { AttributeDampening, type AttributeDampeningDelays } from "./dampening.ts";
-import { OversizedValueEventLimiter } from "../messaging/limited_events.ts";
+import { OversizedValueEventLimiter } from "../limited_events.ts";
 
 export type NodeAttributeValues = Readonly<Record<string, string>>;
 

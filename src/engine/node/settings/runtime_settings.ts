@@ -19,7 +19,7 @@ import {
   pendingCleanupsForNode,
   runtimeOverridesIn,
 } from "../../settings/mod.ts";
-import { OversizedValueEventLimiter } from "../messaging/limited_events.ts";
+import { OversizedValueEventLimiter } from "../limited_events.ts";
 
 /**
  * Identifies one change of a runtime setting. `counter` is the logical timestamp of that change.

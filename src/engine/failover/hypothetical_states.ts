@@ -2,9 +2,8 @@
  * Builds hypothetical cluster states, which the planner uses to predict a failover. They describe
  * the cluster after the loss of one node, with or without its other current faults.
  */
-import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
-import { isCheckAgent, nodeAttributeForCheckResult } from "../../executor/mod.ts";
-import { hasQuorum, totalVotesOf } from "../../membership/mod.ts";
+import { isCheckAgent, nodeAttributeForCheckResult } from "../executor/mod.ts";
+import { hasQuorum, totalVotesOf } from "../membership/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
@@ -15,19 +14,10 @@ import {
   type ResourceReport,
   STOPPED_RESOURCE_REPORT,
   usesPingsToDetectIsolation,
-} from "../../../model/mod.ts";
-import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
-import { configuredInstancesOf } from "../../scheduler/mod.ts";
-import { nodeAttributesOrUtilizationOf } from "../../settings/mod.ts";
-
-export interface FailoverPredictionInput {
-  readonly view: ActiveConfigWithRuntimeState;
-  readonly cluster: ClusterState;
-  /** The version number of each node's resource report. */
-  readonly versions: readonly NodeStateWithoutDcOrders["version"][];
-  /** True if an arbiter is configured and could grant its vote now. */
-  readonly hasArbiter: boolean;
-}
+} from "../../model/mod.ts";
+import { configuredInstancesOf } from "../scheduler/mod.ts";
+import { nodeAttributesOrUtilizationOf } from "../settings/mod.ts";
+import type { FailoverInput } from "../node/mod.ts";
 
 /**
  * Predicts the cluster state after the node `lost` has failed and any fencing has succeeded.
@@ -40,7 +30,7 @@ export interface FailoverPredictionInput {
  */
 export function clusterStateAfterNodeLoss(
   lost: NodeName,
-  input: FailoverPredictionInput,
+  input: FailoverInput,
 ): ClusterState {
   const { cluster } = input;
   return {
@@ -77,7 +67,7 @@ export function withRolesHandedOver(lost: NodeName, cluster: ClusterState): Clus
   return { ...cluster, nodes };
 }
 
-function keepsQuorum(lost: NodeName, input: FailoverPredictionInput): boolean {
+function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
   const { config, nodes } = input.cluster;
   // The surviving node counts as isolated if it reaches no ping node, unless the failed node
   // reached none either.
@@ -93,7 +83,7 @@ function keepsQuorum(lost: NodeName, input: FailoverPredictionInput): boolean {
 
 export function votesAfterNodeLoss(
   lost: NodeName,
-  { cluster, hasArbiter }: FailoverPredictionInput,
+  { cluster, hasArbiter }: FailoverInput,
 ): number {
   const members = new Set(cluster.nodes.filter(isMember).map(({ name }) => name));
   return cluster.config.nodes.filter(({ name }) => name !== lost && members.has(name))
@@ -107,7 +97,7 @@ export function votesAfterNodeLoss(
  */
 export function healthyClusterAfterNodeLoss(
   lost: NodeName,
-  input: FailoverPredictionInput,
+  input: FailoverInput,
 ): ClusterState {
   const cluster = clusterStateAfterNodeLoss(lost, input);
   const { config } = cluster;
@@ -148,7 +138,7 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
 export function nodeAttributesIfHealthy(
   node: NodeName,
   active: NodeName,
-  { view: { config, settings }, cluster }: FailoverPredictionInput,
+  { view: { config, settings }, cluster }: FailoverInput,
 ): ClusterNodeState["attributes"] {
   const permanent = (name: NodeName): ClusterNodeState["attributes"] => {
     const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};

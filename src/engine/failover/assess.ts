@@ -10,8 +10,8 @@
  * 2. If a resource would lose its role, repeat the computation as if all other nodes were healthy.
  *    If it still loses its role, the configuration ties it to that node, and hb does not warn.
  */
-import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
-import { getOrInsertComputed } from "../../../base/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
+import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   type ClusterDecisionReason,
   type ClusterNodeState,
@@ -22,15 +22,14 @@ import {
   type ResourceId,
   type Unit,
   type UnitName,
-} from "../../../model/mod.ts";
+} from "../../model/mod.ts";
 import {
   colocationClosureOf,
   configuredInstancesOf,
   type PlacementDecision,
   type PredictedPlanAndOutcome,
   predictPlanOutcomeInStages,
-} from "../../scheduler/mod.ts";
-import { resourcesExcludedFromNode } from "../readiness/exclusions.ts";
+} from "../scheduler/mod.ts";
 import {
   explainFlaw,
   explainImpossibleFailover,
@@ -41,12 +40,12 @@ import {
 } from "./obstacles.ts";
 import {
   clusterStateAfterNodeLoss,
-  type FailoverPredictionInput,
   healthyClusterAfterNodeLoss,
   nodeAttributesIfHealthy,
   withRolesHandedOver,
 } from "./hypothetical_states.ts";
 import type { FailoverBlocker, FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
+import { type FailoverInput, resourcesExcludedFromNode } from "../node/mod.ts";
 
 /** A resource that must stay available after a failover, and whether it must be promoted. */
 interface Service {
@@ -60,7 +59,7 @@ interface Service {
  * stages, so that the caller can do other work.
  */
 export function* assessFailoverReadiness(
-  input: FailoverPredictionInput,
+  input: FailoverInput,
 ): Generator<void, FailoverReadinessView> {
   const services = servicesIn(input);
   const units: UnitFailoverPrediction[] = [];
@@ -74,7 +73,7 @@ export function* assessFailoverReadiness(
 }
 
 function servicesIn(
-  { view: { units }, cluster: { config, nodes } }: FailoverPredictionInput,
+  { view: { units }, cluster: { config, nodes } }: FailoverInput,
 ): Service[] {
   const instances = Map.groupBy(
     configuredInstancesOf(config).map(({ resource }) => resource.id),
@@ -100,7 +99,7 @@ const providerOf = (service: Service, nodes: readonly ClusterNodeState[]): NodeN
 function* assessLoss(
   lost: NodeName,
   services: readonly Service[],
-  input: FailoverPredictionInput,
+  input: FailoverInput,
 ): Generator<void, readonly UnitFailoverPrediction[]> {
   const hypothetical = clusterStateAfterNodeLoss(lost, input);
   const unaided = yield* project(hypothetical, services);
@@ -187,7 +186,7 @@ class Loss {
 
   constructor(
     private readonly lost: NodeName,
-    private readonly input: FailoverPredictionInput,
+    private readonly input: FailoverInput,
     private readonly plan: PredictedPlanAndOutcome,
   ) {
     this.#placements = new Map(plan.transition.placements.map((one) => [one.unit, one]));
