@@ -1,6 +1,6 @@
 /**
- * A flaw makes a node a worse place for a resource, but never bans it: if all nodes have the same
- * flaw, nothing moves or stops. docs/operate/placement.md explains the ranking to administrators.
+ * A flaw makes a node a worse place for a resource, but never bans it.
+ * docs/operate/placement.md explains the ranking to administrators.
  */
 import { type NodeName, type ResourceId, VIP_CONNECTIVITY_LOSS_TEXTS } from "./names.ts";
 
@@ -29,12 +29,17 @@ type Texts = Pick<Row, "text" | "remedy">;
 export const cleanupRemedy = (resource: string, node: NodeName): string =>
   `fix the cause, then run: hb cleanup ${resource} --node ${node}`;
 const checkNetwork: Row["remedy"] = (_, node) => `check the network of ${node}`;
+const fixCause: Row["remedy"] = (_, node) => `fix the cause on ${node}`;
 const wait: Row["remedy"] = () => "wait for the result";
 
 const FAILURE: Texts = { text: (id, node) => `${id} has failed on ${node}`, remedy: cleanupRemedy };
 const CHECK: Texts = {
   text: (id, node) => `the last health check of ${id} on ${node} failed`,
-  remedy: cleanupRemedy,
+  remedy: fixCause,
+};
+const FAILING: Texts = {
+  text: (id, node) => `the health check of ${id} failed on ${node}`,
+  remedy: fixCause,
 };
 const lossOf = (level: keyof typeof VIP_CONNECTIVITY_LOSS_TEXTS): Texts => ({
   text: (id, node) =>
@@ -44,15 +49,12 @@ const lossOf = (level: keyof typeof VIP_CONNECTIVITY_LOSS_TEXTS): Texts => ({
 
 const TABLE = {
   failedEarlier: { health: 1, isHint: true, ...FAILURE },
-  checkFailedEarlier: { health: 1, isHint: true, warns: true, ...CHECK },
+  checkFailedEarlier: { health: 1, isHint: true, ...CHECK, remedy: cleanupRemedy },
   retryOverdue: { health: 2, ...FAILURE },
   // A service whose check fails moves only to a node above this row, so it tries each node once.
-  checkFailing: {
-    health: 3,
-    warns: true,
-    text: (id, node) => `the health check of ${id} failed on ${node}`,
-    remedy: cleanupRemedy,
-  },
+  checkFailing: { health: 3, warns: true, ...FAILING },
+  // No other instance of the clone has proved better, so a move may not help.
+  checkFailingAlike: { health: 3, isHint: true, warns: true, ...FAILING },
   checkFailedRecently: { health: 4, warns: true, ...CHECK },
   unverified: {
     health: 5,
@@ -66,7 +68,7 @@ const TABLE = {
     isHint: true,
     warns: true,
     text: (id, node) => `${node} failed the readiness verification of ${id}`,
-    remedy: (_, node) => `fix the cause on ${node}`,
+    remedy: fixCause,
   },
   pingsUnknown: {
     network: 1,

@@ -55,4 +55,4 @@ export const configuredVipAddresses = ({ resources }: ClusterConfig): ReadonlySe
  */
 const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
   old !== undefined && check.timeout >= old.timeout &&
-  differingTomlKeys(old, check, ["interval", "rise", "fall", "timeout"]).length === 0;
+  differingTomlKeys(old, check, ["interval", "rise", "fall", "isPatient", "timeout"]).length === 0;

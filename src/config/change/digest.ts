@@ -183,6 +183,8 @@ function canonical(value: unknown): string {
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
   const pairs = Object.entries(value)
     .filter(([key, part]) => part !== undefined && !(NEWER_FIELDS.has(key) && isBlank(key, part)))
+    // hb 0.3.0 has one digest for a health check with `fall = 2` and without it.
+    .filter(([key, part]) => key !== "isPatient" || part !== true)
     .toSorted(([one], [other]) => one < other ? -1 : 1)
     .map(([key, part]) => `${JSON.stringify(key)}:${canonical(part)}`);
   return `{${pairs.join(",")}}`;

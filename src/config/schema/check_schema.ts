@@ -1,5 +1,5 @@
 /** The schema of the cluster.toml keys that configure a resource's health check. */
-import { healthCheckEndpoint } from "../../model/mod.ts";
+import { type HealthCheck, healthCheckEndpoint } from "../../model/mod.ts";
 import { sourcePositionOf } from "../toml/tree.ts";
 import { absolutePathReader, commandArgumentReader, hostNameReader } from "./cluster_values.ts";
 import {
@@ -131,8 +131,9 @@ export const HEALTH_CHECK_SCHEMA = {
   ),
   fall: optionalKey(
     tomlIntegerReader(1, 100),
-    2,
+    null,
     "The number of consecutive failed attempts after which the resource has failed.",
+    "2, but a single instance may return HTTP errors for 5s, or be slow for 30s",
   ),
 };
 
@@ -142,7 +143,11 @@ const readKeys = tomlTableReader(HEALTH_CHECK_SCHEMA, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
 
 export const healthCheckTomlReader: TomlValueReader<ParsedHealthCheckTable> = withTomlEncoder(
-  (check) => encodeTomlTable(HEALTH_CHECK_SCHEMA, check),
+  (check) =>
+    encodeTomlTable(
+      HEALTH_CHECK_SCHEMA,
+      (check as HealthCheck).isPatient ? { ...check as HealthCheck, fall: null } : check,
+    ),
   (tree, reading) => {
     if (tree.kind === "unreadable") return undefined;
     if (tree.kind !== "table") {

@@ -13,6 +13,7 @@ import {
   type FailureClearReason,
   type Instant,
   NEVER,
+  type NodeName,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
@@ -346,10 +347,16 @@ export class Executor {
     }
   }
 
-  notePeerReports(reports: Readonly<Record<ResourceId, ResourceReport>>): void {
+  notePeerReports(
+    peer: NodeName,
+    reports: Readonly<Record<ResourceId, ResourceReport>>,
+    now: Instant,
+  ): void {
     for (const [id, report] of Object.entries(reports)) {
       const record = this.#records.get(id as ResourceId);
-      if (record !== undefined) this.#failures.notePeerReport(record, report);
+      if (record === undefined) continue;
+      this.#failures.notePeerReport(record, report);
+      this.#checks.notePeerReport(record, peer, report, now);
     }
   }
 

@@ -65,6 +65,7 @@ export interface ExecutorResourceState {
   /** When the back-off after a failed promotion ends. `NEVER` until the instance runs again. */
   promotableAt: Instant | null;
   checkFault: ResourceReport["checkFault"];
+  outdoes: NonNullable<ResourceReport["outdoes"]>;
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
   /**
@@ -166,6 +167,7 @@ export function newExecutorResourceState(
     backoff: null,
     promotableAt: null,
     checkFault: undefined,
+    outdoes: [],
     hasFailedCheck: false,
     isCauseGone: false,
     usualStartTime: null,

@@ -2,7 +2,7 @@
  * Converts the executor's state of a resource into two forms: the report that other nodes receive,
  * and the state that is saved across daemon restarts.
  */
-import { isDemotedForRestart } from "./monitoring/check_status.ts";
+import { isCompared, isDemotedForRestart } from "./monitoring/check_status.ts";
 import * as v from "valibot";
 import {
   brandedNameSchema,
@@ -68,6 +68,7 @@ export function resourceReportOf(
     startedFor: startedAt === null ? null : millisBetween(startedAt, now),
     ...record.check === null ? {} : { check: record.check },
     ...checkFault && { checkFault },
+    ...record.check !== null && isCompared(record) && { outdoes: record.outdoes },
     ...record.promotableAt === null ? {} : { promotionBackoff: true },
     ...record.retry === null ? {} : { retry: record.retry },
     ...manualControl !== undefined &&

@@ -172,7 +172,9 @@ function stateOf(
   if (explainFlaw(unit, node, cluster) !== null) return "unready";
   const { readiness } = node;
   const isVerified = !needsRole && readiness?.state === "current" &&
-    unit.members.every(({ id }) => readiness.inconclusive[id] === undefined);
+    unit.members.every(({ id }) =>
+      readiness.inconclusive[id] === undefined && node.resources?.[id]?.retry?.cause !== "check"
+    );
   return isVerified ? "ready" : "unverified";
 }
 

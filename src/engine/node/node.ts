@@ -358,7 +358,7 @@ export class Node {
             ...outbox.requestReport(from, this.#activeConfig.config.keepalive, now),
           );}
         attributes.confirm(message.report);
-        this.#parts.executor.notePeerReports(message.report.resources);
+        this.#parts.executor.notePeerReports(from, message.report.resources, now);
         this.#parts.readiness.notePeer(reports.of(from));
         this.#emit(...this.#parts.strays.notePeer(reports.of(from)));
         return this.#emit(...runtimeSettings.merge(from, message.settings, now));

@@ -30,6 +30,8 @@ export const HEALTH_CHECK_SCHEMA = v.object({
   timeout: SAVED_STATE_FIELD_SCHEMAS.duration,
   rise: SAVED_STATE_FIELD_SCHEMAS.number,
   fall: SAVED_STATE_FIELD_SCHEMAS.number,
+  /** The file does not set `fall`, so hb may wait longer for a server that still responds. */
+  isPatient: v.optional(v.boolean()),
 });
 export interface HealthCheck extends Infer<typeof HEALTH_CHECK_SCHEMA> {}
 
@@ -66,6 +68,8 @@ export type HealthCheckResult =
     readonly detail: string;
     /** Set if the HTTP status was 503, by which the service says that it is not ready yet. */
     readonly isTemporary?: true;
+    /** Set if the page timed out, but the server itself responded to another request. */
+    readonly isAlive?: true;
   }
   | {
     /** The health check itself could not run properly, so the state of the service is unknown. */

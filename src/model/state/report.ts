@@ -178,6 +178,11 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * without a response, or still after the retry delay.
    */
   checkFault: v.optional(v.picklist(["sinceStart", "wrongResponse", "noResponse", "persistent"])),
+  /**
+   * The nodes whose instance fails the health check while this one does better. Present only if the
+   * check runs on several instances.
+   */
+  outdoes: v.optional(v.array(WIRE_FIELD_SCHEMAS.name<NodeName>())),
   /** True from a failed promotion until its back-off ends. */
   promotionBackoff: v.optional(v.boolean()),
   /**

@@ -37,6 +37,7 @@ Deno.test("a health check's interval defaults to the resource's monitor interval
     timeout: 3000,
     rise: 1,
     fall: 2,
+    isPatient: true,
   });
   assertEquals(parseConfig(formatConfigAsToml(config!), "f").config, config);
 });

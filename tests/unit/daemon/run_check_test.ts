@@ -108,3 +108,19 @@ Deno.test("resumeSuspendedService sends SIGCONT only to the stopped processes of
     await Promise.all(children.map(({ status }) => status));
   }
 });
+
+Deno.test("an HTTP check that times out reports whether the server itself responds", async () => {
+  for (const responds of [true, false]) {
+    await eventually(async () => {
+      using listener = Deno.listen(LOOPBACK);
+      const http = `http://127.0.0.1:${listener.addr.port}/`;
+      const pending = runHealthCheckOnce({ http, timeout: 400 });
+      const accept = () => Promise.race([listener.accept(), pending.then(() => null)]);
+      using _page = await accept();
+      using ping = await accept();
+      if (responds) await ping?.write(new TextEncoder().encode("HTTP/1.1 400 Bad Request\r\n\r\n"));
+      const result = await pending;
+      return ping !== null && result.cause === "timeout" && (result.isAlive ?? false) === responds;
+    });
+  }
+});

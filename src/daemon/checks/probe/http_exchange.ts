@@ -21,8 +21,7 @@ export async function performHttpHealthCheck(
   url: URL,
   check: SingleHealthCheckRunSettings,
 ): Promise<HealthCheckResult> {
-  let unsent = Buffer.from(requestText(url, check));
-  while (unsent.length > 0) unsent = unsent.subarray(await connection.write(unsent));
+  await send(connection, requestText(`GET ${url.pathname}${url.search}`, url, check));
   const buffer = new Uint8Array(2048);
   let received = 0;
   const response = new HttpResponseReader(async () => {
@@ -57,7 +56,27 @@ export async function performHttpHealthCheck(
   return { verdict: "failed", cause: "body", detail: `the expected text is not in the ${part}` };
 }
 
+/**
+ * Passes on any response to `OPTIONS *`, which addresses the server and none of its pages (RFC 9110,
+ * 9.3.7). nginx rejects the request, but without waiting for a backend.
+ */
+export async function pingHttpServer(
+  connection: Deno.Conn,
+  url: URL,
+  check: SingleHealthCheckRunSettings,
+): Promise<HealthCheckResult> {
+  await send(connection, requestText("OPTIONS *", url, check));
+  if (await connection.read(new Uint8Array(2048)) === null) throw new Error("no response");
+  return { verdict: "passed", cause: null, detail: "the server responds" };
+}
+
+async function send(connection: Deno.Conn, text: string): Promise<void> {
+  let unsent = Buffer.from(text);
+  while (unsent.length > 0) unsent = unsent.subarray(await connection.write(unsent));
+}
+
 function requestText(
+  request: string,
   url: URL,
   { host = url.host, headers = {} }: SingleHealthCheckRunSettings,
 ): string {
@@ -65,7 +84,7 @@ function requestText(
   const lines = new Map(
     Object.entries(all).map(([name, value]) => [name.toLowerCase(), `${name}: ${value}\r\n`]),
   );
-  return `GET ${url.pathname}${url.search} HTTP/1.1\r\n${[...lines.values()].join("")}\r\n`;
+  return `${request} HTTP/1.1\r\n${[...lines.values()].join("")}\r\n`;
 }
 
 async function contains(parts: AsyncIterable<Uint8Array>, text: string): Promise<boolean> {

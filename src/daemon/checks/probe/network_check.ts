@@ -16,7 +16,7 @@ import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../../host/net/ca_bundles.ts";
 import { abortTlsHandshake } from "./abort_handshake.ts";
 import type { HttpsCheckEndpoint } from "./certificate_cache.ts";
-import { performHttpHealthCheck } from "./http_exchange.ts";
+import { performHttpHealthCheck, pingHttpServer } from "./http_exchange.ts";
 import { resolveHostnameToAddresses } from "./resolve.ts";
 import { describeTlsProblem } from "./tls_problem.ts";
 
@@ -47,14 +47,22 @@ export async function runTcpOrHttpHealthCheck(
   endpoint: HealthCheckEndpoint,
   { signal, redirect = (address) => address, onHandshake = () => {} }: TcpOrHttpCheckOptions,
 ): Promise<HealthCheckResult> {
-  const attempt = new Attempt(check, endpoint, redirect, onHandshake);
+  const attempt = new Attempt(check, endpoint, redirect, onHandshake, performHttpHealthCheck);
+  // A second request tells a slow page from a frozen server, within the same timeout.
+  const ping = new Attempt(check, endpoint, redirect, () => {}, pingHttpServer);
+  let isAlive = false;
+  const timer = setTimeout(async () => {
+    isAlive = attempt.awaitsResponse && (await ping.run()).verdict === "passed";
+  }, check.timeout / 2);
   const start = bootNow();
   const result = await awaitWithTimeout(check.timeout, attempt.run(), signal);
+  clearTimeout(timer);
+  ping.close();
   attempt.close();
   if (result !== null) return result;
   return bootNow() - start > check.timeout + STALL
     ? { verdict: "unknown", cause: "exhausted", detail: "hb was stalled during the check" }
-    : attempt.timedOut();
+    : attempt.timedOut(isAlive);
 }
 
 class Attempt {
@@ -68,7 +76,12 @@ class Attempt {
     private readonly endpoint: HealthCheckEndpoint,
     private readonly redirect: (address: string) => string,
     private readonly onHandshake: (server: HttpsCheckEndpoint) => void,
+    private readonly request: typeof performHttpHealthCheck,
   ) {}
+
+  get awaitsResponse(): boolean {
+    return this.#phase === "protocol";
+  }
 
   async run(): Promise<HealthCheckResult> {
     try {
@@ -93,7 +106,7 @@ class Attempt {
     if (url === null) return { verdict: "passed", cause: null, detail: "connected" };
     const connection = caCerts === null ? tcp : await this.#startTls(tcp, caCerts);
     this.#phase = "protocol";
-    return await performHttpHealthCheck(connection, url, check);
+    return await this.request(connection, url, check);
   }
 
   /** Tries each address, because a service on "localhost" may listen on only one of them. */
@@ -139,8 +152,12 @@ class Attempt {
     this.#connection = null;
   }
 
-  timedOut(): HealthCheckResult {
+  timedOut(isAlive: boolean): HealthCheckResult {
     const limit = `within ${formatMillis(this.check.timeout)}`;
+    if (isAlive) {
+      const detail = `no complete response ${limit}, but the server is running`;
+      return { verdict: "failed", cause: "timeout", detail, isAlive };
+    }
     return this.#phase === "tls" || this.#phase === "protocol"
       ? { verdict: "failed", cause: "timeout", detail: `no complete response ${limit}` }
       : this.#failure(new Error(`no response ${limit}`));

@@ -28,16 +28,16 @@ export const nonDisruptiveRetryDelay = (failures: number): Millis =>
 export const disruptiveRetryDelay = (failures: number): Millis =>
   Math.min(3_600_000, 300_000 * 2 ** (failures - 1));
 
-/**
- * Returns the back-off state after a new failure. The count of failures restarts at 1 if the
- * previous failure was long ago.
- */
+/** The back-off's number of failures, or 0 if the last one was long ago. */
+export const recentFailures = (last: RetryBackoff | null, now: Instant): number =>
+  last !== null && millisBetween(last.at, now) < 2 * disruptiveRetryDelay(last.failures)
+    ? last.failures
+    : 0;
+
 export function backoffAfterFailure(
   last: RetryBackoff | null,
   wall: WallTime,
   now: Instant,
 ): RetryBackoff {
-  const continues = last !== null &&
-    millisBetween(last.at, now) < 2 * disruptiveRetryDelay(last.failures);
-  return { failures: continues ? last.failures + 1 : 1, at: now, wall, passedElsewhere: false };
+  return { failures: recentFailures(last, now) + 1, at: now, wall, passedElsewhere: false };
 }

@@ -17,6 +17,7 @@ import {
   hasPeerRecoveredWithoutRestart,
   recordUsualStartDuration,
 } from "../monitoring/check_failures.ts";
+import { isCompared } from "../monitoring/check_status.ts";
 import {
   clearFailures,
   failuresExpireAt,
@@ -98,7 +99,9 @@ export class ResourceFailureClearer {
       this.owner.save();
     }
     if (report.check?.state !== "passing") return;
-    if (record.backoff?.passedElsewhere === false) {
+    // A running instance shows its own recovery. A shorter delay would only restart it sooner.
+    const checksItself = isCompared(record) && record.state === "started";
+    if (record.backoff?.passedElsewhere === false && !checksItself) {
       record.backoff = { ...record.backoff, passedElsewhere: true };
       record.isCauseGone = record.hasFailedCheck && hasPeerRecoveredWithoutRestart(record, report);
       this.owner.save();

@@ -25,18 +25,18 @@ import {
   policyOf,
   recordOperationFailure,
 } from "../failure/failures.ts";
+import { isWrongResponse } from "./check_record.ts";
 import { enabledMonitorsForCurrentRole, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
 import { addToOperationHistory, type ExecutorResourceState } from "../resource_record.ts";
 
 export interface HealthCheckFailure
   extends Pick<FinishedOperationReport, "reason" | "interval" | "wall" | "took"> {
-  readonly cause: HealthCheckResult["cause"];
+  readonly isSilent: boolean;
+  /** True if the failure is still too brief to justify a move. */
+  readonly isTolerable: boolean;
   /** True if the service has not passed its health check since it started. */
   readonly isStarting: boolean;
 }
-
-/** Failure causes that show that the service has responded. */
-const WRONG_RESPONSES: ReadonlySet<HealthCheckResult["cause"]> = new Set(["status", "body", "tls"]);
 
 /**
  * Whether to give up waiting for a starting service to pass its health check, before the operation
@@ -52,7 +52,7 @@ export function shouldStopWaitingForHealthCheck(
   result: HealthCheckResult,
   waited: Millis,
 ): boolean {
-  if (result.verdict !== "failed" || result.isTemporary || !WRONG_RESPONSES.has(result.cause)) {
+  if (result.verdict !== "failed" || result.isTemporary || !isWrongResponse(result)) {
     return false;
   }
   // A TLS error will not go away by waiting.
@@ -130,9 +130,15 @@ export function applyHealthCheckFailure(
     return countFailure(record, failure, now, { mayBan: true });
   }
   const isKnown = record.hasFailedCheck;
-  if (record.state !== "started" || (isKnown && record.retry?.stage !== "due")) return [];
-  const response = WRONG_RESPONSES.has(failure.cause) ? "wrongResponse" : "noResponse";
-  record.checkFault = failure.isStarting ? "sinceStart" : isKnown ? "persistent" : response;
+  const hasFrozen = record.checkFault === "wrongResponse" && failure.isSilent;
+  const counts = isKnown ? hasFrozen || record.retry?.stage === "due" : !failure.isTolerable;
+  if (record.state !== "started" || !counts) return [];
+  const response = failure.isSilent ? "noResponse" : "wrongResponse";
+  record.checkFault = failure.isStarting
+    ? "sinceStart"
+    : isKnown && !hasFrozen
+    ? "persistent"
+    : response;
   record.hasFailedCheck = true;
   record.isCauseGone = false;
   record.retry = null;

@@ -37,3 +37,7 @@ export const isDemotedForRestart = (record: ExecutorResourceState): boolean =>
   (record.promoted
     ? pendingActionOf(record) === "demote"
     : record.history.findLast(({ action }) => action !== "monitor")?.action === "demote");
+
+/** True if the same health check also runs on other instances, which it can be compared with. */
+export const isCompared = ({ clone, config }: ExecutorResourceState): boolean =>
+  clone !== null && !clone.unique && clone.max > 1 && config?.check?.role === undefined;

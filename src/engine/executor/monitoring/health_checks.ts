@@ -8,6 +8,7 @@
  *   times out. Meanwhile, the agent's monitor runs between the checks, to detect a service that has
  *   exited.
  */
+import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   advanceRiseFallCounter,
   earliestInstant,
@@ -22,6 +23,8 @@ import {
   millisBetween,
   type MonitorConfig,
   NEVER,
+  type NodeName,
+  type ResourceReport,
   type RiseFallCounter,
 } from "../../../model/mod.ts";
 import {
@@ -31,7 +34,9 @@ import {
   shouldFailOperationOnFailedCheck,
   shouldStopWaitingForHealthCheck,
 } from "./check_failures.ts";
-import { recordHealthCheckStatus } from "./check_status.ts";
+import { recentFailures } from "../failure/backoff.ts";
+import { CheckRecord, type FailingPeers } from "./check_record.ts";
+import { isCompared, recordHealthCheckStatus } from "./check_status.ts";
 import { interpretAgentOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
 import type { FinishedOperation, RawAgentRunResult, ResourceAgentOperation } from "../operation.ts";
@@ -61,6 +66,9 @@ interface Watch {
   readonly record: ExecutorResourceState;
   check: HealthCheck;
   count: RiseFallCounter;
+  readonly recent: CheckRecord;
+  /** The peers that were failing when the last attempt began. */
+  rivals: FailingPeers;
   dueAt: Instant;
   attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
   startup: Startup | null;
@@ -98,6 +106,7 @@ export class HealthCheckScheduler {
   #records: readonly ExecutorResourceState[] = [];
   readonly #watches = new Map<ExecutorResourceState, Watch>();
   readonly #attempts = new Map<number, Watch>();
+  readonly #failingPeers = new WeakMap<ExecutorResourceState, Map<NodeName, boolean>>();
   #nextBatchAt = -Infinity;
 
   constructor(private readonly owner: HealthCheckSchedulerCallbacks) {}
@@ -174,6 +183,34 @@ export class HealthCheckScheduler {
     watch.startup.monitorDueAt = watch.dueAt = now;
   }
 
+  /** Checks this instance immediately when a peer's check fails, because the DC waits for that. */
+  notePeerReport(
+    record: ExecutorResourceState,
+    peer: NodeName,
+    { check, checkFault }: ResourceReport,
+    now: Instant,
+  ): void {
+    const peers = getOrInsertComputed(
+      this.#failingPeers,
+      record,
+      () => new Map<NodeName, boolean>(),
+    );
+    if (check?.state !== "failing") {
+      if (peers.delete(peer)) this.#setOutdone(record, record.outdoes);
+      return;
+    }
+    const watch = this.#watches.get(record);
+    if (watch !== undefined && !peers.has(peer)) watch.dueAt = earliestInstant(watch.dueAt, now);
+    peers.set(peer, checkFault === "noResponse");
+  }
+
+  #setOutdone(record: ExecutorResourceState, peers: readonly NodeName[]): void {
+    const stillFailing = peers.filter((peer) => this.#failingPeers.get(record)?.has(peer));
+    if (stillFailing.join() === record.outdoes.join()) return;
+    record.outdoes = stillFailing;
+    this.owner.changed(record, []);
+  }
+
   /** Discards the state of a resource's health check, and cancels the check if it is running. */
   reset(record: ExecutorResourceState): void {
     const watch = this.#watches.get(record);
@@ -181,6 +218,7 @@ export class HealthCheckScheduler {
     this.#cancelAttempt(watch);
     this.#watches.delete(record);
     record.check = null;
+    record.outdoes = [];
     record.failedByCheck = false;
     this.owner.changed(record, []);
   }
@@ -221,9 +259,23 @@ export class HealthCheckScheduler {
     }
     const result = resultOf(end.outcome);
     watch.count = advanceRiseFallCounter(watch.count, result, watch.check);
+    this.#compare(watch, result, now);
     if (watch.startup === null) this.#apply(watch, result, end, now);
     else this.#applyDuringStartup(watch, watch.startup, result, end, now);
     return true;
+  }
+
+  #compare(
+    { record, check, count, recent, rivals, startup }: Watch,
+    result: HealthCheckResult,
+    now: Instant,
+  ): void {
+    // A starting service is expected to refuse connections.
+    if (startup === null || result.cause !== "refused") recent.add(result, count.healthy, now);
+    const outdone = result.verdict === "passed"
+      ? recent.outdone(rivals, check, recentFailures(record.backoff, now), now)
+      : [];
+    this.#setOutdone(record, outdone);
   }
 
   /**
@@ -265,7 +317,17 @@ export class HealthCheckScheduler {
   #watch(record: ExecutorResourceState, check: HealthCheck, now: Instant): Watch {
     this.reset(record);
     const count = { healthy: true, streak: 0 };
-    const watch = { record, check, count, dueAt: now, attempt: null, startup: null, reported: "" };
+    const watch: Watch = {
+      record,
+      check,
+      count,
+      recent: new CheckRecord(),
+      rivals: new Map(),
+      dueAt: now,
+      attempt: null,
+      startup: null,
+      reported: "",
+    };
     this.#watches.set(record, watch);
     this.#report(watch, "pending", NO_RESULT);
     return watch;
@@ -280,6 +342,7 @@ export class HealthCheckScheduler {
       const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
       const id = this.owner.run(record, { ...check, timeout: Math.min(check.timeout, left) });
       watch.attempt = { id, kind: "check" };
+      watch.rivals = new Map(this.#failingPeers.get(record));
       watch.dueAt = instantAfter(now, check.interval);
     }
     this.#attempts.set(watch.attempt.id, watch);
@@ -372,7 +435,7 @@ export class HealthCheckScheduler {
     now: Instant,
     isStarting = false,
   ): void {
-    const { record, check, count } = watch;
+    const { record, check, count, recent } = watch;
     if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
     if (count.streak > 0) return;
     if (count.healthy) {
@@ -382,7 +445,9 @@ export class HealthCheckScheduler {
     const reason = failureText(check, result);
     const failure = {
       reason,
-      cause: result.cause,
+      isSilent: recent.isSilent(check),
+      isTolerable: !isStarting && !isCompared(record) &&
+        recent.isTolerable(check, recentFailures(record.backoff, now), now),
       interval: check.interval,
       wall,
       took,

@@ -59,6 +59,7 @@ const RESOURCE = {
   remark: "public",
   check: "public",
   checkFault: "internal",
+  outdoes: "internal",
   promotionBackoff: "internal",
   retry: "public",
   manualControl: "public",

@@ -58,6 +58,7 @@ const REPORT: Readonly<Record<keyof ResourceReport, "plan" | "progress" | "displ
   lastFailure: "plan",
   check: "plan",
   checkFault: "plan",
+  outdoes: "plan",
   promotionBackoff: "plan",
   retry: "plan",
   manualControl: "plan",

@@ -63,24 +63,3 @@ export function holdOf(
   if (policy !== "fence") return policy;
   return fencing.mayFenceFor(id, node) ? null : "stop";
 }
-
-/**
- * True if a restart may cure the failing health check. A service that responds is not frozen, and
- * one that has just started has had its restart. The last working primary only hands over, because
- * some databases cannot be promoted again after a demotion.
- */
-export function needsRestartForCheck(
-  id: ResourceId,
-  { state, promoted, checkFault }: ResourceReport,
-  nodes: readonly ClusterNodeState[],
-): boolean {
-  if (state !== "started" || (checkFault !== "noResponse" && checkFault !== "persistent")) {
-    return false;
-  }
-  return !promoted || hasHealthyPrimary(id, nodes);
-}
-
-export const hasHealthyPrimary = (id: ResourceId, nodes: readonly ClusterNodeState[]): boolean =>
-  nodes.some((node) =>
-    resourceStatusOn(node, { id }).promoted && node.resources?.[id]?.check?.state === "passing"
-  );

@@ -25,7 +25,8 @@ import type {
 } from "../../input.ts";
 import { type ConfiguredResourceInstance, toSchedulerAgentName } from "./configured_input.ts";
 import { mustFenceNodeAfterQuorumLoss } from "../rules/fencing.ts";
-import { holdOf, needsRestartForCheck, type ReactionContext, reactionTo } from "./reactions.ts";
+import { needsRestartForCheck } from "./check_comparison.ts";
+import { holdOf, type ReactionContext, reactionTo } from "./reactions.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
@@ -84,7 +85,7 @@ export function reportedResourceStatesOf(
       if (config === undefined && !active && migration === null) return [];
       const hold = holdOf(id, node, nodes, context);
       const current = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
-      const restarts = needsRestartForCheck(id, report, nodes) &&
+      const restarts = needsRestartForCheck(id, node, nodes) &&
         !spared.some((one) => one.resource === id && one.node === node.name);
       // A stopped clone instance has no identity in the scheduler, so a ban expresses its hold.
       const isBanned = !active && (hold === "stop" || hold === "block") && limitOf(id).active > 1;

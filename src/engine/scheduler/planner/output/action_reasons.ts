@@ -18,7 +18,7 @@ import { type Primitive, type Resource, topLevelResourceOf } from "../../state/r
 import type { PlacementDecision } from "../../transition_plan.ts";
 import { flawAgainst, flawAgainstPromotion } from "../../assign/mod.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { needsRestartForCheck } from "../input/reactions.ts";
+import { needsRestartForCheck } from "../input/check_comparison.ts";
 import { reloadOrRestartNeededFor } from "../input/reported_facts.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
@@ -109,7 +109,7 @@ export class ActionReasons {
     const report = node?.resources?.[id as ResourceId];
     if (node === undefined || report === undefined) return null;
     if (
-      report.state === "failed" || needsRestartForCheck(id as ResourceId, report, this.input.nodes)
+      report.state === "failed" || needsRestartForCheck(id as ResourceId, node, this.input.nodes)
     ) {
       const meaning = report.lastFailure?.meaning ?? "not running";
       return { kind: "failed", resource: id, node: name, meaning };

@@ -9,7 +9,11 @@
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { type PlannedAction, prerequisitesOf } from "../../transition_plan.ts";
 import { colocationClosureOf } from "../input/configured_input.ts";
-import { hasHealthyPrimary, needsRestartForCheck } from "../input/reactions.ts";
+import {
+  hasHealthyPrimary,
+  needsRestartForCheck,
+  passesAnywhere,
+} from "../input/check_comparison.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
@@ -54,9 +58,18 @@ export function unreplacedStops(
         !own.some((one) => one.kind === kind && one.node === other.name);
     });
   };
+  // Between its stop and its start, only the plan shows that another instance is restarting.
+  const overlapsOtherStart = ({ resource }: PlannedAction): boolean =>
+    !passesAnywhere(resource, input.nodes) &&
+    (byResource.get(resource) ?? []).filter(({ kind }) => kind === "start").length > 1 &&
+    input.nodes.some((other) =>
+      other.resources?.[resource]?.state === "stopped" &&
+      byResource.get(resource)?.some(({ kind, node }) => kind === "start" && node === other.name)
+    );
   return stops.filter((stop) => {
-    const report = nodes.get(stop.node)?.resources?.[stop.resource];
-    if (report !== undefined && needsRestartForCheck(stop.resource, report, input.nodes)) {
+    const node = nodes.get(stop.node);
+    if (node !== undefined && needsRestartForCheck(stop.resource, node, input.nodes)) {
+      if (overlapsOtherStart(stop)) return true;
       const before = prerequisitesOf(stop, byId);
       return stops.some((one) => (one === stop || before.has(one.id)) && !isReplaced(one, true));
     }

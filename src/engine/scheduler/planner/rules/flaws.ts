@@ -11,6 +11,7 @@ import {
   virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint, SchedulerInput } from "../../input.ts";
+import { mayShareFailure } from "../input/check_comparison.ts";
 import { colocationClosureOf, configuredInstancesOf } from "../input/configured_input.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
@@ -93,7 +94,8 @@ function checkFlaw(
   const isPromotable = clone?.meta.promotable === true;
   const serves = isPromotable ? status.promoted : isActiveFailedOrChanging(status);
   if (check?.state === "failing" || status.state === "failed") {
-    return serves ? "checkFailing" : "checkFailedRecently";
+    if (!serves) return "checkFailedRecently";
+    return mayShareFailure(id, node, state.nodes) ? "checkFailingAlike" : "checkFailing";
   }
   const action = node.ordered[id] ?? busy;
   const isLeaving = action === "stop" || action === "demote";

@@ -1,0 +1,122 @@
+/** Tests that a failed health check moves or restarts a service only if that can help. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { asResourceId, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
+import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
+
+const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
+const SILENT: HealthCheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
+const SLOW: HealthCheckResult = { ...SILENT, isAlive: true };
+const ADDRESS_MOVE = ["stop vip n1", "start vip n2"];
+const FULL_MOVE = ["stop nginx n1", ...ADDRESS_MOVE, "start nginx n2"];
+
+const resource = (more = "") => ({
+  nginx: [
+    'agent = "ocf:heartbeat:Dummy"',
+    `check = { http = "http://127.0.0.1/", interval = "500ms", timeout = "750ms"${more} }`,
+  ],
+});
+const single = (more = ""): ServiceRig =>
+  new ServiceRig({ nodes: 2, groups: ["web: vip nginx prefer n1"], resource: resource(more) })
+    .boot();
+const cloned = (nodes = 2): ServiceRig =>
+  new ServiceRig({
+    nodes,
+    groups: ["web: vip prefer n1"],
+    alone: ["nginx"],
+    resource: resource(),
+    more: [
+      '[[clone]]\nname = "all"\nof = "nginx"',
+      '[[colocation]]\nresource = "web"\nwith = "all"\nscore = "INFINITY"',
+    ],
+  }).boot();
+
+/** Fails the check on `nodes` for `millis`, and returns hb's actions. */
+function fail(
+  rig: ServiceRig,
+  nodes: readonly NodeName[],
+  millis: number,
+  result: HealthCheckResult = ERROR,
+): readonly string[] {
+  rig.check = (node) => nodes.includes(node) ? result : null;
+  return rig.during(millis);
+}
+
+Deno.test("a fault of all instances causes no action, even if the active node fails first and recovers last", () => {
+  for (const [result, millis] of [[ERROR, 2000], [SLOW, 25_000], [ERROR, 4 * MINUTE]] as const) {
+    const rig = cloned();
+    assertEquals(fail(rig, [n1], 480, result), []);
+    assertEquals(fail(rig, rig.names, millis, result), []);
+    assertMatch(rig.nagios(), /^CLUSTER CRIT/);
+    assertEquals(fail(rig, [n1], 3000, result), []);
+    assertEquals(fail(rig, [], 10_000), []);
+    assertMatch(rig.nagios(), /^CLUSTER OK/);
+  }
+});
+
+Deno.test("a fault of the active instance moves only the address, after two attempts", () => {
+  for (const result of [ERROR, SLOW]) {
+    const rig = cloned();
+    assertEquals(fail(rig, [n1], 1200, result), ADDRESS_MOVE);
+    assertEquals(rig.during(MINUTE), []);
+  }
+});
+
+Deno.test("the address moves once the other instance has recovered steadily", () => {
+  const rig = cloned();
+  for (let flap = 0; flap < 5; flap++) {
+    assertEquals([...fail(rig, rig.names, 500), ...fail(rig, [n1], 2000)], []);
+  }
+  assertEquals(rig.during(4000), ADDRESS_MOVE);
+});
+
+Deno.test("the address leaves a frozen instance immediately, even for one that failed recently", () => {
+  const rig = cloned();
+  fail(rig, rig.names, 2000);
+  assert(fail(rig, [n1], 1700, SILENT).includes("stop nginx n1"));
+  assertEquals(rig.nodesRunning("vip"), [n2]);
+});
+
+Deno.test("if all instances freeze, one restarts first, and then all recover", () => {
+  for (const nodes of [2, 3]) {
+    const rig = cloned(nodes);
+    for (const name of rig.names) rig.host(name).frozenServices.add(asResourceId("nginx"));
+    const restarts = rig.during(10_000).filter((action) => action.includes("nginx"));
+    assertEquals(restarts.slice(0, 2), ["stop nginx n1", "start nginx n1"]);
+    assertEquals(restarts.length, 2 * nodes);
+    assertMatch(rig.nagios(), /^CLUSTER OK/);
+  }
+});
+
+Deno.test("a single instance rides out a slow page and a backend restart, but moves if they last", () => {
+  for (const [result, brief, lasting] of [[ERROR, 4000, 6500], [SLOW, 25_000, 31_500]] as const) {
+    const rig = single();
+    assertEquals(fail(rig, [n1], brief, result), []);
+    assertMatch(rig.nagios(), /^CLUSTER WARN: Health check failed/);
+    assertEquals(fail(rig, [], 1000), []);
+    assertEquals(fail(rig, [n1], lasting, result), FULL_MOVE);
+  }
+});
+
+Deno.test("a single instance moves after two attempts if its server stops responding, or `fall` is set", () => {
+  const rig = single();
+  assertEquals([...fail(rig, [n1], 3000, SLOW), ...fail(rig, [n1], 500, SILENT)], []);
+  assertEquals(rig.during(800), FULL_MOVE);
+  assertEquals(fail(single(", fall = 2"), [n1], 1300), FULL_MOVE);
+});
+
+Deno.test("a single instance that keeps moving waits longer each time", () => {
+  const rig = single();
+  assertEquals([n1, n2, n1].map((node) => fail(rig, [node], 8000).length), [4, 4, 0]);
+  assertEquals(rig.during(4000), FULL_MOVE);
+});
+
+Deno.test("after an old check failure, the standby is unverified and still takes over", () => {
+  const rig = single();
+  fail(rig, [n1], 10_000);
+  assertEquals(fail(rig, [], 1000), []);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+  assertEquals(rig.status().failover?.units.map(({ state }) => state), ["unverified"]);
+  fail(rig, [n2], 1500, SILENT);
+  assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
+});
