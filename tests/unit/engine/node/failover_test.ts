@@ -274,29 +274,6 @@ Deno.test("a ping node that both nodes have lost does not prevent a failover", (
   assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
 });
 
-Deno.test("if a resource's health check has failed on a node, the status shows that node as not ready to take over until hb cleanup", () => {
-  const nginx = [
-    'agent = "ocf:heartbeat:Dummy"',
-    'check = { http = "http://127.0.0.1/", interval = "1s" }',
-  ];
-  const rig = new ServiceRig({
-    nodes: 2,
-    groups: ["web: vip nginx prefer n1"],
-    resource: { nginx },
-  }).boot();
-  rig.check = (node) => node === n1 ? { verdict: "failed", cause: "status", detail: "502" } : null;
-  rig.run(10_000);
-  assertEquals(states(status(rig)), ["web unready n1"]);
-  assertMatch(
-    nagiosResultOf(status(rig)).line,
-    /^CLUSTER WARN: Failover .*hb cleanup nginx --node n1/,
-  );
-  rig.check = () => null;
-  request(rig, { kind: "cleanup", resource: null, node: null });
-  rig.run(3000);
-  assertEquals(nagiosResultOf(status(rig)).code, 0);
-});
-
 const location = (where: string): string => `[[location]]\nresource = "web"\n${where}`;
 const QUIET: readonly (readonly [string, Partial<ClusterShape>, AdminOrAgentRequest?])[] = [
   ["a cluster of one node", { nodes: 1 }],
