@@ -23,7 +23,6 @@ import { fakeIo } from "../../cli/fake_io.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { n1, n2, n3, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
-import { ServiceRig } from "./service_rig.ts";
 import { FailoverTracker } from "../../../../src/engine/failover/mod.ts";
 
 const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
