@@ -37,6 +37,7 @@ export * from "./state/node_state.ts";
 export * from "./state/outdated_replica.ts";
 export * from "./state/overrides.ts";
 export * from "./config/pair.ts";
+export * from "./config/safety_policy.ts";
 export * from "./config/part.ts";
 export * from "./state/cluster_state.ts";
 export * from "./flaw.ts";

@@ -70,18 +70,24 @@ Deno.test("modules import only from lower modules, and only through mod.ts", () 
 });
 
 Deno.test("the subdirectories of src/host and src/daemon have no import cycle", () => {
-  const folderOf = (path: string) => /^src\/((?:host|daemon)\/(?:checks\/)?\w+)\//.exec(path)?.[1];
-  let links = sources.flatMap(({ path, imports }) =>
-    imports.map((to) => [folderOf(path), folderOf(to)])
-  )
-    .filter(([from, to]) => from !== undefined && to !== undefined && from !== to);
-  // Find import cycles by elimination: repeatedly remove imports of folders that import nothing.
-  // Any import that remains is part of a cycle or leads to one.
-  for (let before = Infinity; links.length < before;) {
-    before = links.length;
-    links = links.filter(([, to]) => links.some(([from]) => from === to));
-  }
-  assertEquals(links, []);
+  assertEquals(cyclicImports(/^src\/((?:host|daemon)\/(?:checks\/)?\w+)\//), []);
+});
+
+Deno.test("the folders and top-level files of engine/node import in one direction", () => {
+  assertEquals(cyclicImports(/^src\/engine\/node\/([\w.]+)/), []);
+});
+
+Deno.test("only the class Node has all components of a node", () => {
+  const users = sources.filter(({ imports }) => imports.includes("src/engine/node/node_parts.ts"));
+  assertEquals(paths(users), ["src/engine/node/node.ts"]);
+});
+
+Deno.test("the engine takes the two-node rules from the safety policy", () => {
+  const users = sources.filter(({ path, code }) =>
+    path.startsWith("src/engine/") && /\bisTwoNodeCluster[()]/.test(code)
+  );
+  // It counts votes under several quorum configurations during a change.
+  assertEquals(paths(users), ["src/engine/membership/majority.ts"]);
 });
 
 Deno.test("every module is listed in MODULES and has a mod.ts with a header comment", () => {
@@ -312,4 +318,19 @@ function importCycles(): readonly string[] {
     [...reached.get(path) ?? []].filter((other) => reached.get(other)?.has(path)).toSorted()
   );
   return [...new Set(found.filter(({ length }) => length > 0).map((files) => files.join(" ")))];
+}
+
+/** The imports between groups of files that form a cycle or lead to one. `group` captures the name. */
+function cyclicImports(group: RegExp): readonly string[] {
+  let links = sources
+    .flatMap(({ path, imports }) =>
+      imports.map((to) => [group.exec(path)?.[1], group.exec(to)?.[1]])
+    )
+    .filter(([from, to]) => from !== undefined && to !== undefined && from !== to);
+  // Repeatedly remove the imports of groups that import nothing.
+  for (let before = Infinity; links.length < before;) {
+    before = links.length;
+    links = links.filter(([, to]) => links.some(([from]) => from === to));
+  }
+  return [...new Set(links.map((link) => link.join(" imports ")))];
 }

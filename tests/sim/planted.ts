@@ -58,11 +58,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     bug: "an unreachable node counts as off before it is fenced",
-    file: "src/engine/node/node_states.ts",
-    guards: [[
-      "if (!isFencingEnabled(config.fencing)) return timedOut(name, sources);",
-      "if (config.nodes.length > 0) return timedOut(name, sources);",
-    ]],
+    file: "src/engine/node/stop_evidence.ts",
+    guards: [["if (policy.fences) return", "if (false) return"]],
     focus: "fencing",
     seed: 1,
   },
@@ -215,8 +212,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     bug: "a node is fenced after a clean shutdown",
-    file: "src/engine/node/node_states.ts",
-    guards: [["if (hasFinalReport(name, peer, sources)) {", "if (false) {"]],
+    file: "src/engine/node/peer_facts.ts",
+    guards: [["if (hasFinalReport(name, peer, sources)) return", "if (false) return"]],
     focus: "restarts",
     seed: 11,
   },

@@ -10,7 +10,7 @@ import {
   NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
   resourceHierarchyByName,
-  usesPingsToDetectIsolation,
+  safetyPolicyOf,
   usesSbdFenceAgent,
 } from "../../model/mod.ts";
 
@@ -111,7 +111,7 @@ export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyPropertie
     arbiter: arbiter !== null,
     needsArbiter: arbiter !== null && nodes.some((lost) => (votes - 1 - lost.votes) * 2 <= votes),
     twoNodes,
-    detectsIsolation: usesPingsToDetectIsolation(config),
+    detectsIsolation: safetyPolicyOf(config).detectsIsolation,
     releases: mustStopWithoutQuorum(config),
     ignoresQuorum,
     panics: noQuorum === "fence" && typeof fencing.panic === "string",

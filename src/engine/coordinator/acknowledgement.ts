@@ -7,8 +7,8 @@ import { hasQuorum, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
-  isTwoNodeCluster,
   type NodeName,
+  safetyPolicyOf,
 } from "../../model/mod.ts";
 import type { Leadership } from "./leadership.ts";
 
@@ -46,7 +46,7 @@ export function intersectsEveryQuorum(
   membership: Membership,
   config: ClusterConfig,
 ): boolean {
-  return membership.shareOf(nodes) >= (isTwoNodeCluster(config) ? 1 : 1 / 2);
+  return membership.shareOf(nodes) >= (safetyPolicyOf(config).allowsSurvivor ? 1 : 1 / 2);
 }
 
 const nameOf = ({ name }: { readonly name: NodeName }): NodeName => name;

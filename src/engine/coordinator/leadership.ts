@@ -11,7 +11,6 @@ import {
   lastHeartbeatOfAlivePeer,
   liveEchoFor,
   type Membership,
-  UnreachableNodeEvidenceTracker,
 } from "../membership/mod.ts";
 import { assert, type Random } from "../../base/mod.ts";
 import {
@@ -79,18 +78,8 @@ export class Leadership {
   /** Whether this partition lacks quorum but would have it with the arbiter's vote. */
   lacksVote = false;
   #members: readonly NodeName[] = [];
-  /**
-   * Tracks which unreachable nodes have certainly lost their lease. It is used only while this node
-   * is the DC.
-   */
-  absences: UnreachableNodeEvidenceTracker;
-  /**
-   * The unreachable nodes for which the DC has received every acknowledged change to the replicated
-   * state. A node is added after two steps: its lease expires, and then a quorum of nodes has
-   * current reports at the DC. Together, those reports contain every change that was acknowledged
-   * while the node was a member.
-   */
-  #readSince: ReadonlySet<NodeName> = new Set();
+  /** On the DC: its members have the votes for quorum, so it does not rely on its own lease. */
+  hasMajority = false;
   /** True if this node cannot plan with its cluster.toml. */
   lacksRevision = false;
   readonly missing: OverduePeerReportDetector;
@@ -104,7 +93,6 @@ export class Leadership {
     private readonly reports: PeerReportStore,
     private readonly random: Random,
   ) {
-    this.absences = new UnreachableNodeEvidenceTracker(membership);
     this.missing = new OverduePeerReportDetector(self, membership, reports);
   }
 
@@ -239,8 +227,6 @@ export class Leadership {
         return [];
       case "claim":
         this.coordinating = new Coordinator(result.epoch, this.random.fork(), now);
-        this.absences = new UnreachableNodeEvidenceTracker(this.membership);
-        this.#readSince = new Set();
         return this.#accept(result.epoch, this.self);
       case "follow":
         this.coordinating = null;
@@ -309,42 +295,11 @@ export class Leadership {
     // A DC that loses its majority keeps quorum until its own lease expires. That is safe, because
     // no other node can take over earlier. The delay keeps resources running while a restarted
     // member rejoins.
-    const counted = hasQuorum(this.membership.votes(following, now));
-    this.coordinating.hasQuorum = counted ||
+    this.hasMajority = hasQuorum(this.membership.votes(following, now));
+    this.coordinating.hasQuorum = this.hasMajority ||
       (this.coordinating.hasQuorum && this.membership.hasQuorumLease(now));
-    // Track when the leases of unreachable nodes expire. There is one exception: a DC that has lost
-    // its majority keeps quorum until its own lease expires. During that time, it must not assume
-    // that unreachable nodes have stopped their resources.
-    if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
-    else this.absences.clear();
-    this.#noteQuorumRead(following, now);
     const votes = this.membership.presentVotes(following, now);
     return { held: this.coordinating.hasQuorum, votes, of };
-  }
-
-  /**
-   * Records the unreachable nodes for which the DC has received every acknowledged change to the
-   * replicated state. The node's lease must expire first. The DC then needs current reports from a
-   * quorum. Each report includes its sender's replicated state, so together they contain every
-   * acknowledged change.
-   */
-  #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
-    const { membership, reports } = this;
-    const gone = new Set(membership.names.filter((name) => this.absences.isLeaseExpired(name)));
-    const isCurrent = (name: NodeName): boolean =>
-      reports.currentOf(name, membership.peer(name)) !== null;
-    const hasRead = gone.isSubsetOf(this.#readSince) ||
-      hasQuorum(membership.votes(following.filter(isCurrent), now));
-    this.#readSince = hasRead ? gone : gone.intersection(this.#readSince);
-  }
-
-  /**
-   * Returns true if the DC knows every change that the cluster acknowledged to this unreachable
-   * node. This becomes true only after the node's lease has expired. The result is meaningful only
-   * on the DC.
-   */
-  hasRecordOf(name: NodeName): boolean {
-    return this.#readSince.has(name);
   }
 
   /** The node's latest generation that this node or a peer knows of, or 0 if none does. */
@@ -386,22 +341,6 @@ export class Leadership {
     if (node === this.self) return generation === this.generation;
     const peer = this.membership.peer(node);
     return peer.kind === "alive" && peer.generation === generation;
-  }
-
-  /**
-   * Returns true if enough time has passed since the node's lease expired that its resources must
-   * have stopped. The result is meaningful only on the DC.
-   */
-  isAbsent(name: NodeName): boolean {
-    return this.absences.isLeaseExpired(name);
-  }
-
-  /**
-   * Clears the record of which unreachable nodes have lost their leases. Call it when the quorum
-   * configuration changes, because the record was based on the old vote counts.
-   */
-  resetAbsences(): void {
-    this.absences.clear();
   }
 
   /** The peers that follow this node as DC in its current epoch. */

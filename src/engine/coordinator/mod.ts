@@ -11,6 +11,7 @@
  * - Each node writes only its own report. The report is valid only for the generation that wrote
  *   it.
  */
+export { AbsentNodes } from "./absent_nodes.ts";
 export { intersectsEveryQuorum, isAcknowledgementQuorum } from "./acknowledgement.ts";
 export {
   buildClusterState,

@@ -8,12 +8,11 @@ import {
   type ClusterNodeState,
   type ClusterState,
   isMember,
-  isTwoNodeCluster,
   isWitness,
   type NodeName,
   type ResourceReport,
+  safetyPolicyOf,
   STOPPED_RESOURCE_REPORT,
-  usesPingsToDetectIsolation,
 } from "../../model/mod.ts";
 import { configuredInstancesOf } from "../scheduler/mod.ts";
 import { nodeAttributesOrUtilizationOf } from "../settings/mod.ts";
@@ -71,13 +70,13 @@ function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
   const { config, nodes } = input.cluster;
   // The surviving node counts as isolated if it reaches no ping node, unless the failed node
   // reached none either.
-  const isIsolated = usesPingsToDetectIsolation(config) &&
+  const isIsolated = safetyPolicyOf(config).detectsIsolation &&
     nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
   const here = votesAfterNodeLoss(lost, input);
   return hasQuorum({
     here,
     of: totalVotesOf(config),
-    survivor: isTwoNodeCluster(config) && !isIsolated,
+    survivor: safetyPolicyOf(config).allowsSurvivor && !isIsolated,
   });
 }
 

@@ -17,9 +17,9 @@ import {
   formatClearBanCommand,
   formatReasonClause,
   isMember,
-  isTwoNodeCluster,
   type NodeName,
   type ResourceBan,
+  safetyPolicyOf,
   type Unit,
   worstFlaw,
 } from "../../model/mod.ts";
@@ -158,7 +158,7 @@ export function explainNoQuorumAfterNodeLoss(
   input: FailoverInput,
 ): FailoverBlocker {
   const { config, nodes } = input.cluster;
-  if (isTwoNodeCluster(config)) {
+  if (safetyPolicyOf(config).allowsSurvivor) {
     const reason = "the remaining node reaches no ping node, so it would have no quorum";
     return { node: null, reason, remedy: "check its network" };
   }

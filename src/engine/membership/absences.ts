@@ -36,18 +36,7 @@ import {
 import type { Membership } from "./membership.ts";
 import { lastHeartbeatOfAlivePeer, liveEchoFor } from "./peer.ts";
 
-/** The DC's evidence that an unreachable node runs no resources. */
-export interface UnreachableNodeStopEvidence {
-  /**
-   * True if the unreachable node's lease has expired. That node has then lost quorum and must stop
-   * its resources.
-   */
-  readonly isLeaseExpired: boolean;
-  /** True if the node shut down cleanly, and cannot have restarted and started a resource since. */
-  readonly isShutdownFinal: boolean;
-}
-
-export class UnreachableNodeEvidenceTracker {
+export class Absences {
   #members: readonly NodeName[] = [];
   #hadArbiter = false;
   #settledAt: Instant | null = null;
@@ -175,14 +164,8 @@ export class UnreachableNodeEvidenceTracker {
     return this.#absentSince(name) !== null;
   }
 
-  of(name: NodeName, now: Instant): UnreachableNodeStopEvidence {
-    return {
-      isLeaseExpired: this.isLeaseExpired(name),
-      isShutdownFinal: this.#isShutdownFinal(name, now),
-    };
-  }
-
-  #isShutdownFinal(name: NodeName, now: Instant): boolean {
+  /** True if the node shut down cleanly, and cannot have restarted and started a resource since. */
+  isShutdownFinal(name: NodeName, now: Instant): boolean {
     const departed = this.membership.peer(name);
     if (departed.kind !== "silent" || departed.cause !== "left" || this.#hasTakeoverHold(name)) {
       return false;

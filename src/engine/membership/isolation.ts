@@ -34,7 +34,7 @@ import {
   type NodeReport,
   type PingConfig,
   type PingNodeName,
-  usesPingsToDetectIsolation,
+  safetyPolicyOf,
 } from "../../model/mod.ts";
 import { isPeerOffline, type Peer } from "./peer.ts";
 
@@ -156,7 +156,7 @@ export class IsolationDetector {
     pingsOf: (node: NodeName) => NodeReport["pings"],
     now: Instant,
   ): readonly Event[] {
-    this.#config = usesPingsToDetectIsolation(config) ? config : null;
+    this.#config = safetyPolicyOf(config).detectsIsolation ? config : null;
     this.#endWait(now);
     this.#updateSurvivor();
     const pair = this.#pair;

@@ -10,7 +10,7 @@
  * acknowledgement grants that peer a lease, measured from when the peer sent the message
  * (`echoedSentAt`). A node needs leases from a majority (`hasQuorumLease`). Without them, it stops
  * its resources before other nodes can declare it dead. The DC relies on this rule in
- * `UnreachableNodeEvidenceTracker`. See `docs/internals/safety.md`.
+ * `Absences`. See `docs/internals/safety.md`.
  *
  * A two-node cluster has no majority after it loses a node. `IsolationDetector` and
  * `UnverifiedPeerTakeoverDelay` handle the case in which one of the two nodes receives no packets.
@@ -22,7 +22,7 @@
  * - Time during which this process was paused is not counted as a peer's silence (`discountPause`).
  * - A lease expires before the peer that granted it can declare this node dead.
  */
-export { UnreachableNodeEvidenceTracker, type UnreachableNodeStopEvidence } from "./absences.ts";
+export { Absences } from "./absences.ts";
 export type { PeerReplayCheckResult } from "./identity_check.ts";
 export { SHARED_ARBITER_LEASE_FRACTION } from "./lease.ts";
 export { LEASE_FRACTION } from "../../model/mod.ts";

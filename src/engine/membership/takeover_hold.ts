@@ -17,10 +17,9 @@ import {
   type Event,
   type Instant,
   instantAfter,
-  isFencingEnabled,
-  isTwoNodeCluster,
   NEVER,
   type NodeName,
+  safetyPolicyOf,
 } from "../../model/mod.ts";
 import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
@@ -103,7 +102,7 @@ export class UnverifiedPeerTakeoverDelay {
   }
 
   tick(config: ClusterConfig, now: Instant): readonly Event[] {
-    this.#config = needsHold(config) ? config : null;
+    this.#config = safetyPolicyOf(config).hasTakeoverHold ? config : null;
     this.#streams = this.#streams.filter((one) => this.#isUnverified(one))
       .map((one) => one.until !== null && now >= one.until ? { ...one, until: null } : one);
     const before = this.#nodes;
@@ -122,15 +121,6 @@ export class UnverifiedPeerTakeoverDelay {
     return peer !== undefined && (peer.kind === "unseen" || generation > peer.generation);
   }
 }
-
-/**
- * True if this configuration requires delaying a takeover while the peer's heartbeats could be
- * replays. Only two-node clusters need the delay. It is skipped if startup fencing is enabled, or
- * if `no_quorum = "ignore"` accepts the risk of split brain.
- */
-const needsHold = (config: ClusterConfig): boolean =>
-  isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
-  !(isFencingEnabled(config.fencing) && config.fencing.startup);
 
 /**
  * True if the sender of this heartbeat might be running resources. False if the sender has no

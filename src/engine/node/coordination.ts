@@ -14,6 +14,7 @@ import {
   EMPTY_COORDINATOR_EPOCH_STATE,
   type NodeStateWithoutDcOrders,
   nodesWithInFlightActions,
+  type RemovedResources,
 } from "../coordinator/mod.ts";
 import { Random } from "../../base/mod.ts";
 import {
@@ -27,11 +28,25 @@ import {
   millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
+  type WallClock,
 } from "../../model/mod.ts";
-import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState, ConfigTransactions } from "../reconfiguration/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import type { NodeEngineComponents } from "./node_parts.ts";
-import { deriveNodeStates } from "./node_states.ts";
+import { deriveNodeStates, type NodeStateParts } from "./node_states.ts";
+import type { ManualStarts } from "./resources/manual_starts.ts";
+import type { TransientAttributes } from "./settings/attributes.ts";
+import type { Replicas } from "./replicas/replicas.ts";
+import type { Safeguards } from "./safeguards/safeguards.ts";
+
+interface Parts extends NodeStateParts {
+  readonly manualStarts: ManualStarts;
+  readonly attributes: TransientAttributes;
+  readonly removed: RemovedResources;
+  readonly replicas: Pick<Replicas, "outdated">;
+  readonly safeguards: Safeguards;
+  readonly transactions: Pick<ConfigTransactions, "isBehind" | "installationOn">;
+  readonly wall: Pick<WallClock, "at">;
+}
 
 /**
  * The time after which an action sent by the DC has certainly expired, as a multiple of `deadtime`.
@@ -63,7 +78,7 @@ export class Coordination {
    */
   #rehearsal: Coordinator | null = null;
 
-  constructor(private readonly parts: NodeEngineComponents) {}
+  constructor(private readonly parts: Parts) {}
 
   /**
    * Discards the state of peers that have died, shut down or restarted. Returns `events` unchanged.
@@ -195,7 +210,7 @@ export class Coordination {
     config: ClusterConfig,
     now: Instant,
   ): Omit<CoordinatorFencingInput, "config" | "quorum" | "settings"> {
-    const { self, membership, reports, leadership, safeguards } = this.parts;
+    const { self, absentNodes, membership, reports, leadership, safeguards } = this.parts;
     const others = leadership.mutualPeers().filter(({ name, keepalive }) =>
       leadership.members.includes(name) && keepalive.phase === "ready"
     ).map(({ name }) => name);
@@ -203,12 +218,12 @@ export class Coordination {
       self,
       usable: [self, ...others],
       generationOf: (name: NodeName) => leadership.generationOf(name),
-      unreachableFor: (name: NodeName) => leadership.absences.absentFor(name, now),
+      unreachableFor: (name: NodeName) => absentNodes.absentFor(name, now),
       sbdOf: (name: NodeName) => safeguards.sbdOf(name),
       watchdogOf: (name: NodeName) => safeguards.watchdogOf(name, config),
       isGenerationAlive: (requester: NodeGeneration) => leadership.isGenerationAlive(requester),
       isReachable: (name: NodeName) => name === self || membership.peer(name).kind === "alive",
-      isAbsent: (name: NodeName) => leadership.isAbsent(name),
+      isAbsent: (name: NodeName) => absentNodes.includes(name),
       fencingReports: [
         [self, safeguards.fencing] as const,
         ...others.flatMap((name) => {

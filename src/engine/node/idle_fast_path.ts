@@ -24,7 +24,21 @@ import {
 import type { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { EngineInput } from "./input.ts";
-import type { NodeEngineComponents } from "./node_parts.ts";
+import type { ConfigActivationStateMachine } from "../reconfiguration/mod.ts";
+import type { Executor } from "../executor/mod.ts";
+import type { Leadership } from "../coordinator/mod.ts";
+import type { Lifecycle } from "./lifecycle.ts";
+import type { Membership } from "../membership/mod.ts";
+import type { Outbox } from "./messaging/outbox.ts";
+
+interface Parts {
+  readonly change: ConfigActivationStateMachine;
+  readonly executor: Executor;
+  readonly leadership: Leadership;
+  readonly lifecycle: Lifecycle;
+  readonly membership: Membership;
+  readonly outbox: Outbox;
+}
 
 /**
  * How often an idle node updates all its state in `Node.step`, instead of taking the fast path. If
@@ -45,7 +59,7 @@ const PEER_TIMEOUTS = ["membership"];
  */
 const MAY_REPEAT: readonly EngineInput["kind"][] = ["wake", "datagram", "agentFinished"];
 
-export class IdleNodeStepFastPath {
+export class IdleFastPath {
   /**
    * When `Node.step` must next run its full update instead of the fast path. Null if this node is
    * not idle.
@@ -76,7 +90,7 @@ export class IdleNodeStepFastPath {
    */
   #version = 0;
 
-  constructor(private readonly parts: NodeEngineComponents) {}
+  constructor(private readonly parts: Parts) {}
 
   /**
    * Starts tracking whether the current `Node.step` call changes anything. Call it at the start of

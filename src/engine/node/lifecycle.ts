@@ -14,7 +14,7 @@ import {
   resourceIdWithoutInstanceNumber,
 } from "../executor/mod.ts";
 import type { Leadership } from "../coordinator/mod.ts";
-import { isTwoNodeCluster, LEASE_FRACTION, type Membership } from "../membership/mod.ts";
+import { LEASE_FRACTION, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
@@ -23,14 +23,15 @@ import {
   mustStopWithoutQuorum,
   type NodeName,
   type ResourceId,
+  safetyPolicyOf,
   type Unit,
 } from "../../model/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
-import type { LeaseExemptionTracker } from "./resources/lease_exemption.ts";
+import type { LeaseExemption } from "./resources/lease_exemption.ts";
 import { resourcesToLeaveRunning } from "./resources/left_running.ts";
 import type { ShutdownStallDetector } from "./shutdown_progress.ts";
-import type { RuntimeSettingsReplica } from "./settings/runtime_settings.ts";
+import type { RuntimeSettings } from "./settings/runtime_settings.ts";
 
 /** A local stop: this node stops its resources without orders from a DC. */
 interface LocalStopState {
@@ -52,7 +53,7 @@ interface LocalStopState {
 
 type ResourcePredicate = (id: ResourceId) => boolean;
 
-export class NodeLifecycle {
+export class Lifecycle {
   #phase: Exclude<SenderLifecyclePhase, "releasing"> = "starting";
   #localStop: LocalStopState | null = null;
   #stopOrder:
@@ -71,8 +72,8 @@ export class NodeLifecycle {
     private readonly membership: Membership,
     private readonly executor: Executor,
     private readonly leadership: Leadership,
-    private readonly runtimeSettings: RuntimeSettingsReplica,
-    private readonly exemption: LeaseExemptionTracker,
+    private readonly runtimeSettings: RuntimeSettings,
+    private readonly exemption: LeaseExemption,
     private readonly progress: ShutdownStallDetector,
   ) {}
 
@@ -216,7 +217,7 @@ export class NodeLifecycle {
     if (this.#resourcesToStop(keeps).length === 0) return [];
     const why = this.membership.isolation.needsPeer
       ? "this node lost contact with its peer and all ping nodes"
-      : isTwoNodeCluster(config)
+      : safetyPolicyOf(config).allowsSurvivor
       ? "the peer is not receiving this node's heartbeats and is about to take over"
       : "too few nodes acknowledge this node's heartbeats to keep quorum";
     // Self-fence, like Pacemaker's no-quorum-policy=suicide. Stop the resources too, in case the

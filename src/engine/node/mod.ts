@@ -35,7 +35,7 @@ export * from "./effect.ts";
 export type { Event } from "../../model/mod.ts";
 export type { FailoverInput } from "./coordination.ts";
 export { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
-export { handleProcessExitOrInterfaceEvent } from "./resources/host_events.ts";
+export { handleHostEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
 export { ComponentDeadlines } from "./deadlines.ts";
 export { RejectedDatagramCounter } from "./limited_events.ts";

@@ -29,11 +29,11 @@ import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination, type FailoverInput } from "./coordination.ts";
 import { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
-import { handleProcessExitOrInterfaceEvent } from "./resources/host_events.ts";
+import { handleHostEvent } from "./resources/host_events.ts";
 import type { EngineInput } from "./input.ts";
-import { ActionDispatcher } from "./messaging/action_dispatch.ts";
+import { ActionDispatch } from "./messaging/action_dispatch.ts";
 import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
-import { createNodeEngineComponents, type NodeEngineComponents } from "./node_parts.ts";
+import { createNodeParts, type NodeParts } from "./node_parts.ts";
 import { moveRenamedScores } from "./resources/renamed_scores.ts";
 import { storeNodeAttributeFromAgentResult } from "./settings/operation_attribute.ts";
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
@@ -45,11 +45,12 @@ import {
   requiresReadyDestinationNode,
 } from "./requests/planned_move.ts";
 import { validateAndApplyAdminRequest } from "./requests/requests.ts";
-import { IdleNodeStepFastPath } from "./idle_fast_path.ts";
-import { attributesOf, deriveNodeStates, hasNodeShutDownCleanly } from "./node_states.ts";
+import { IdleFastPath } from "./idle_fast_path.ts";
+import { attributesOf, deriveNodeStates } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
-import { StorageFencingTracker } from "./safeguards/storage_access.ts";
-import { takeClusterSnapshot } from "./take_snapshot.ts";
+import { StorageAccess } from "./safeguards/storage_access.ts";
+import { takeSnapshot } from "./take_snapshot.ts";
+import { hasNodeShutDownCleanly } from "./peer_facts.ts";
 
 export class Node {
   #generation: number;
@@ -58,14 +59,14 @@ export class Node {
    * was none.
    */
   #succeeds: number | null;
-  readonly #parts: NodeEngineComponents;
+  readonly #parts: NodeParts;
   readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
-  readonly #dispatch: ActionDispatcher;
+  readonly #dispatch: ActionDispatch;
   readonly #mismatches = new PeerConfigMismatchTracker();
   readonly #deadlines: ComponentDeadlines;
-  readonly #fastPath: IdleNodeStepFastPath;
-  readonly #storage: StorageFencingTracker;
+  readonly #fastPath: IdleFastPath;
+  readonly #storage: StorageAccess;
   /**
    * The time by which the next call of `step` is due. If the call comes later, the process was
    * delayed or paused.
@@ -78,15 +79,15 @@ export class Node {
     const { generation, lease, now } = init;
     this.#generation = generation;
     this.#succeeds = lease?.generation ?? stateSavedInThisBoot(init)?.generation ?? null;
-    this.#parts = createNodeEngineComponents(init);
+    this.#parts = createNodeParts(init);
     this.#commands = new CommandQueue(
       this.#parts,
       (command, at) => this.#applyRequest(command, at),
     );
     this.#coordination = new Coordination(this.#parts);
-    this.#dispatch = new ActionDispatcher(this.#parts);
-    this.#fastPath = new IdleNodeStepFastPath(this.#parts);
-    this.#storage = new StorageFencingTracker(this.#parts);
+    this.#dispatch = new ActionDispatch(this.#parts);
+    this.#fastPath = new IdleFastPath(this.#parts);
+    this.#storage = new StorageAccess(this.#parts);
     this.#expected = now;
     const { attributes, change, executor, leadership, lifecycle } = this.#parts;
     const { settingExpiry, membership, outbox, safeguards, runtimeSettings } = this.#parts;
@@ -100,8 +101,7 @@ export class Node {
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
-      // No agent timer is needed in the phase "releasing". In that phase the node stops all its
-      // resources without a DC, and only waits for agents to exit.
+      // A releasing node only waits for its agents to exit.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
       // The DC may compute a plan in several stages. This timer runs the next stage as soon as the
       // node has finished its other pending work.
@@ -179,7 +179,7 @@ export class Node {
   snapshot(now: Instant): ClusterStatusSnapshot {
     const view = this.#view(now);
     const seen = deriveNodeStates(this.#parts, view, now);
-    return takeClusterSnapshot(
+    return takeSnapshot(
       { ...this.#parts, ...view, generation: this.#generation, seen },
       now,
     );
@@ -230,7 +230,7 @@ export class Node {
       }
       case "processEnded":
       case "addressInterface":
-        return handleProcessExitOrInterfaceEvent(input, executor, now);
+        return handleHostEvent(input, executor, now);
       case "fenceFinished":
       case "arbiterAnswered":
       case "pingAnswered":
@@ -426,12 +426,12 @@ export class Node {
   }
 
   #configure(now: Instant): void {
-    const { self, change, codec, executor, leadership, links, membership, safeguards } =
+    const { self, absentNodes, change, codec, executor, links, membership, safeguards } =
       this.#parts;
     const { config, members, peers } = this.#activeConfig;
     codec.configure(change.keys, peers, config.encrypt);
     membership.configure(members);
-    leadership.resetAbsences();
+    absentNodes.clear();
     links.configure(config.links);
     this.#parts.removed.configure(config);
     executor.configure(deriveResourceExecutorConfig(config, change.agents, self), now);
@@ -536,6 +536,7 @@ export class Node {
     this.#parts.manualStarts.publish(config, lifecycle.phase, now);
     leadership.lacksRevision = this.#parts.transactions.staysBehind(now);
     this.#emit(...leadership.settle(lifecycle.phase, config, now));
+    this.#parts.absentNodes.settle(now);
     this.#dispatch.settle(config, now);
     if (!membership.hasQuorumLease(now)) links.noteLeaseLost(now);
   }

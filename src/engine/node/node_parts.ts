@@ -1,9 +1,10 @@
 /**
  * Creates the components of a node's cluster logic, and connects them to each other. The `Node`
- * class then passes each input to these components in turn.
+ * class then passes each input to these components in turn. Every other file declares the
+ * components that it needs.
  */
 import { deriveResourceExecutorConfig, Executor } from "../executor/mod.ts";
-import { Leadership, PeerReportStore, RemovedResources } from "../coordinator/mod.ts";
+import { AbsentNodes, Leadership, PeerReportStore, RemovedResources } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
 import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfiguration/mod.ts";
@@ -12,10 +13,10 @@ import { AddressHold } from "./safeguards/address_hold.ts";
 import { TransientAttributes } from "./settings/attributes.ts";
 import { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
 import { DatagramInbox } from "./messaging/inbox.ts";
-import { LeaseExemptionTracker } from "./resources/lease_exemption.ts";
-import { NodeLifecycle } from "./lifecycle.ts";
-import { RuntimeSettingExpirer } from "./settings/setting_expiry.ts";
-import { ManualStartStopRiskTracker } from "./resources/manual_control.ts";
+import { LeaseExemption } from "./resources/lease_exemption.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import { SettingExpiry } from "./settings/setting_expiry.ts";
+import { ManualControl } from "./resources/manual_control.ts";
 import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
 import { NodeEntries } from "./node_entries.ts";
 import { Outbox } from "./messaging/outbox.ts";
@@ -25,15 +26,15 @@ import { SavedStateWriteTracker } from "./persistence.ts";
 import { ResourceReadinessTracker } from "./readiness/readiness.ts";
 import { ManualStarts } from "./resources/manual_starts.ts";
 import { RejoiningNodeTracker } from "./resources/rejoining.ts";
-import { SplitBrainSafeguards } from "./safeguards/safeguards.ts";
+import { Safeguards } from "./safeguards/safeguards.ts";
 import { ShutdownStallDetector } from "./shutdown_progress.ts";
 import { StrayResourceTracker } from "./resources/strays.ts";
-import { RuntimeSettingsReplica } from "./settings/runtime_settings.ts";
+import { RuntimeSettings } from "./settings/runtime_settings.ts";
 import { Replicas } from "./replicas/replicas.ts";
 
-export type NodeEngineComponents = Readonly<ReturnType<typeof createNodeEngineComponents>>;
+export type NodeParts = Readonly<ReturnType<typeof createNodeParts>>;
 
-export function createNodeEngineComponents(init: NodeEngineOptions) {
+export function createNodeParts(init: NodeEngineOptions) {
   const { self, generation, saved, lease, boot, random, now } = init;
   const { resources = {}, attributes: kept = {}, unfenced = [] } = stateSavedInThisBoot(init) ?? {};
   const change = new ConfigActivationStateMachine(init);
@@ -51,13 +52,13 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
   const reports = new PeerReportStore();
   const epoch = saved?.epoch ?? 0;
   const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
-  const runtimeSettings = new RuntimeSettingsReplica(
+  const runtimeSettings = new RuntimeSettings(
     self,
     saved?.settings ?? {},
     saved?.cleaned ?? {},
     now,
   );
-  const exemption = new LeaseExemptionTracker(
+  const exemption = new LeaseExemption(
     self,
     membership,
     reports,
@@ -75,6 +76,7 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
   const entries = new NodeEntries(watched, saved?.nodes ?? {}, stateSavedInThisBoot(init) !== null);
   return {
     self,
+    absentNodes: new AbsentNodes(membership, reports, leadership),
     addressHold: new AddressHold(membership, entries),
     attributes: new TransientAttributes(self, generation, reports, kept, now),
     change,
@@ -85,8 +87,8 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
     external: new StandbyHealthCheckResultStore(self),
     inbox: new DatagramInbox(self, codec, membership),
     leadership,
-    settingExpiry: new RuntimeSettingExpirer(self, runtimeSettings, leadership, wall),
-    lifecycle: new NodeLifecycle(
+    settingExpiry: new SettingExpiry(self, runtimeSettings, leadership, wall),
+    lifecycle: new Lifecycle(
       membership,
       executor,
       leadership,
@@ -95,7 +97,7 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
       shutdown,
     ),
     links: new LocalLinkStateTracker(self, config.links),
-    manualControl: new ManualStartStopRiskTracker(self, executor, reports, runtimeSettings),
+    manualControl: new ManualControl(self, executor, reports, runtimeSettings),
     manualStarts: new ManualStarts(self, membership, reports, executor, runtimeSettings),
     membership,
     removed: new RemovedResources(config),
@@ -106,7 +108,7 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
     rejoining: new RejoiningNodeTracker(watched),
     replicas: new Replicas({ ...watched, executor, wall }, config, lease, now),
     reports,
-    safeguards: new SplitBrainSafeguards(
+    safeguards: new Safeguards(
       config,
       { ...watched, entries },
       saved?.fencing ?? [],

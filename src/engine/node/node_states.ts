@@ -2,38 +2,26 @@
  * Derives the state (online, offline, unclean, …) of every node from this node's knowledge. No
  * other code does so.
  *
- * Invariant: only the function `departed` marks a node as offline, and it requires evidence that
- * the node's resources have stopped (`model/state/stop_evidence.ts`).
+ * Invariant: only the function `departed` marks a node as offline, and only with evidence from
+ * `stopEvidenceOf`.
  */
-import { doesSenderFollowDcInEpoch, type NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
+import type { NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
+import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
 import {
-  type AlivePeer,
-  isTwoNodeCluster,
-  type Peer,
-  type UnreachableNodeStopEvidence,
-  type UnreachablePeer,
-} from "../membership/mod.ts";
-import {
-  compareEpochs,
   digestListsOverlap,
   type FencingReport,
   type Instant,
-  isFencingEnabled,
   isWitness,
-  millisBetween,
-  mustStopWithoutQuorum,
   type NodeName,
   type NodeReport,
   type NodeState,
-  type RecognizedDcAndEpoch,
   type ResourceId,
-  type ResourceReport,
   type ResourceStopEvidence,
-  type UncleanReason,
+  safetyPolicyOf,
   unfencingDevicesOf,
   withPossibleSuccessors,
 } from "../../model/mod.ts";
-import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { configuredInstancesOf } from "../scheduler/mod.ts";
 import {
   isInMaintenance,
@@ -42,19 +30,37 @@ import {
   nodeAttributesOrUtilizationOf,
   resourceListOf,
 } from "../settings/mod.ts";
-import type { FullHeartbeatMessage, SenderLifecyclePhase } from "../wire/mod.ts";
-import type { NodeEngineComponents } from "./node_parts.ts";
+import type { SenderLifecyclePhase } from "../wire/mod.ts";
+import type { TransientAttributes } from "./settings/attributes.ts";
+import type { Executor } from "../executor/mod.ts";
+import type { Lifecycle } from "./lifecycle.ts";
+import type { ManualControl } from "./resources/manual_control.ts";
+import type { ManualStarts } from "./resources/manual_starts.ts";
+import type { ResourceReadinessTracker } from "./readiness/readiness.ts";
+import type { RejoiningNodeTracker } from "./resources/rejoining.ts";
+import type { Safeguards } from "./safeguards/safeguards.ts";
+import { assert } from "../../base/mod.ts";
+import { peerFactsOf, type PeerSources, resourcesLeftRunningOn } from "./peer_facts.ts";
+import { stopEvidenceOf, type Uncovered } from "./stop_evidence.ts";
 
-/**
- * The inputs from which node states are derived: the engine's components, the active configuration
- * with its runtime state, and the current time.
- */
-interface Sources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
+export interface NodeStateParts extends PeerSources {
+  readonly attributes: Pick<TransientAttributes, "dampenedOf">;
+  readonly executor: Pick<Executor, "changesSince" | "version">;
+  readonly lifecycle: Pick<Lifecycle, "phase">;
+  readonly manualControl: Pick<ManualControl, "outdatedIn">;
+  readonly manualStarts: Pick<ManualStarts, "on">;
+  readonly readiness: Pick<ResourceReadinessTracker, "of">;
+  readonly rejoining: Pick<RejoiningNodeTracker, "includes">;
+  readonly safeguards: Pick<Safeguards, "fencing" | "pingScoreOf">;
+  readonly transactions: Pick<ConfigTransactions, "installationOn">;
+}
+
+interface Sources extends NodeStateParts, ActiveConfigWithRuntimeState {
   readonly now: Instant;
 }
 
 export function deriveNodeStates(
-  parts: NodeEngineComponents,
+  parts: NodeStateParts,
   view: ActiveConfigWithRuntimeState,
   now: Instant,
 ): readonly NodeStateWithoutDcOrders[] {
@@ -146,133 +152,52 @@ type SeenResources =
   & Partial<Pick<NodeStateWithoutDcOrders, "unclean" | "fenceProblem" | "departure">>;
 
 function peerResources(name: NodeName, sources: Sources): SeenResources {
-  const absence = absenceOf(name, sources);
-  const peer = sources.membership.peer(name);
-  // An unreachable node's resources normally count as stopped only after its lease has expired.
-  // With `no_quorum = "ignore"`, do not wait for that, because each partition runs all resources
-  // anyway.
-  const isSure = absence.isLeaseExpired ||
-    (sources.config.noQuorum === "ignore" && !hasReturnedElsewhere(name, peer, sources));
-  const report = sources.reports.of(name);
-  const ending = sources.entries.endingOf(name, sources.config, sources.now);
-  if (ending === "fenced" || ending === "off") return absent(name, "fenced", sources);
-  switch (peer.kind) {
-    case "unseen":
-      if (ending === "added") return departed(name, "neverEligible");
-      if (ending === "left") return absent(name, "reported", sources);
-      if (!sources.membership.off(name) || !isSure) return unknown(name, sources);
-      return sources.config.fencing.startup
-        ? stateAfterLeaseExpiry(name, { kind: "unheard" }, sources)
-        : timedOut(name, sources);
-    case "silent":
-      if (peer.cause === "left") {
-        if (hasFinalReport(name, peer, sources)) {
-          const isGone = isSure || absence.isShutdownFinal ||
-            !mustStopWithoutQuorum(sources.config);
-          return isGone
-            ? stateAfterShutdown(name, leftBehind(report), sources)
-            : unknown(name, sources);
-        }
-        // The peer has announced its shutdown in a heartbeat, but its last report may still be in
-        // transit. Wait up to deadtime for that report.
-        if (millisBetween(peer.lastHeartbeatAt, sources.now) < sources.membership.deadtime) {
-          return unknown(name, sources);
-        }
-      }
-      if (ending === "left") return absent(name, "reported", sources);
-      return isSure
-        ? stateAfterLeaseExpiry(name, { kind: "silent" }, sources)
-        : unknown(name, sources);
-    case "alive":
-      return reachablePeerState(name, peer, sources);
+  const { config, leadership, reports, now } = sources;
+  const verdict = stopEvidenceOf(peerFactsOf(name, sources, config, now), safetyPolicyOf(config));
+  switch (verdict.kind) {
+    case "reporting":
+      return reportedState(name, sources);
+    case "gone":
+      return departed(name, verdict.evidence, verdict.except, sources);
+    case "joining":
+      return verdict.evidence === null
+        ? { name, standing: "joining", sameConfig: !hasOtherConfig(name, sources), resources: null }
+        : { ...departed(name, verdict.evidence, "none", sources), standing: "joining" };
+    case "silent": {
+      const unclean = verdict.isFencingDue ? { kind: "notFencedYet" } as const : null;
+      return { name, standing: "silent", sameConfig: true, resources: null, unclean };
+    }
+    case "unclean":
+      return {
+        name,
+        standing: "unclean",
+        sameConfig: true,
+        resources: reports.lastOf(name)?.resources ?? null,
+        unclean: verdict.why,
+        fenceProblem: leadership.pendingFences.find(({ node }) => node === name)?.problem ?? null,
+      };
   }
 }
 
-/**
- * True if the node's daemon has restarted, and another member has seen this before the local node.
- * Heartbeats from the restarted daemon should soon reach the local node too.
- */
-const hasReturnedElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): boolean =>
-  leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation);
-
-/**
- * Returns the state of a node whose lease has expired. Without fencing, the node is offline. With
- * fencing, it is unclean until it is confirmed to be off.
- */
-function stateAfterLeaseExpiry(
-  name: NodeName,
-  why: UncleanReason,
-  sources: Sources,
-): SeenResources {
-  const { config, reports, leadership: { pendingFences } } = sources;
-  if (isWitness(sources.config, name)) return departed(name, "neverEligible");
-  if (!isFencingEnabled(config.fencing)) return timedOut(name, sources);
-  const resources = reports.lastOf(name)?.resources ?? null;
-  const fenceProblem = pendingFences.find(({ node }) => node === name)?.problem ?? null;
-  return { name, standing: "unclean", sameConfig: true, resources, unclean: why, fenceProblem };
-}
-
-/**
- * The state of a node that has shut down. If a stop failed there and fencing is configured, the
- * node is unclean.
- */
-function stateAfterShutdown(
-  name: NodeName,
-  left: Readonly<Record<ResourceId, ResourceReport>>,
-  sources: Sources,
-): SeenResources {
-  const stuck = Object.entries(left).find(([, { state }]) => state === "stopFailed");
-  if (stuck !== undefined && isFencingEnabled(sources.config.fencing)) {
-    return stateAfterLeaseExpiry(
-      name,
-      { kind: "leftRunning", resource: stuck[0] as ResourceId },
-      sources,
-    );
-  }
-  return absent(name, "reported", sources, left);
-}
-
-/**
- * True if this node has received the last report that the peer sent before it shut down. No newer
- * report can follow it.
- */
-const hasFinalReport = (
-  name: NodeName,
-  { generation, report }: UnreachablePeer,
-  sources: Pick<Sources, "reports">,
-) => report !== null && sources.reports.current(name, generation, report) !== null;
-
-/**
- * Returns the state of a reachable peer. The peer's report is trusted only in these cases:
- * - The peer is a member, and wrote the report in the current DC's epoch.
- * - The peer has accepted no DC, and the report is its latest.
- *
- * In both cases, no other DC can have changed the peer's resources since the report. See "Current
- * reports" in docs/internals/safety.md.
- */
-function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): SeenResources {
-  const { keepalive, generation } = peer;
+function reportedState(name: NodeName, sources: Sources): SeenResources {
+  const keepalive = lastHeartbeatOfAlivePeer(sources.membership.peer(name));
   const report = sources.reports.of(name);
-  // Check that the peer's heartbeat and report both use this node's configuration. A report is
-  // meaningful only with the configuration that it was written for.
-  const sameConfig = [keepalive?.configDigest, report?.configDigest].every((digest) =>
-    digest !== undefined && digestListsOverlap(digest, sources.configDigest)
-  );
-  const unknownState = {
-    ...unknown(name, sources),
-    ...isWitness(sources.config, name) ? {} : { sameConfig },
+  assert(keepalive !== null && report !== null, "a reporting peer has a heartbeat and a report");
+  return {
+    name,
+    standing: report.follows === null ? "joining" : stateForPhase(keepalive.phase, name, sources),
+    sameConfig: !hasOtherConfig(name, sources),
+    resources: withoutOutdatedProbes(report, sources),
   };
-  if (keepalive === null || report?.generation !== generation) return unknownState;
-  const { follows: followed, version } = report;
-  const resources = withoutOutdatedProbes(report, sources);
-  if (isFollower(name, keepalive, sources) && isInThisEpoch(followed, sources)) {
-    const nodeState = stateForPhase(keepalive.phase, name, sources);
-    return { name, standing: nodeState, sameConfig, resources };
-  }
-  const isFree = keepalive.coordinator === null && followed === null;
-  const isLatest = version >= keepalive.report;
-  const isKnown = isFree && isLatest && !isWitness(sources.config, name);
-  return isKnown ? { name, standing: "joining", sameConfig, resources } : unknownState;
+}
+
+/** Checks the report too, because it is valid only for the configuration that it was written for. */
+function hasOtherConfig(name: NodeName, { membership, reports, configDigest }: Sources): boolean {
+  const peer = membership.peer(name);
+  return peer.kind === "alive" &&
+    [peer.keepalive?.configDigest, reports.of(name)?.configDigest].some((digest) =>
+      digest === undefined || !digestListsOverlap(digest, configDigest)
+    );
 }
 
 /**
@@ -288,39 +213,6 @@ function withoutOutdatedProbes(
   return outdated.length === 0
     ? report.resources
     : { ...report.resources, ...Object.fromEntries(outdated) };
-}
-
-/**
- * True if a peer wrote its report under this node's current DC and epoch. `followed` is the DC and
- * epoch recorded in that report.
- */
-const isInThisEpoch = (
-  followed: RecognizedDcAndEpoch | null,
-  { leadership: { coordinator, accepted } }: Sources,
-): boolean =>
-  followed !== null && followed.node === coordinator &&
-  compareEpochs(followed.epoch, accepted) === 0;
-
-/** True if the node `name` is a cluster member and accepts the same DC as the local node. */
-const isFollower = (
-  name: NodeName,
-  keepalive: FullHeartbeatMessage,
-  { self, leadership: { coordinating, members }, membership }: Sources,
-): boolean =>
-  coordinating === null
-    ? members.includes(name)
-    : membership.isMutual(name) && doesSenderFollowDcInEpoch(keepalive, self, coordinating.epoch);
-
-/**
- * Returns two facts about an unreachable node. The first is whether its lease has expired. The
- * second is whether it shut down cleanly and cannot have started a resource since. Only the DC
- * tracks these facts; other nodes assume both while they have quorum.
- */
-function absenceOf(name: NodeName, { leadership, now }: Sources): UnreachableNodeStopEvidence {
-  const { coordinating, absences, quorum } = leadership;
-  return coordinating === null
-    ? { isLeaseExpired: quorum.held, isShutdownFinal: quorum.held }
-    : { ...absences.of(name, now), isLeaseExpired: leadership.hasRecordOf(name) };
 }
 
 function stateForPhase(
@@ -345,130 +237,33 @@ function stateForPhase(
   }
 }
 
-/** The resources that a node left running when it shut down. Empty if it has not shut down. */
-export function resourcesLeftRunningOn(
-  name: NodeName,
-  sources: Pick<Sources, "membership" | "reports">,
-): Readonly<Record<ResourceId, ResourceReport>> {
-  const peer = sources.membership.peer(name);
-  const left = peer.kind === "silent" && peer.cause === "left" &&
-    hasFinalReport(name, peer, sources);
-  return left ? leftBehind(sources.reports.of(name)) : {};
-}
-
-/**
- * True if the node has shut down cleanly, which requires two things:
- * - No resource failed to stop.
- * - The node had announced in advance that any resources still running there would outlive its
- *   lease.
- */
-export function hasNodeShutDownCleanly(
-  name: NodeName,
-  parts: Pick<NodeEngineComponents, "membership" | "reports" | "runtimeSettings">,
-): boolean {
-  const peer = parts.membership.peer(name);
-  if (peer.kind !== "silent" || !hasFinalReport(name, peer, parts)) return false;
-  const exempt = leaseExemptionOf(parts.runtimeSettings.settings, name);
-  return Object.entries(resourcesLeftRunningOn(name, parts)).every(([id, { state }]) =>
-    state !== "stopFailed" && (exempt === "all" || exempt.includes(id as ResourceId))
-  );
-}
-
-/**
- * Returns the resources that were not stopped, or were starting, in the last report that a node
- * sent before it shut down.
- */
-function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, ResourceReport>> {
-  const resources = Object.entries(report?.resources ?? {});
-  return Object.fromEntries(
-    resources.filter(([, { state, busy }]) =>
-      state !== "stopped" || busy === "start" || busy === "migrate_from"
-    ),
-  );
-}
-
-/**
- * Returns the state of an unreachable node whose lease has expired and that has not been fenced.
- */
-function timedOut(name: NodeName, sources: Sources): SeenResources {
-  const { config } = sources;
-  return absent(
-    name,
-    mustStopWithoutQuorum(config) && !isTwoNodeCluster(config) ? "leaseExpired" : "assumed",
-    sources,
-  );
-}
-
-/**
- * Returns the state of a node that is gone. Its resources count as stopped, except:
- * - those in its lease exemption, under any later name;
- * - those that an administrator may have started there manually;
- * - all, if hb has no proof of the stop and a virtual IP has answered a ping.
- *
- * @param left the running resources in its final report. They add nothing to the exemption, unless
- * the node runs release 0.1.0, which publishes none.
- */
-function absent(
-  name: NodeName,
-  evidence: ResourceStopEvidence,
-  { addressHold, manualStarts, settings, config, now }: Sources,
-  left: Readonly<Record<ResourceId, ResourceReport>> = {},
-): SeenResources {
-  const isRefuted = evidence === "assumed" && addressHold.current?.node === name;
-  const exempt = isRefuted ? "all" : leaseExemptionOf(settings, name);
-  const all = configuredInstancesOf(config).map(({ resource }) => resource.id);
-  const running = [...exempt === "all" ? all : exempt, ...Object.keys(left) as ResourceId[]];
-  const except = new Set([
-    ...withPossibleSuccessors(running, all, resourceListOf(settings, "notExempt", name)),
-    ...manualStarts.on(name, config, now),
-  ]);
-  return departed(name, evidence, [...except], left);
-}
-
 function departed(
   name: NodeName,
   evidence: ResourceStopEvidence,
-  except: readonly ResourceId[] = [],
-  resources: Readonly<Record<ResourceId, ResourceReport>> = {},
+  uncovered: Uncovered,
+  sources: Sources,
 ): SeenResources {
-  const nodeState = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
-  return {
-    name,
-    standing: nodeState,
-    sameConfig: false,
-    resources,
-    departure: { evidence, except },
-  };
+  const resources = uncovered === "leftRunning" ? resourcesLeftRunningOn(name, sources) : {};
+  const except = mayStillRun(name, uncovered, Object.keys(resources) as ResourceId[], sources);
+  const standing = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
+  return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
 }
 
 /**
- * Returns the state of a node that may be running any resource, as far as this node knows. A
- * witness is the exception, because it never runs resources.
+ * Lists the uncovered resources, under any later name.
+ * @param left the running resources in the final report. They add nothing to the exemption, unless
+ * the node runs release 0.1.0, which publishes none.
  */
-function unknown(name: NodeName, sources: Sources): SeenResources {
-  const peer = sources.membership.peer(name);
-  const isAwaited = peer.kind === "alive" || (peer.kind === "unseen" && !peer.dead);
-  const nodeState = isAwaited ? "joining" : "silent";
-  if (isWitness(sources.config, name)) {
-    return { ...departed(name, "neverEligible"), standing: isAwaited ? "joining" : "offline" };
-  }
-  return {
-    name,
-    standing: nodeState,
-    sameConfig: true,
-    resources: null,
-    unclean: dueFencing(name, sources),
-  };
-}
-
-/**
- * Returns the reason `notFencedYet` if the node is unreachable and will be fenced unless it returns
- * soon. Returns null otherwise.
- */
-function dueFencing(name: NodeName, { membership, config }: Sources): UncleanReason | null {
-  const peer = membership.peer(name);
-  const isMissing = peer.kind === "silent"
-    ? peer.cause !== "left"
-    : peer.kind === "unseen" && peer.dead && config.fencing.startup;
-  return isMissing && isFencingEnabled(config.fencing) ? { kind: "notFencedYet" } : null;
+function mayStillRun(
+  name: NodeName,
+  uncovered: Uncovered,
+  left: readonly ResourceId[],
+  { manualStarts, settings, config, now }: Sources,
+): readonly ResourceId[] {
+  if (uncovered === "none") return [];
+  const exempt = uncovered === "all" ? "all" : leaseExemptionOf(settings, name);
+  const all = configuredInstancesOf(config).map(({ resource }) => resource.id);
+  const running = [...exempt === "all" ? all : exempt, ...left];
+  const renamed = withPossibleSuccessors(running, all, resourceListOf(settings, "notExempt", name));
+  return [...new Set([...renamed, ...manualStarts.on(name, config, now)])];
 }

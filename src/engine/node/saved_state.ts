@@ -49,7 +49,7 @@ export const SAVED_STATE_SCHEMA = v.object({
   resources: SAVED_RESOURCE_STATES_SCHEMA,
   /**
    * A resource can be exempt from stopping when this node loses its lease (see
-   * `LeaseExemptionTracker`). This field lists the resources whose exemption the peers had not
+   * `LeaseExemption`). This field lists the resources whose exemption the peers had not
    * acknowledged yet. It is absent in files from older hb versions.
    */
   unacknowledged: v.optional(v.array(brandedNameSchema<ResourceId>())),

@@ -1,5 +1,5 @@
 /** Builds a snapshot of the cluster's status from this node's state and its peers' reports. */
-import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
+import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import type { NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
 import type { Peer } from "../membership/mod.ts";
 import {
@@ -19,8 +19,9 @@ import {
   type ResourceId,
   type ResourceReport,
   sbdFenceDevicesTargeting,
+  type WallClock,
 } from "../../model/mod.ts";
-import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState, ConfigTransactions } from "../reconfiguration/mod.ts";
 import {
   bansInRuntimeSettings,
   clusterPropertiesInRuntimeSettings,
@@ -33,13 +34,11 @@ import {
   unacknowledgedSplitBrainsIn,
 } from "../settings/mod.ts";
 import type { BlockedUnit } from "../wire/mod.ts";
-import { buildQuorumOverrideView } from "./requests/accept_override.ts";
-import { isOwnSettingUnsavedByQuorum } from "./requests/confirmation.ts";
-import type { NodeEngineComponents } from "./node_parts.ts";
+import { buildQuorumOverrideView, type OverrideParts } from "./requests/accept_override.ts";
+import { type ConfirmationParts, isOwnSettingUnsavedByQuorum } from "./requests/confirmation.ts";
 import { describeBlockedUnits } from "./messaging/own_state.ts";
 import { twoNodeNoTakeoverWarnings } from "./snapshot/pair_warnings.ts";
 import { buildStartReadinessStatus } from "./readiness/view.ts";
-import { resourcesLeftRunningOn } from "./node_states.ts";
 import type {
   ClusterStatusSnapshot,
   FencingView,
@@ -49,8 +48,40 @@ import type {
   NodeView,
 } from "./snapshot/snapshot.ts";
 import { buildUnitViews } from "./snapshot/unit_view.ts";
+import type { AddressHold } from "./safeguards/address_hold.ts";
+import type { TransientAttributes } from "./settings/attributes.ts";
+import type { LeaseExemption } from "./resources/lease_exemption.ts";
+import type { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
+import type { DatagramInbox } from "./messaging/inbox.ts";
+import type { Lifecycle } from "./lifecycle.ts";
+import type { LocalLinkStateTracker } from "./messaging/own_links.ts";
+import type { Outbox } from "./messaging/outbox.ts";
+import type { Replicas } from "./replicas/replicas.ts";
+import type { SettingExpiry } from "./settings/setting_expiry.ts";
+import type { StrayResourceTracker } from "./resources/strays.ts";
+import type { LoadThrottle } from "./load_throttle.ts";
+import { resourcesLeftRunningOn } from "./peer_facts.ts";
 
-export interface ClusterSnapshotSources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
+export interface SnapshotSources
+  extends ConfirmationParts, OverrideParts, ActiveConfigWithRuntimeState {
+  readonly addressHold: Pick<AddressHold, "current">;
+  readonly attributes: Pick<TransientAttributes, "of">;
+  readonly executor: Pick<Executor, "changesSince">;
+  readonly exemption: Pick<LeaseExemption, "unacknowledged">;
+  readonly external: Pick<StandbyHealthCheckResultStore, "report">;
+  readonly inbox: Pick<
+    DatagramInbox,
+    "own" | "received" | "counters" | "rejectionWarnings" | "incompatibleRelease"
+  >;
+  readonly lifecycle: Pick<Lifecycle, "phase">;
+  readonly links: Pick<LocalLinkStateTracker, "all">;
+  readonly outbox: Pick<Outbox, "datagrams">;
+  readonly replicas: Pick<Replicas, "outdated">;
+  readonly settingExpiry: Pick<SettingExpiry, "timeLeft" | "view">;
+  readonly strays: Pick<StrayResourceTracker, "report">;
+  readonly throttle: Pick<LoadThrottle, "view">;
+  readonly transactions: Pick<ConfigTransactions, "distributedFile" | "view">;
+  readonly wall: Pick<WallClock, "at">;
   readonly generation: number;
   /** The state of every node in the cluster, as far as this node knows it. */
   readonly seen: readonly NodeStateWithoutDcOrders[];
@@ -58,8 +89,8 @@ export interface ClusterSnapshotSources extends NodeEngineComponents, ActiveConf
 
 type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
 
-export function takeClusterSnapshot(
-  sources: ClusterSnapshotSources,
+export function takeSnapshot(
+  sources: SnapshotSources,
   now: Instant,
 ): ClusterStatusSnapshot {
   const { self, config, leadership } = sources;
@@ -141,7 +172,7 @@ export function takeClusterSnapshot(
  * Returns the groups, clones and standalone resources that cannot run, each with the reason. If
  * there is no DC that can start resources, all of them are listed with that reason.
  */
-function blockedUnits(sources: ClusterSnapshotSources): readonly BlockedUnit[] {
+function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
   const { units, config, leadership, reports } = sources;
   const { coordinator, coordinating } = leadership;
   const reason = leadership.blockedReason(config);
@@ -161,7 +192,7 @@ function blockedUnits(sources: ClusterSnapshotSources): readonly BlockedUnit[] {
  */
 function unitsUnknownTo(
   node: NodeName,
-  { units, seen }: ClusterSnapshotSources,
+  { units, seen }: SnapshotSources,
 ): readonly BlockedUnit[] {
   const dc = seen.find(({ name }) => name === node);
   if (!dc?.resources || dc.sameConfig || dc.standing === "witness") return [];
@@ -194,7 +225,7 @@ const optionsOf = (
   "symmetric-cluster": String(options.symmetric),
 });
 
-function phaseOf({ lifecycle: { phase }, leadership }: ClusterSnapshotSources): NodeLifecyclePhase {
+function phaseOf({ lifecycle: { phase }, leadership }: SnapshotSources): NodeLifecyclePhase {
   switch (phase) {
     case "starting":
     case "releasing":
@@ -207,7 +238,7 @@ function phaseOf({ lifecycle: { phase }, leadership }: ClusterSnapshotSources): 
   }
 }
 
-function resourcesOn(name: NodeName, sources: ClusterSnapshotSources, now: Instant): NodeResources {
+function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
   if (name === sources.self) return sources.executor.changesSince(0, now).resources;
   const peer = sources.membership.peer(name);
   const report = sources.reports.of(name);
@@ -219,14 +250,14 @@ function resourcesOn(name: NodeName, sources: ClusterSnapshotSources, now: Insta
  * Returns the resources that a node left running when its daemon shut down. hb treats them as
  * running until the node is confirmed to be powered off.
  */
-function leftRunning(name: NodeName, sources: ClusterSnapshotSources, now: Instant): NodeResources {
+function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
   const { self, entries, config } = sources;
   return name === self || entries.isFenced(name, config, now)
     ? {}
     : resourcesLeftRunningOn(name, sources);
 }
 
-function viewSelf(seen: NodeStateWithoutDcOrders, sources: ClusterSnapshotSources): NodeView {
+function viewSelf(seen: NodeStateWithoutDcOrders, sources: SnapshotSources): NodeView {
   const { self, generation } = sources;
   return {
     ...stateOf(seen, sources),
@@ -259,7 +290,7 @@ function contactWith(peer: Peer, ending: GenerationEndReason | null): NodeView["
 
 function viewPeer(
   seen: NodeStateWithoutDcOrders,
-  sources: ClusterSnapshotSources,
+  sources: SnapshotSources,
   now: Instant,
 ): NodeView {
   const { name } = seen;
@@ -296,7 +327,7 @@ function viewPeer(
 
 function incompatibleReleaseView(
   name: NodeName,
-  { inbox, config }: ClusterSnapshotSources,
+  { inbox, config }: SnapshotSources,
   now: Instant,
 ) {
   const release = inbox.incompatibleRelease(name, config.deadtime, now);
@@ -307,7 +338,7 @@ function incompatibleReleaseView(
  * Returns part of a node's status: its configured votes, and the data that it has reported. That
  * data includes its watchdog, ping and health check results.
  */
-function reportedFields(name: NodeName, sources: ClusterSnapshotSources) {
+function reportedFields(name: NodeName, sources: SnapshotSources) {
   const { self, config, safeguards, reports } = sources;
   const node = config.nodes.find((each) => each.name === name);
   const { votes = 1, witness = false } = node ?? {};
@@ -331,7 +362,7 @@ function reportedFields(name: NodeName, sources: ClusterSnapshotSources) {
 
 function stateOf(
   { name, standing, unclean, departure }: NodeStateWithoutDcOrders,
-  { settings }: ClusterSnapshotSources,
+  { settings }: SnapshotSources,
 ) {
   return {
     name,
@@ -360,7 +391,7 @@ const DISPLAYED_STATUS: Readonly<Record<NodeState, NodeStatus>> = {
 };
 
 /** The fence devices, the fencing history and the pending fencings. */
-function viewFencing(sources: ClusterSnapshotSources): FencingView {
+function viewFencing(sources: SnapshotSources): FencingView {
   const { config: { fencing }, settings, leadership: { pendingFences: pending } } = sources;
   const reports = fencingReports(sources);
   const notUnfenced = reports.flatMap(([node, { unfencing }]) =>
@@ -408,13 +439,13 @@ const withoutArguments = (agent: FenceAgentRef): FenceAgentRef =>
  * Returns each node's report on its fence devices and fencing attempts, paired with the node's
  * name. Nodes without such a report are omitted.
  */
-const fencingReports = ({ self, config, safeguards, reports }: ClusterSnapshotSources) =>
+const fencingReports = ({ self, config, safeguards, reports }: SnapshotSources) =>
   config.nodes.flatMap(({ name }) => {
     const report = name === self ? safeguards.fencing : reports.of(name)?.fencing;
     return report === undefined ? [] : [[name, report] as const];
   });
 
-function attributesOf(name: NodeName, sources: ClusterSnapshotSources): NodeAttributesView {
+function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributesView {
   const { config, settings } = sources;
   const node = config.nodes.find((each) => each.name === name);
   const capacities = Object.entries(node?.utilization ?? {}).map((
@@ -437,8 +468,7 @@ function attributesOf(name: NodeName, sources: ClusterSnapshotSources): NodeAttr
  * failure to save the state.
  */
 function warningsOf(
-  { addressHold, persistence, leadership, membership, inbox, reports, config }:
-    ClusterSnapshotSources,
+  { addressHold, persistence, leadership, membership, inbox, reports, config }: SnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,
   now: Instant,
 ): readonly string[] {

@@ -2,10 +2,9 @@
  * Determines what blocks the activation of a new configuration, and which nodes have a different
  * configuration.
  */
-import type { Leadership } from "../coordinator/mod.ts";
+import type { AbsentNodes, Leadership } from "../coordinator/mod.ts";
 import {
   hasQuorum,
-  isTwoNodeCluster,
   lastHeartbeatOfAlivePeer,
   liveEchoFor,
   type Membership,
@@ -21,6 +20,7 @@ import {
   type Millis,
   type NodeConfig,
   type NodeName,
+  safetyPolicyOf,
 } from "../../model/mod.ts";
 import type { KeyFingerprintsByNode } from "./key_rotation.ts";
 
@@ -34,6 +34,7 @@ export interface ConfigChangeBlocker {
 export interface ConsensusComponents {
   readonly membership: Membership;
   readonly leadership: Leadership;
+  readonly absentNodes: AbsentNodes;
 }
 
 interface Agreement extends ConsensusComponents {
@@ -90,7 +91,7 @@ export function configChangeBlockersOf(
  */
 function obstacleOf(
   name: NodeName,
-  { active, next, membership, leadership, agrees }: Agreement,
+  { active, next, membership, leadership, absentNodes, agrees }: Agreement,
 ): string | null {
   const stays = next.nodes.some((node) => node.name === name);
   const peer = membership.peer(name);
@@ -102,7 +103,7 @@ function obstacleOf(
       : "the node has not loaded the new configuration. Run there: systemctl reload hb";
   }
   if (peer.kind === "unseen" && !active.nodes.some((node) => node.name === name)) return null;
-  if (!leadership.isAbsent(name)) return "the node is not confirmed offline yet";
+  if (!absentNodes.includes(name)) return "the node is not confirmed offline yet";
   if (stays) return null;
   const nodeState = leadership.coordinating?.last?.input.nodes.find((node) => node.name === name)
     ?.standing;
@@ -152,7 +153,7 @@ function hasMajority({ self, active, next, membership }: Agreement, now: Instant
     ? 1
     : 0;
   const here = online.reduce((sum, { votes }) => sum + votes, arbiterVotes);
-  return hasQuorum({ here, of: totalVotesOf(next), survivor: isTwoNodeCluster(next) });
+  return hasQuorum({ here, of: totalVotesOf(next), survivor: safetyPolicyOf(next).allowsSurvivor });
 }
 
 /**
@@ -188,7 +189,11 @@ function isSplitBrainPossible({ self, active, next, membership }: Agreement): bo
   }
   const isOther = next.arbiter !== null && !isSameArbiter(next.arbiter, active.arbiter);
   const others = votesIn(next.nodes.filter((node) => !isGone(node))) + (isOther ? 1 : 0);
-  return hasQuorum({ here: others, of: totalVotesOf(next), survivor: isTwoNodeCluster(next) });
+  return hasQuorum({
+    here: others,
+    of: totalVotesOf(next),
+    survivor: safetyPolicyOf(next).allowsSurvivor,
+  });
 }
 
 /** Returns the quorum configuration from the latest heartbeat of each reachable peer. */

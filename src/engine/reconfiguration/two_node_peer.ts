@@ -8,12 +8,7 @@
  */
 import * as v from "valibot";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
-import {
-  brandedNameSchema,
-  type Instant,
-  isTwoNodeCluster,
-  type NodeName,
-} from "../../model/mod.ts";
+import { brandedNameSchema, type Instant, type NodeName, safetyPolicyOf } from "../../model/mod.ts";
 import { ReplicatedJsonRegister } from "./register.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
@@ -44,7 +39,8 @@ export class OutdatedTwoNodePeerTracker {
   get outdated(): NodeName | null {
     const { settings, parts: { self, change: { active: { config, order } } } } = this.replica;
     const node = TWO_NODE_PEER.read(settings);
-    return node !== null && node !== self && order.includes(node) && !isTwoNodeCluster(config)
+    return node !== null && node !== self && order.includes(node) &&
+        !safetyPolicyOf(config).allowsSurvivor
       ? node
       : null;
   }
@@ -65,6 +61,8 @@ export class OutdatedTwoNodePeerTracker {
 
   #currentPeer(): NodeName | null {
     const { self, change: { active: { config, order } } } = this.replica.parts;
-    return isTwoNodeCluster(config) ? order.find((node) => node !== self) ?? null : null;
+    return safetyPolicyOf(config).allowsSurvivor
+      ? order.find((node) => node !== self) ?? null
+      : null;
   }
 }

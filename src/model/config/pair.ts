@@ -1,5 +1,4 @@
 /** Properties of a two-node cluster, in which no majority survives the loss of a node. */
-import type { ClusterConfig } from "./cluster.ts";
 import type { NodeName } from "../names.ts";
 import type { QuorumConfig } from "./quorum_config.ts";
 import type { Millis } from "../time.ts";
@@ -14,16 +13,6 @@ export const isTwoNodeCluster = (
  * A shorter `deadtime` could leave a healthy ping node less than 100 ms to reply.
  */
 export const MIN_DEADTIME_FOR_PING_ISOLATION: Millis = 500;
-
-/**
- * Returns true if this is a two-node cluster that uses ping nodes to detect isolation. A node then
- * gives up quorum if it can reach neither its peer nor its ping nodes.
- */
-export const usesPingsToDetectIsolation = (config: ClusterConfig): boolean =>
-  config.pings.length > 0 && isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
-  config.deadtime >= MIN_DEADTIME_FOR_PING_ISOLATION && config.nodes.every(({ witness }) =>
-    !witness
-  );
 
 /**
  * Formats the warning that this node does not take over because a virtual IP still answers pings.

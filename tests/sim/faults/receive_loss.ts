@@ -4,12 +4,7 @@
  */
 import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
-import {
-  asNodeName,
-  instantAfter,
-  type NodeName,
-  usesPingsToDetectIsolation,
-} from "../../../src/model/mod.ts";
+import { asNodeName, instantAfter, type NodeName, safetyPolicyOf } from "../../../src/model/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { generateGroupsToml, parseConfigLines } from "../generate/config.ts";
 import type { Fault, ScheduledFault } from "./fault.ts";
@@ -85,7 +80,7 @@ export function expectPeerToServe(
   cluster: SimulatedCluster,
   fault: Fault & { kind: "deaf" },
 ): void {
-  if (!usesPingsToDetectIsolation(cluster.config) || fault.pingsFor < LONG_FAULT) return;
+  if (!safetyPolicyOf(cluster.config).detectsIsolation || fault.pingsFor < LONG_FAULT) return;
   const peer = peerOf(fault.node);
   const daemon = cluster.daemons.get(peer);
   const before = [...cluster.host(peer).running];

@@ -13,10 +13,10 @@ import "../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
+  type Absences,
   isTwoNodeCluster,
   LEASE_FRACTION,
   type Membership,
-  type UnreachableNodeEvidenceTracker,
 } from "../../../src/engine/membership/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { SkewedCluster } from "../../unit/engine/membership/skewed_cluster.ts";
@@ -26,7 +26,7 @@ import { configWithVotes } from "../../unit/engine/membership/voters.ts";
 const SKEW = 0.05;
 
 type TakeoverRule = (
-  one: UnreachableNodeEvidenceTracker,
+  one: Absences,
   name: NodeName,
   of: Membership,
 ) => boolean;

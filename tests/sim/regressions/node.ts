@@ -134,8 +134,8 @@ export const NODE_REGRESSIONS: readonly Regression[] = [
   },
   {
     bug: "a node that had shut down counted as off although a member had seen it return",
-    file: "src/engine/node/node_states.ts",
-    guards: [["isSure || absence.isShutdownFinal", "true"]],
+    file: "src/engine/node/stop_evidence.ts",
+    guards: [["isTimedOut || facts.isShutdownFinal", "true"]],
     test: [
       "tests/sim/long/node/split_brain_prevention_test.ts",
       "shuts down and restarts during a network partition",
@@ -143,22 +143,19 @@ export const NODE_REGRESSIONS: readonly Regression[] = [
   },
   {
     bug: "a returning witness was asked for its resource state",
-    file: "src/engine/node/node_states.ts",
-    guards: [[
-      "if (isWitness(sources.config, name)) {",
-      "if (isWitness(sources.config, name) && !isAwaited) {",
-    ]],
+    file: "src/engine/node/stop_evidence.ts",
+    guards: [['isWitness ? "neverEligible" : null', "null"]],
     test: ["tests/unit/engine/node/one_way_links_test.ts", "a returning witness"],
   },
   {
     bug: "the DC trusted a report that was made under another DC",
-    file: "src/engine/node/node_states.ts",
+    file: "src/engine/node/peer_facts.ts",
     guards: [[" && isInThisEpoch(followed, sources)", ""]],
     test: ["tests/unit/engine/node/one_way_links_test.ts", "made under the previous DC"],
   },
   {
     bug: "the DC trusted the report of a node that follows another DC",
-    file: "src/engine/node/node_states.ts",
+    file: "src/engine/node/peer_facts.ts",
     guards: [["keepalive.coordinator === null && followed === null", "true"]],
     test: ["tests/unit/engine/node/one_way_links_test.ts", "follows another DC"],
   },

@@ -10,6 +10,7 @@ import {
   compareEpochs,
   type Instant,
   type NodeName,
+  type WallClock,
 } from "../../../model/mod.ts";
 import type { PlannedAction } from "../../scheduler/mod.ts";
 import type {
@@ -19,7 +20,25 @@ import type {
   ReceivedDatagram,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
+import type { ConfigActivationStateMachine } from "../../reconfiguration/mod.ts";
+import type { Executor } from "../../executor/mod.ts";
+import type { Leadership } from "../../coordinator/mod.ts";
+import type { Lifecycle } from "../lifecycle.ts";
+import type { Membership } from "../../membership/mod.ts";
+import type { Outbox } from "./outbox.ts";
+import type { Safeguards } from "../safeguards/safeguards.ts";
+
+interface Parts {
+  readonly self: NodeName;
+  readonly change: ConfigActivationStateMachine;
+  readonly executor: Executor;
+  readonly leadership: Leadership;
+  readonly lifecycle: Lifecycle;
+  readonly membership: Membership;
+  readonly outbox: Outbox;
+  readonly safeguards: Safeguards;
+  readonly wall: WallClock;
+}
 
 const NEEDS_STORAGE: readonly DispatchedAction["action"][] = ["start", "promote", "migrate_from"];
 
@@ -34,13 +53,13 @@ interface OrderSource {
   readonly seq: number;
 }
 
-export class ActionDispatcher {
+export class ActionDispatch {
   /**
    * The DC from which this node accepts action requests. Null while it accepts them from no node.
    */
   #orderSource: OrderSource | null = null;
 
-  constructor(private readonly parts: NodeEngineComponents) {}
+  constructor(private readonly parts: Parts) {}
 
   /**
    * Distributes the planned actions if this node is the DC. The DC executes its own actions

@@ -2,12 +2,26 @@
  * Validates a quorum override (`hb fence confirm --override-quorum`), and builds its entry in the
  * cluster status.
  */
-import { isTwoNodeCluster, totalVotesOf } from "../../membership/mod.ts";
-import type { ClusterConfig, Instant, NodeName } from "../../../model/mod.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
+import { type Membership, totalVotesOf } from "../../membership/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  type NodeName,
+  safetyPolicyOf,
+} from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
+import type { ConfigActivationStateMachine } from "../../reconfiguration/mod.ts";
+import type { Leadership } from "../../coordinator/mod.ts";
+import type { Safeguards } from "../safeguards/safeguards.ts";
 
-type Parts = NodeEngineComponents & { readonly config: ClusterConfig };
+export interface OverrideParts {
+  readonly self: NodeName;
+  readonly change: ConfigActivationStateMachine;
+  readonly leadership: Leadership;
+  readonly membership: Membership;
+  readonly safeguards: Safeguards;
+  readonly config: ClusterConfig;
+}
 
 /**
  * Grants quorum to this partition after an operator has confirmed that `nodes` are powered off.
@@ -15,7 +29,7 @@ type Parts = NodeEngineComponents & { readonly config: ClusterConfig };
  */
 export function grantQuorumByOperatorOverride(
   nodes: readonly NodeName[],
-  parts: Parts,
+  parts: OverrideParts,
   now: Instant,
 ): string | null {
   const { config, leadership, membership } = parts;
@@ -25,7 +39,7 @@ export function grantQuorumByOperatorOverride(
   // An override normally adds the votes of the confirmed nodes to this node's own. A two-node
   // cluster needs no added votes, because one node has quorum as soon as it stops waiting for its
   // peer.
-  membership.overrideQuorum(isTwoNodeCluster(config) ? [] : nodes);
+  membership.overrideQuorum(safetyPolicyOf(config).allowsSurvivor ? [] : nodes);
   return null;
 }
 
@@ -34,7 +48,7 @@ export function grantQuorumByOperatorOverride(
  * heartbeat that could be a replay counts as evidence. A node proves its heartbeats fresh by
  * acknowledging recent messages, which it cannot do if it receives none.
  */
-function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): string | null {
+function whyRunning(nodes: readonly NodeName[], parts: OverrideParts, now: Instant): string | null {
   const { self, membership, safeguards } = parts;
   const delay = remainingListenTime(parts, now);
   if (delay > 0) {
@@ -61,7 +75,7 @@ function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): str
  * - The command omits an unreachable node. A witness runs no resources, so it may be omitted if
  *   quorum does not need its vote.
  */
-function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | null {
+function whyInsufficient(nodes: readonly NodeName[], parts: OverrideParts): string | null {
   const { self, change, config, leadership } = parts;
   if (change.view.outdated) {
     return `other nodes use a newer configuration. Copy their cluster.toml to ${self}, then run: ` +
@@ -78,11 +92,11 @@ function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | nul
       "all unreachable nodes are powered off";
 }
 
-const remainingListenTime = ({ membership }: NodeEngineComponents, now: Instant): number =>
+const remainingListenTime = ({ membership }: OverrideParts, now: Instant): number =>
   membership.deadtime - membership.listening(now);
 
 export function buildQuorumOverrideView(
-  parts: NodeEngineComponents,
+  parts: OverrideParts,
   now: Instant,
 ): Pick<ClusterStatusSnapshot["quorum"], "override" | "overrideDelay"> {
   const override = parts.membership.override(now);

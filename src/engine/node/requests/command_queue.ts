@@ -31,6 +31,7 @@ import {
   type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
 import {
+  type ConfirmationParts,
   findPartyYetToConfirmCommand,
   hasPeerReceivedRuntimeSettings,
   ignoresLossOfQuorum,
@@ -40,8 +41,16 @@ import {
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
 import type { AdminOrAgentRequest, EngineInput } from "../input.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
 import { needsStandbyReadinessRecheck } from "./planned_move.ts";
+import type { Lifecycle } from "../lifecycle.ts";
+import type { Outbox } from "../messaging/outbox.ts";
+import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
+
+interface Parts extends ConfirmationParts {
+  readonly lifecycle: Lifecycle;
+  readonly outbox: Outbox;
+  readonly readiness: ResourceReadinessTracker;
+}
 
 type Command = EngineInput & { readonly kind: "request" };
 
@@ -92,7 +101,7 @@ const ADVISED: RequiredCommandConfirmations = { quorum: true, save: "advised" };
  */
 function requirementsOf(
   request: AdminOrAgentRequest,
-  { self, leadership }: NodeEngineComponents,
+  { self, leadership }: Parts,
 ): RequiredCommandConfirmations | null {
   switch (request.kind) {
     case "ban":
@@ -150,7 +159,7 @@ export class CommandQueue {
    * reason why it refused the command.
    */
   constructor(
-    private readonly parts: NodeEngineComponents,
+    private readonly parts: Parts,
     private readonly store: (command: Command, now: Instant) => string | null,
   ) {}
 

@@ -1,15 +1,34 @@
 /** Decides whether enough nodes have confirmed a command or a runtime setting. */
-import { intersectsEveryQuorum, isAcknowledgementQuorum } from "../../coordinator/mod.ts";
+import {
+  intersectsEveryQuorum,
+  isAcknowledgementQuorum,
+  type Leadership,
+  type PeerReportStore,
+} from "../../coordinator/mod.ts";
 import {
   type Instant,
-  isFencingEnabled,
-  isTwoNodeCluster,
   mergeRuntimeSettings,
   type NodeName,
   type RuntimeSettingsByKey,
+  safetyPolicyOf,
 } from "../../../model/mod.ts";
 import type { AdminOrAgentRequest } from "../input.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
+import type { ConfigActivationStateMachine } from "../../reconfiguration/mod.ts";
+import type { NodeEntries } from "../node_entries.ts";
+import type { Membership } from "../../membership/mod.ts";
+import type { SavedStateWriteTracker } from "../persistence.ts";
+import type { RuntimeSettings } from "../settings/runtime_settings.ts";
+
+export interface ConfirmationParts {
+  readonly self: NodeName;
+  readonly change: ConfigActivationStateMachine;
+  readonly entries: NodeEntries;
+  readonly leadership: Leadership;
+  readonly membership: Membership;
+  readonly persistence: SavedStateWriteTracker;
+  readonly reports: PeerReportStore;
+  readonly runtimeSettings: RuntimeSettings;
+}
 
 /** The parties that must confirm a command. */
 export interface RequiredCommandConfirmations {
@@ -32,7 +51,7 @@ export interface RequiredCommandConfirmations {
   readonly reports?: true;
 }
 
-export const ignoresLossOfQuorum = ({ change }: NodeEngineComponents): boolean =>
+export const ignoresLossOfQuorum = ({ change }: ConfirmationParts): boolean =>
   change.active.config.noQuorum === "ignore";
 
 /**
@@ -40,7 +59,7 @@ export const ignoresLossOfQuorum = ({ change }: NodeEngineComponents): boolean =
  * or a node's name. Returns null if no confirmation is missing.
  */
 export function findPartyYetToConfirmCommand(
-  parts: NodeEngineComponents,
+  parts: ConfirmationParts,
   needs: RequiredCommandConfirmations,
   confirms: (peer: NodeName) => boolean,
   now: Instant,
@@ -60,7 +79,7 @@ export function findPartyYetToConfirmCommand(
  * same settings.
  */
 export const hasPeerReceivedRuntimeSettings = (
-  { reports }: NodeEngineComponents,
+  { reports }: Pick<ConfirmationParts, "reports">,
   peer: NodeName,
   changes: RuntimeSettingsByKey,
 ): boolean => contains(reports.settingsOf(peer), changes);
@@ -77,7 +96,7 @@ export interface SettingsReplicationProgress {
 }
 
 export function settingsReplicationProgressOf(
-  parts: NodeEngineComponents,
+  parts: ConfirmationParts,
   changes: RuntimeSettingsByKey,
   now: Instant,
 ): SettingsReplicationProgress {
@@ -119,7 +138,7 @@ export function settingsReplicationProgressOf(
 export function warningIfOfflineNodesLackSetting(
   request: AdminOrAgentRequest,
   savedBy: readonly NodeName[],
-  { change, membership, self }: NodeEngineComponents,
+  { change, membership, self }: ConfirmationParts,
 ): string | null {
   const { config, order } = change.active;
   const leavesRunning = (request.kind === "maintenance" && request.on) ||
@@ -129,7 +148,8 @@ export function warningIfOfflineNodesLackSetting(
     return null;
   }
   const absent = order.filter((node) => !savedBy.includes(node)).join(", ");
-  const risk = leavesRunning && isTwoNodeCluster(config) && !isFencingEnabled(config.fencing)
+  const { allowsSurvivor, fences } = safetyPolicyOf(config);
+  const risk = leavesRunning && allowsSurvivor && !fences
     ? "it may start the resources that still run here (split brain)"
     : "it ignores the change";
   return `${absent} is offline and does not have this change. If hb starts there while it is ` +
@@ -141,7 +161,7 @@ export function warningIfOfflineNodesLackSetting(
  * are not a quorum.
  */
 export function isOwnSettingUnsavedByQuorum(
-  parts: NodeEngineComponents,
+  parts: ConfirmationParts,
   key: string,
   now: Instant,
 ): boolean {
@@ -156,7 +176,7 @@ export function isOwnSettingUnsavedByQuorum(
  */
 const formQuorum = (
   nodes: readonly NodeName[],
-  parts: NodeEngineComponents,
+  parts: ConfirmationParts,
   now: Instant,
 ): boolean =>
   isAcknowledgementQuorum(nodes, parts, now) ||

@@ -22,11 +22,15 @@ import {
 import { hasPeerReceivedRuntimeSettings } from "./confirmation.ts";
 import type { ClearBanRequest } from "../input.ts";
 import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
+import type { PeerReportStore } from "../../coordinator/mod.ts";
+
+interface Context extends RuntimeSettingRequestContext {
+  readonly reports: PeerReportStore;
+}
 
 export function applyStageOfDrbdBanRemoval(
   { name, id, stage }: ClearBanRequest,
-  view: NodeEngineComponents & RuntimeSettingRequestContext,
+  view: Context,
 ): Result<RuntimeSettingsByKey, string> {
   const { config, self, settings } = view;
   const ban = bansInRuntimeSettings(settings, config).find((one) =>

@@ -47,16 +47,25 @@ import {
 } from "../../settings/mod.ts";
 import type { NodeGeneration } from "../../wire/mod.ts";
 import { validateAndApplyBanRequest, validateAndApplyClearBanRequest } from "./accept_ban.ts";
-import { grantQuorumByOperatorOverride } from "./accept_override.ts";
+import { grantQuorumByOperatorOverride, type OverrideParts } from "./accept_override.ts";
 import { acceptRuntimeSettingRequest } from "./accept_setting.ts";
 import type { AdminOrAgentRequest } from "../input.ts";
 import { applyStageOfDrbdBanRemoval } from "./lift_ban.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
 import { clearFailuresOnCarrierReturn } from "../resources/reconnection.ts";
 import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
 import { acceptDataLossRequest } from "./accept_data_loss.ts";
+import type { TransientAttributes } from "../settings/attributes.ts";
+import type { NodeEntries } from "../node_entries.ts";
+import type { Executor } from "../../executor/mod.ts";
+import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
+import type { PeerReportStore } from "../../coordinator/mod.ts";
 
-export interface AdminRequestContext extends NodeEngineComponents, ActiveConfigWithRuntimeState {
+export interface AdminRequestContext extends OverrideParts, ActiveConfigWithRuntimeState {
+  readonly attributes: TransientAttributes;
+  readonly entries: NodeEntries;
+  readonly executor: Executor;
+  readonly readiness: ResourceReadinessTracker;
+  readonly reports: PeerReportStore;
   readonly generation: number;
   readonly now: Instant;
   /** Computed lazily, because a snapshot is expensive with many resources. */

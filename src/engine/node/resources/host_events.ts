@@ -11,7 +11,7 @@ export type ProcessExitOrInterfaceEvent = EngineInput & {
   readonly kind: "processEnded" | "addressInterface";
 };
 
-export function handleProcessExitOrInterfaceEvent(
+export function handleHostEvent(
   event: ProcessExitOrInterfaceEvent,
   executor: Executor,
   now: Instant,

@@ -20,12 +20,13 @@
  */
 import type { Executor } from "../../executor/mod.ts";
 import { intersectsEveryQuorum, type PeerReportStore } from "../../coordinator/mod.ts";
-import { isTwoNodeCluster, type Membership } from "../../membership/mod.ts";
+import type { Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   mustStopWithoutQuorum,
   type NodeName,
   type ResourceId,
+  safetyPolicyOf,
 } from "../../../model/mod.ts";
 import {
   changeResourceList,
@@ -34,7 +35,7 @@ import {
   withLeaseExemptionAndGeneration,
 } from "../../settings/mod.ts";
 import { resourcesToLeaveRunning } from "./left_running.ts";
-import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
+import type { RuntimeSettings } from "../settings/runtime_settings.ts";
 
 /**
  * The state from the previous daemon process that determines which resources may keep running
@@ -50,7 +51,7 @@ export interface SavedLeaseExemption {
   readonly shutDownCleanly: boolean;
 }
 
-export class LeaseExemptionTracker {
+export class LeaseExemption {
   /**
    * The resources that this node has asked to keep running without a lease, for which the peers'
    * acknowledgement is still missing. The same array object is kept until its content changes.
@@ -71,7 +72,7 @@ export class LeaseExemptionTracker {
     private readonly membership: Membership,
     private readonly reports: PeerReportStore,
     private readonly executor: Executor,
-    private readonly runtimeSettings: RuntimeSettingsReplica,
+    private readonly runtimeSettings: RuntimeSettings,
     previous: SavedLeaseExemption,
   ) {
     this.#previous = previous;
@@ -184,7 +185,7 @@ export class LeaseExemptionTracker {
     // In a two-node cluster whose peer is off, resources may run without a lease even though the
     // peer has acknowledged nothing. The command that enables maintenance mode warns about this
     // exception.
-    const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
+    const isLast = safetyPolicyOf(config).allowsSurvivor && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
     return intersectsEveryQuorum([self, ...peers], membership, config) || isLast ||
       !mustStopWithoutQuorum(config);

@@ -26,7 +26,7 @@ import {
 } from "../../../model/mod.ts";
 import { leaseExemptionOf } from "../../settings/mod.ts";
 import type { SavedState } from "../saved_state.ts";
-import { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
+import { RuntimeSettings } from "../settings/runtime_settings.ts";
 
 export class LeftoverResourceStopper {
   readonly #executor: Executor;
@@ -55,7 +55,7 @@ export class LeftoverResourceStopper {
     this.#virtualIps = new Set(
       config.resources.filter(({ agent }) => isIpAddressAgent(agent)).map(({ id }) => id),
     );
-    const { unmanaged, settings } = new RuntimeSettingsReplica(
+    const { unmanaged, settings } = new RuntimeSettings(
       self,
       saved?.settings ?? {},
       {},
@@ -65,7 +65,7 @@ export class LeftoverResourceStopper {
     const exempt = leaseExemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
     // Leave a resource running only if the peers know that it stays on this node even without a
-    // lease. Peers that do not know this would start a second copy. See `LeaseExemptionTracker`.
+    // lease. Peers that do not know this would start a second copy. See `LeaseExemption`.
     this.#isSpared = (id) =>
       (unmanaged.onAllNodes(id) || isPublished(id)) &&
       !saved?.unacknowledged?.includes(id);

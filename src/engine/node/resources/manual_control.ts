@@ -39,11 +39,11 @@ import {
 } from "../../../model/mod.ts";
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
 import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts";
-import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
+import type { RuntimeSettings } from "../settings/runtime_settings.ts";
 
 type Resources = NodeReport["resources"];
 
-export class ManualStartStopRiskTracker {
+export class ManualControl {
   #inputs: readonly unknown[] = [];
   /** Maps each node in maintenance mode to the reported state of its resources. */
   #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();
@@ -62,7 +62,7 @@ export class ManualStartStopRiskTracker {
     private readonly self: NodeName,
     private readonly executor: Executor,
     private readonly reports: PeerReportStore,
-    private readonly runtimeSettings: RuntimeSettingsReplica,
+    private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
   /**

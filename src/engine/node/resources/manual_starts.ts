@@ -26,7 +26,7 @@ import {
 import { configuredInstancesOf, type ConfiguredResourceInstance } from "../../scheduler/mod.ts";
 import { changeResourceList, isInMaintenance, resourceListOf } from "../../settings/mod.ts";
 import type { SenderLifecyclePhase } from "../../wire/mod.ts";
-import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
+import type { RuntimeSettings } from "../settings/runtime_settings.ts";
 
 export class ManualStarts {
   constructor(
@@ -34,7 +34,7 @@ export class ManualStarts {
     private readonly membership: Membership,
     private readonly reports: PeerReportStore,
     private readonly executor: Executor,
-    private readonly runtimeSettings: RuntimeSettingsReplica,
+    private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
   /** The listed resources that hb manages again, and could otherwise start a second time. */

@@ -7,9 +7,15 @@ import {
   nodeAttributesOrUtilizationOf,
   setNodeAttributeOrUtilization,
 } from "../../settings/mod.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
+import type { NodeName } from "../../../model/mod.ts";
+import type { TransientAttributes } from "../settings/attributes.ts";
+import type { RuntimeSettings } from "../settings/runtime_settings.ts";
 
-type Parts = Pick<NodeEngineComponents, "self" | "attributes" | "runtimeSettings">;
+interface Parts {
+  readonly self: NodeName;
+  readonly attributes: TransientAttributes;
+  readonly runtimeSettings: RuntimeSettings;
+}
 
 export function moveRenamedScores(effects: readonly ExecutorEffect[], parts: Parts): void {
   for (const effect of effects) {

@@ -15,7 +15,7 @@ import {
   startsAtBoot,
   type StrayResource,
 } from "../../../model/mod.ts";
-import type { RuntimeSettingsReplica } from "../settings/runtime_settings.ts";
+import type { RuntimeSettings } from "../settings/runtime_settings.ts";
 
 /**
  * The maximum number of strays that a node lists in its report. The limit keeps reports small.
@@ -31,7 +31,7 @@ export class StrayResourceTracker {
   constructor(
     private readonly self: NodeName,
     private readonly executor: Executor,
-    private readonly runtimeSettings: RuntimeSettingsReplica,
+    private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
   /**

@@ -1,7 +1,16 @@
 /** Decides if this node may restore a virtual IP or send periodic gratuitous ARP for it. */
 import type { Instant, ResourceId } from "../../../model/mod.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
-import { wasPausedPastTakeoverLimit } from "./own_pause.ts";
+import { type PeerKnowledge, wasPausedPastTakeoverLimit } from "./own_pause.ts";
+import type { ConfigActivationStateMachine } from "../../reconfiguration/mod.ts";
+import type { Executor } from "../../executor/mod.ts";
+import type { RuntimeSettings } from "../settings/runtime_settings.ts";
+
+interface Parts extends PeerKnowledge {
+  readonly change: ConfigActivationStateMachine;
+  readonly executor: Executor;
+  readonly runtimeSettings: RuntimeSettings;
+  readonly outbox: { readonly lastKeepaliveAt: Instant };
+}
 
 /**
  * Returns true if this node may restore the virtual IP or send gratuitous ARP for it. The function
@@ -10,7 +19,7 @@ import { wasPausedPastTakeoverLimit } from "./own_pause.ts";
  * process was paused.
  */
 export function mayClaimAddress(
-  parts: NodeEngineComponents,
+  parts: Parts,
   id: ResourceId,
   expected: Instant,
   now: Instant,

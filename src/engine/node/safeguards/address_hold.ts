@@ -15,14 +15,12 @@ import {
   type ClusterConfig,
   type Instant,
   instantAfter,
-  isFencingEnabled,
-  isTwoNodeCluster,
   isVirtualIp,
   isWitness,
   type Millis,
-  mustStopWithoutQuorum,
   NEVER,
   type NodeName,
+  safetyPolicyOf,
   singleInstanceResources,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
@@ -80,10 +78,7 @@ export class AddressHold {
    * - Nothing proves that the peer is off.
    */
   #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
-    if (
-      !isTwoNodeCluster(config) || !mustStopWithoutQuorum(config) ||
-      isFencingEnabled(config.fencing)
-    ) return undefined;
+    if (!safetyPolicyOf(config).hasAddressHold) return undefined;
     return this.membership.names.find((node) =>
       this.membership.peer(node).kind === "unseen" && !isWitness(config, node) &&
       this.entries.endingOf(node, config, now) === null &&

@@ -2,7 +2,7 @@
  * Detects pauses of this daemon's process. A paused node neither sends nor receives, so its peers
  * may have declared it dead. See docs/internals/safety.md, "Pauses and daemon failures".
  */
-import { LEASE_FRACTION } from "../../membership/mod.ts";
+import { LEASE_FRACTION, type Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
@@ -10,16 +10,22 @@ import {
   type Millis,
   millisBetween,
 } from "../../../model/mod.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
+import type { NodeEntries } from "../node_entries.ts";
+import type { Lifecycle } from "../lifecycle.ts";
+import type { PeerReportStore } from "../../coordinator/mod.ts";
+import type { Safeguards } from "./safeguards.ts";
 
 /**
  * The engine components that keep state about the peers. They must discard that state after a long
  * pause of the daemon.
  */
-type PeerKnowledge = Pick<
-  NodeEngineComponents,
-  "entries" | "membership" | "safeguards" | "reports" | "lifecycle"
->;
+export interface PeerKnowledge {
+  readonly entries: NodeEntries;
+  readonly lifecycle: Lifecycle;
+  readonly membership: Membership;
+  readonly reports: PeerReportStore;
+  readonly safeguards: Safeguards;
+}
 
 interface WakeContext extends PeerKnowledge {
   /** The time at which the engine's timer should have fired. */

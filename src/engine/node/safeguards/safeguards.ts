@@ -16,11 +16,7 @@ import {
   type ReasonNotToUnfence,
   type Unfencer,
 } from "../../fencing/mod.ts";
-import {
-  isTwoNodeCluster,
-  type Membership,
-  PingNodeReachabilityTracker,
-} from "../../membership/mod.ts";
+import { type Membership, PingNodeReachabilityTracker } from "../../membership/mod.ts";
 import type { Random } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -34,9 +30,10 @@ import {
   MAX_SENT_EXPLANATION_LENGTH,
   maxWatchdogResetDelay,
   type Millis,
-  mustStopWithoutQuorum,
   NEVER,
   type NodeName,
+  type NodeReport,
+  safetyPolicyOf,
   type SbdDaemonReport,
   truncateWithEllipsis,
   type WallTime,
@@ -46,7 +43,6 @@ import { ArbiterVoteRequestPolicy, type ArbiterVoteRequestPolicyInput } from "./
 import type { DeadlineGettersByComponent } from "../deadlines.ts";
 import type { Effect } from "../effect.ts";
 import type { EngineInput } from "../input.ts";
-import type { NonResourceReportFields } from "../messaging/own_state.ts";
 import type { NodeEntries } from "../node_entries.ts";
 import { WatchdogFeeder } from "./watchdog_feeding.ts";
 
@@ -68,7 +64,7 @@ interface Parts {
   readonly entries: NodeEntries;
 }
 
-export class SplitBrainSafeguards {
+export class Safeguards {
   readonly #fenceExecutor: FenceExecutor;
   readonly #pings: PingNodeReachabilityTracker;
   readonly #pingScores: DampenedPingCounts;
@@ -287,8 +283,7 @@ export class SplitBrainSafeguards {
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;
-    const runsWithoutLease = !mustStopWithoutQuorum(config) || isTwoNodeCluster(config);
-    return runsWithoutLease || watchdog?.armed !== true
+    return !safetyPolicyOf(config).needsLease || watchdog?.armed !== true
       ? null
       : maxWatchdogResetDelay(watchdog.timeout);
   }
@@ -301,7 +296,7 @@ export class SplitBrainSafeguards {
     return this.#fenceExecutor.report;
   }
 
-  get reported(): Pick<NonResourceReportFields, "fencing" | "watchdog" | "sbd" | "pings"> {
+  get reported(): Pick<NodeReport, "fencing" | "watchdog" | "sbd" | "pings"> {
     return {
       fencing: this.#fenceExecutor.report,
       watchdog: this.#watchdog.report,

@@ -8,23 +8,39 @@
  * "Unfencing".
  */
 import type { ReasonNotToUnfence } from "../../fencing/mod.ts";
-import { isTwoNodeCluster } from "../../membership/mod.ts";
-import type {
-  ClusterConfig,
-  FenceAttempt,
-  Instant,
-  NodeName,
-  NodeReport,
+import {
+  type ClusterConfig,
+  type FenceAttempt,
+  type Instant,
+  type NodeName,
+  type NodeReport,
+  safetyPolicyOf,
 } from "../../../model/mod.ts";
-import type { NodeEngineComponents } from "../node_parts.ts";
+import type { NodeEntries } from "../node_entries.ts";
+import type { Executor } from "../../executor/mod.ts";
+import type { Leadership, PeerReportStore } from "../../coordinator/mod.ts";
+import type { Lifecycle } from "../lifecycle.ts";
+import type { Membership } from "../../membership/mod.ts";
+import type { Safeguards } from "./safeguards.ts";
 
-export class StorageFencingTracker {
+interface Parts {
+  readonly self: NodeName;
+  readonly entries: NodeEntries;
+  readonly executor: Executor;
+  readonly leadership: Leadership;
+  readonly lifecycle: Lifecycle;
+  readonly membership: Membership;
+  readonly reports: PeerReportStore;
+  readonly safeguards: Safeguards;
+}
+
+export class StorageAccess {
   /**
    * The ids of the finished attempts to fence this node that the peers reported at the last check.
    */
   #attempts: ReadonlySet<string> = new Set();
 
-  constructor(private readonly parts: NodeEngineComponents) {}
+  constructor(private readonly parts: Parts) {}
 
   /**
    * True if this node has been fenced from shared storage during its current generation. The node
@@ -67,7 +83,7 @@ export class StorageFencingTracker {
     const isBeingFenced = pendingFences.some(({ node }) => node === self) ||
       this.#attemptsOnSelf().some(({ state }) => state === "underWay");
     if (isBeingFenced) return lasting("the node is being fenced");
-    const rival = isTwoNodeCluster(config)
+    const rival = safetyPolicyOf(config).allowsSurvivor
       ? membership.names.find((name) => this.#mayBeSurvivor(name, config, now))
       : undefined;
     return rival === undefined ? null : lasting(

@@ -29,7 +29,7 @@ interface SettingWrite {
   readonly counter: number;
 }
 
-export class RuntimeSettingsReplica {
+export class RuntimeSettings {
   /**
    * Ensures that this node executes each one-time request, such as `hb cleanup`, only once. Maps
    * the key of the request's runtime setting to the logical timestamp of the last executed request.

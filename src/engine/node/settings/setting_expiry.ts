@@ -29,7 +29,7 @@ import {
   timeLimitedSettingsIn,
 } from "../../settings/mod.ts";
 import type { TimedStandbyOrMaintenanceView } from "../snapshot/snapshot.ts";
-import type { RuntimeSettingsReplica } from "./runtime_settings.ts";
+import type { RuntimeSettings } from "./runtime_settings.ts";
 
 interface Expiry extends TimeLimitedSetting {
   readonly end: Instant;
@@ -40,13 +40,13 @@ interface Expiry extends TimeLimitedSetting {
   readonly latest: Instant;
 }
 
-export class RuntimeSettingExpirer {
+export class SettingExpiry {
   #settings: RuntimeSettingsByKey | null = null;
   #known: readonly Expiry[] = [];
 
   constructor(
     private readonly self: NodeName,
-    private readonly runtimeSettings: Pick<RuntimeSettingsReplica, "settings">,
+    private readonly runtimeSettings: Pick<RuntimeSettings, "settings">,
     private readonly leadership: Pick<Leadership, "coordinating" | "members">,
     private readonly wall: Pick<WallClock, "at">,
   ) {}

@@ -38,7 +38,7 @@ import {
   ComponentDeadlines,
   type Effect,
   type EngineInput,
-  handleProcessExitOrInterfaceEvent,
+  handleHostEvent,
   LocalLinkStateTracker,
   RejectedDatagramCounter,
 } from "../../../engine/node/mod.ts";
@@ -244,7 +244,7 @@ export class Heartbeat3MemberEngine {
         return this.#executor.finished(input, now);
       case "processEnded":
       case "addressInterface":
-        return handleProcessExitOrInterfaceEvent(input, this.#executor, now);
+        return handleHostEvent(input, this.#executor, now);
       case "linkState":
         return this.#emit(...this.#links.set(input.link, input.state === "up", input.why, now));
       case "agents":

@@ -1,7 +1,7 @@
 /** Tests which heartbeats of the members prove to the DC, n1, that n2 runs nothing. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { UnreachableNodeEvidenceTracker } from "../../../../src/engine/membership/absences.ts";
+import { Absences } from "../../../../src/engine/membership/absences.ts";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
 import type { FullHeartbeatMessage } from "../../../../src/engine/wire/mod.ts";
 import { asInstant, type NodeName } from "../../../../src/model/mod.ts";
@@ -34,9 +34,12 @@ function evidenceAfter(
     receive(member, keepalive([echo, ...ofN2], "ready", listening), now);
   }
   membership.tick(now);
-  const absences = new UnreachableNodeEvidenceTracker(membership);
+  const absences = new Absences(membership);
   absences.settle(MEMBERS, true, now);
-  return absences.of(N2, now);
+  return {
+    isLeaseExpired: absences.isLeaseExpired(N2),
+    isShutdownFinal: absences.isShutdownFinal(N2, now),
+  };
 }
 
 Deno.test("a node is not absent if one member has just seen it return", () => {

@@ -1,13 +1,13 @@
 /**
  * Simulates cluster membership on several nodes with skewed clocks, unreliable links, suspends and
  * restarts. It looks for moments at which one node could take over while another still runs
- * resources. The classes under test are `Membership` and `UnreachableNodeEvidenceTracker`.
+ * resources. The classes under test are `Membership` and `Absences`.
  */
 import {
+  Absences,
   hasQuorum,
   Membership,
   SHARED_ARBITER_LEASE_FRACTION,
-  UnreachableNodeEvidenceTracker,
 } from "../../../../src/engine/membership/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
@@ -49,7 +49,7 @@ interface SimulatedNode {
    * while the daemon is running.
    */
   pendingRestart: { readonly left: InheritedLease } | null;
-  absences: UnreachableNodeEvidenceTracker;
+  absences: Absences;
   /**
    * The node has the arbiter's vote until this time, measured on its own clock. Its peers may also
    * count that vote toward their quorum.
@@ -101,7 +101,7 @@ export class SkewedCluster {
         generation: 1,
         peerGenerations: new Map(),
         pendingRestart: null,
-        absences: new UnreachableNodeEvidenceTracker(membership),
+        absences: new Absences(membership),
         lendsUntil: now,
         rate: rates[index] ?? 1,
         offset,
@@ -176,7 +176,7 @@ export class SkewedCluster {
    * may take over although n2 still runs resources.
    */
   takeovers(
-    judge: (one: UnreachableNodeEvidenceTracker, name: NodeName, of: Membership) => boolean,
+    judge: (one: Absences, name: NodeName, of: Membership) => boolean,
   ): readonly string[] {
     return this.names.flatMap((name) => {
       const one = this.#of(name);
@@ -223,7 +223,7 @@ export class SkewedCluster {
     one.generation += 1;
     const { leasePart } = this.#shape;
     one.membership = new Membership(this.#config, name, one.generation, now, left, leasePart);
-    one.absences = new UnreachableNodeEvidenceTracker(one.membership);
+    one.absences = new Absences(one.membership);
     one.pendingRestart = null;
     one.inbox.length = 0;
     one.peerGenerations.clear();
@@ -239,7 +239,7 @@ export class SkewedCluster {
     one.membership.discountPause(overslept, now);
     if (millisBetween(one.lastKeepaliveAt, now) <= one.membership.lease) return;
     one.membership.resetAfterPause(now);
-    one.absences = new UnreachableNodeEvidenceTracker(one.membership);
+    one.absences = new Absences(one.membership);
     one.holds = false;
   }
 

@@ -10,7 +10,7 @@ import {
   type NodeName,
   type RuntimeSettingsByKey,
 } from "../../../../src/model/mod.ts";
-import { RuntimeSettingExpirer } from "../../../../src/engine/node/settings/setting_expiry.ts";
+import { SettingExpiry } from "../../../../src/engine/node/settings/setting_expiry.ts";
 import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import {
   setNodeStandby,
@@ -107,13 +107,13 @@ Deno.test("repeating a standby or maintenance command replaces or removes the ti
 });
 
 /**
- * Creates a `RuntimeSettingExpirer` that runs on n2 as the DC. The settings were made on n1.
+ * Creates a `SettingExpiry` that runs on n2 as the DC. The settings were made on n1.
  * @param ahead the milliseconds by which n2's clock is ahead of n1's.
  */
 function follower(settings: RuntimeSettingsByKey, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };
   const wall = { at: () => 1_000_000 + ahead };
-  return new RuntimeSettingExpirer(N2, { settings }, leadership, wall);
+  return new SettingExpiry(N2, { settings }, leadership, wall);
 }
 
 Deno.test("a timed standby expires on time despite clock skew, as long as the node that accepted the command is online", () => {

@@ -1,0 +1,55 @@
+/**
+ * The safety rules that a configuration turns on. No majority of two nodes survives a failure, so
+ * most rules differ for them. See "Two nodes" in docs/internals/safety.md.
+ */
+import { isFencingEnabled } from "../fencing.ts";
+import { type ClusterConfig, mustStopWithoutQuorum } from "./cluster.ts";
+import { isTwoNodeCluster, MIN_DEADTIME_FOR_PING_ISOLATION } from "./pair.ts";
+
+export interface SafetyPolicy {
+  /** Either node may have quorum alone, so two quorums need not intersect. */
+  readonly allowsSurvivor: boolean;
+  readonly stopsWithoutQuorum: boolean;
+  /** Every partition runs all resources. */
+  readonly ignoresQuorum: boolean;
+  /** A node runs resources only with a lease, so its expiry proves a stop. */
+  readonly needsLease: boolean;
+  readonly fences: boolean;
+  /** A node that has never sent a heartbeat is treated like one that has failed. */
+  readonly distrustsUnheard: boolean;
+  /** A node that reaches neither its peer nor a ping node gives up quorum. */
+  readonly detectsIsolation: boolean;
+  /** Heartbeats that could be replays delay a takeover. */
+  readonly hasTakeoverHold: boolean;
+  /** A virtual IP that answers a ping blocks the takeover from an unseen peer. */
+  readonly hasAddressHold: boolean;
+}
+
+const policies = new WeakMap<ClusterConfig, SafetyPolicy>();
+
+export function safetyPolicyOf(config: ClusterConfig): SafetyPolicy {
+  let policy = policies.get(config);
+  if (policy === undefined) policies.set(config, policy = derive(config));
+  return policy;
+}
+
+function derive(config: ClusterConfig): SafetyPolicy {
+  const isPair = isTwoNodeCluster(config);
+  const stopsWithoutQuorum = mustStopWithoutQuorum(config);
+  const ignoresQuorum = config.noQuorum === "ignore";
+  const fences = isFencingEnabled(config.fencing);
+  const fencesAtStartup = fences && config.fencing.startup;
+  return {
+    allowsSurvivor: isPair,
+    stopsWithoutQuorum,
+    ignoresQuorum,
+    needsLease: !isPair && stopsWithoutQuorum,
+    fences,
+    distrustsUnheard: config.fencing.startup,
+    detectsIsolation: isPair && !ignoresQuorum && config.pings.length > 0 &&
+      config.deadtime >= MIN_DEADTIME_FOR_PING_ISOLATION &&
+      config.nodes.every(({ witness }) => !witness),
+    hasTakeoverHold: isPair && !ignoresQuorum && !fencesAtStartup,
+    hasAddressHold: isPair && stopsWithoutQuorum && !fences,
+  };
+}
