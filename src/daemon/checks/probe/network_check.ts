@@ -13,6 +13,7 @@ import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
+import { clearTimeout, setTimeout } from "../../../host/system/timers.ts";
 import { CA_BUNDLES } from "../../../host/net/ca_bundles.ts";
 import { abortTlsHandshake } from "./abort_handshake.ts";
 import type { HttpsCheckEndpoint } from "./certificate_cache.ts";
