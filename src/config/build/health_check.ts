@@ -15,7 +15,7 @@ export function buildHealthCheck(
     interval,
     timeout: draft.timeout ?? Math.min(5000, Math.max(1000, interval)),
     rise: draft.rise,
-    fall: draft.fall ?? 2,
-    ...draft.fall === null && { isPatient: true },
+    fall: draft.fall,
+    ...draft.isPatient && { isPatient: true },
   };
 }

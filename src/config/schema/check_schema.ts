@@ -131,13 +131,15 @@ export const HEALTH_CHECK_SCHEMA = {
   ),
   fall: optionalKey(
     tomlIntegerReader(1, 100),
-    null,
-    "The number of consecutive failed attempts after which the resource has failed.",
-    "2, but a single instance may return HTTP errors for 5s, or be slow for 30s",
+    2,
+    "The number of consecutive failed attempts after which the resource has failed. Without this " +
+      "key, a single instance may also return HTTP errors for 5s, or be slow for 30s.",
   ),
 };
 
-export type ParsedHealthCheckTable = DecodedTomlTable<typeof HEALTH_CHECK_SCHEMA>;
+export type ParsedHealthCheckTable =
+  & DecodedTomlTable<typeof HEALTH_CHECK_SCHEMA>
+  & Pick<HealthCheck, "isPatient">;
 
 const readKeys = tomlTableReader(HEALTH_CHECK_SCHEMA, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
@@ -158,7 +160,7 @@ export const healthCheckTomlReader: TomlValueReader<ParsedHealthCheckTable> = wi
     for (const [key, reason] of check === undefined ? [] : conflicts(check)) {
       reading.problems.error(sourcePositionOf(tree, [key]), `Cannot use check: ${reason}`);
     }
-    return check;
+    return check && { ...check, isPatient: !tree.entries.has("fall") };
   },
   { keys: HEALTH_CHECK_SCHEMA },
 );

@@ -1,6 +1,11 @@
 /** Tests of a resource's `check` key, which defines its health check. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { formatConfigAsToml, formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
+import {
+  digestOfResourceDefinition,
+  formatConfigAsToml,
+  formatConfigProblem,
+  parseConfig,
+} from "../../../src/config/mod.ts";
 
 const parse = (service: string, vip = "") =>
   parseConfig(
@@ -40,6 +45,14 @@ Deno.test("a health check's interval defaults to the resource's monitor interval
     isPatient: true,
   });
   assertEquals(parseConfig(formatConfigAsToml(config!), "f").config, config);
+});
+
+Deno.test("`fall = 2` turns off the wait for a responding server, but keeps the digest, as in hb 0.3.0", () => {
+  const [usual, strict] = ["", ", fall = 2"].map((fall) =>
+    parse(`check = { http = "http://192.0.2.9/"${fall} }`).config!.resources[0]!
+  );
+  assertEquals([usual?.check?.isPatient, strict?.check?.isPatient], [true, undefined]);
+  assertEquals(digestOfResourceDefinition(usual!), digestOfResourceDefinition(strict!));
 });
 
 Deno.test("an invalid health check is rejected with its source position, and the message contains no secret", () => {

@@ -156,7 +156,7 @@ class Attempt {
   timedOut(isAlive: boolean): HealthCheckResult {
     const limit = `within ${formatMillis(this.check.timeout)}`;
     if (isAlive) {
-      const detail = `no complete response ${limit}, but the server is running`;
+      const detail = `the server responds, but the page did not arrive ${limit}`;
       return { verdict: "failed", cause: "timeout", detail, isAlive };
     }
     return this.#phase === "tls" || this.#phase === "protocol"
