@@ -39,6 +39,8 @@ const RECOVERY: Millis = 3000;
  * the `fall` intervals that hb normally needs to detect a failure.
  */
 const SPARE_INTERVALS = 2;
+/** How long the manual lets a single instance return HTTP errors, unless its check sets `fall`. */
+const ERROR_PATIENCE: Millis = 5000;
 
 export class AvailabilityChecker {
   readonly #service: ResourceConfig;
@@ -101,18 +103,20 @@ export class AvailabilityChecker {
     // A service that is still starting counts as serving clients. It will become ready without any
     // further action by hb.
     const serves = (host: SimulatedHost): boolean => this.#hasBackend(host);
-    this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves));
+    const { http, isPatient } = this.#service.check ?? {};
+    const patience = isPatient && http !== undefined ? ERROR_PATIENCE : 0;
+    this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves), patience);
     cluster.at(instantAfter(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));
   }
 
-  #expect(problem: string, isMet: boolean): void {
+  #expect(problem: string, isMet: boolean, patience: Millis = 0): void {
     const { now, config: { deadtime } } = this.cluster;
     const metAt = isMet ? now : this.#metAt.get(problem) ?? now;
     this.#metAt.set(problem, metAt);
     const { interval = 0, fall = 0 } = this.#service.check ?? {};
     const detection = Math.max(deadtime, (fall + SPARE_INTERVALS) * interval);
     const from = Math.max(metAt, Math.min(this.#startFailedAt, metAt) + MAX_RETRY_WAIT);
-    if (now <= from + detection + RECOVERY) return;
+    if (now <= from + patience + detection + RECOVERY) return;
     throw new Violation(
       `unavailable: ${problem} for ${Math.round(now - metAt)} ms, although a host could`,
     );
