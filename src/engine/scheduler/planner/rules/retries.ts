@@ -79,7 +79,9 @@ const isDown = (id: ResourceId, { nodes }: ScheduleInput): boolean =>
 const failsItsCheck = (id: ResourceId, { nodes }: ScheduleInput): boolean =>
   nodes.every((node) =>
     !isActiveFailedOrChanging(resourceStatusOn(node, { id })) ||
-    isHealthCheckFailing(node.resources?.[id] ?? {})
+    isHealthCheckFailing(node.resources?.[id] ?? {}) ||
+    // The check ends when the stop begins, but the move must continue.
+    node.resources?.[id]?.checkFault !== undefined
   );
 
 /** True if the node runs a replica that the plan can be expected to promote. */
