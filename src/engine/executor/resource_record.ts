@@ -66,6 +66,8 @@ export interface ExecutorResourceState {
   promotableAt: Instant | null;
   checkFault: ResourceReport["checkFault"];
   outdoes: NonNullable<ResourceReport["outdoes"]>;
+  /** The health check passes without sending a request. */
+  isUntested: boolean;
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
   /**
@@ -168,6 +170,7 @@ export function newExecutorResourceState(
     promotableAt: null,
     checkFault: undefined,
     outdoes: [],
+    isUntested: false,
     hasFailedCheck: false,
     isCauseGone: false,
     usualStartTime: null,

@@ -49,6 +49,8 @@ export type HealthCheckResult =
      * read the certificate.
      */
     readonly certificate?: CertificateValidity;
+    /** Set if the service only listens on a virtual IP that is absent, so no request was sent. */
+    readonly isUntested?: true;
   }
   | {
     readonly verdict: "failed";

@@ -180,7 +180,7 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   checkFault: v.optional(v.picklist(["sinceStart", "wrongResponse", "noResponse", "persistent"])),
   /**
    * The nodes whose instance fails the health check while this one does better. Present only if the
-   * check runs on several instances.
+   * check runs on several instances, and can send its request to this one.
    */
   outdoes: v.optional(v.array(WIRE_FIELD_SCHEMAS.name<NodeName>())),
   /** True from a failed promotion until its back-off ends. */

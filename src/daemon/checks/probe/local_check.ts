@@ -44,7 +44,12 @@ export async function runLocalHealthCheck(
   const why = `${address} is not on this node`;
   const port = healthCheckEndpoint(check)?.port ?? 0;
   return result.verdict === "failed" && await isListening(bytesOf(address), port).catch(() => false)
-    ? { verdict: "passed", cause: null, detail: `listening; no request sent because ${why}` }
+    ? {
+      verdict: "passed",
+      cause: null,
+      detail: `listening; no request sent because ${why}`,
+      isUntested: true,
+    }
     : { ...result, detail: `${result.detail} on loopback; ${why}` };
 }
 

@@ -99,9 +99,9 @@ export class ResourceFailureClearer {
       this.owner.save();
     }
     if (report.check?.state !== "passing") return;
-    // A running instance shows its own recovery. A shorter delay would only restart it sooner.
-    const checksItself = isCompared(record) && record.state === "started";
-    if (record.backoff?.passedElsewhere === false && !checksItself) {
+    const mayBeUntested = report.outdoes === undefined && record.state === "started" &&
+      (record.isUntested || isCompared(record));
+    if (record.backoff?.passedElsewhere === false && !mayBeUntested) {
       record.backoff = { ...record.backoff, passedElsewhere: true };
       record.isCauseGone = record.hasFailedCheck && hasPeerRecoveredWithoutRestart(record, report);
       this.owner.save();

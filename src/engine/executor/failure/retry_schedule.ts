@@ -9,6 +9,7 @@ import {
 } from "../../../model/mod.ts";
 import { disruptiveRetryDelay, nonDisruptiveRetryDelay, type RetryBackoff } from "./backoff.ts";
 import { hasReachedMigrationThreshold, policyOf } from "./failures.ts";
+import { isCompared } from "../monitoring/check_status.ts";
 import type { ExecutorResourceState } from "../resource_record.ts";
 
 /**
@@ -37,9 +38,12 @@ function scheduleOf(record: ExecutorResourceState, isEnabled: boolean): Schedule
   const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
   const short = nonDisruptiveRetryDelay(backoff.failures);
+  // A running instance shows its own recovery. A shorter delay would only restart it sooner.
+  const isShortened = backoff.passedElsewhere &&
+    !(isCompared(record) && record.state === "started");
   // `long` is the delay before a retry that may move a running service back to this node. It is
   // reduced to the short delay if the failed health check has since passed on another node.
-  const long = backoff.passedElsewhere ? short : disruptiveRetryDelay(backoff.failures);
+  const long = isShortened ? short : disruptiveRetryDelay(backoff.failures);
   if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRetryStoppedResource(record)) return null;
     // Retry a failed probe with another probe, not with a start. If the agent cannot work on this
@@ -49,7 +53,7 @@ function scheduleOf(record: ExecutorResourceState, isEnabled: boolean): Schedule
       : { cause: "failures", backoff, due: short, overdue: long };
   }
   if (!hasFailedCheck) return null;
-  const due = isEnabled || backoff.passedElsewhere ? long : Infinity;
+  const due = isEnabled || isShortened ? long : Infinity;
   return { cause: "check", backoff, due, overdue: Infinity };
 }
 

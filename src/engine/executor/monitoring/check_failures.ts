@@ -180,7 +180,8 @@ function countFailure(
  */
 export function applyHealthCheckRecovery(record: ExecutorResourceState): void {
   if (!isMonitored(record)) return;
-  record.hasFailedCheck = false;
+  // An untested instance would otherwise attract the address that it has just lost.
+  if (!record.isUntested) record.hasFailedCheck = false;
   recordUsualStartDuration(record, record.history);
   if (!record.failedByCheck) return;
   record.failedByCheck = false;

@@ -38,6 +38,7 @@ export const isDemotedForRestart = (record: ExecutorResourceState): boolean =>
     ? pendingActionOf(record) === "demote"
     : record.history.findLast(({ action }) => action !== "monitor")?.action === "demote");
 
-/** True if the same health check also runs on other instances, which it can be compared with. */
-export const isCompared = ({ clone, config }: ExecutorResourceState): boolean =>
-  clone !== null && !clone.unique && clone.max > 1 && config?.check?.role === undefined;
+/** True if the health check tests this instance, and the clone has others to compare it with. */
+export const isCompared = ({ clone, config, isUntested }: ExecutorResourceState): boolean =>
+  !isUntested && clone !== null && !clone.unique && clone.max > 1 &&
+  config?.check?.role === undefined;

@@ -36,7 +36,7 @@ import {
 } from "./check_failures.ts";
 import { recentFailures } from "../failure/backoff.ts";
 import { CheckRecord, type FailingPeers } from "./check_record.ts";
-import { isCompared, recordHealthCheckStatus } from "./check_status.ts";
+import { recordHealthCheckStatus } from "./check_status.ts";
 import { interpretAgentOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
 import type { FinishedOperation, RawAgentRunResult, ResourceAgentOperation } from "../operation.ts";
@@ -91,6 +91,13 @@ interface Startup {
   monitorDueAt: Instant;
 }
 
+/** The other nodes that check the same resource. */
+interface Peers {
+  readonly failing: Map<NodeName, boolean>;
+  /** The peers that can outdo this instance. Without one, it waits like a single instance. */
+  readonly compared: Set<NodeName>;
+}
+
 type CheckedAction = "start" | "migrate_from" | "promote";
 
 /**
@@ -106,7 +113,7 @@ export class HealthCheckScheduler {
   #records: readonly ExecutorResourceState[] = [];
   readonly #watches = new Map<ExecutorResourceState, Watch>();
   readonly #attempts = new Map<number, Watch>();
-  readonly #failingPeers = new WeakMap<ExecutorResourceState, Map<NodeName, boolean>>();
+  readonly #peers = new WeakMap<ExecutorResourceState, Peers>();
   #nextBatchAt = -Infinity;
 
   constructor(private readonly owner: HealthCheckSchedulerCallbacks) {}
@@ -187,14 +194,12 @@ export class HealthCheckScheduler {
   notePeerReport(
     record: ExecutorResourceState,
     peer: NodeName,
-    { check, checkFault }: ResourceReport,
+    { check, checkFault, outdoes }: ResourceReport,
     now: Instant,
   ): void {
-    const peers = getOrInsertComputed(
-      this.#failingPeers,
-      record,
-      () => new Map<NodeName, boolean>(),
-    );
+    const { failing: peers, compared } = this.#peersOf(record);
+    if (outdoes === undefined) compared.delete(peer);
+    else compared.add(peer);
     if (check?.state !== "failing") {
       if (peers.delete(peer)) this.#setOutdone(record, record.outdoes);
       return;
@@ -204,8 +209,16 @@ export class HealthCheckScheduler {
     peers.set(peer, checkFault === "noResponse");
   }
 
+  #peersOf(record: ExecutorResourceState): Peers {
+    return getOrInsertComputed(
+      this.#peers,
+      record,
+      (): Peers => ({ failing: new Map(), compared: new Set() }),
+    );
+  }
+
   #setOutdone(record: ExecutorResourceState, peers: readonly NodeName[]): void {
-    const stillFailing = peers.filter((peer) => this.#failingPeers.get(record)?.has(peer));
+    const stillFailing = peers.filter((peer) => this.#peersOf(record).failing.has(peer));
     if (stillFailing.join() === record.outdoes.join()) return;
     record.outdoes = stillFailing;
     this.owner.changed(record, []);
@@ -219,6 +232,7 @@ export class HealthCheckScheduler {
     this.#watches.delete(record);
     record.check = null;
     record.outdoes = [];
+    record.isUntested = false;
     record.failedByCheck = false;
     this.owner.changed(record, []);
   }
@@ -342,7 +356,7 @@ export class HealthCheckScheduler {
       const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
       const id = this.owner.run(record, { ...check, timeout: Math.min(check.timeout, left) });
       watch.attempt = { id, kind: "check" };
-      watch.rivals = new Map(this.#failingPeers.get(record));
+      watch.rivals = new Map(this.#peersOf(record).failing);
       watch.dueAt = instantAfter(now, check.interval);
     }
     this.#attempts.set(watch.attempt.id, watch);
@@ -438,6 +452,11 @@ export class HealthCheckScheduler {
     const { record, check, count, recent } = watch;
     if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
     if (count.streak > 0) return;
+    const isUntested = result.verdict === "passed" && result.isUntested === true;
+    if (isUntested !== record.isUntested) {
+      record.isUntested = isUntested;
+      this.owner.changed(record, []);
+    }
     if (count.healthy) {
       applyHealthCheckRecovery(record);
       return this.#report(watch, "passing", result);
@@ -446,7 +465,7 @@ export class HealthCheckScheduler {
     const failure = {
       reason,
       isSilent: recent.isSilent(check),
-      isTolerable: !isStarting && !isCompared(record) &&
+      isTolerable: !isStarting && this.#peersOf(record).compared.size === 0 &&
         recent.isTolerable(check, recentFailures(record.backoff, now), now),
       interval: check.interval,
       wall,

@@ -88,6 +88,26 @@ Deno.test("if all instances freeze, one restarts first, and then all recover", (
   }
 });
 
+Deno.test("if the standby's instance cannot be tested, the address moves like a single instance", () => {
+  const rig = cloned();
+  const untested = {
+    verdict: "passed",
+    cause: null,
+    detail: "listening",
+    isUntested: true,
+  } as const;
+  const serve = (result: HealthCheckResult | null, millis: number): readonly string[] => {
+    rig.check = (node) => rig.runsOn(node).includes("vip") ? result : untested;
+    return rig.during(millis);
+  };
+  assertEquals([serve(null, 1000), serve(ERROR, 4000), serve(null, 1000)].flat(), []);
+  assertEquals([serve(SLOW, 25_000), serve(null, 1000)].flat(), []);
+  assertEquals(serve(ERROR, 4 * MINUTE), ADDRESS_MOVE);
+  assertEquals(serve(null, 10_000), []);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+  assertEquals(serve(ERROR, MINUTE), ["stop vip n2", "start vip n1"]);
+});
+
 Deno.test("a single instance rides out a slow page and a backend restart, but moves if they last", () => {
   for (const [result, brief, lasting] of [[ERROR, 4000, 6500], [SLOW, 25_000, 31_500]] as const) {
     const rig = single();

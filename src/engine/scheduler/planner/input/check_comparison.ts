@@ -21,7 +21,7 @@ const checkOn = ({ resources }: ClusterNodeState, id: ResourceId) => resources?.
 export function mayShareFailure(id: ResourceId, node: ClusterNodeState, nodes: Nodes): boolean {
   const rivals = rivalsOf(id, node, nodes);
   return rivals.length > 0 && !rivals.some((other) =>
-    // hb 0.3.0 does not compare, so its status must suffice.
+    // An untested instance and hb 0.3.0 do not compare. The failing node has waited instead.
     checkOn(other, id) === "passing" &&
     (other.resources?.[id]?.outdoes?.includes(node.name) ?? true)
   );
