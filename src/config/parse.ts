@@ -3,6 +3,7 @@
  */
 import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
+import { expandStateless } from "./build/stateless.ts";
 import { checkAlerts } from "./check/alerts.ts";
 import { checkVipParams, rejectDuplicateIpAddresses } from "./check/addresses.ts";
 import { checkNotifyScripts } from "./check/notify.ts";
@@ -100,7 +101,7 @@ export function parseConfig(text: string, file: string): ConfigParseResult {
   const checking = new ConfigValidationContext(draft, root, list);
   for (const check of CHECKS) check(checking);
   const built = !list.hasErrors
-    ? buildConfig(draft, checking.directory, checking.constraints)
+    ? expandStateless(buildConfig(draft, checking.directory, checking.constraints))
     : null;
   if (built !== null) validateHealthCheckConfigs(checking, built);
   const config = list.hasErrors ? null : built;

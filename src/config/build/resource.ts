@@ -51,6 +51,7 @@ export function buildResourceConfig(
     stickiness: inherited("stickiness") ?? (clone === undefined ? 0 : 1),
     ...resource.check === null ? {} : { check: buildHealthCheck(resource.check, monitors) },
     ...resource.overlap === true ? { overlap: true } : {},
+    ...resource.stateless === true ? { stateless: true } : {},
     ...resource.preflight?.length ? { preflight: resource.preflight } : {},
   };
 }

@@ -419,6 +419,13 @@ const SETTINGS = {
       "the check passes. If the check fails, the resource moves to another node, but it never " +
       "stops on all nodes.",
   ),
+  stateless: optionalKey(
+    tomlBooleanReader,
+    null,
+    "If true, the resource runs on every node, also without quorum, and only the rest of its " +
+      "group moves. Use it for a proxy or web server, never for a service that writes data.",
+    "false",
+  ),
   overlap: optionalKey(
     tomlBooleanReader,
     null,

@@ -113,6 +113,8 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
   stickiness: number,
   /** If true, the resource may run on two nodes while it moves. */
   overlap: v.optional(v.boolean()),
+  /** If true, the resource runs on all nodes, also without quorum. */
+  stateless: v.optional(v.boolean()),
   check: v.optional(HEALTH_CHECK_SCHEMA),
   /** A command that tests whether a node could start the resource. Never empty. */
   preflight: v.optional(v.array(v.string())),
