@@ -34,7 +34,11 @@ import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
-import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
+import {
+  type Finding,
+  findSlowStoppingServices,
+  warningForSlowStoppingService,
+} from "./slow_stop.ts";
 import type { CliIo } from "../io.ts";
 
 export const checkCommand: Command = {
@@ -61,7 +65,7 @@ export const checkCommand: Command = {
     { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
     { name: "keys", value: "FILE", help: "Check FILE in place of the configured keys file" },
     { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },
-    { name: "strict", help: "Treat warnings as errors" },
+    { name: "strict", help: "Treat warnings as errors, except the advice to lower TimeoutStopSec" },
     {
       name: "against",
       value: `FILE|${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}`,
@@ -225,7 +229,9 @@ async function keyProblems(keysFile: string, io: CliIo): Promise<readonly Config
 }
 
 const hasFailed = (problems: readonly ConfigProblem[], given: ParsedArgs): boolean =>
-  problems.some(({ severity }) => severity === "error" || given.flags.has("strict"));
+  problems.some(({ severity, isAdvice }: Finding) =>
+    severity === "error" || (given.flags.has("strict") && !isAdvice)
+  );
 
 function verdict(
   file: string,

@@ -14,6 +14,7 @@ import {
   type ResourceConfig,
   singleInstanceResources,
 } from "../../model/mod.ts";
+import { isCheapToRestart, serviceKindOf, serviceNameOf } from "./known_services.ts";
 
 /** The signals for a graceful stop of nginx, HAProxy and httpd, as systemctl prints them. */
 const GRACEFUL_SIGNALS: ReadonlyMap<string, string> = new Map([
@@ -22,19 +23,22 @@ const GRACEFUL_SIGNALS: ReadonlyMap<string, string> = new Map([
   ["28", "SIGWINCH"],
 ]);
 
-/** A stop timeout up to this length causes no warning. The nginx units of distributions use 5 s. */
-const ACCEPTABLE_WAIT: Millis = 10_000;
+/** How long a web server may wait, so that short requests still finish. */
+const WEB_WAIT: Millis = 1000;
+/** A graceful signal with a longer timeout is replaced, even for a service that hb does not know. */
+const LONG_WAIT: Millis = 10_000;
 
 const PROPERTIES = "--property=KillSignal,TimeoutStopUSec,ExecStop";
 
 export interface SlowStoppingService {
   readonly resource: ResourceConfig;
   readonly unit: string;
-  /**
-   * The stop delay as text for a message, e.g. "waits indefinitely for open connections
-   * (SIGWINCH)".
-   */
+  /** For a message, e.g. "waits indefinitely for open connections (SIGWINCH)". */
   readonly wait: string;
+  /** The line for the unit's [Service] section that shortens the wait. */
+  readonly remedy: string;
+  /** The warning applies to the stock nginx unit, so it must not fail `hb check --strict`. */
+  readonly isAdvice: boolean;
 }
 
 /**
@@ -55,26 +59,44 @@ export async function findSlowStoppingServices(
     const properties = parseSystemdUnitProperties(
       await run(["systemctl", "show", PROPERTIES, "--", unit]),
     );
-    const signal = GRACEFUL_SIGNALS.get(properties.get("KillSignal") ?? "");
-    const timeout = parseSystemdTimespan(properties.get("TimeoutStopUSec") ?? "");
-    // Skip a unit that has ExecStop, because its KillSignal reaches only the processes that survive
-    // that command.
-    if (signal === undefined || properties.get("ExecStop")) continue;
-    if (timeout !== null && timeout <= ACCEPTABLE_WAIT) continue;
-    const limit = timeout === null ? "indefinitely" : `up to ${formatMillis(timeout)}`;
-    found.push({ resource, unit, wait: `waits ${limit} for open connections (${signal})` });
+    const stop = slowStopOf(unit, properties);
+    if (stop !== null) found.push({ resource, unit, ...stop });
   }
   return found;
 }
 
+function slowStopOf(
+  unit: string,
+  properties: ReadonlyMap<string, string>,
+): Omit<SlowStoppingService, "resource" | "unit"> | null {
+  const timespan = properties.get("TimeoutStopUSec");
+  if (timespan === undefined || serviceKindOf(unit) === "data") return null;
+  const timeout = parseSystemdTimespan(timespan) ?? Infinity;
+  const limit = timeout === Infinity ? "indefinitely" : `up to ${formatMillis(timeout)}`;
+  const wait = `waits ${limit} for open connections`;
+  const signal = GRACEFUL_SIGNALS.get(properties.get("KillSignal") ?? "");
+  // KillSignal reaches only the processes that survive ExecStop.
+  const hasCommand = Boolean(properties.get("ExecStop"));
+  if (signal !== undefined && !hasCommand && timeout > LONG_WAIT) {
+    return { wait: `${wait} (${signal})`, remedy: "KillSignal=SIGTERM", isAdvice: false };
+  }
+  // Caddy stops gracefully even on SIGTERM.
+  const isGraceful = signal !== undefined || hasCommand || serviceNameOf(unit) === "caddy";
+  return isGraceful && isCheapToRestart(unit) && timeout > WEB_WAIT
+    ? { wait, remedy: `TimeoutStopSec=${formatMillis(WEB_WAIT)}`, isAdvice: true }
+    : null;
+}
+
+export type Finding = ConfigProblem & { readonly isAdvice?: boolean };
+
 export function warningForSlowStoppingService(
-  { resource, unit, wait }: SlowStoppingService,
+  { resource, unit, wait, remedy, isAdvice }: SlowStoppingService,
   { config, locate }: ConfigParseResult,
   file: string,
-): ConfigProblem {
+): Finding {
   const message = `Slow stop: ${unit} ${wait} and refuses new clients meanwhile, so a move can ` +
-    `cause an outage. Set KillSignal=SIGTERM or TimeoutStopSec=5 with systemctl edit ${unit}, ` +
-    "or set overlap = true if the service may run on two nodes";
+    `cause an outage. Set ${remedy} with systemctl edit ${unit}, ` +
+    "or set stateless = true if the service may run on all nodes";
   const position = locate(["resource", config?.resources.indexOf(resource) ?? 0, "agent"]);
-  return { severity: "warning", file, ...position, message };
+  return { severity: "warning", file, ...position, message, isAdvice };
 }

@@ -1,5 +1,6 @@
 /** The cluster.toml that `hb setup` writes. */
 import { formatTomlValue, type NodeLinkAddress } from "../../config/mod.ts";
+import { isCheapToRestart } from "../check/known_services.ts";
 import type { SetupCommandOptions } from "./request.ts";
 
 export interface InitialConfigNode extends NodeLinkAddress {
@@ -19,7 +20,7 @@ export function generateInitialConfig(
   members: readonly InitialConfigNode[],
   pingNode: string | null,
 ): string {
-  const { name, vip, prefix, service } = request;
+  const { name, vip, prefix, service, stateless } = request;
   const [first] = members as readonly [InitialConfigNode];
   const byNode = (some: readonly InitialConfigNode[], key: keyof NodeLinkAddress): string =>
     formatTomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
@@ -33,8 +34,8 @@ export function generateInitialConfig(
     `name = ${formatTomlValue(name)}`,
     "# A failover begins after deadtime without a heartbeat. Raise deadtime if a virtual machine can",
     "# pause for longer, or if a resource must stop before a takeover and needs over a quarter of it.",
-    'keepalive = "250ms"',
-    'deadtime = "2s"',
+    'keepalive = "200ms"',
+    `deadtime = "${deadtimeFor(request)}"`,
     ...members.flatMap((member) => [
       "",
       "[[node]]",
@@ -55,7 +56,9 @@ export function generateInitialConfig(
       `address = ${formatTomlValue(pingNode)}`,
     ],
     "",
-    "# The members run on the same node and start in this order.",
+    stateless
+      ? "# The virtual IP runs on a node on which the service works."
+      : "# The members run on the same node and start in this order.",
     "[[group]]",
     `name = ${formatTomlValue(name)}`,
     `prefer = ${formatTomlValue([first.name])}`,
@@ -70,6 +73,7 @@ export function generateInitialConfig(
       "[[resource]]",
       `name = ${formatTomlValue(resource)}`,
       `agent = ${formatTomlValue(`systemd:${service}`)}`,
+      ...stateless ? ["stateless = true # runs on every node; only the virtual IP moves"] : [],
       ...service === "nginx"
         ? ['preflight = ["nginx", "-t"] # finds a broken nginx.conf on a standby']
         : [],
@@ -79,13 +83,24 @@ export function generateInitialConfig(
   ].join("\n");
 }
 
-function checkLines({ vip, check }: SetupCommandOptions): readonly string[] {
+/**
+ * No timer can distinguish a pause from a crash. If a needless failover costs little, hb takes over
+ * about as soon as keepalived does (2.6 to 3.6 s). Otherwise it waits for longer pauses to end.
+ */
+const deadtimeFor = ({ service, stateless }: SetupCommandOptions): string =>
+  stateless || service === null || isCheapToRestart(service) ? "2800ms" : "10s";
+
+function checkLines({ vip, check, stateless }: SetupCommandOptions): readonly string[] {
   if (check === null) return [];
   const endpoint = `${vip.includes(":") ? `[${vip}]` : vip}:${check.port}`;
   return [
     "",
-    "# If this check fails twice in a row, hb moves the service to another node. If it fails on",
-    "# every node, the service keeps running on one of them.",
+    stateless
+      ? "# If this check fails twice in a row and passes on another node, hb moves the virtual IP there."
+      : check.kind === "http"
+      ? "# hb moves the service after no response twice in a row, 5 s of errors or 30 s of slow responses."
+      : "# If this check fails twice in a row, hb moves the service to another node.",
+    "# If the check fails on every node, the service keeps running.",
     "[resource.check]",
     ...check.kind === "tcp" ? [`tcp = ${formatTomlValue(endpoint)}`, 'interval = "1s"'] : [
       `http = ${formatTomlValue(new URL(`http://${endpoint}`).href)}`,

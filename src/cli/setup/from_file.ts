@@ -23,7 +23,11 @@ import {
   planHostProvisioning,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import { configuredVirtualIps, healthCheckEndpointOnVirtualIp } from "./services.ts";
+import {
+  configuredVirtualIps,
+  healthCheckEndpointOnVirtualIp,
+  resourceOfVirtualIp,
+} from "./services.ts";
 import {
   awaitNodesJoined,
   awaitServiceRespondingOnVip,
@@ -239,8 +243,15 @@ async function verify(
   const vips = configuredVirtualIps(config);
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
-    if (endpoint !== null) {
-      await awaitServiceRespondingOnVip(endpoint.host, [resource], hosts, timeout, io);
+    const vip = endpoint && resourceOfVirtualIp(config, endpoint.host);
+    if (endpoint && vip) {
+      await awaitServiceRespondingOnVip(
+        endpoint.host,
+        [...new Set([vip, resource])],
+        hosts,
+        timeout,
+        io,
+      );
     }
   }
   io.print([

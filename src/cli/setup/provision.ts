@@ -17,7 +17,7 @@ import type { SetupPlan, SetupStep } from "./procedure.ts";
 import {
   planDisablingSystemdUnits,
   planOpeningVipFirewallPorts,
-  planSystemdKillSignalOverrides,
+  planShorterStops,
 } from "./services.ts";
 
 export interface ClusterConfigAndKeys {
@@ -105,7 +105,7 @@ export async function planHbInstallation(
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
     ...isWitnessHost(host, config) ? [] : await planOpeningVipFirewallPorts(inventory, config),
-    ...await planSystemdKillSignalOverrides(host, config),
+    ...await planShorterStops(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];
 }

@@ -1,6 +1,7 @@
 /** The options of `hb setup`. */
 import { canonicalIpv6, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
+import { KNOWN_SERVICES, serviceKindOf } from "../check/known_services.ts";
 import type { ParsedArgs } from "../command.ts";
 
 export interface SetupCommandOptions {
@@ -10,6 +11,7 @@ export interface SetupCommandOptions {
   /** The prefix length of the virtual IP, or null to use that of the nodes' subnet. */
   readonly prefix: number | null;
   readonly service: string | null;
+  readonly stateless: boolean;
   readonly check: { readonly kind: "http" | "tcp"; readonly port: number } | null;
 }
 
@@ -22,17 +24,9 @@ export interface MissingPortOptionError {
   readonly service: string;
 }
 
-export const KNOWN_WEB_SERVER_SERVICES: readonly string[] = [
-  "nginx",
-  "httpd",
-  "apache2",
-  "lighttpd",
-  "caddy",
-];
-
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(
-  { values, lists }: ParsedArgs,
+  { values, lists, flags }: ParsedArgs,
 ): Result<SetupCommandOptions, string | MissingPortOptionError> {
   const repeated = [...lists].find(([, all]) => all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
@@ -45,6 +39,13 @@ export function parseSetupRequest(
   if (service !== null && !/^\w[\w.@:-]*$/.test(service)) {
     return refuse(`invalid systemd unit ${JSON.stringify(service)}`);
   }
+  const stateless = flags.has("stateless");
+  if (stateless && service === null) return refuse("--stateless requires --service");
+  if (stateless && service !== null && serviceKindOf(service) === "data") {
+    return refuse(
+      `${service} stores data, so an instance on every node would lose writes; omit --stateless`,
+    );
+  }
   const check = readCheck(service, values.get("check"), values.get("port"));
   if (!check.ok) return check;
   return ok({
@@ -52,6 +53,7 @@ export function parseSetupRequest(
     vip: address.includes(":") ? canonicalIpv6(address) : address,
     prefix: prefix === undefined ? null : Number(prefix),
     service,
+    stateless,
     check: check.value,
   });
 }
@@ -67,7 +69,7 @@ function readCheck(
       : refuse("--check and --port require --service");
   }
   const kind = typedKind ??
-    (KNOWN_WEB_SERVER_SERVICES.includes(service) && !typedPort?.endsWith("443") ? "http" : "tcp");
+    (KNOWN_SERVICES.web.includes(service) && !typedPort?.endsWith("443") ? "http" : "tcp");
   if (kind === "none") {
     return typedPort === undefined ? ok(null) : refuse("--check none takes no --port");
   }

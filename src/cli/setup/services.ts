@@ -13,7 +13,9 @@ import {
   type HealthCheckEndpoint,
   healthCheckEndpoint,
   type ResourceConfig,
+  statelessResourcesOf,
 } from "../../model/mod.ts";
+import { KNOWN_SERVICES } from "../check/known_services.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
@@ -21,10 +23,17 @@ import type { HostInspectionResult } from "./inventory.ts";
 import { findHostAddressInSameSubnet, listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { SetupStep } from "./procedure.ts";
-import { KNOWN_WEB_SERVER_SERVICES } from "./request.ts";
 
 export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly string[] =>
   resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address);
+
+export const resourceOfVirtualIp = (
+  { resources }: ClusterConfig,
+  vip: string,
+): ResourceConfig | undefined =>
+  resources.find((one, at) =>
+    ipAddressesAddedByResource(one, at).some(({ address }) => address === vip)
+  );
 
 /**
  * Returns the address and port of the resource's health check if the address is a virtual IP, and
@@ -45,15 +54,13 @@ export async function getLoadedSystemdUnitOrFail(
   const unit = await host.unit(name);
   return unit.isLoaded ? unit : host.fail(
     `the systemd unit ${name} is missing or masked; install the service first` +
-      (KNOWN_WEB_SERVER_SERVICES.includes(name)
-        ? ""
-        : formatSpellingSuggestion(name, KNOWN_WEB_SERVER_SERVICES)),
+      (KNOWN_SERVICES.web.includes(name) ? "" : formatSpellingSuggestion(name, KNOWN_SERVICES.web)),
   );
 }
 
 /**
  * Returns the steps that stop and disable the resources' systemd units, so that only hb starts
- * them.
+ * them. A stateless service keeps running, and hb adopts it.
  */
 export async function planDisablingSystemdUnits(
   host: RootShellHost,
@@ -61,6 +68,7 @@ export async function planDisablingSystemdUnits(
 ): Promise<readonly SetupStep[]> {
   const vips = configuredVirtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
+  const stateless = statelessResourcesOf(config);
   const units = await runAllAndAggregateSetupErrors(managed, async (resource) => {
     if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {
       host.fail(
@@ -72,41 +80,41 @@ export async function planDisablingSystemdUnits(
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
     if (endpoint !== null) await checkPort(host, unit, endpoint);
     if (unit.isActive) await checkRestart(host, resource, endpoint);
-    return unit;
+    return { ...unit, mustStop: !stateless.has(resource.id) };
   });
-  return units.filter(({ isActive, isEnabled }) => isActive || isEnabled).map((
-    { name, isActive },
+  return units.filter((unit) => unit.isEnabled || (unit.isActive && unit.mustStop)).map((
+    { name, isActive, mustStop },
   ) => ({
     where: host.name,
-    what: isActive
+    what: isActive && mustStop
       ? `stop and disable ${name} (interrupts its clients); hb will manage it`
       : `disable ${name} at boot; hb will manage it`,
-    run: () => host.run(sh`systemctl disable -- ${name}; systemctl stop -- ${name}`),
+    run: () =>
+      host.run(
+        sh`systemctl disable -- ${name}` + (mustStop ? sh`; systemctl stop -- ${name}` : ""),
+      ),
   }));
 }
 
-const PROMPT_STOP =
+const stopDropIn = (setting: string): string =>
   `# Written by hb setup. A graceful stop would refuse new clients until the last download has ended.
 [Service]
-KillSignal=SIGTERM
+${setting}
 `;
 
-/**
- * Returns the setup steps that set KillSignal=SIGTERM on slow-stopping systemd units. Such a unit
- * waits for its clients when it stops, which causes an outage during a move.
- */
-export async function planSystemdKillSignalOverrides(
+/** Returns the steps that keep a graceful stop from causing an outage during a move. */
+export async function planShorterStops(
   host: RootShellHost,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
   const run = (argv: readonly string[]) => host.run(argv.map(quoteShellArgument).join(" "));
-  return (await findSlowStoppingServices(config, host.name, run)).map(({ unit, wait }) => {
+  return (await findSlowStoppingServices(config, host.name, run)).map(({ unit, wait, remedy }) => {
     const path = `/etc/systemd/system/${unit}.d/hb-stop.conf`;
     return {
       where: host.name,
-      what: `set KillSignal=SIGTERM in ${path}, because ${unit} ${wait}, which delays a move`,
+      what: `set ${remedy} in ${path}, because ${unit} ${wait}, which delays a move`,
       run: async () => {
-        await host.write(path, PROMPT_STOP, "644");
+        await host.write(path, stopDropIn(remedy), "644");
         await host.run("systemctl daemon-reload");
       },
     };

@@ -1,7 +1,13 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
-import { guaranteesOf, ipAddressesAddedByResource, parseConfig } from "../../config/mod.ts";
-import { type ClusterConfig, healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
+import { guaranteesOf, parseConfig } from "../../config/mod.ts";
+import {
+  type ClusterConfig,
+  healthCheckEndpoint,
+  type ResourceConfig,
+  statelessResourcesOf,
+} from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
+import { serviceKindOf } from "../check/known_services.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
@@ -33,7 +39,7 @@ import {
   parseSetupRequest,
   type SetupCommandOptions,
 } from "./request.ts";
-import { getLoadedSystemdUnitOrFail } from "./services.ts";
+import { getLoadedSystemdUnitOrFail, resourceOfVirtualIp } from "./services.ts";
 import {
   awaitNodesJoined,
   awaitServiceRespondingOnVip,
@@ -51,11 +57,16 @@ export const setupCommand: Command = {
     "hb checks all hosts, shows its plan and asks for confirmation. It then installs itself,\n" +
     "writes cluster.toml and a shared key, opens the ports in firewalld, starts the cluster and\n" +
     "tests the service through the virtual IP. The service must already be installed.\n\n" +
+    "The service runs on one node at a time. With --stateless it runs on every node and only\n" +
+    "the virtual IP moves, which suits a proxy or a web server that stores no data.\n\n" +
     "--config deploys an existing file instead, with the keys file in its directory if there is\n" +
     "one. List one HOST for each node of the file, including witnesses.\n\n" +
     "The command never overwrites an existing cluster. Repeat it to resume after a failure.",
   examples: [
-    { args: "node1 node2 --vip 192.168.1.100 --service nginx", purpose: "Cluster nginx" },
+    {
+      args: "node1 node2 --vip 192.168.1.100 --service nginx --stateless",
+      purpose: "Cluster nginx",
+    },
     {
       args: "a b --witness c --vip 10.0.0.9 --service postfix --port 25",
       purpose: "Use a witness",
@@ -78,6 +89,7 @@ export const setupCommand: Command = {
       many: true,
       help: "The systemd unit that runs with the virtual IP",
     },
+    { name: "stateless", help: "Run the service on every node, and move only the virtual IP" },
     {
       name: "port",
       value: "PORT",
@@ -144,9 +156,9 @@ function rejectRequest(
 }
 
 function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Promise<ExitCode> {
-  const conflict = ["vip", "service", "port", "check", "witness", "name"].find((name) =>
-    given.values.has(name)
-  );
+  const conflict = ["vip", "service", "stateless", "port", "check", "witness", "name"].find((
+    name,
+  ) => given.values.has(name) || given.flags.has(name));
   if (conflict !== undefined) {
     return printUsageError(
       "setup",
@@ -187,6 +199,14 @@ async function planSetup(
       ? ["", `${DEFAULT_CONFIG_PATH}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
       : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
   );
+  const { service, stateless } = request;
+  if (existing === null && service !== null && !stateless && serviceKindOf(service) !== "data") {
+    io.print([
+      `${service} will run on one node at a time. If it stores no data, add --stateless: it then ` +
+      "runs on every node, and only the virtual IP moves.",
+      "",
+    ]);
+  }
   return {
     phases: groupStepsIntoPhases(provisions),
     finish: async (timeout) => {
@@ -226,18 +246,17 @@ async function planSetup(
  * Returns null if either is missing from the configuration.
  */
 function requestedResources(
-  { vip, service, check }: SetupCommandOptions,
-  { resources }: ClusterConfig,
+  { vip, service, stateless, check }: SetupCommandOptions,
+  config: ClusterConfig,
 ): readonly ResourceConfig[] | null {
-  const isService = ({ agent, check: actual }: ResourceConfig): boolean =>
+  const isService = ({ id, agent, check: actual }: ResourceConfig): boolean =>
     agent.class === "systemd" && agent.type === service &&
+    (!stateless || statelessResourcesOf(config).has(id)) &&
     (check === null ||
       (actual?.[check.kind] !== undefined && healthCheckEndpoint(actual)?.port === check.port));
   const found = [
-    resources.find((one, at) =>
-      ipAddressesAddedByResource(one, at).some(({ address }) => address === vip)
-    ),
-    ...service === null ? [] : [resources.find(isService)],
+    resourceOfVirtualIp(config, vip),
+    ...service === null ? [] : [config.resources.find(isService)],
   ];
   return found.every((one) => one !== undefined) ? found : null;
 }

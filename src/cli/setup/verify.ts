@@ -64,8 +64,9 @@ export async function awaitNodesJoined(
 
 /**
  * Waits until the resources run and the service responds on the virtual IP. The test connection is
- * made from a node that does not run the service. The administrator's workstation is not used,
+ * made from a node that does not have the address. The administrator's workstation is not used,
  * because it may have no route to the virtual IP.
+ * @param resources the virtual IP first, then the service.
  */
 export async function awaitServiceRespondingOnVip(
   vip: string,
@@ -81,10 +82,13 @@ export async function awaitServiceRespondingOnVip(
       const views = (await fetchClusterSnapshotViaHost(observer)).units.flatMap((unit) =>
         unit.resources
       );
-      const places = resources.map(({ id }) =>
-        views.find((view) => view.id === id)?.on.find(({ state }) => state === "started")?.node
+      const instancesOf = ({ id }: ResourceConfig) =>
+        views.find((view) => view.id === id)?.on ?? [];
+      const nodesOf = (resource: ResourceConfig): readonly string[] =>
+        instancesOf(resource).filter(({ state }) => state === "started").map(({ node }) => node);
+      const down = resources.find((one) =>
+        nodesOf(one).length === 0 || instancesOf(one).some(({ busy }) => busy === "start")
       );
-      const down = resources[places.indexOf(undefined)];
       if (down !== undefined) {
         return `${down.id} is not running. On ${observer.name}, run hb status for the cause. ` +
           "Correct the service or its health check (hb config edit), then run hb cleanup";
@@ -97,14 +101,13 @@ export async function awaitServiceRespondingOnVip(
       if (failing !== undefined) {
         return `the health check ${failing}. Correct the service or the check (hb config edit)`;
       }
-      const client = hosts.find(({ name }) => name !== places[0]) ?? observer;
+      const [active] = resources.flatMap(nodesOf);
+      const client = hosts.find(({ name }) => name !== active) ?? observer;
       const result = await probe(client, vip, resources);
-      if (!result.ok) return `${client.name} ${result.problem}. Check the firewall on ${places[0]}`;
-      io.print(
-        `${resources.map(({ id }) => id).join(", ")} started on ${
-          places[0]
-        }; ${result.value} from ${client.name}`,
-      );
+      if (!result.ok) return `${client.name} ${result.problem}. Check the firewall on ${active}`;
+      const places = [...Map.groupBy(resources, (one) => nodesOf(one).join(", "))]
+        .map(([nodes, some]) => `${some.map(({ id }) => id).join(", ")} started on ${nodes}`);
+      io.print(`${places.join("; ")}; ${result.value} from ${client.name}`);
       return null;
     },
     timeout,

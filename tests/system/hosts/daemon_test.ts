@@ -30,7 +30,7 @@ hostScenario(
 );
 
 /** The timers that `hb setup` writes. */
-const SETUP_TIMERS = { keepalive: "250ms", deadtime: "2s" };
+const SETUP_TIMERS = { keepalive: "200ms", deadtime: "2800ms" };
 
 hostScenario("systemctl restart of hb does not move the service", SETUP_TIMERS, async (hosts) => {
   await staysWhile(hosts, "systemctl restart hb");

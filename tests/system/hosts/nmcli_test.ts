@@ -30,8 +30,7 @@ const SWITCH_REBOOT = 8500;
 const PING = `[[ping]]\naddress = "${GATEWAY}"\n`;
 
 /**
- * Starts a cluster with the keepalive and deadtime that `hb setup` uses. n1 serves a client that is
- * behind a router.
+ * Starts a cluster with a short deadtime. n1 serves a client that is behind a router.
  */
 async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>) {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];

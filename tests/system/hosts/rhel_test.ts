@@ -77,8 +77,12 @@ bareHostScenario("hb works with RHEL's file paths, systemd units and host names"
   );
   assertNotMatch(await n2.shell("ls /run"), /nginx\.pid/);
 
-  console.log("hb check reports the stop settings of httpd.service");
-  assertNotMatch((await n2.hb("check")).output, /Slow stop/);
+  console.log("hb check reports the stop settings of nginx.service and httpd.service");
+  await expectExit(
+    n2.hb("check"),
+    0,
+    /Slow stop: nginx.service waits up to 5s .* TimeoutStopSec=1s/,
+  );
   await n2.shell(`mkdir /etc/systemd/system/nginx.service.d; cd /etc/systemd/system/nginx.service.d
     printf '[Service]\\nExecStop=\\nKillSignal=SIGWINCH\\nTimeoutStopSec=90\\n' >httpd.conf
     systemctl daemon-reload`);

@@ -133,18 +133,56 @@ bareHostScenario(
       /hb node add HOST --witness/,
     );
     await expectExit(hb(n3, `setup n3 n2 ${WEB} --yes`), 1, /n2: existing cluster found/);
+    await expectExit(hb(n3, `setup n1 n2 ${WEB} --stateless --yes`), 1, /does not match/);
     assertEquals(await fingerprints(), complete);
 
     console.log("a new node replaces the active node");
     await expectExit(hb(n2, "move web n1"), 0);
     await expectExit(hb(n2, "node add deploy@n3 --yes"), 0, /n3 is a member/);
+    assertEquals(await n3.shell("systemctl show -P TimeoutStopUSec nginx"), "1s\n");
+    // An unfinished request keeps nginx from stopping gracefully.
+    await n1.shell(
+      `systemd-run bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; echo GET / HTTP/1.1 >&3; sleep 300'`,
+    );
     await expectExit(hb(n2, "node remove n1 --yes"), 0, /n1 was removed/);
+    assertEquals(await n1.shell("systemctl show -P Result nginx; ! pgrep nginx"), "timeout\n");
     assert(!(await n1.shell("ip address")).includes(SERVICE_ADDRESS));
     assert(!(await n3.shell("cat /etc/hb/cluster.toml")).includes("n1"));
     for (const name of ["n2", "n3"]) {
       await expectExit(hb(n2, `move web ${name}`), 0);
       await until(`${name} serves`, EVENTUAL_TIMEOUT_MS, async () => await page() === `${name}\n`);
     }
+  },
+  3,
+);
+
+bareHostScenario(
+  "hb setup --stateless and hb node add adopt a running nginx, and a move does not stop it",
+  async (lab) => {
+    const [n1, n2, n3] = lab.hosts as [BootedHost, BootedHost, BootedHost];
+    const pids = () =>
+      Promise.all([n2, n3].map((host) => host.shell("systemctl show -P MainPID nginx")));
+    await enableSsh(lab.hosts);
+    await Promise.all(lab.hosts.map(serveHostName));
+    await Promise.all([n2, n3].map((host) => host.shell("systemctl enable --now nginx")));
+    const before = await pids();
+    await n1.copy(HB[0], "/opt/hb", 0o755);
+    await expectExit(
+      hb(n1, `setup n1 n2 ${WEB} --stateless --yes`),
+      0,
+      /nginx started on n1, n2; .* status 200/,
+    );
+    await expectExit(hb(n1, `setup n1 n2 ${WEB} --stateless`), 0, /No changes are needed/);
+    await expectExit(hb(n1, "node add n3 --yes"), 0, /n3 is a member/);
+    for (const { name } of [n3, n2, n1]) {
+      await expectExit(hb(n1, `move web ${name}`), 0);
+      const { output } = await lab.runOnClient(
+        `curl -s --noproxy '*' -m 10 http://${SERVICE_ADDRESS}/`,
+      );
+      assertEquals(output, `${name}\n`);
+    }
+    assertEquals(await pids(), before);
+    await n3.shell("! systemctl is-enabled nginx && ! test -e /etc/systemd/system/nginx.service.d");
   },
   3,
 );

@@ -103,6 +103,20 @@ Deno.test("--strict treats a warning as an error", async () => {
   assertEquals((await check(toml(["n1", "n2"]), "--strict")).code, 78);
 });
 
+Deno.test("hb check warns of a slow stop, but the stock nginx unit passes --strict", async () => {
+  const text = toml(["n1"], '[[resource]]\nname = "nginx"\nagent = "systemd:nginx"\n');
+  for (const [timeout, expected] of [["5s", 0], ["90s", 78]] as const) {
+    const io = fakeIo({ files: { "/c.toml": text, "/keys": KEYS } });
+    const runTool: typeof io.runTool = (argv) =>
+      argv.join().includes("KillSignal")
+        ? Promise.resolve({ status: 0, output: `KillSignal=3\nTimeoutStopUSec=${timeout}` })
+        : io.runTool(argv);
+    const code = await main(["check", "/c.toml", "--strict"], { ...io, runTool });
+    assertStringIncludes(io.printed.join("\n"), "warning: Slow stop: nginx.service");
+    assertEquals(code, expected, io.printed.join("\n"));
+  }
+});
+
 Deno.test("hb check reports every error with its line and column, and exits with 78", async () => {
   const { code, text } = await check(toml(["n1", "n2"], "intreval = 3\n[satus]\n"));
   assertEquals(code, 78);

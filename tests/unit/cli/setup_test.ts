@@ -55,6 +55,11 @@ const RUNNING: ShellReplies = {
   "--tcp": "LISTEN 0 511 *:80 *:*",
   "nginx -t": 0,
 };
+const ENABLED: ShellReplies = {
+  ...RUNNING,
+  "-- nginx": "LoadState=loaded\nActiveState=active\nUnitFileState=enabled",
+  "/dev/tcp": "HTTP/1.1 200",
+};
 const PACKAGED: ShellReplies = {
   "rpm -qf": 0,
   "hb version": `hb ${BUILD.version} (commit 1234567, deno)`,
@@ -75,6 +80,15 @@ Deno.test("hb setup generates resources, health checks and interface names that 
     [VIP, 'members = ["vip"]'],
     [WEB, 'interfaces = { "node2.example.com" = "eth2" }'],
     [WEB, "has no default gateway"],
+    [WEB, "add --stateless"],
+    [WEB, "stop and disable nginx", ENABLED],
+    [`${WEB} --stateless`, "stateless = true"],
+    [`${WEB} --stateless`, "disable nginx at boot", ENABLED],
+    [VIP, 'deadtime = "2800ms"'],
+    [`${VIP} --service haproxy --port 80`, 'deadtime = "2800ms"'],
+    [`${VIP} --service app --check http --stateless`, 'deadtime = "2800ms"'],
+    [`${VIP} --service app --check http`, 'deadtime = "10s"'],
+    [`${VIP} --service mariadb --port 3306`, 'deadtime = "10s"'],
     [`${WEB} --port 443`, 'tcp = "192.168.1.100:443"'],
     [`${VIP} --service postgresql@15-main.service --port 5432`, '"systemd:postgresql@15-main"'],
     [`${VIP} --service web --check http`, 'members = ["vip", "web-service"]'],
@@ -93,7 +107,7 @@ Deno.test("hb setup generates resources, health checks and interface names that 
   for (const [line, text, node2] of cases) await expect(0, `${line} --dry-run`, text, node2);
 });
 
-Deno.test("the timeouts that hb setup writes detect a fault within 2 s, and keep the default split-brain guarantees", () => {
+Deno.test("the timers that hb setup writes for nginx detect a fault within 3 s, and keep the default split-brain guarantees", () => {
   const members = [1, 2, 3].map((number): InitialConfigNode => ({
     name: `node${number}`,
     interface: "eth0",
@@ -109,10 +123,10 @@ Deno.test("the timeouts that hb setup writes detect a fault within 2 s, and keep
     return { config, guarantees, warnings: problems.length };
   };
   for (const nodes of [members.slice(0, 2), members, withWitness]) {
-    for (const kind of ["http", "tcp"] as const) {
+    for (const [kind, stateless] of [["http", false], ["http", true], ["tcp", false]] as const) {
       const request = { name: "web", vip: "192.168.1.100", prefix: null, service: "nginx" };
       const text = generateInitialConfig(
-        { ...request, check: { kind, port: 80 } },
+        { ...request, stateless, check: { kind, port: 80 } },
         nodes,
         "192.168.1.254",
       );
@@ -122,8 +136,28 @@ Deno.test("the timeouts that hb setup writes detect a fault within 2 s, and keep
       assertEquals(written.warnings, builtIn.warnings);
       const { interval, timeout, fall } = written.config.resources.at(-1)!.check!;
       const checkDetection = kind === "http" ? interval + fall * timeout : fall * interval;
-      assert(Math.max(written.config.deadtime, checkDetection) <= 2000, text);
+      assert(written.config.deadtime < 3000 && checkDetection <= 2000, text);
     }
+  }
+});
+
+Deno.test("hb setup shortens the graceful stop of a single web server, and never that of a database", async () => {
+  const cases = [
+    ["nginx", "KillSignal=3 TimeoutStopUSec=5s", "TimeoutStopSec=1s"],
+    ["nginx", "KillSignal=15 TimeoutStopUSec=5s ExecStop=quit", "TimeoutStopSec=1s"],
+    ["caddy", "KillSignal=15 TimeoutStopUSec=5s", "TimeoutStopSec=1s"],
+    ["httpd", "KillSignal=28 TimeoutStopUSec=infinity", "KillSignal=SIGTERM"],
+    ["httpd", "KillSignal=15 TimeoutStopUSec=90s", undefined],
+    ["nginx", "KillSignal=3 TimeoutStopUSec=1s", undefined],
+    ["nginx --stateless", "KillSignal=3 TimeoutStopUSec=5s", undefined],
+    ["app", "KillSignal=15 TimeoutStopUSec=90s ExecStop=flush", undefined],
+    ["mariadb", "KillSignal=3 TimeoutStopUSec=90s", undefined],
+  ] as const;
+  for (const [service, unit, remedy] of cases) {
+    const { status, output } = await hb(`${VIP} --port 80 --service ${service} --dry-run`, {
+      KillSignal: unit.replaceAll(" ", "\n"),
+    });
+    assertEquals([status, /set (\S+) in \S+hb-stop.conf/.exec(output)?.[1]], [0, remedy], output);
   }
 });
 
@@ -171,6 +205,11 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     ["node remove n2 --host admin@-v", "invalid host"],
     [`${VIP} --service a'b`, "invalid systemd unit"],
     [`${VIP} --service postfix`, "--port"],
+    [`${VIP} --stateless`, "requires --service"],
+    ["setup node1 node2 --config a.toml --stateless", "cannot be used with --config"],
+    [`${VIP} --service postgresql-16 --stateless`, "stores data"],
+    [`${VIP} --service postgresql@15-main.service --stateless`, "stores data"],
+    [`${VIP} --service nfs-server --port 2049 --stateless`, "stores data"],
     [`${WEB} --port 65536`, "from 1 to 65535"],
     [`${WEB} --service httpd`, "only once"],
   ] as const;
