@@ -26,6 +26,7 @@ import {
   recordOperationFailure,
 } from "../failure/failures.ts";
 import { isWrongResponse } from "./check_record.ts";
+import { wasJustDemoted } from "./check_status.ts";
 import { enabledMonitorsForCurrentRole, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
 import { addToOperationHistory, type ExecutorResourceState } from "../resource_record.ts";
 
@@ -130,15 +131,14 @@ export function applyHealthCheckFailure(
     return countFailure(record, failure, now, { mayBan: true });
   }
   const isKnown = record.hasFailedCheck;
-  const hasFrozen = record.checkFault === "wrongResponse" && failure.isSilent;
+  // A demotion gets the grace period of a start, but it does not count as the service's restart.
+  const isDemoted = failure.isStarting && wasJustDemoted(record);
+  const hasFrozen = failure.isSilent && (isDemoted || record.checkFault === "wrongResponse");
   const counts = isKnown ? hasFrozen || record.retry?.stage === "due" : !failure.isTolerable;
   if (record.state !== "started" || !counts) return [];
   const response = failure.isSilent ? "noResponse" : "wrongResponse";
-  record.checkFault = failure.isStarting
-    ? "sinceStart"
-    : isKnown && !hasFrozen
-    ? "persistent"
-    : response;
+  const fault = failure.isStarting ? "sinceStart" : isKnown ? "persistent" : response;
+  record.checkFault = hasFrozen ? "noResponse" : fault;
   record.hasFailedCheck = true;
   record.isCauseGone = false;
   record.retry = null;

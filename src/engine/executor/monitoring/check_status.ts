@@ -34,9 +34,10 @@ export function recordHealthCheckStatus(
  */
 export const isDemotedForRestart = (record: ExecutorResourceState): boolean =>
   (record.clone?.promoted?.max ?? 0) > 1 &&
-  (record.promoted
-    ? pendingActionOf(record) === "demote"
-    : record.history.findLast(({ action }) => action !== "monitor")?.action === "demote");
+  (record.promoted ? pendingActionOf(record) === "demote" : wasJustDemoted(record));
+
+export const wasJustDemoted = ({ history }: ExecutorResourceState): boolean =>
+  history.findLast(({ action }) => action !== "monitor")?.action === "demote";
 
 /** True if the health check tests this instance, and the clone has others to compare it with. */
 export const isCompared = ({ clone, config, isUntested }: ExecutorResourceState): boolean =>

@@ -343,3 +343,20 @@ Deno.test("if the promoted instance fails its health check, hb promotes the peer
     assertEquals(promoted, score === "5" ? [n2] : [n1]);
   }
 });
+
+Deno.test("a frozen primary that is still frozen after its demotion restarts once", () => {
+  const rig = cluster({ groups: [], alone: ["nginx"], more: [`${CLONE}\npromotable = true`] });
+  for (const node of rig.names) {
+    rig.sendRequest(node, {
+      kind: "attribute",
+      node,
+      name: "master-nginx",
+      value: "5",
+      scope: "reboot",
+    });
+    rig.during(1000);
+  }
+  failOn(rig, [n1], FROZEN);
+  assertEquals(rig.during(5000), ["demote nginx n1", "promote nginx n2"]);
+  assertEquals(rig.during(2 * MINUTE), ["stop nginx n1", "start nginx n1"]);
+});
