@@ -154,9 +154,14 @@ export interface SchedulerConstraints {
   readonly locations: readonly PlannerLocationConstraint[];
   readonly colocations: readonly ColocationConstraint[];
   readonly colocationSets: readonly ColocationSetConstraint[];
-  readonly orders: readonly OrderConstraint[];
+  readonly orders: readonly SchedulerOrder[];
   readonly orderSets: readonly OrderSetConstraint[];
   readonly tickets: readonly TicketConstraint[];
+}
+
+export interface SchedulerOrder extends OrderConstraint {
+  /** `then` waits only for the instance of `first` on its own node. Pacemaker has no such order. */
+  readonly isLocal?: true;
 }
 
 /** Pacemaker's cluster properties. */

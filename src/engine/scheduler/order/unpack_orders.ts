@@ -8,9 +8,11 @@ import type {
   OrderConstraintAction,
   OrderSetConstraint,
 } from "../../../model/mod.ts";
+import type { SchedulerOrder } from "../input.ts";
 import {
   findConstraintResource,
   ORDERING_FLAGS,
+  primitivesOf,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
@@ -91,7 +93,7 @@ function mandatoryFlags(first: OrderConstraintAction, symmetry: Symmetry): numbe
   }
 }
 
-function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
+function unpackOrder(working: WorkingSet, order: SchedulerOrder): void {
   const first = findConstraintResource(working, order.first);
   const then = findConstraintResource(working, order.then);
   if (first === null || then === null) return;
@@ -102,6 +104,13 @@ function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
   const enough = enoughInstances(first, order);
   if (enough > 0) {
     orderAfterEnough(working, order, first, then, enough, flags);
+  } else if (order.isLocal) {
+    const local = flags | ORDERING_FLAGS.sameNode;
+    for (const instance of primitivesOf(first)) {
+      for (const member of primitivesOf(then)) {
+        addOrderingBetweenTasks(working, instance, firstAction, member, thenAction, local);
+      }
+    }
   } else {
     addOrderingBetweenTasks(working, first, firstAction, then, thenAction, flags);
   }

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { asResourceId, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
-import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
+import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
 const SILENT: HealthCheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
@@ -19,17 +19,12 @@ const resource = (more = "") => ({
 const single = (more = ""): ServiceRig =>
   new ServiceRig({ nodes: 2, groups: ["web: vip nginx prefer n1"], resource: resource(more) })
     .boot();
-const cloned = (nodes = 2): ServiceRig =>
+const stateless = (nodes = 2): ServiceRig =>
   new ServiceRig({
     nodes,
-    groups: ["web: vip prefer n1"],
-    alone: ["nginx"],
-    resource: resource(),
-    more: [
-      '[[clone]]\nname = "all"\nof = "nginx"',
-      '[[colocation]]\nresource = "web"\nwith = "all"\nscore = "INFINITY"',
-    ],
-  }).boot();
+    groups: ["web: vip nginx prefer n1"],
+    resource: { nginx: [...resource().nginx, "stateless = true"] },
+  });
 
 /** Fails the check on `nodes` for `millis`, and returns hb's actions. */
 function fail(
@@ -44,7 +39,7 @@ function fail(
 
 Deno.test("a fault of all instances causes no action, even if the active node fails first and recovers last", () => {
   for (const [result, millis] of [[ERROR, 2000], [SLOW, 25_000], [ERROR, 4 * MINUTE]] as const) {
-    const rig = cloned();
+    const rig = stateless().boot();
     assertEquals(fail(rig, [n1], 480, result), []);
     assertEquals(fail(rig, rig.names, millis, result), []);
     assertMatch(rig.nagios(), /^CLUSTER CRIT/);
@@ -56,14 +51,14 @@ Deno.test("a fault of all instances causes no action, even if the active node fa
 
 Deno.test("a fault of the active instance moves only the address, after two attempts", () => {
   for (const result of [ERROR, SLOW]) {
-    const rig = cloned();
+    const rig = stateless().boot();
     assertEquals(fail(rig, [n1], 1200, result), ADDRESS_MOVE);
     assertEquals(rig.during(MINUTE), []);
   }
 });
 
 Deno.test("the address moves once the other instance has recovered steadily", () => {
-  const rig = cloned();
+  const rig = stateless().boot();
   for (let flap = 0; flap < 5; flap++) {
     assertEquals([...fail(rig, rig.names, 500), ...fail(rig, [n1], 2000)], []);
   }
@@ -71,15 +66,24 @@ Deno.test("the address moves once the other instance has recovered steadily", ()
 });
 
 Deno.test("the address leaves a frozen instance immediately, even for one that failed recently", () => {
-  const rig = cloned();
+  const rig = stateless().boot();
   fail(rig, rig.names, 2000);
   assert(fail(rig, [n1], 1700, SILENT).includes("stop nginx n1"));
   assertEquals(rig.nodesRunning("vip"), [n2]);
 });
 
+Deno.test("the address waits for the start of its own node's instance, and of no other", () => {
+  const rig = stateless(3);
+  rig.check = () => SILENT;
+  assertEquals(rig.boot().nodesRunning("vip"), []);
+  assert(fail(rig, [], 8000).includes("start vip n1"));
+  assertEquals(fail(rig, [n3], 2000, SILENT), ["stop nginx n3", "start nginx n3"]);
+  assertEquals(fail(rig, [n1, n3], 1200, SLOW), ADDRESS_MOVE);
+});
+
 Deno.test("if all instances freeze, one restarts first, and then all recover", () => {
   for (const nodes of [2, 3]) {
-    const rig = cloned(nodes);
+    const rig = stateless(nodes).boot();
     for (const name of rig.names) rig.host(name).frozenServices.add(asResourceId("nginx"));
     const restarts = rig.during(10_000).filter((action) => action.includes("nginx"));
     assertEquals(restarts.slice(0, 2), ["stop nginx n1", "start nginx n1"]);
@@ -89,7 +93,7 @@ Deno.test("if all instances freeze, one restarts first, and then all recover", (
 });
 
 Deno.test("if the standby's instance cannot be tested, the address moves like a single instance", () => {
-  const rig = cloned();
+  const rig = stateless().boot();
   const untested = {
     verdict: "passed",
     cause: null,

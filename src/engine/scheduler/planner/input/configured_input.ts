@@ -20,6 +20,7 @@ import {
   type ResourceMetaAttributes,
   type RuntimeResourceOverrides,
   type Score,
+  statelessResourcesOf,
 } from "../../../../model/mod.ts";
 import type {
   AgentClassProviderType,
@@ -27,6 +28,7 @@ import type {
   SchedulerClusterProperties,
   SchedulerConstraints,
   SchedulerGroupInput,
+  SchedulerOrder,
   SchedulerPrimitiveInput,
   SchedulerResourceInput,
 } from "../../input.ts";
@@ -240,7 +242,7 @@ export function schedulerConstraintsOf(
     locations: [...preferences, ...config.locations, ...more],
     colocations: config.colocations,
     colocationSets: config.colocationSets,
-    orders: config.orders,
+    orders: ordersOf(config),
     orderSets: config.orderSets,
     tickets: [],
   };
@@ -311,4 +313,15 @@ export function colocationClosureOf(
     }
   }
   return tied;
+}
+
+/** An address that leaves a frozen stateless instance must not wait for that instance's restart. */
+function ordersOf(config: ClusterConfig): readonly SchedulerOrder[] {
+  const stateless: ReadonlySet<string> = statelessResourcesOf(config);
+  const clones = new Set<string>(
+    config.clones.filter(({ of }) => stateless.has(of)).map(({ name }) => name),
+  );
+  return config.orders.map((order) =>
+    order.kind === "optional" && clones.has(order.first) ? { ...order, isLocal: true } : order
+  );
 }
