@@ -16,6 +16,7 @@ import {
   type StatusDocument,
   unmanagedLabelOf,
   upNodeNames,
+  withStatelessMembers,
 } from "../views/status/mod.ts";
 
 export interface ResourceOperand {
@@ -42,7 +43,7 @@ export function resolveResourceOperand(
 ): ResourceOperand | null {
   for (const unit of snapshot.units) {
     const whole = unit.name as string === name || unit.clone?.of as string | undefined === name;
-    if (whole) return { name, unit, resources: unit.resources };
+    if (whole) return { name, unit, resources: withStatelessMembers(unit, snapshot).resources };
     const resources = unit.resources.filter(({ id }) => stripInstanceSuffix(id) === name);
     if (resources.length > 0) return { name, unit, resources };
   }
@@ -136,5 +137,5 @@ export function otherNewlyStoppedUnits(
       ).map(({ name }) => name),
     );
   const now = running(after);
-  return [...running(before)].filter((name) => name !== unit.name && !now.has(name));
+  return [...running(before)].filter((name) => name !== unit.name && !unit.statelessClones?.includes(name) && !now.has(name));
 }

@@ -26,6 +26,7 @@ import { warnOfRiskySettings } from "./check/risks.ts";
 import { warnOfUnsafeClusterConfig } from "./check/safety.ts";
 import { checkTargetRoles, checkUtilizationFitsNodes } from "./check/settings.ts";
 import { checkTomlTableCountLimits } from "./check/sizes.ts";
+import { checkStateless } from "./check/stateless.ts";
 import { checkResourceTags, checkResourceTemplates } from "./check/templates.ts";
 import {
   checkGroupMembers,
@@ -48,6 +49,7 @@ const CHECKS: readonly ConfigValidationRule[] = [
   rejectDuplicateConfigObjectNames,
   checkGroupMembers,
   validateCloneTables,
+  checkStateless,
   checkResourceTemplates,
   checkResourceTags,
   checkPreferredNodes,

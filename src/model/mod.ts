@@ -61,6 +61,7 @@ export * from "./config/secret.ts";
 export * from "./state/settings.ts";
 export * from "./state/stop_evidence.ts";
 export * from "./config/single_instance.ts";
+export * from "./config/stateless.ts";
 export * from "./state/stray.ts";
 export * from "./config/quorum_config.ts";
 export * from "./time.ts";

@@ -1,5 +1,5 @@
 /** `hb cleanup`: clears fail counts, so that the actions that they blocked are retried. */
-import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
+import type { NodeName, ResourceId } from "../../model/mod.ts";
 import { allReportedResources, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
@@ -7,6 +7,7 @@ import {
   type ControlRequestProgress,
   statusDependentCommand,
 } from "./await_effect.ts";
+import { resolveResourceOperand } from "../target.ts";
 
 export const cleanupCommand: Command = {
   name: "cleanup",
@@ -63,13 +64,15 @@ type Place = ReturnType<typeof allReportedResources>[number];
 function failuresOf(
   resource: string | null,
   node: string | null,
-  { snapshot }: StatusDocument,
+  document: StatusDocument,
 ): readonly Place[] {
+  const { snapshot } = document;
+  const selected = resolveResourceOperand(resource ?? "", document)?.resources ?? [];
   const up = upNodeNames(snapshot);
-  return allReportedResources(snapshot).filter(({ unit, resource: one, here }) =>
+  return allReportedResources(snapshot).filter(({ resource: one, here }) =>
     up.has(here.node) && (here.failcount > 0 || here.state === "stopFailed") &&
     (node === null || here.node === node as NodeName) &&
-    (resource === null || one.id === resource as ResourceId || unit.name === resource as UnitName)
+    (resource === null || one.id === resource as ResourceId || selected.includes(one))
   );
 }
 

@@ -5,6 +5,7 @@ import {
   firstActiveNodeOf,
   nodesWithAnyResourceActive,
   promotedNodesOf,
+  servicesOf,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
@@ -51,9 +52,9 @@ export const moveCommand: Command = {
   }),
 };
 
-const unitOf = (name: string, { snapshot: { units } }: StatusDocument): UnitView | undefined =>
-  units.find((unit) => unit.name === name as UnitName) ??
-    units.find((unit) => unit.resources.some(({ id }) => id === name as ResourceId));
+const unitOf = (name: string, { snapshot }: StatusDocument): UnitView | undefined =>
+  snapshot.units.find((unit) => unit.name === name as UnitName) ??
+    servicesOf(snapshot).find((unit) => unit.resources.some(({ id }) => id === name as ResourceId));
 
 /**
  * Returns the nodes that run at least one of the resources in `unit`. For a promotable clone, it

@@ -48,7 +48,7 @@ export function buildResourceConfig(
     failureTimeout: inherited("failure_timeout") ?? 0,
     // As in Pacemaker, clone instances default to a stickiness of 1, so they do not move between
     // nodes with equal scores.
-    stickiness: inherited("stickiness") ?? (clone === undefined ? 0 : 1),
+    stickiness: inherited("stickiness") ?? (clone === undefined && !resource.stateless ? 0 : 1),
     ...resource.check === null ? {} : { check: buildHealthCheck(resource.check, monitors) },
     ...resource.overlap === true ? { overlap: true } : {},
     ...resource.stateless === true ? { stateless: true } : {},

@@ -31,6 +31,11 @@ export const isBuiltIn = (agent: AgentRef): boolean =>
 export const isIpAddressAgent = (agent: AgentRef): boolean =>
   isVirtualIp(agent) || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
+export const FILE_SYSTEM_AGENT = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
+export const BLOCK_DEVICE_AGENT = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
+
+export const isStorageAgent = ({ type }: AgentRef): boolean => FILE_SYSTEM_AGENT.test(type) || BLOCK_DEVICE_AGENT.test(type);
+
 /**
  * True if agents of this class are given their clone instance number, which a globally unique clone
  * requires. As in Pacemaker, a clone with an agent of any other class is treated as anonymous.

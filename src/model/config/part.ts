@@ -6,6 +6,7 @@ import type { ClusterConfig } from "./cluster.ts";
 import type { ResourceId } from "../names.ts";
 import { applyRuntimeMetaOverrides, type RuntimeResourceOverrides } from "../state/overrides.ts";
 import type { ResourceMetaAttributes } from "./resource_options.ts";
+import { statelessClonesOf } from "./stateless.ts";
 
 export interface ResourceHierarchyEntry {
   readonly name: string;
@@ -49,6 +50,12 @@ export function resourceHierarchyByName(
     parts.set(id, { name: id, meta, parents: parents, memberNames: [], resources: [id] });
   }
   return parts;
+}
+
+/** The part that a command names, and its stateless members. Empty if the name is unknown. */
+export function partsSelectedBy(config: ClusterConfig, name: string): readonly ResourceHierarchyEntry[] {
+  const parts = resourceHierarchyByName(config);
+  return [{ name }, ...statelessClonesOf(config, name)].flatMap((one) => parts.get(one.name) ?? []);
 }
 
 /**

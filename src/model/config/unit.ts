@@ -143,9 +143,3 @@ export const isUnitFullyActiveOnNode = (
     report !== undefined && isStartedAndNotStopping(report) &&
     (!promotable || (report.promoted && report.busy !== "demote"))
   );
-
-/** The resources that may run on all nodes at once. */
-export const statelessResourcesOf = (
-  { resources }: Pick<ClusterConfig, "resources">,
-): ReadonlySet<ResourceConfig["id"]> =>
-  new Set(resources.filter(({ stateless }) => stateless).map(({ id }) => id));

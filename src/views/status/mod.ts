@@ -89,8 +89,10 @@ export {
   reportedResourcesByNode,
   resourceGroupAndCloneNames,
   resourceReportsOnNode,
+  servicesOf,
   unmanagedLabelOf,
   upNodeNames,
+  withStatelessMembers,
 } from "./queries.ts";
 export { type IncidentNarrative, narrateIncidents, type UnitDowntime } from "./events/timeline.ts";
 export { failedStopWarningText, statusWarningsOf } from "./warnings/warnings.ts";

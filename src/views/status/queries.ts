@@ -137,6 +137,21 @@ export const resourceReportsOnNode = (
 ): readonly (ResourceStatusOnNode | undefined)[] =>
   resources.map(({ on }) => on.find((here) => here.node === node));
 
+/** Returns a group with its stateless members, which the status lists as separate clones. */
+export function withStatelessMembers(unit: UnitView, { units }: ClusterStatusSnapshot): UnitView {
+  const { statelessClones } = unit;
+  if (statelessClones === undefined) return unit;
+  const clones = units.filter(({ name }) => statelessClones.includes(name));
+  return { ...unit, resources: [unit, ...clones].flatMap(({ resources }) => resources) };
+}
+
+/** The units as cluster.toml lists them: a stateless member counts only as part of its group. */
+export function servicesOf(snapshot: ClusterStatusSnapshot): readonly UnitView[] {
+  const members = new Set(snapshot.units.flatMap(({ statelessClones }) => statelessClones ?? []));
+  return snapshot.units.filter(({ name }) => !members.has(name))
+    .map((unit) => withStatelessMembers(unit, snapshot));
+}
+
 /** Returns the online nodes on which the resource, group or clone is fully active. */
 export const activeNodesOf = (
   unit: UnitView,

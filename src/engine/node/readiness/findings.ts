@@ -8,8 +8,7 @@ import {
   type ResourceConfig,
   type ResourceId,
   type StandbyReadinessReport,
-  truncateWithEllipsis,
-} from "../../../model/mod.ts";
+  truncateWithEllipsis, BLOCK_DEVICE_AGENT, FILE_SYSTEM_AGENT } from "../../../model/mod.ts";
 import { colocationClosureOf } from "../../scheduler/mod.ts";
 
 /**
@@ -25,8 +24,6 @@ export type StandbyReadinessProblem =
 
 export type ResourceReadinessProblem = StandbyReadinessProblem & { readonly resource: ResourceId };
 
-const FILE_SYSTEM = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
-const BLOCK_DEVICE = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
 const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
 
 /**
@@ -71,7 +68,7 @@ const absentProviders = (
   active: ReadonlySet<ResourceId>,
 ): readonly Provider[] =>
   config.resources.filter(({ id, agent }) =>
-    !active.has(id) && [FILE_SYSTEM, BLOCK_DEVICE, INTERFACE].some((one) => one.test(agent.type))
+    !active.has(id) && [FILE_SYSTEM_AGENT, BLOCK_DEVICE_AGENT, INTERFACE].some((one) => one.test(agent.type))
   ).map((resource) => {
     const tied = colocationClosureOf(config, [resource.id]);
     const ordered = config.orders.filter(({ first }) => tied.has(first)).map(({ then }) => then);
@@ -85,7 +82,7 @@ function explains({ resource, related }: Provider, finding: ResourceReadinessPro
   const isRelated = related.has(finding.resource);
   switch (finding.kind) {
     case "file": {
-      if (!FILE_SYSTEM.test(resource.agent.type)) return false;
+      if (!FILE_SYSTEM_AGENT.test(resource.agent.type)) return false;
       const directory = mountPoint(resource)?.replace(/\/*$/, "/");
       return directory === undefined ? isRelated : `${finding.path}/`.startsWith(directory);
     }

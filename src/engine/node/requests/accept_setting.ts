@@ -9,6 +9,7 @@ import {
   effectiveMetaAttributes,
   mergeRuntimeSettings,
   type NodeName,
+  partsSelectedBy,
   resourceHierarchyByName,
   type ResourceHierarchyEntry,
   type ResourceId,
@@ -53,10 +54,15 @@ export function acceptRuntimeSettingRequest(
     }
     return ok(setSettingTimeLimit(set, key, lasts, view.self, seconds));
   }
-  const part = resourceHierarchyByName(view.config).get(request.name);
-  if (part === undefined) return null;
-  const overrides = overridesFor(request, part, view);
-  return overrides.ok ? ok(write(overrides.value, view, seconds)) : overrides;
+  const parts = partsSelectedBy(view.config, request.name);
+  if (parts.length === 0) return null;
+  const all: RuntimeOverride[] = [];
+  for (const part of parts) {
+    const overrides = overridesFor(request, part, view);
+    if (!overrides.ok) return overrides;
+    all.push(...overrides.value);
+  }
+  return ok(write(all, view, seconds));
 }
 
 /**

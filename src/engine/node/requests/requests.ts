@@ -18,6 +18,7 @@ import {
   type Instant,
   type NodeName,
   recordSettingsAuthor,
+  partsSelectedBy,
   resourceHierarchyByName,
   type ResourceId,
   type RuntimeSettingsByKey,
@@ -453,8 +454,8 @@ function acceptCleanup(
 ): Result<RuntimeSettingsByKey, string> {
   const problem = node === null ? null : unknownNode(node, view);
   if (problem !== null) return problem;
-  const members = name === null ? null : resourceHierarchyByName(view.config).get(name)?.resources;
-  if (members === undefined) return refuse(unknownName(name ?? "", view));
+  const members = name === null ? null : partsSelectedBy(view.config, name).flatMap(({ resources }) => resources);
+  if (members?.length === 0) return refuse(unknownName(name ?? "", view));
   return ok(setPendingCleanup(view.settings, members, node, view.self, seconds));
 }
 

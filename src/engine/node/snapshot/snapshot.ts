@@ -345,6 +345,8 @@ export interface UnitView extends DesiredState {
   readonly isGroup: boolean;
   /** The clone settings, or null for a group or standalone resource. */
   readonly clone: CloneView | null;
+  /** The clones of this group's stateless members. Absent if there are none. */
+  readonly statelessClones?: readonly UnitName[];
   /**
    * The nodes that run this resource, this whole group or an instance of this clone. For a
    * promotable clone, only promoted instances count. See `isUnitFullyActiveOnNode`.

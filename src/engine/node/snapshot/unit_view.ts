@@ -21,6 +21,7 @@ import {
   type ResourceId,
   type ResourceReport,
   type RuntimeResourceOverrides,
+  statelessClonesOf,
   type Unit,
 } from "../../../model/mod.ts";
 import type { PlacementDecision } from "../../scheduler/mod.ts";
@@ -89,10 +90,12 @@ function viewUnit(
   const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
   const activeNodes = activeNodesOf(unit, unit.members.map(idsOf), sources);
   const overlapping = membersAllowedToOverlapInMove(unit, sources.config);
+  const statelessClones = statelessClonesOf(sources.config, unit.name).map(({ name }) => name);
   return {
     name: unit.name,
     isGroup: unit.isGroup,
     clone: viewClone(unit, traits),
+    ...statelessClones.length === 0 ? {} : { statelessClones },
     ...desiredStateOf(parts.get(unit.name), sources),
     holders: activeNodes,
     holder: activeNodes[0] ?? null,

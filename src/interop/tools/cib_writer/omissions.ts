@@ -89,7 +89,7 @@ function omissionsOf(config: ClusterConfig): Lines {
 function resourceOmissions(resource: ResourceConfig): Lines {
   const { agent, params } = resource;
   return [
-    ...(["check", "preflight", "overlap"] as const).flatMap((key) =>
+    ...(["check", "preflight", "overlap", "stateless"] as const).flatMap((key) =>
       when(resource[key], `${key} is omitted`)
     ),
     ...Object.keys(isVirtualIp(agent) ? params : {}).flatMap((key) =>

@@ -14,7 +14,9 @@ import {
   isFullyActiveOn,
   isTargetRoleStopped,
   localNodeOf,
+  servicesOf,
   upNodeNames,
+  withStatelessMembers,
 } from "../queries.ts";
 import { uncleanReasonOf } from "../fence_state.ts";
 import { formatElapsedTime, formatQuorumVotes, joinWithAnd } from "../format.ts";
@@ -88,7 +90,7 @@ export function checkNodeRunsUnit(
     const why = `${unit.name} is not active on ${node}${describeActiveNodes(unit, snapshot)}`;
     return [{ name: unit.name, problem: isFullyActiveOn(unit, node) ? null : why }];
   }
-  const some = snapshot.units.some((one) => isFullyActiveOn(one, node));
+  const some = servicesOf(snapshot).some((one) => isFullyActiveOn(one, node));
   return [{ name: "units", problem: some ? null : `${node} has no active resources` }];
 }
 
@@ -102,7 +104,7 @@ export function checkNodeCanTakeOver(
 ): HealthEndpointCheckResults {
   const { snapshot } = document;
   const { node } = snapshot;
-  const held = (unit === null ? snapshot.units : [unit]).filter((one) =>
+  const held = (unit === null ? servicesOf(snapshot) : [unit]).filter((one) =>
     isFullyActiveOn(one, node)
   );
   const banned = (unit?.resources ?? []).filter((resource) =>
@@ -157,9 +159,9 @@ function takeoverObstacle(unit: UnitView | null, snapshot: ClusterStatusSnapshot
 export function checkQuorateAndRunningUnits(
   { snapshot }: StatusDocument,
 ): HealthEndpointCheckResults {
-  const { quorum, units } = snapshot;
+  const { quorum } = snapshot;
   const up = [...upNodeNames(snapshot)];
-  const served = units.some((unit) => up.some((node) => isFullyActiveOn(unit, node)));
+  const served = servicesOf(snapshot).some((unit) => up.some((node) => isFullyActiveOn(unit, node)));
   return [
     {
       name: "quorum",
@@ -169,10 +171,13 @@ export function checkQuorateAndRunningUnits(
   ];
 }
 
-export const findUnitViewByName = (
+export function findUnitViewByName(
   snapshot: ClusterStatusSnapshot,
   name: string,
-): UnitView | undefined => snapshot.units.find((unit) => unit.name === name as UnitName);
+): UnitView | undefined {
+const unit = snapshot.units.find((unit) => unit.name === name as UnitName);
+return unit && withStatelessMembers(unit, snapshot);
+}
 
 function joined({ phase, coordinator }: ClusterStatusSnapshot): HealthEndpointCheckResult {
   const problem = phase === "joined" && coordinator !== null ? null : PHASES[phase];

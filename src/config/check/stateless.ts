@@ -1,0 +1,98 @@
+/** Rejects `stateless = true` on a resource that cannot, or must not, run on every node. */
+import { INFINITY, isIpAddressAgent, isStorageAgent } from "../../model/mod.ts";
+import { statelessCloneName } from "../build/stateless.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  definedEntriesWithIndex,
+} from "./checking.ts";
+
+export const checkStateless: ConfigValidationRule = (checking) => {
+  for (const { index, value } of definedEntriesWithIndex(checking.directory.resources)) {
+    const { name, stateless } = value;
+    if (!stateless || name === undefined) continue;
+    const reason = explainResource(checking, name) ?? explainClone(checking, name) ??
+      explainGroup(checking, name) ?? explainConstraints(checking, name);
+    if (reason === null) continue;
+    checking.error(["resource", index, "stateless"], `Cannot make ${name} stateless: ${reason}`);
+  }
+};
+
+type Explain = (checking: ConfigValidationContext, name: string) => string | null;
+
+const explainResource: Explain = ({ directory }, name) => {
+  const { agent, overlap } = directory.resource(name) ?? {};
+  if (agent && isIpAddressAgent(agent)) {
+    return "a virtual IP can run on only one node; set stateless on the service instead";
+  }
+  if (agent && isStorageAgent(agent)) return "using storage on every node can corrupt its data";
+  return overlap ? "it would never move, so overlap has no effect; remove overlap" : null;
+};
+
+const explainClone: Explain = ({ directory }, name) => {
+  const clone = directory.enclosingClone(name);
+  if (clone === undefined) {
+    const needed = statelessCloneName(name);
+    const kind = directory.kindOf(needed);
+    return kind && `its clone needs the name ${needed}; rename the ${kind} with that name`;
+  }
+  if (clone.promotable) return `clone ${clone.name} is promotable, so its instances have state`;
+  if (clone.unique) return `clone ${clone.name} is unique, so an instance must not run twice`;
+  const hosts = directory.nodes.filter((node) => !directory.isWitness(node));
+  if ((clone.max ?? Infinity) < hosts.length) {
+    return `clone ${clone.name} must not run on every node; remove its max`;
+  }
+  const other = directory.primitivesOf(clone.of ?? name)
+    .find((member) => !directory.resource(member)?.stateless);
+  return other === undefined ? null : `${other}, in the same clone, is not stateless`;
+};
+
+const explainGroup: Explain = ({ directory }, name) => {
+  const group = directory.groupOf(name)?.name;
+  if (group === undefined || directory.enclosingClone(name) !== undefined) return null;
+  const members = directory.membersOf(group);
+  if (members.every((member) => directory.resource(member)?.stateless)) {
+    return `group ${group} would have no member that moves; add a virtual IP, or clone the group`;
+  }
+  const needed = members.slice(0, members.indexOf(name)).find((member) => {
+    const { agent, stateless } = directory.resource(member) ?? {};
+    return agent !== undefined && !stateless && !isIpAddressAgent(agent);
+  });
+  return needed === undefined
+    ? null
+    : `it follows ${needed} in group ${group}, and ${needed} runs on only one node; ` +
+      `if ${name} does not need ${needed}, list ${name} first`;
+};
+
+const explainConstraints: Explain = (checking, name) => {
+  const { directory, constraints: { colocations, orders, locations }, draft } = checking;
+  const clone = directory.enclosingClone(name)?.name;
+  const own = clone ?? name;
+  const unit = directory.unitOf(name);
+  const runsOnce = (other: string): boolean =>
+    directory.kindOf(other) !== "clone" && !directory.resource(other)?.stateless;
+  const hasStorage = (other: string): boolean =>
+    directory.primitivesOf(other).some((member) => {
+      const agent = directory.resource(member)?.agent;
+      return agent !== undefined && isStorageAgent(agent);
+    });
+  const tie = colocations.find(({ it }) =>
+    it.score >= INFINITY && (
+      it.resource === own && (runsOnce(it.with) || it.withRole === "promoted") ||
+      [own, unit].includes(it.resource) && hasStorage(it.with)
+    )
+  );
+  if (tie !== undefined) {
+    return `the colocation on line ${checking.line(tie.path)} ties it to ${tie.it.with}`;
+  }
+  const cycle = orders.find(({ it }) =>
+    it.then === own && runsOnce(it.first) && directory.unitOf(it.first) === unit
+  );
+  if (cycle !== undefined) {
+    return `it must start before ${cycle.it.first}; ` +
+      `remove the order on line ${checking.line(cycle.path)}`;
+  }
+  const isPlaced = draft.cluster?.symmetric_cluster !== false || clone !== undefined ||
+    unit === name || locations.some(({ it }) => it.resource === name);
+  return isPlaced ? null : "with symmetric_cluster = false, it needs its own [[location]] for each node";
+};
