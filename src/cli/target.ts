@@ -137,5 +137,7 @@ export function otherNewlyStoppedUnits(
       ).map(({ name }) => name),
     );
   const now = running(after);
-  return [...running(before)].filter((name) => name !== unit.name && !unit.statelessClones?.includes(name) && !now.has(name));
+  return [...running(before)].filter((name) =>
+    name !== unit.name && !unit.statelessClones?.includes(name) && !now.has(name)
+  );
 }

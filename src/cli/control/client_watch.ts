@@ -1,10 +1,11 @@
 /** The test client of `hb drill`, which polls a service and measures its longest downtime. */
 import {
+  type ClusterConfig,
   formatAgentRef,
   isIpAddressAgent,
   type Millis,
+  partsSelectedBy,
   type ResourceConfig,
-  type Unit,
 } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
 
@@ -32,10 +33,12 @@ const PORTS: Readonly<Record<string, number>> = {
  * known port.
  */
 export function serviceEndpointOf(
-  unit: Unit | undefined,
+  config: ClusterConfig,
+  name: string,
   port: number | null,
 ): ServiceAddressAndPort | null {
-  const members = unit?.members ?? [];
+  const members = partsSelectedBy(config, name).flatMap(({ resources }) => resources)
+    .flatMap((id) => config.resources.filter((one) => one.id === id));
   const address = members.flatMap(({ params, agent }) => {
     if (!isIpAddressAgent(agent)) return [];
     const first = agent.class === "heartbeat" ? agent.args[0] : undefined;
@@ -52,9 +55,6 @@ function portOf({ agent, params }: ResourceConfig): number | undefined {
   const [name = ""] = /[\w.-]+$/.exec(formatAgentRef(agent)) ?? [];
   return PORTS[name.replace(/\.service$/, "")];
 }
-
-export const findResourceUnitByName = (units: readonly Unit[], name: string): Unit | undefined =>
-  units.find((unit) => unit.name as string === name);
 
 /** Polls a service until `end` is called, and records the longest gap between responses. */
 export class LongestServiceOutageMeter {

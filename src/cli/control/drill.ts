@@ -1,6 +1,6 @@
 /** `hb drill`: tests a failover on a healthy cluster and measures the downtime with a client. */
 import type { Result } from "../../base/mod.ts";
-import { type Millis, type NodeName, unitsOf } from "../../model/mod.ts";
+import type { Millis, NodeName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
   daemonCanCheckStandbyReadiness,
@@ -11,7 +11,6 @@ import {
 } from "../../views/status/mod.ts";
 import { AWAIT_REQUEST_CLI_OPTIONS } from "./await_effect.ts";
 import {
-  findResourceUnitByName,
   LongestServiceOutageMeter,
   type ServiceAddressAndPort,
   serviceEndpointOf,
@@ -169,7 +168,7 @@ async function findService(
   const active = await fetchActiveConfig(given, io);
   const config = active.ok ? active.value : null;
   const service = config &&
-    serviceEndpointOf(findResourceUnitByName(unitsOf(config), unit.name), port);
+    serviceEndpointOf(config, unit.name, port);
   return service !== null && await io.answersOn(service.address, service.port) ? service : null;
 }
 

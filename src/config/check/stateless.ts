@@ -1,5 +1,7 @@
 /** Rejects `stateless = true` on a resource that cannot, or must not, run on every node. */
 import { INFINITY, isIpAddressAgent, isStorageAgent } from "../../model/mod.ts";
+import type { ConfigNameIndex } from "../build/directory.ts";
+import type { TomlPath } from "../toml/tree.ts";
 import { statelessCloneName } from "../build/stateless.ts";
 import {
   type ConfigValidationContext,
@@ -13,8 +15,9 @@ export const checkStateless: ConfigValidationRule = (checking) => {
     if (!stateless || name === undefined) continue;
     const reason = explainResource(checking, name) ?? explainClone(checking, name) ??
       explainGroup(checking, name) ?? explainConstraints(checking, name);
-    if (reason === null) continue;
-    checking.error(["resource", index, "stateless"], `Cannot make ${name} stateless: ${reason}`);
+    const path = ["resource", index, "stateless"];
+    if (reason === null) warnOfEarlierMember(checking, name, path);
+    else checking.error(path, `Cannot make ${name} stateless: ${reason}`);
   }
 };
 
@@ -54,15 +57,39 @@ const explainGroup: Explain = ({ directory }, name) => {
   if (members.every((member) => directory.resource(member)?.stateless)) {
     return `group ${group} would have no member that moves; add a virtual IP, or clone the group`;
   }
-  const needed = members.slice(0, members.indexOf(name)).find((member) => {
-    const { agent, stateless } = directory.resource(member) ?? {};
+  const storage = membersBefore(directory, name).find((member) => hasStorage(directory, member));
+  return storage === undefined
+    ? null
+    : `it follows the storage ${storage} in group ${group}, which only one node can use`;
+};
+
+function warnOfEarlierMember(
+  checking: ConfigValidationContext,
+  name: string,
+  path: TomlPath,
+): void {
+  const earlier = membersBefore(checking.directory, name).find((member) => {
+    const { agent, stateless } = checking.directory.resource(member) ?? {};
     return agent !== undefined && !stateless && !isIpAddressAgent(agent);
   });
-  return needed === undefined
-    ? null
-    : `it follows ${needed} in group ${group}, and ${needed} runs on only one node; ` +
-      `if ${name} does not need ${needed}, list ${name} first`;
-};
+  if (earlier === undefined) return;
+  checking.warning(
+    path,
+    `Start order ignored: ${name} is stateless, so it runs without ${earlier}; ` +
+      `if that is intended, list ${name} first in its group`,
+  );
+}
+
+function membersBefore(directory: ConfigNameIndex, name: string): readonly string[] {
+  const members = directory.membersOf(directory.groupOf(name)?.name ?? "");
+  return members.slice(0, members.indexOf(name));
+}
+
+const hasStorage = (directory: ConfigNameIndex, name: string): boolean =>
+  directory.primitivesOf(name).some((member) => {
+    const agent = directory.resource(member)?.agent;
+    return agent !== undefined && isStorageAgent(agent);
+  });
 
 const explainConstraints: Explain = (checking, name) => {
   const { directory, constraints: { colocations, orders, locations }, draft } = checking;
@@ -71,15 +98,10 @@ const explainConstraints: Explain = (checking, name) => {
   const unit = directory.unitOf(name);
   const runsOnce = (other: string): boolean =>
     directory.kindOf(other) !== "clone" && !directory.resource(other)?.stateless;
-  const hasStorage = (other: string): boolean =>
-    directory.primitivesOf(other).some((member) => {
-      const agent = directory.resource(member)?.agent;
-      return agent !== undefined && isStorageAgent(agent);
-    });
   const tie = colocations.find(({ it }) =>
     it.score >= INFINITY && (
       it.resource === own && (runsOnce(it.with) || it.withRole === "promoted") ||
-      [own, unit].includes(it.resource) && hasStorage(it.with)
+      [own, unit].includes(it.resource) && hasStorage(directory, it.with)
     )
   );
   if (tie !== undefined) {
@@ -94,5 +116,7 @@ const explainConstraints: Explain = (checking, name) => {
   }
   const isPlaced = draft.cluster?.symmetric_cluster !== false || clone !== undefined ||
     unit === name || locations.some(({ it }) => it.resource === name);
-  return isPlaced ? null : "with symmetric_cluster = false, it needs its own [[location]] for each node";
+  return isPlaced
+    ? null
+    : "with symmetric_cluster = false, it needs its own [[location]] for each node";
 };

@@ -74,7 +74,10 @@ export function describeStopDeadlineCondition(
   return `the isolated node stops ${slow.join(", ")} within ${time} (otherwise split brain)`;
 }
 
-function isExclusiveData({ id, agent, overlap, stateless }: ResourceConfig, { clone }: Unit): boolean {
+function isExclusiveData(
+  { id, agent, overlap, stateless }: ResourceConfig,
+  { clone }: Unit,
+): boolean {
   if (isIpAddressAgent(agent) || overlap || stateless) return false;
   // Among clones, only promotable ones need exclusive access to their data. Other clones are meant
   // to run on several nodes at once.

@@ -209,7 +209,7 @@ export class ResourceUnitMoveTracker {
 interface Resolution extends SplitBrainWinner {
   readonly foundAt: Instant;
   /**
-   * True if the resource or group was a clone before the last configuration change. It is then
+   * True if the duplicates were cloned before the last configuration change. They are then
    * expected to still run on several nodes, so hb does not report a split brain.
    */
   readonly wasCloned: boolean;
@@ -260,7 +260,11 @@ export class SplitBrainResolver {
     nodes: readonly ClusterNodeState[],
     now: Instant,
   ): readonly Event[] {
-    const cloned = new Set<string | undefined>(this.#units.map(({ clone }) => clone?.of));
+    const cloned = new Set(
+      this.#units.flatMap(({ clone, members }) =>
+        clone === null ? [] : members.map(({ id }) => id)
+      ),
+    );
     this.#units = view.units;
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
@@ -273,7 +277,10 @@ export class SplitBrainResolver {
           unit,
           activeNodes.map((name) => activeCopyOn(name, nodes, view)),
         );
-        const wasCloned = cloned.has(unit.name);
+        const members = unit.members.filter(({ id }) => !cloned.has(id));
+        const wasCloned = members.every((member) =>
+          nodesWithActiveUnitMember({ ...unit, members: [member] }, nodes).length < 2
+        );
         this.#kept.set(unit.name, { ...kept, foundAt: now, wasCloned });
         this.#announce.add(unit.name);
         if (wasCloned) return [];

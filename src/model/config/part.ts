@@ -53,7 +53,10 @@ export function resourceHierarchyByName(
 }
 
 /** The part that a command names, and its stateless members. Empty if the name is unknown. */
-export function partsSelectedBy(config: ClusterConfig, name: string): readonly ResourceHierarchyEntry[] {
+export function partsSelectedBy(
+  config: ClusterConfig,
+  name: string,
+): readonly ResourceHierarchyEntry[] {
   const parts = resourceHierarchyByName(config);
   return [{ name }, ...statelessClonesOf(config, name)].flatMap((one) => parts.get(one.name) ?? []);
 }

@@ -4,11 +4,14 @@
  * system.
  */
 import {
+  BLOCK_DEVICE_AGENT,
   type ClusterConfig,
+  FILE_SYSTEM_AGENT,
   type ResourceConfig,
   type ResourceId,
   type StandbyReadinessReport,
-  truncateWithEllipsis, BLOCK_DEVICE_AGENT, FILE_SYSTEM_AGENT } from "../../../model/mod.ts";
+  truncateWithEllipsis,
+} from "../../../model/mod.ts";
 import { colocationClosureOf } from "../../scheduler/mod.ts";
 
 /**
@@ -68,7 +71,8 @@ const absentProviders = (
   active: ReadonlySet<ResourceId>,
 ): readonly Provider[] =>
   config.resources.filter(({ id, agent }) =>
-    !active.has(id) && [FILE_SYSTEM_AGENT, BLOCK_DEVICE_AGENT, INTERFACE].some((one) => one.test(agent.type))
+    !active.has(id) &&
+    [FILE_SYSTEM_AGENT, BLOCK_DEVICE_AGENT, INTERFACE].some((one) => one.test(agent.type))
   ).map((resource) => {
     const tied = colocationClosureOf(config, [resource.id]);
     const ordered = config.orders.filter(({ first }) => tied.has(first)).map(({ then }) => then);

@@ -17,8 +17,8 @@ import {
   INFINITY,
   type Instant,
   type NodeName,
-  recordSettingsAuthor,
   partsSelectedBy,
+  recordSettingsAuthor,
   resourceHierarchyByName,
   type ResourceId,
   type RuntimeSettingsByKey,
@@ -454,7 +454,9 @@ function acceptCleanup(
 ): Result<RuntimeSettingsByKey, string> {
   const problem = node === null ? null : unknownNode(node, view);
   if (problem !== null) return problem;
-  const members = name === null ? null : partsSelectedBy(view.config, name).flatMap(({ resources }) => resources);
+  const members = name === null
+    ? null
+    : partsSelectedBy(view.config, name).flatMap(({ resources }) => resources);
   if (members?.length === 0) return refuse(unknownName(name ?? "", view));
   return ok(setPendingCleanup(view.settings, members, node, view.self, seconds));
 }

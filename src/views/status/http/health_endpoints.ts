@@ -161,7 +161,9 @@ export function checkQuorateAndRunningUnits(
 ): HealthEndpointCheckResults {
   const { quorum } = snapshot;
   const up = [...upNodeNames(snapshot)];
-  const served = servicesOf(snapshot).some((unit) => up.some((node) => isFullyActiveOn(unit, node)));
+  const served = servicesOf(snapshot).some((unit) =>
+    up.some((node) => isFullyActiveOn(unit, node))
+  );
   return [
     {
       name: "quorum",
@@ -175,8 +177,8 @@ export function findUnitViewByName(
   snapshot: ClusterStatusSnapshot,
   name: string,
 ): UnitView | undefined {
-const unit = snapshot.units.find((unit) => unit.name === name as UnitName);
-return unit && withStatelessMembers(unit, snapshot);
+  const unit = snapshot.units.find((unit) => unit.name === name as UnitName);
+  return unit && withStatelessMembers(unit, snapshot);
 }
 
 function joined({ phase, coordinator }: ClusterStatusSnapshot): HealthEndpointCheckResult {

@@ -14,7 +14,7 @@ import {
 import type { MetricSample } from "../metrics/exposition.ts";
 import { countWithNoun, formatAbbreviatedList } from "../format.ts";
 import { hasPassedReadinessVerification } from "./readiness.ts";
-import { isNodeUp } from "../queries.ts";
+import { isNodeUp, servicesOf } from "../queries.ts";
 import {
   describeWhyFailoverIsBlocked,
   isUnitUnableToFailOver,
@@ -33,7 +33,7 @@ const MAX_WARNINGS = 5;
  * if its resource no longer exists or already runs on the predicted node.
  */
 function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailoverPrediction[] {
-  const units = new Map(snapshot.units.map((unit) => [unit.name, unit]));
+  const units = new Map(servicesOf(snapshot).map((unit) => [unit.name, unit]));
   return (failover?.units ?? []).filter(({ unit, to, state }) => {
     const activeNodes = units.get(unit)?.holders;
     return activeNodes !== undefined && state !== "pinned" &&

@@ -3,6 +3,7 @@
  * cover:
  * - an administrator's moves and bans;
  * - the ban of a node that reaches no ping node;
+ * - the ban of a node on which a group's stateless member does not run;
  * - the back-off after a failed promotion, and the pin of a last copy;
  * - the ban on promoting an outdated replica;
  * - a preference for the node on which a resource last ran.
@@ -26,6 +27,7 @@ import { membersBannedByConfigMismatch } from "../rules/other_config.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { bansFromNodesAwaitingUnfencing } from "../rules/unfencing.ts";
+import { bansWithoutInstance } from "../rules/stateless.ts";
 import { bansOfOutdatedReplicas } from "../rules/outdated_replicas.ts";
 
 /**
@@ -118,6 +120,7 @@ function locationsOf(
   return [
     ...stays,
     ...stays.length > 0 ? [] : bansWithoutPingNodes(unit, input),
+    ...stays.length > 0 ? [] : bansWithoutInstance(unit, activeNodes, input),
     ...preferLastActiveNode(unit, activeNodes, input, mayMove),
     ...byMove(unit, activeNodes, input),
   ];

@@ -1,0 +1,43 @@
+/** Tests a service that runs on every node (`stateless = true`), while only its virtual IP moves. */
+import { assertEquals } from "@std/assert";
+import { eventually } from "../../support/eventually.ts";
+import { awaitServedBy, watchInstance } from "./continuity.ts";
+import { GROUP_NAME, LONG_TIMERS, scenarioServedByN1, SERVICE_ADDRESS } from "./scenario.ts";
+
+scenarioServedByN1(
+  "a stateless nginx keeps running during a move, and the virtual IP leaves it after a crash",
+  {
+    needs: { nginx: "nginx-light" },
+    cluster: {
+      ...LONG_TIMERS,
+      groups: [{
+        name: GROUP_NAME,
+        address: SERVICE_ADDRESS,
+        agent: "lsb:nginx",
+        prefer: ["n1"],
+        more: "stateless = true\nmigration_threshold = 10",
+      }],
+    },
+  },
+  async ({ n1, n2, probe, addressMonitor }) => {
+    const hb = async (...args: string[]) => {
+      const { code, output } = await n1.hb(...args);
+      assertEquals(code, 0, output);
+    };
+    await hb("wait");
+    const assertSame = [await watchInstance(n1), await watchInstance(n2)];
+    await hb("move", GROUP_NAME, "n2");
+    await awaitServedBy(probe, "n2");
+    for (const assertion of assertSame) await assertion();
+
+    n2.killService();
+    await awaitServedBy(probe, "n1");
+    await eventually(() => n2.processes("nginx").length > 0, "nginx restarts on n2");
+
+    await hb("stop", GROUP_NAME);
+    assertEquals([n1, n2].flatMap((node) => node.processes("nginx")), []);
+    await hb("start", GROUP_NAME);
+    await awaitServedBy(probe, "n1");
+    assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
+  },
+);
