@@ -164,6 +164,11 @@ bareHostScenario(
       Promise.all([n2, n3].map((host) => host.shell("systemctl show -P MainPID nginx")));
     await enableSsh(lab.hosts);
     await Promise.all(lab.hosts.map(serveHostName));
+    await Promise.all(
+      lab.hosts.map((host) =>
+        host.shell("update-rc.d -f nginx remove; update-rc.d nginx defaults")
+      ),
+    );
     await Promise.all([n2, n3].map((host) => host.shell("systemctl enable --now nginx")));
     const before = await pids();
     await n1.copy(HB[0], "/opt/hb", 0o755);
