@@ -67,6 +67,7 @@ const LOADS: readonly SimulatorLoad[] = [
   "outages",
   "restarts",
   "unexpiring",
+  "disturbances",
 ];
 
 /** The time limit for minimizing a failing run, in seconds. */

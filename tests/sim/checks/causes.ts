@@ -60,6 +60,7 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
       return { evacuated: [fault.node] };
     case "stop":
     case "busy":
+    case "backlog":
     case "freeze":
     case "jump":
     case "deaf":
@@ -67,6 +68,8 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
     case "revert":
     case "twin":
       return { unreliable: [fault.node], ...lasts };
+    case "lossy":
+      return { unreliable: fault.nodes, ...lasts };
     case "cut":
       return { unreliable: fault.ways.flatMap(({ from, to }) => [from, to]), ...lasts };
     case "mtu":
@@ -85,6 +88,8 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
     case "manualStart":
     case "freezeService":
     case "backendDown":
+    case "backendSlow":
+    case "checkGlitch":
       return { resources: [fault.resource], ...lasts };
     case "unready":
     case "agentMissing":

@@ -298,6 +298,14 @@ export class SimulatedCluster {
     } else this.#queueWake(name, daemon, deadline);
   }
 
+  /** Delivers a packet, unless a fault of the host's receive path drops or delays it. */
+  receive(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
+    const packet = input.kind === "datagram" ? "datagram" : "ping";
+    const delay = this.host(name).reception.delayOf(packet, this.now);
+    if (delay === 0) this.deliver(name, daemon, input);
+    else if (delay !== null) this.onHost(name, delay, () => this.deliver(name, daemon, input));
+  }
+
   deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     if (this.daemons.get(name) !== daemon) return;
     if (daemon.paused) {

@@ -88,7 +88,7 @@ export class ExternalDevices {
 
   #reply(name: NodeName, daemon: SimulatedDaemon, ping: PingNodeName): void {
     if (this.unreachablePings.has(`${ping}<${name}`)) return;
-    this.cluster.deliver(name, daemon, { kind: "pingAnswered", ping });
+    this.cluster.receive(name, daemon, { kind: "pingAnswered", ping });
   }
 
   execute(name: NodeName, daemon: SimulatedDaemon, effect: ExternalEffect): void {

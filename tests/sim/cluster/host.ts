@@ -19,6 +19,7 @@ import type {
 import type { SavedConfigState, SavedState } from "../../../src/engine/node/mod.ts";
 import type { HostClock } from "./clock.ts";
 import { randomFailureStatus } from "./exit_statuses.ts";
+import { Reception } from "../faults/reception.ts";
 import { ServiceFaults } from "../faults/service_faults.ts";
 
 export interface SimulatedDisk {
@@ -105,6 +106,7 @@ export class SimulatedHost {
   /** Services that fail their health check until they are started again. */
   readonly frozenServices = new Set<ResourceId>();
   readonly faults = new ServiceFaults();
+  readonly reception: Reception;
   /** For each service that starts slowly, the time at which its health check begins to pass. */
   readonly #readyAt = new Map<ResourceId, number>();
   readonly disk: SimulatedDisk = {
@@ -156,7 +158,9 @@ export class SimulatedHost {
     private readonly random: Random,
     private readonly agentProfile: AgentProfile,
     readonly clock: HostClock,
-  ) {}
+  ) {
+    this.reception = new Reception(random);
+  }
 
   /** The boot ID. After a snapshot rollback, it is the ID from the time of the snapshot. */
   get boot(): string {

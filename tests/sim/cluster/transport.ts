@@ -163,6 +163,6 @@ export class DatagramTransport {
     const daemon = this.cluster.daemons.get(to);
     if (daemon === undefined) return;
     this.onArrival?.(datagram);
-    this.cluster.deliver(to, daemon, { kind: "datagram", link, bytes });
+    this.cluster.receive(to, daemon, { kind: "datagram", link, bytes });
   }
 }

@@ -15,6 +15,7 @@ import type {
 import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import type { DatagramKind } from "../cluster/transport.ts";
 import type { FenceBehaviour } from "../cluster/fence_devices.ts";
+import { describeReceptionFault, type ReceptionFault } from "./reception.ts";
 import { describeServiceFault, type ServiceFault } from "./service_faults.ts";
 import type { AgentFault } from "../cluster/host.ts";
 
@@ -51,6 +52,7 @@ export type ConfigChangeFault =
 export type Fault =
   | ConfigChangeFault
   | ServiceFault
+  | ReceptionFault
   /** The directory of cluster.toml is read-only. */
   | { readonly kind: "readOnlyConfig"; readonly node: NodeName; readonly for: Millis }
   /** The node's disk stalls: no write completes for the duration `for`. */
@@ -253,6 +255,9 @@ export function guaranteeRowsOf(
       return ["unpromised"];
     case "cut":
       return isBidirectional(fault.ways) ? ["cut", "powerUp"] : ["cut", "oneWayCut", "powerUp"];
+    case "lossy":
+      return ["cut", "oneWayCut"];
+    case "backlog":
     case "deaf":
       return ["oneWayCut"];
     case "mishap":
@@ -263,6 +268,8 @@ export function guaranteeRowsOf(
     case "arbiterForgets":
       return ["arbiterLost"];
     case "backendDown":
+    case "backendSlow":
+    case "checkGlitch":
     case "slowStart":
     case "startsFail":
     case "agentMissing":
@@ -307,10 +314,15 @@ export function describeFault(fault: Fault): string {
   const until = "for" in fault ? ` for ${Math.round(fault.for)} ms` : "";
   switch (fault.kind) {
     case "backendDown":
+    case "backendSlow":
+    case "checkGlitch":
     case "slowStart":
     case "startsFail":
     case "agentMissing":
       return describeServiceFault(fault) + until;
+    case "lossy":
+    case "backlog":
+      return describeReceptionFault(fault) + until;
     case "crash":
       return `${fault.node} crashes and reboots${until.replace("for", "after")}`;
     case "kill":

@@ -62,7 +62,10 @@ export function simulateHealthCheck(
   }
   if (isRefused) return [{ verdict: "failed", cause: "refused", detail: "refused" }, 1];
   if (lacksBackend) return [{ verdict: "failed", cause: "status", detail: "HTTP status 502" }, 2];
-  return host.frozenServices.has(id)
+  if (host.faults.find("backendSlow", id)) {
+    return [{ verdict: "failed", cause: "timeout", detail: "slow page", isAlive: true }, timeout];
+  }
+  return host.frozenServices.has(id) || host.faults.consume("checkGlitch", id)
     ? [{ verdict: "failed", cause: "timeout", detail: "no response" }, timeout]
     : [{ verdict: "passed", cause: null, detail: "HTTP status 200" }, 2];
 }

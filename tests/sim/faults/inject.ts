@@ -20,6 +20,8 @@ export function injectFault(cluster: SimulatedCluster, fault: Fault): void {
   cluster.note("fault", describeFault(fault));
   switch (fault.kind) {
     case "backendDown":
+    case "backendSlow":
+    case "checkGlitch":
     case "slowStart":
     case "startsFail":
     case "agentMissing":
@@ -40,6 +42,12 @@ export function injectFault(cluster: SimulatedCluster, fault: Fault): void {
       cluster.pause(fault.node);
       return after(cluster, fault.for, () => cluster.resume(fault.node));
     case "busy":
+      return overloadHost(cluster, fault.node, fault.stall, instantAfter(cluster.now, fault.for));
+    case "lossy":
+      return fault.nodes.forEach((node) => cluster.host(node).reception.impair(fault, cluster.now));
+    case "backlog":
+      cluster.host(fault.node).reception.impair(fault, cluster.now);
+      if (fault.stall === 0) return;
       return overloadHost(cluster, fault.node, fault.stall, instantAfter(cluster.now, fault.for));
     case "freeze":
       cluster.freeze(fault.node, fault.clock);

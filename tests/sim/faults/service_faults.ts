@@ -11,6 +11,10 @@ export type ServiceFault =
   & (
     /** The service runs, but its health check fails. A restart does not help. */
     | { readonly kind: "backendDown" }
+    /** The checked page times out, but the server still responds. */
+    | { readonly kind: "backendSlow" }
+    /** One attempt of the health check gets no response. */
+    | { readonly kind: "checkGlitch" }
     /** After each start, the service fails its health check for `takes` milliseconds. */
     | { readonly kind: "slowStart"; readonly takes: Millis }
     /** The agent's start exits with `status`. */
@@ -27,6 +31,12 @@ export class ServiceFaults {
   add(fault: ServiceFault): () => void {
     this.#active.add(fault);
     return () => this.#active.delete(fault);
+  }
+
+  /** Ends a fault that strikes only once. Returns true if it was active. */
+  consume(kind: ServiceFault["kind"], id: ResourceId): boolean {
+    const fault = this.find(kind, id);
+    return fault !== undefined && this.#active.delete(fault);
   }
 
   clear(): void {
@@ -49,6 +59,10 @@ export function describeServiceFault(fault: ServiceFault): string {
   switch (fault.kind) {
     case "backendDown":
       return `the backend of ${where} is down`;
+    case "backendSlow":
+      return `the backend of ${where} is slow`;
+    case "checkGlitch":
+      return `one check of ${where} fails`;
     case "slowStart":
       return `${where} needs ${fault.takes} ms to start`;
     case "startsFail":

@@ -5,6 +5,7 @@ import { generateReceiveLossRun } from "../faults/receive_loss.ts";
 import { generateAdministrationRun } from "./administration.ts";
 import { generateConfigChangeRun } from "./config_changes.ts";
 import type { ScheduledLoad } from "./config.ts";
+import { generateDisturbanceRun } from "./disturbances.ts";
 import { generateHarshRun, generateLargeClusterRun } from "./stress.ts";
 import { generatePermanentFaultRun } from "./permanent_failures.ts";
 import { generateGenerationFaultRun } from "./generation_faults.ts";
@@ -62,6 +63,8 @@ export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
       return generateOutageRun(seed);
     case "restarts":
       return generateRestartRun(seed);
+    case "disturbances":
+      return generateDisturbanceRun(seed);
     case "unexpiring":
       return withoutFailureTimeout(seed);
     case "frozen":

@@ -36,6 +36,7 @@ export type SimulatorLoad = UnscheduledLoad | ScheduledLoad;
  * - unready: failing readiness verifications (`unready.ts`).
  * - recoveries: short network partitions and cleanups (`recoveries.ts`).
  * - outages, restarts: incidents in a cluster like that of `hb setup` (`outages.ts`).
+ * - disturbances: packet loss, short pauses and flaky checks (`disturbances.ts`).
  * - unexpiring: like `world`, but no failure expires (`by_load.ts`).
  * - overlaps: resources that may run on two nodes while they move (`by_load.ts`).
  */
@@ -70,6 +71,7 @@ export const SCHEDULED_LOADS = [
   "outages",
   "restarts",
   "unexpiring",
+  "disturbances",
 ] as const;
 export const ALL_LOADS: readonly SimulatorLoad[] = ["groups", "mixture", ...SCHEDULED_LOADS];
 

@@ -30,10 +30,10 @@ export const MAX_RETRY_WAIT: Millis = 65_000;
 
 const WEB = asResourceId("web");
 
-const FENCING =
+export const FENCING: string =
   '[[fence]]\nname = "power"\nagent = "fence_first"\ntimeout = "1s"\nmonitor = "off"\n' +
   'random_delay = "1s"';
-const PING = '[[ping]]\naddress = "10.0.0.1"';
+export const PING = '[[ping]]\naddress = "10.0.0.1"';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
 
 /** Generates the faults of one incident, with times relative to its beginning. */

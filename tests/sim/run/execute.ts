@@ -8,6 +8,8 @@ import { SimulatedCluster } from "../cluster/cluster.ts";
 import { checkRecovery } from "../checks/recovery.ts";
 import { staysOneCluster } from "../generate/config_files.ts";
 import { HarmChecker } from "../checks/harm.ts";
+import { ProportionChecker } from "../checks/proportion_checker.ts";
+import { CALM } from "../generate/disturbances.ts";
 import { injectPermanentFaults } from "../faults/permanent_faults.ts";
 import { type CoverageCounts, CoverageObserver } from "../checks/coverage.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
@@ -65,9 +67,11 @@ export function executeRun(
   const bans = new BanChecker(cluster);
   const harm = new HarmChecker(cluster, spec);
   const clients = spec.clients && new AvailabilityChecker(cluster, spec.clients);
+  const proportion = spec.load === "disturbances" ? new ProportionChecker(cluster) : null;
   const { onEffect } = cluster;
   cluster.onEffect = (name, effect) => {
     onEffect(name, effect);
+    proportion?.onEffect(name, effect);
     harm.onEffect(name, effect);
   };
   cluster.onWatchdog = (name) => harm.onSelfFence(name, "its watchdog expired");
@@ -79,6 +83,7 @@ export function executeRun(
   };
   cluster.onAgent = (name, operation, outcome) => {
     checker.onAgent(name, operation, outcome);
+    if (outcome === null) proportion?.onAgent(name, operation);
     harm.onAgent(name, operation, outcome);
     clients?.onAgent(name, operation, outcome);
     if (operation.action === "start" && outcome === null) {
@@ -99,11 +104,17 @@ export function executeRun(
     }
     for (const { at, fault } of faults) {
       cluster.run(begin + at - cluster.now);
+      proportion?.onFault(fault);
       harm.onFault(fault);
       if (!bans.submit(fault)) injectFault(cluster, fault);
     }
     const end = Math.max(endOf(faults) + config.deadtime * 2, spec.clients?.until ?? 0);
     cluster.run(begin + end - cluster.now);
+    if (proportion !== null) {
+      const fault = faults.at(-1)?.fault;
+      cluster.run(CALM + (fault && "for" in fault ? fault.for : 0));
+      proportion.end();
+    }
     harm.end();
     if (spec.load === "transactions") {
       repairAllFaults(context);

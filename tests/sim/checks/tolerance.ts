@@ -1,0 +1,57 @@
+/** Defines the strongest reaction that each disturbance justifies. */
+import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
+import type { Fault } from "../faults/fault.ts";
+
+/**
+ * No reaction includes the stop of a stateless instance.
+ * - `none`: no resource stops or starts, and no node is fenced.
+ * - `standby`: the disturbed standby may stop its replica, or be fenced.
+ * - `restart`: resources may stop, and start again where they ran. No node is fenced.
+ * - `failover`: resources may move, and nodes may be fenced.
+ */
+export type Reaction = "none" | "standby" | "restart" | "failover";
+
+/** An outage or pause below these lengths justifies only the named reaction. */
+export const limitsOf = (
+  { deadtime, keepalive }: ClusterConfig,
+): Readonly<Record<"none" | "restart", Millis>> => ({
+  none: 0.75 * deadtime - 2 * keepalive,
+  restart: deadtime - 2 * keepalive,
+});
+
+/** The tolerated packet loss on all nodes, and on one standby. */
+export const LINK_LOSS = 0.3;
+export const STANDBY_LOSS = 0.7;
+/** The tolerated length of a backend's failure. */
+export const BACKEND_RESTART: Millis = 2500;
+
+export function reactionTo(fault: Fault, config: ClusterConfig, active: NodeName): Reaction {
+  const limits = limitsOf(config);
+  const toOutage = (length: Millis): Reaction =>
+    length < limits.none ? "none" : length < limits.restart ? "restart" : "failover";
+  switch (fault.kind) {
+    case "cut":
+    case "stop":
+    case "freeze":
+      return toOutage(fault.for);
+    case "lossy": {
+      const isStandby = fault.nodes.length === 1 && !fault.nodes.includes(active);
+      return fault.rate <= (isStandby ? STANDBY_LOSS : LINK_LOSS) ? "none" : toOutage(fault.for);
+    }
+    case "backlog": {
+      if (fault.node === active) return "failover";
+      if (fault.stall === 0 && fault.lag < limits.none) return "none";
+      // Without stalls, a bare pair cannot distinguish a backlog from a one-way partition.
+      const { nodes, pings, fencing, keepalive } = config;
+      const isBare = nodes.length === 2 && pings.length + fencing.devices.length === 0;
+      return isBare && fault.stall <= keepalive / 2 ? "failover" : "standby";
+    }
+    case "checkGlitch":
+      return "none";
+    case "backendDown":
+    case "backendSlow":
+      return fault.for <= BACKEND_RESTART ? "none" : "failover";
+    default:
+      return "failover";
+  }
+}
