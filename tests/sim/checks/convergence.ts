@@ -10,7 +10,6 @@ import {
 } from "../../../src/model/mod.ts";
 import type { Node } from "../../../src/engine/node/mod.ts";
 import { describeQuorumConfig } from "../generate/config_files.ts";
-import { frozenServiceProblem } from "../faults/frozen_services.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 import type { SimulatedHost } from "../cluster/host.ts";
 import { promotionScoreOf } from "../../../src/engine/scheduler/mod.ts";
@@ -33,7 +32,7 @@ export function findConvergenceProblem(context: RunContext): string | null {
   if (lasting.length !== 0) return JSON.stringify(lasting);
   const behind = outdatedConfig(context) ?? expiringFailure(plan.input) ??
     replicaCatchingUp(plan.input, context) ??
-    frozenServiceProblem(context) ??
+    frozenService(plan.input, context) ??
     unsavedState(context);
   if (behind !== null) return behind;
   for (const unit of unitsOf(context.config)) {
@@ -41,6 +40,25 @@ export function findConvergenceProblem(context: RunContext): string | null {
       ? notWhole(unit, activeHostsOf(unit, context))
       : notAsPlanned(unit, activeHostsOf(unit, context), plan);
     if (problem !== null) return problem;
+  }
+  return null;
+}
+
+/** hb restarts every frozen service, except a primary that no other instance can replace. */
+function frozenService(input: Plan["input"], { cluster }: RunContext): string | null {
+  const isReplaceable = (id: ResourceId): boolean => {
+    const unit = input.units.find(({ members }) => members.some((member) => member.id === id));
+    return unit === undefined || input.nodes.some(({ name, attributes }) => {
+      const { running, promoted, frozenServices } = cluster.host(name);
+      const isEligible = !isConstrained(unit, input) &&
+        (promotionScoreOf(unit, attributes) ?? -1) >= 0;
+      return running.has(id) && !frozenServices.has(id) && (promoted.has(id) || isEligible);
+    });
+  };
+  for (const [name, { frozenServices, running, promoted }] of cluster.hosts) {
+    for (const id of frozenServices.intersection(running)) {
+      if (!promoted.has(id) || isReplaceable(id)) return `${id} is still frozen on ${name}`;
+    }
   }
   return null;
 }

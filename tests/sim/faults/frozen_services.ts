@@ -9,7 +9,6 @@ import {
 import { Random } from "../../../src/base/mod.ts";
 import type { HealthCheckResult, Instant, Millis, ResourceConfig } from "../../../src/model/mod.ts";
 import type { ScheduledFault } from "./fault.ts";
-import type { RunContext } from "../generate/unscheduled_run.ts";
 import { generateWorldRun, type RunSpec } from "../generate/run_spec.ts";
 import type { SimulatedHost } from "../cluster/host.ts";
 
@@ -68,11 +67,4 @@ export function simulateHealthCheck(
   return host.frozenServices.has(id) || host.faults.consume("checkGlitch", id)
     ? [{ verdict: "failed", cause: "timeout", detail: "no response" }, timeout]
     : [{ verdict: "passed", cause: null, detail: "HTTP status 200" }, 2];
-}
-
-export function frozenServiceProblem({ cluster }: RunContext): string | null {
-  for (const [name, { frozenServices, running }] of cluster.hosts) {
-    for (const id of frozenServices) if (running.has(id)) return `${id} is still frozen on ${name}`;
-  }
-  return null;
 }
