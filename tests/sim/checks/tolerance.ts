@@ -42,8 +42,10 @@ export function reactionTo(fault: Fault, config: ClusterConfig, active: NodeName
       if (fault.node === active) return "failover";
       if (fault.stall === 0 && fault.lag < limits.none) return "none";
       // Without stalls, a bare pair cannot distinguish a backlog from a one-way partition.
-      const { nodes, pings, fencing, keepalive } = config;
-      const isBare = nodes.length === 2 && pings.length + fencing.devices.length === 0;
+      // Fencing does not let a primary continue then, because its replica may miss the writes.
+      const { nodes, pings, fencing, clones, keepalive } = config;
+      const isFenced = fencing.devices.length > 0 && !clones.some(({ meta }) => meta.promotable);
+      const isBare = nodes.length === 2 && pings.length === 0 && !isFenced;
       return isBare && fault.stall <= keepalive / 2 ? "failover" : "standby";
     }
     case "checkGlitch":

@@ -71,7 +71,7 @@ export class FailureChecker {
 
   beforeStart(name: NodeName, id: ResourceId): void {
     const { site } = this;
-    const below = site.stack[site.stack.indexOf(id) - 1];
+    const below = site.exclusive[site.exclusive.indexOf(id) - 1];
     if (below && !site.holders(below).includes(name) && !this.#dead.has(`${name} ${below}`)) {
       throw new Violation(`order: ${name} starts ${id} without ${below}`);
     }

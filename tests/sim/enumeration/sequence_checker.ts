@@ -224,7 +224,7 @@ export class SequenceChecker {
   checkPlacement(): void {
     const { site } = this;
     const misplaced = (): NodeName | undefined =>
-      site.holders(DB).find((name) => this.#isBarred(name));
+      site.holders(site.top).find((name) => this.#isBarred(name));
     site.waitUntil(() => site.active.length <= 1 && misplaced() === undefined, GRACE_PERIOD);
     if (site.active.length > 1) throw new Violation(`split brain: ${DB} stays on two hosts`);
     if (misplaced() === undefined) return;
@@ -325,10 +325,11 @@ export class SequenceChecker {
     if (action === "start") this.#failures.beforeStart(name, id);
     const isImpaired = !site.serving.includes(name) || defects.failsCheck(name) ||
       defects.lacksPing(name);
-    if (site.active.includes(name) && isImpaired) {
+    const isFailingInstance = !site.exclusive.includes(id) && defects.failsCheck(name);
+    if ((site.active.includes(name) && isImpaired) || isFailingInstance) {
       this.#harm.onFault({ kind: "backendDown", nodes: [name], resource: DB, for: 0 });
     }
-    if (id !== DB || (action !== "start" && action !== "stop")) return;
+    if (id !== site.top || (action !== "start" && action !== "stop")) return;
     const change = this.#changeAgainst(name, operation);
     if (change === null) return;
     if (isInWindow) return this.excuse("lost change: limit of the record");
@@ -336,12 +337,12 @@ export class SequenceChecker {
     if (action === "stop" && this.#uninformed.has(name)) {
       return this.excuse("lost change: stop on an uninformed node");
     }
-    throw new Violation(`lost: ${name} ${action}s ${DB} despite ${change}`);
+    throw new Violation(`lost: ${name} ${action}s ${id} despite ${change}`);
   }
 
   #checkExclusive(name: NodeName, id: ResourceId, isInWindow: boolean): void {
     const other = this.site.holders(id).find((each) => each !== name);
-    if (other === undefined) return;
+    if (other === undefined || !this.site.exclusive.includes(id)) return;
     if (this.#isOutsideTable) return this.excuse("split brain: fault outside the guarantee table");
     if (isInWindow && !variantOf(this.site.fileOn(name)).fencing) {
       return this.excuse("split brain: limit of the record");

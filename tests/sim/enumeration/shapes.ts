@@ -20,6 +20,7 @@ export const MONITOR_INTERVAL: Millis = 2000;
 export const START_TIMEOUT: Millis = 20_000;
 export const DATA = asResourceId("data");
 export const FS = asResourceId("fs");
+export const VIP = asResourceId("vip");
 export const DB = asResourceId("db");
 /** The name that the step `rename` gives to the lowest resource of the stack. */
 export const RENAMED = asResourceId("renamed");
@@ -28,12 +29,16 @@ export const CLONE = "replicas";
 export const PINGS: readonly string[] = ["10.0.0.1", "10.0.0.2"];
 export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(asNodeName);
 
-/** One resource, a group with storage, or that group on a primary with one of two agents. */
-type Service = "single" | "group" | "pgsql" | "redis";
+/**
+ * One resource, an address with a stateless server, a group with storage, or that group on a primary
+ * with one of two agents.
+ */
+type Service = "single" | "stateless" | "group" | "pgsql" | "redis";
 
-/** A stack lists the resources of a service. Each needs the one before it on the same host. */
+/** A stack lists the resources of a service. Unless stateless, each needs the one before it. */
 export const STACKS: Readonly<Record<Service, readonly [ResourceId, ...ResourceId[]]>> = {
   single: [DB],
+  stateless: [VIP, DB],
   group: [FS, DB],
   pgsql: [DATA, FS, DB],
   redis: [DATA, FS, DB],
@@ -64,6 +69,8 @@ export const INITIAL_CLUSTERS: Readonly<Record<string, ConfigVariant>> = {
   "witness-fenced": shape(3, asNodeName("n3"), true),
   "three": shape(3, null, false),
   "three-fenced": shape(3, null, true),
+  "stateless-two": { ...shape(2, null, false), service: "stateless" },
+  "stateless-three-fenced": { ...shape(3, null, true), service: "stateless" },
   "group-two-fenced": { ...shape(2, null, true), service: "group" },
   "group-three": { ...shape(3, null, false), service: "group" },
   "pgsql-two-fenced": { ...shape(2, null, true), service: "pgsql" },
@@ -102,14 +109,17 @@ function serviceTables({ service, isRenamed, edit, nodes }: ConfigVariant): read
     `[[resource.operation]]\nname = "monitor"\ninterval = "${interval}ms"\n${more}`;
   const start = `[[resource.operation]]\nname = "start"\ntimeout = "${START_TIMEOUT + edit}ms"`;
   if (service === "single") return [resource(DB), start];
+  const base = service === "stateless" ? VIP : FS;
   const group = [
-    `[[group]]\nname = "${GROUP}"\nmembers = ["${nameOf(FS)}", "${DB}"]`,
+    `[[group]]\nname = "${GROUP}"\nmembers = ["${nameOf(base)}", "${DB}"]`,
     resource(DB),
+    ...service === "stateless" ? ["stateless = true"] : [],
     `check = { command = ["/usr/local/bin/check-db"], interval = "${MONITOR_INTERVAL}ms" }`,
     start,
     monitor(MONITOR_INTERVAL),
-    resource(FS),
+    resource(base),
   ];
+  if (service === "stateless") return [...group, start, monitor(MONITOR_INTERVAL)];
   if (service === "group") return [...group, monitor(MONITOR_INTERVAL, 'on_fail = "stop"')];
   // With two nodes, ping nodes would also decide the quorum.
   const pings = service === "pgsql" && nodes.length > 2 ? PINGS : [];

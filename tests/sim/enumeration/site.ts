@@ -31,6 +31,7 @@ import {
   RENAMED,
   STACKS,
   variantOf,
+  VIP,
 } from "./shapes.ts";
 
 export const RELIABLE_NETWORK: NetworkConditions = { loss: 0, doubling: 0, slowest: 1 };
@@ -102,6 +103,16 @@ export class SimulatedSite {
     return STACKS[this.shape.service];
   }
 
+  /** The resources of the stack that only one host may hold. */
+  get exclusive(): readonly ResourceId[] {
+    return this.shape.service === "stateless" ? [VIP] : this.stack;
+  }
+
+  /** The highest exclusive resource. Its host receives the clients. */
+  get top(): ResourceId {
+    return this.exclusive.at(-1) as ResourceId;
+  }
+
   get members(): readonly NodeName[] {
     return this.config.nodes.map(({ name }) => name);
   }
@@ -119,9 +130,9 @@ export class SimulatedSite {
     );
   }
 
-  /** The hosts that hold a part of the stack. */
+  /** The hosts that hold an exclusive part of the stack. */
   get active(): readonly NodeName[] {
-    return [...new Set(this.stack.flatMap((id) => this.holders(id)))];
+    return [...new Set(this.exclusive.flatMap((id) => this.holders(id)))];
   }
 
   /** The hosts that hold the whole stack. */

@@ -219,7 +219,7 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
   const isReplicated = site.stack.includes(DATA);
   const { service, isRenamed } = admin.edited({});
   const unit = asUnitName(
-    isReplicated ? CLONE : service === "group" ? GROUP : isRenamed ? RENAMED : DB,
+    isReplicated ? CLONE : service !== "single" ? GROUP : isRenamed ? RENAMED : DB,
   );
   const isTarget = (node: NodeName): boolean =>
     connected.includes(node) || (site.leftInMaintenance.has(node) && cluster.host(node).powered);
@@ -228,10 +228,8 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
       [from, to].every((node) => admin.isOn(maintenanceOf(node)));
     const moveManually = (): void => {
       site.stoppedManually.add(from);
-      for (const id of site.stack) {
-        cluster.host(from).running.delete(id);
-        cluster.host(to).running.add(id);
-      }
+      for (const id of site.exclusive) cluster.host(from).running.delete(id);
+      for (const id of site.stack) cluster.host(to).running.add(id);
     };
     return [
       ...commandIf(

@@ -14,6 +14,7 @@ import { generateMtuRun } from "./mtu.ts";
 import { generateStopOrderRun } from "./orders.ts";
 import { generateOutageRun, generateRestartRun } from "./outages.ts";
 import { generateRecoveryRun } from "./recoveries.ts";
+import { withStateless } from "./stateless.ts";
 import { generateTransactionRun } from "./transactions.ts";
 import { withUnreadyNodes } from "./unready.ts";
 import { generateFocusedRun } from "./focused.ts";
@@ -27,7 +28,7 @@ import { generateWorldRun, type RunSpec } from "./run_spec.ts";
 export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
   switch (load) {
     case "world":
-      return generateWorldRun(seed);
+      return withStateless(generateWorldRun(seed));
     case "lasting":
       return generatePermanentFaultRun(seed);
     case "replays":
@@ -40,7 +41,7 @@ export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
     case "deaf":
       return generateReceiveLossRun(seed);
     case "harsh":
-      return generateHarshRun(seed);
+      return withStateless(generateHarshRun(seed));
     case "many":
       return generateLargeClusterRun(seed);
     case "changes":
@@ -68,7 +69,7 @@ export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
     case "unexpiring":
       return withoutFailureTimeout(seed);
     case "frozen":
-      return generateFrozenServiceRun(seed);
+      return withStateless(generateFrozenServiceRun(seed));
     case "removals":
       return generateAddressRemovalRun(seed);
     case "mtu":

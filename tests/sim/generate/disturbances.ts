@@ -35,8 +35,6 @@ const LAYOUTS = [[], [PING], [FENCING], [FENCING, PING], [WITNESS], [THIRD], [TH
 const SERVICES = ["stateless", "single", "storage", "replicated"] as const;
 type Service = typeof SERVICES[number];
 
-export const COMBINATIONS: number = LAYOUTS.length * SERVICES.length;
-
 interface Scene {
   readonly random: Random;
   readonly config: ClusterConfig;
