@@ -30,6 +30,7 @@ import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
 import { addressesOfVipResources } from "../checks/readiness/verify.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
+import { allowNonlocalBind } from "../vip/nonlocal_bind.ts";
 import { VipInterfaceMonitor } from "../vip/address_interfaces.ts";
 import {
   hostAddressTracker,
@@ -100,6 +101,7 @@ export class DaemonBackgroundServices {
       (findings) => turn({ kind: "hostScanned", findings }),
       logProblem,
     );
+    allowNonlocalBind(config, self, log);
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
     hostAddressTracker.configure(addressesOfVipResources(config.resources), config.links, self);
     this.#addresses = new VipInterfaceMonitor(self, hostAddressTracker, missingVipRestorer, {
@@ -158,6 +160,7 @@ export class DaemonBackgroundServices {
    */
   configure(config: ClusterConfig): void {
     this.config = config;
+    allowNonlocalBind(config, this.self, this.log);
     hostAddressTracker.configure(
       addressesOfVipResources(config.resources),
       config.links,
