@@ -17,13 +17,14 @@ const INTRODUCED = {
   bans: 1,
   confirmedCommands: 1,
   transactions: 1,
+  heartbeatRequests: 1,
   checkTrials: 2,
   reloadCommits: 2,
   peerEvents: 2,
 } as const;
 type Feature = keyof typeof INTRODUCED;
 
-const supports = ({ featureSet = 0 }: HbReleaseInfo, feature: Feature): boolean =>
+export const supportsFeature = ({ featureSet = 0 }: HbReleaseInfo, feature: Feature): boolean =>
   featureSet >= INTRODUCED[feature];
 
 /**
@@ -34,4 +35,4 @@ export const nodesLackingFeature = <Name>(
   feature: Feature,
   nodes: readonly { readonly name: Name; readonly hb: HbReleaseInfo | null }[],
 ): readonly Name[] =>
-  nodes.filter(({ hb }) => hb !== null && !supports(hb, feature)).map(({ name }) => name);
+  nodes.filter(({ hb }) => hb !== null && !supportsFeature(hb, feature)).map(({ name }) => name);

@@ -9,7 +9,7 @@
  * This module has no I/O, clock or unseeded randomness, and imports only `base`.
  */
 export * from "./boolean.ts";
-export { CURRENT_FEATURE_SET_NUMBER, nodesLackingFeature } from "./features.ts";
+export { CURRENT_FEATURE_SET_NUMBER, nodesLackingFeature, supportsFeature } from "./features.ts";
 export * from "./config/agent_ref.ts";
 export * from "./state/ban.ts";
 export * from "./config/bounds.ts";

@@ -1,16 +1,14 @@
 /** Extracts the properties of a configuration that determine its guarantees. */
 import {
   type ClusterConfig,
-  effectiveMetaAttributes,
   type FenceDeviceConfig,
   isTwoNodeCluster,
   maxWatchdogResetDelay,
   type Millis,
   mustStopWithoutQuorum,
-  NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
-  resourceHierarchyByName,
   safetyPolicyOf,
+  startedUnfenced,
   usesSbdFenceAgent,
 } from "../../model/mod.ts";
 
@@ -211,21 +209,6 @@ function weakest(methods: readonly FenceConfirmationMethod[]): FenceConfirmation
   if (methods.includes("watchdog")) return "watchdog";
   if (methods.includes("sbd")) return "sbd";
   return methods.includes("operator") ? "operator" : "device";
-}
-
-/**
- * Returns the first resource that may fail over without waiting for fencing, because of its
- * `requires` setting. Returns null if there is none.
- */
-function startedUnfenced(config: ClusterConfig): string | null {
-  const parts = resourceHierarchyByName(config);
-  const unfencedResource = config.resources.find(({ id }) => {
-    const part = parts.get(id);
-    const requires = part &&
-      effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).requires;
-    return requires === "nothing" || requires === "quorum";
-  });
-  return unfencedResource?.id ?? null;
 }
 
 /**

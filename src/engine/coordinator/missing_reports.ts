@@ -98,8 +98,10 @@ export class OverduePeerReportDetector {
         : lastHeartbeatOfAlivePeer(membership.peer(receiver))?.missingReports ?? [];
       return senders.length === 0 ? [] : [
         `Resource reports missing: ${receiver} receives heartbeats but no reports from ` +
-        `${senders.join(", ")}, which can block starts and failover. The network probably drops ` +
-        `large packets; check that the path MTU is at least ${MAX_PACKET_BYTES}`,
+        `${
+          senders.join(", ")
+        }, which can block starts and failover. The network drops many packets, or all ` +
+        `large ones; check that the path MTU is at least ${MAX_PACKET_BYTES}`,
       ];
     });
   }

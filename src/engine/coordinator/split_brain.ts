@@ -33,7 +33,7 @@ export interface SplitBrainWinner {
  * in order:
  * 1. A node that is not in standby and not cut off from its storage by fencing. The resources would
  *    have to leave any other node immediately.
- * 2. The node that runs more of the resources.
+ * 2. The node that runs more of the resources, and is not about to stop them.
  * 3. A node that stayed connected. It either kept serving its clients or took over legitimately.
  * 4. The node that has run the resources longer, because it has the sessions and the data.
  * 5. The first node in the configuration.
@@ -49,7 +49,10 @@ export function chooseSplitBrainWinner(
     node: copy.node,
     lacksStorage: copy.lacksStorage === true,
     inStandby: copy.inStandby,
-    started: unit.members.filter(({ id }) => copy.resources[id]?.state === "started").length,
+    started:
+      unit.members.filter(({ id }) =>
+        copy.resources[id]?.state === "started" && !copy.resources[id].interrupted
+      ).length,
     cutOff: copy.cutOffFor !== null && copy.cutOffFor <= together,
     heldFor: activeDurationOf(unit, copy),
   }));

@@ -207,6 +207,13 @@ export class Executor {
     return records.every(hasResourceFinishedStopping);
   }
 
+  markInterrupted(id: ResourceId, mark: ResourceReport["interrupted"]): void {
+    const record = this.#records.get(id);
+    if (record === undefined || record.interrupted === mark) return;
+    record.interrupted = mark;
+    this.#changes.note(record);
+  }
+
   /** Resources that run, may run, or are being started or stopped. */
   active(): readonly ResourceId[] {
     return [...this.#records.values()].filter(mayResourceBeActive).map(({ id }) => id);

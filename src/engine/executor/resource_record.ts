@@ -62,6 +62,7 @@ export interface ExecutorResourceState {
   /** A hash of the configuration that the resource had when it last failed. */
   failedAs: string | null;
   backoff: RetryBackoff | null;
+  interrupted?: ResourceReport["interrupted"];
   /** When the back-off after a failed promotion ends. `NEVER` until the instance runs again. */
   promotableAt: Instant | null;
   checkFault: ResourceReport["checkFault"];

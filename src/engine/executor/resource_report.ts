@@ -73,6 +73,7 @@ export function resourceReportOf(
     ...record.retry === null ? {} : { retry: record.retry },
     ...manualControl !== undefined &&
       (state === "stopped" || manualControl === MANUAL_CONTROL_UNMANAGED) && { manualControl },
+    ...record.interrupted && { interrupted: record.interrupted },
     ...record.isUnmonitored ? { manualControl: MANUAL_CONTROL_UNMONITORED } : {},
     remark: monitorProblem === null
       ? addressConflictRemark(addressConflicts) ?? metadataRemark(runningAs, agents)

@@ -234,7 +234,7 @@ export class IsolationDetector {
    * before the network failed.
    */
   #lastContact({ config, peer }: Pair): Instant {
-    const lastHeartbeatAt = peer.kind === "unseen" ? this.startedAt : peer.lastHeartbeatAt;
+    const lastHeartbeatAt = peer.kind === "unseen" ? this.startedAt : receivedAt(peer);
     const repliedAt = Math.max(...this.#repliedAt.values()) as Instant;
     const staleFor = overdueAfter(config) + config.deadtime * PING_INTERVAL_FRACTION / 2;
     return millisBetween(lastHeartbeatAt, repliedAt) > staleFor ? repliedAt : lastHeartbeatAt;
@@ -250,13 +250,17 @@ export class IsolationDetector {
     if (peer.kind === "unseen") return true;
     const lostEarlierBy = millisBetween(
       this.#repliedAt.get(ping.name) ?? LONG_AGO,
-      peer.lastHeartbeatAt,
+      receivedAt(peer),
     );
     const slack = 2 * ping.interval;
     return lostEarlierBy <= slack ||
       (peerPings[ping.name] === true && lostEarlierBy > ping.deadping + slack);
   }
 }
+
+/** Ignores this node's stalls, so that an overloaded node reports its isolation in time. */
+const receivedAt = (peer: Exclude<Peer, { kind: "unseen" }>): Instant =>
+  instantAfter(peer.lastHeartbeatAt, -peer.discount);
 
 const overdueAfter = ({ keepalive, deadtime }: ClusterConfig): Millis =>
   Math.max(keepalive * OVERDUE_KEEPALIVES, deadtime * OVERDUE_FRACTION);

@@ -11,12 +11,8 @@ import {
 } from "../../model/mod.ts";
 import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 
-/**
- * The node that has the arbiter's vote lets its peers count that vote too. They may count it only
- * for this fraction of the time until the vote expires. The margin allows for clock rates that
- * differ by 10%.
- */
-export const SHARED_ARBITER_LEASE_FRACTION = 0.88;
+/** The part of a duration on one node's clock that another may rely on, if rates differ by 10%. */
+export const PEER_CLOCK_FRACTION = 0.88;
 
 export interface PeerLeaseTiming {
   /**
@@ -69,7 +65,7 @@ export function peerMayTakeOver(
   // A peer that sends no heartbeats may be powered off, so that alone does not indicate a takeover.
   // The danger is a peer that still sends heartbeats but acknowledges no new message. Such a peer
   // is running and cannot receive from this node.
-  const isOneWay = millisBetween(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
+  const isOneWay = millisBetween(echoedSentAt, peer.lastEchoAt) > lease * ONE_WAY_FRACTION;
   return isOneWay && millisBetween(echoedSentAt, now) > lease;
 }
 
@@ -83,7 +79,8 @@ const ONE_WAY_FRACTION = 2 / 3;
 /**
  * In a two-node cluster, the peer waits for `deadtime` before it takes over. Returns the earliest
  * time at which that wait can have begun. This is the latest of:
- * - the time at which this node sent the last message that the peer acknowledged;
+ * - the time at which this node sent the last message that the peer acknowledged, plus the peer's
+ *   stalls since, which it does not count;
  * - the time of the peer's last heartbeat with the `isolated` flag;
  * - `graceSince`, the start of a grace period in which the peer cannot take over.
  *
@@ -91,8 +88,13 @@ const ONE_WAY_FRACTION = 2 / 3;
  * may be old ones that were delayed in transit.
  */
 export const peerTakeoverTimerStart = (
-  { echoedSentAt, graceSince, isolatedAt }: AlivePeer,
-): Instant => Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
+  { echoedSentAt, graceSince, isolatedAt, keepalive }: AlivePeer,
+): Instant =>
+  Math.max(
+    echoedSentAt === null ? 0 : echoedSentAt + (keepalive?.stalled ?? 0) * PEER_CLOCK_FRACTION,
+    graceSince,
+    isolatedAt ?? 0,
+  ) as Instant;
 
 /**
  * Returns the end of the lease that this node gets from an isolated peer in a two-node cluster.

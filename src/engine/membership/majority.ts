@@ -13,6 +13,7 @@
 import {
   type AdvertisedQuorumConfig,
   type ClusterConfig,
+  digestListsOverlap,
   earliestInstant,
   type InheritedLease,
   type Instant,
@@ -50,6 +51,8 @@ export type MajorityLeaseConfig =
      * default, `nodes` and `arbiter` define the only set.
      */
     readonly quorumConfigs?: readonly QuorumConfig[];
+    /** The configuration's digest, if its policy is `awaitsFencing`. */
+    readonly fencingDigest?: string;
   };
 
 interface VoteTable extends QuorumConfig {
@@ -457,10 +460,18 @@ export class MajorityLease {
     if (now <= this.#majorityLease(quorumConfig, voteEnd)) return true;
     return this.#isPair(quorumConfig) && !quorumConfig.nodes.some(({ name }) => {
       const peer = this.#peers.get(name);
-      return peer !== undefined && !this.#isStillOff(name) &&
+      return peer !== undefined && !this.#isStillOff(name) && !this.#mustFenceFirst(peer) &&
         !(this.#hasJustFailed(name) && this.#isolation.isRuledOut) &&
         peerMayTakeOver(peer, this.#leaseParamsOf(name), now);
     });
+  }
+
+  /** True if the peer's own configuration lets it take over only after it has fenced this node. */
+  #mustFenceFirst(peer: Peer): boolean {
+    const { fencingDigest } = this.#config;
+    const heartbeat = lastHeartbeatOfAlivePeer(peer);
+    return fencingDigest !== undefined && heartbeat !== null &&
+      digestListsOverlap(heartbeat.configDigest, fencingDigest);
   }
 
   /**

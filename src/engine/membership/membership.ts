@@ -19,6 +19,7 @@ import {
 import type { FullHeartbeatMessage, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
 import { PeerGenerationVerifier, type PeerReplayCheckResult } from "./identity_check.ts";
 import { isDirectlyReachable, peerEchoesOf, peerReachabilityFingerprint } from "./echoes.ts";
+import { HeartbeatRequests } from "./heartbeat_requests.ts";
 import { IsolationDetector } from "./isolation.ts";
 import { UnverifiedPeerTakeoverDelay } from "./takeover_hold.ts";
 import { MajorityLease, type MajorityLeaseConfig } from "./majority.ts";
@@ -49,6 +50,7 @@ export class Membership {
   readonly #peers = new Map<NodeName, Peer>();
   /** The state of each link to each peer. */
   readonly links = new PeerLinks();
+  readonly requests: HeartbeatRequests = new HeartbeatRequests(this.#peers);
   #longestGaps = new LongestHeartbeatGapTracker();
   /** Checks that the messages of a newly started peer daemon are not replays. */
   readonly identity: PeerGenerationVerifier;
@@ -104,6 +106,7 @@ export class Membership {
       this.#peers.set(name, { kind: "unseen", dead: false });
     }
     this.links.configure(this.self, names, config.links);
+    this.requests.configure(config);
     this.#majority.configure(config);
   }
 
@@ -215,10 +218,16 @@ export class Membership {
     // A peer that sent nothing for longer than the lease duration may have been suspended and lost
     // its record of received messages. Treat it as if it had just come online.
     const slept = millisBetween(base.lastHeartbeatAt, now) > this.lease;
+    const sentAt = instantAfter(now, -age);
+    const lastHeartbeatAt = Math.max(base.lastHeartbeatAt, sentAt) as Instant;
+    // A message that cannot be decoded may be a heartbeat.
+    const hasEcho = message === null || message.kind === "keepalive";
     const updated: AlivePeer = {
       ...base,
       offset,
-      lastHeartbeatAt: Math.max(base.lastHeartbeatAt, instantAfter(now, -age)) as Instant,
+      lastHeartbeatAt,
+      lastEchoAt: hasEcho ? lastHeartbeatAt : base.lastEchoAt,
+      discount: Math.max(0, Math.min(base.discount, base.lastHeartbeatAt - sentAt)),
       directAt: hops === 0 ? now : base.directAt,
       aliveSince: slept ? now : base.aliveSince,
       graceSince: slept ? now : base.graceSince,
@@ -229,7 +238,7 @@ export class Membership {
       this.#peers.set(from, updated);
       return events;
     }
-    const dated = message.isolated ? { ...updated, isolatedAt: instantAfter(now, -age) } : updated;
+    const dated = message.isolated ? { ...updated, isolatedAt: sentAt } : updated;
     return [...events, ...this.#receiveHeartbeat(received, dated, message, echoedAt, now)];
   }
 
@@ -255,7 +264,7 @@ export class Membership {
     if (heartbeat.phase === "left") {
       const { generation, echoedSentAt, offset } = updated;
       const { report } = heartbeat;
-      const gone = { kind: "silent", cause: "left", generation, seq } as const;
+      const gone = { kind: "silent", cause: "left", generation, seq, discount: 0 } as const;
       this.#peers.set(from, { ...gone, lastHeartbeatAt: now, echoedSentAt, offset, report });
       this.links.leave(from);
       return [{ kind: "peerLeft", node: from }];
@@ -350,9 +359,16 @@ export class Membership {
     for (const [node, peer] of this.#peers) {
       if (peer.kind !== "alive") continue;
       const lastHeartbeatAt = Math.min(now, peer.lastHeartbeatAt + length) as Instant;
-      this.#peers.set(node, { ...peer, lastHeartbeatAt });
+      const discount = peer.discount + lastHeartbeatAt - peer.lastHeartbeatAt;
+      this.#peers.set(node, { ...peer, lastHeartbeatAt, lastEchoAt: lastHeartbeatAt, discount });
     }
     this.links.discountPause(length, now);
+  }
+
+  /** The heartbeat's field `stalled`. It is 0 unless this node has exactly one peer. */
+  get stalled(): Millis {
+    const [peer, other] = this.#peers.values();
+    return peer?.kind === "alive" && other === undefined ? Math.floor(peer.discount) : 0;
   }
 
   /**

@@ -24,7 +24,7 @@
  */
 export { Absences } from "./absences.ts";
 export type { PeerReplayCheckResult } from "./identity_check.ts";
-export { SHARED_ARBITER_LEASE_FRACTION } from "./lease.ts";
+export { PEER_CLOCK_FRACTION } from "./lease.ts";
 export { LEASE_FRACTION } from "../../model/mod.ts";
 export { Membership } from "./membership.ts";
 export {

@@ -38,6 +38,10 @@ export interface AlivePeer {
    * than the arrival.
    */
   readonly lastHeartbeatAt: Instant;
+  /** Like `lastHeartbeatAt`, but without the kinds of message that carry no echo. */
+  readonly lastEchoAt: Instant;
+  /** How much this node's own stalls have added to `lastHeartbeatAt`. */
+  readonly discount: Millis;
   /** When a datagram last arrived from the peer directly, without a relay. */
   readonly directAt: Instant;
   /**
@@ -95,6 +99,7 @@ export interface UnreachablePeer {
   /** The highest sequence number received from the peer. */
   readonly seq: number;
   readonly lastHeartbeatAt: Instant;
+  readonly discount: Millis;
   readonly offset: MinObservedPeerClockOffset | null;
   /**
    * The version of the peer's last report, taken from the heartbeat that announced its shutdown.
@@ -130,10 +135,10 @@ export function applyPeerTimeouts(
     if (isPeerOffline(peer) || now < instantAfter(startedAt, initdead)) return null;
     return [{ kind: "unseen", dead: true }, { kind: "peerDead", node, silent: null }];
   }
-  const { lastHeartbeatAt, late, generation, seq, offset } = peer;
+  const { lastHeartbeatAt, late, generation, seq, offset, discount } = peer;
   const silent = millisBetween(lastHeartbeatAt, now);
   if (now >= instantAfter(lastHeartbeatAt, deadtime)) {
-    const gone = { kind: "silent", cause: "silence", generation, seq } as const;
+    const gone = { kind: "silent", cause: "silence", generation, seq, discount } as const;
     return [{ ...gone, lastHeartbeatAt, offset, echoedSentAt: null, report: null }, {
       kind: "peerDead",
       node,
@@ -168,6 +173,8 @@ export const newAlivePeer = (
   kind: "alive",
   generation,
   lastHeartbeatAt,
+  lastEchoAt: lastHeartbeatAt,
+  discount: 0,
   directAt: -Infinity as Instant,
   isCloned: false,
   offset: null,

@@ -33,9 +33,15 @@ interface PingState {
  */
 const RECOVERY_FRACTION = 0.5;
 
+/** While a reply is overdue, this node pings at this fraction of `deadping`, in case of loss. */
+const REPEAT_FRACTION = 1 / 60;
+const MIN_REPEAT: Millis = 50;
+
 export class PingNodeReachabilityTracker {
   readonly #states = new Map<PingNodeName, PingState>();
   #config: readonly PingConfig[] = [];
+  #repeatedAt = -Infinity as Instant;
+  #isPingDue = false;
   #known: Readonly<Record<PingNodeName, boolean>> | null = null;
 
   constructor(config: readonly PingConfig[], now: Instant) {
@@ -66,6 +72,7 @@ export class PingNodeReachabilityTracker {
 
   /** Updates each ping node's state from its replies and timeouts. */
   tick(now: Instant): readonly Event[] {
+    if (now >= this.#repeatAt) [this.#repeatedAt, this.#isPingDue] = [now, true];
     return this.#config.flatMap((config): readonly Event[] => {
       const { name: ping } = config;
       const state = this.#states.get(ping) ?? unknownSince(now);
@@ -87,7 +94,23 @@ export class PingNodeReachabilityTracker {
         ? NEVER
         : instantAfter(state.lastReplyAt, deadping);
     });
-    return earliestInstant(...moments);
+    return earliestInstant(...moments, this.#repeatAt);
+  }
+
+  get #repeatAt(): Instant {
+    return earliestInstant(...this.#config.map(({ name, interval, deadping }) => {
+      const state = this.#states.get(name);
+      if (state?.reached !== true) return NEVER;
+      const next = this.#repeatedAt + Math.max(MIN_REPEAT, deadping * REPEAT_FRACTION);
+      return Math.max(state.lastReplyAt + 1.25 * interval, next) as Instant;
+    }));
+  }
+
+  /** Returns true if an extra ping is due, and counts it as sent. */
+  takePing(): boolean {
+    const isDue = this.#isPingDue;
+    this.#isPingDue = false;
+    return isDue;
   }
 
   /** Excludes a pause of this process from the ping timeouts. */

@@ -52,7 +52,7 @@ const FULL_STEP_HEARTBEATS = 5;
  */
 const ROUTINE = ["keepalive", "agents"];
 /** The names of the timeouts that are reset whenever a peer's message arrives. */
-const PEER_TIMEOUTS = ["membership"];
+const PEER_TIMEOUTS = ["membership", "heartbeat requests"];
 /**
  * The kinds of engine input that may contain nothing new, such as a repeated heartbeat or an
  * unchanged monitor result.

@@ -3,8 +3,8 @@
  * its resources on its own, without instructions from a DC.
  *
  * Invariants (see "Lease" in docs/internals/safety.md):
- * - A node that loses its lease stops its resources. `lease_exemption.ts` defines the exceptions,
- *   such as unmanaged resources.
+ * - A node that loses its lease stops its resources. The exceptions are stateless resources and
+ *   those in `lease_exemption.ts`, such as unmanaged ones.
  * - A releasing node is not the DC and starts no resource.
  */
 import {
@@ -28,8 +28,9 @@ import {
 } from "../../model/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
+import type { Interruptions } from "./resources/interruptions.ts";
 import type { LeaseExemption } from "./resources/lease_exemption.ts";
-import { resourcesToLeaveRunning } from "./resources/left_running.ts";
+import { leaseFreeResources, resourcesToLeaveRunning } from "./resources/left_running.ts";
 import type { ShutdownStallDetector } from "./shutdown_progress.ts";
 import type { RuntimeSettings } from "./settings/runtime_settings.ts";
 
@@ -75,7 +76,12 @@ export class Lifecycle {
     private readonly runtimeSettings: RuntimeSettings,
     private readonly exemption: LeaseExemption,
     private readonly progress: ShutdownStallDetector,
+    private readonly interruptions: Interruptions,
   ) {}
+
+  get deadline(): Instant {
+    return this.interruptions.deadline;
+  }
 
   /**
    * Returns a pending request to self-fence this host, and clears it. Returns an empty list if
@@ -135,13 +141,15 @@ export class Lifecycle {
    * Returns this node to the start-up phase and stops its resources. Call it when the node's
    * information about its peers is out of date.
    * @param why the reason for stopping the resources.
+   * @param mute see `LocalStopState`.
    */
-  startOver(why: string, now: Instant): readonly Event[] {
+  startOver(why: string, mute: boolean, config: ClusterConfig, now: Instant): readonly Event[] {
     this.#phase = "starting";
     this.membership.resetAfterPause(now);
     const events = this.leadership.stepDown(now);
-    return this.#resourcesToStop().length > 0
-      ? [...events, ...this.#beginLocalStop(why, true, this.exemption.covers, now)]
+    const keeps = this.#keptWithoutLease(config);
+    return this.#resourcesToStop(keeps).length > 0
+      ? [...events, ...this.#interrupt(why, mute, keeps, now)]
       : events;
   }
 
@@ -165,6 +173,7 @@ export class Lifecycle {
     this.#probeIfLeaseEnded(config, now);
     const events = [...this.#stopIfLeaseExpired(config, units, now)];
     if (this.#localStop !== null) events.push(...this.#continueLocalStop(config, now));
+    this.interruptions.settle(this.#localStop !== null, now);
     if (this.#localStop !== null) return events;
     if (this.#phase === "starting" && this.#isStartupComplete(now)) this.#phase = "ready";
     return this.#leaving && this.#phase !== "left"
@@ -212,8 +221,8 @@ export class Lifecycle {
     // lease. Wait for half a heartbeat interval before stopping the resources.
     if (this.executor.isProbing && this.membership.listening(now) < config.keepalive / 2) return [];
     const keeps = config.noQuorum === "demote"
-      ? this.#keptWhenDemoting(units)
-      : this.exemption.covers;
+      ? this.#keptWhenDemoting(config, units)
+      : this.#keptWithoutLease(config);
     if (this.#resourcesToStop(keeps).length === 0) return [];
     const why = this.membership.isolation.needsPeer
       ? "this node lost contact with its peer and all ping nodes"
@@ -223,7 +232,17 @@ export class Lifecycle {
     // Self-fence, like Pacemaker's no-quorum-policy=suicide. Stop the resources too, in case the
     // self-fencing command leaves the host running.
     if (config.noQuorum === "fence") this.#panic = why;
-    return this.#beginLocalStop(why, false, keeps, now);
+    return this.#interrupt(why, false, keeps, now);
+  }
+
+  #interrupt(why: string, mute: boolean, keeps: ResourcePredicate, now: Instant): readonly Event[] {
+    this.interruptions.begin(this.#resourcesToStop(keeps), now);
+    return this.#beginLocalStop(why, mute, keeps, now);
+  }
+
+  #keptWithoutLease(config: ClusterConfig): ResourcePredicate {
+    const free = leaseFreeResources(config);
+    return (id) => free.has(id) || this.exemption.covers(id);
   }
 
   /**
@@ -231,13 +250,14 @@ export class Lifecycle {
    * - healthy unpromoted instances of promotable clones;
    * - resources that never need a lease, such as unmanaged ones.
    */
-  #keptWhenDemoting(units: readonly Unit[]): ResourcePredicate {
+  #keptWhenDemoting(config: ClusterConfig, units: readonly Unit[]): ResourcePredicate {
+    const needsNoLease = this.#keptWithoutLease(config);
     const promotable = new Set(
       units.filter(({ clone }) => clone?.meta.promotable === true)
         .flatMap(({ members }) => members.map(({ id }) => id)),
     );
     return (id) =>
-      this.exemption.covers(id) ||
+      needsNoLease(id) ||
       (promotable.has(resourceIdWithoutInstanceNumber(id)) && this.executor.isUnpromoted(id));
   }
 

@@ -34,6 +34,7 @@ import type { EngineInput } from "./input.ts";
 import { ActionDispatch } from "./messaging/action_dispatch.ts";
 import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
 import { createNodeParts, type NodeParts } from "./node_parts.ts";
+import { leaseFreeResources } from "./resources/left_running.ts";
 import { moveRenamedScores } from "./resources/renamed_scores.ts";
 import { storeNodeAttributeFromAgentResult } from "./settings/operation_attribute.ts";
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
@@ -98,6 +99,8 @@ export class Node {
       dampening: () => attributes.deadline,
       commands: () => this.#commands.deadline,
       membership: () => membership.deadline(),
+      "heartbeat requests": () => membership.requests.deadline(),
+      interruptions: () => lifecycle.deadline,
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
@@ -329,7 +332,12 @@ export class Node {
     this.#parts.entries.discardEndings();
     this.#emit(
       { kind: "putBack" },
-      ...stopResourcesAndRejoin("a snapshot rollback or cloned VM was detected", this.#parts, now),
+      ...stopResourcesAndRejoin(
+        "a snapshot rollback or cloned VM was detected",
+        true,
+        { ...this.#parts, config: this.#activeConfig.config },
+        now,
+      ),
     );
   }
 
@@ -574,7 +582,7 @@ export class Node {
     const { executor, lifecycle, safeguards } = this.#parts;
     const { config } = this.#activeConfig;
     const overdue = lifecycle.overdue(config, now);
-    const runs = () => executor.active().length > 0;
+    const runs = () => executor.active().some((id) => !leaseFreeResources(config).has(id));
     safeguards.unfence(this.#storage.obstacle(config, now), now);
     safeguards.settle({ config, overdue, runs, leaves: lifecycle.phase === "left" }, now);
     this.#out.push(...safeguards.drain(), ...this.#parts.addressHold.settle(config, now));

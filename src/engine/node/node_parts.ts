@@ -14,6 +14,7 @@ import { TransientAttributes } from "./settings/attributes.ts";
 import { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
 import { DatagramInbox } from "./messaging/inbox.ts";
 import { LeaseExemption } from "./resources/lease_exemption.ts";
+import { Interruptions } from "./resources/interruptions.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { SettingExpiry } from "./settings/setting_expiry.ts";
 import { ManualControl } from "./resources/manual_control.ts";
@@ -95,6 +96,7 @@ export function createNodeParts(init: NodeEngineOptions) {
       runtimeSettings,
       exemption,
       shutdown,
+      new Interruptions(executor, membership, reports),
     ),
     links: new LocalLinkStateTracker(self, config.links),
     manualControl: new ManualControl(self, executor, reports, runtimeSettings),

@@ -10,6 +10,7 @@ import {
   type QuorumConfig,
   type ResourceId,
   type RuntimeSettingsByKey,
+  safetyPolicyOf,
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
@@ -71,11 +72,12 @@ export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
     ...of,
     digest: digestOfQuorumConfig(of),
   });
+  const configDigest = digests.ofConfig(config);
   return {
     config: working,
     units: unitsOf(config),
     digests,
-    configDigest: digests.ofConfig(config),
+    configDigest,
     definitions: Object.fromEntries(
       config.resources.map((each) => [each.id, digests.ofResource(each)]),
     ),
@@ -89,6 +91,7 @@ export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
       // Expect the longer keepalive interval of the old and new configuration, because some nodes
       // may still use it.
       keepalive: Math.max(config.keepalive, next?.keepalive ?? 0),
+      ...safetyPolicyOf(config).awaitsFencing && { fencingDigest: configDigest },
       quorumConfigs: [
         ...[config, ...joint && next !== null ? [next] : []].map(quorumConfigOf),
         ...outdated ? [{ ...NEVER_QUORATE_CONFIG, deadtime: config.deadtime }] : [],

@@ -174,6 +174,11 @@ const HEARTBEAT = v.object({
    * this field.
    */
   isolated: v.optional(v.boolean(), false),
+  /**
+   * How long the sender has stalled since the echoed message of its only peer. It declares that peer
+   * dead so much later. Absent if 0.
+   */
+  stalled: v.optional(duration),
   /** The sender's hb version and protocol levels. */
   release: ADVERTISED_HB_VERSION_SCHEMA,
 });

@@ -191,6 +191,11 @@ export class MessageCodec {
   continueAs(generation: number): void {
     this.generation = generation;
     this.#retransmitBuffer = new RetransmitBuffer();
+    this.forgetLastHeartbeat();
+  }
+
+  /** Makes the next heartbeat a full one. */
+  forgetLastHeartbeat(): void {
     this.#lastFullHeartbeat = null;
   }
 

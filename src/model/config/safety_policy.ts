@@ -5,6 +5,9 @@
 import { isFencingEnabled } from "../fencing.ts";
 import { type ClusterConfig, mustStopWithoutQuorum } from "./cluster.ts";
 import { isTwoNodeCluster, MIN_DEADTIME_FOR_PING_ISOLATION } from "./pair.ts";
+import { effectiveMetaAttributes, resourceHierarchyByName } from "./part.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../state/overrides.ts";
+import { hasStorageOnlyFencingLevel } from "../unfencing.ts";
 
 export interface SafetyPolicy {
   /** Either node may have quorum alone, so two quorums need not intersect. */
@@ -19,6 +22,11 @@ export interface SafetyPolicy {
   readonly distrustsUnheard: boolean;
   /** A node that reaches neither its peer nor a ping node gives up quorum. */
   readonly detectsIsolation: boolean;
+  /**
+   * A node keeps its resources on a one-way link, because its peer must power it off before a
+   * takeover. A primary still stops, because its replica may miss the writes.
+   */
+  readonly awaitsFencing: boolean;
   /** Heartbeats that could be replays delay a takeover. */
   readonly hasTakeoverHold: boolean;
   /** A virtual IP that answers a ping blocks the takeover from an unseen peer. */
@@ -49,7 +57,25 @@ function derive(config: ClusterConfig): SafetyPolicy {
     detectsIsolation: isPair && !ignoresQuorum && config.pings.length > 0 &&
       config.deadtime >= MIN_DEADTIME_FOR_PING_ISOLATION &&
       config.nodes.every(({ witness }) => !witness),
+    awaitsFencing: isPair && fencesAtStartup && startedUnfenced(config) === null &&
+      !config.nodes.some(({ name }) => hasStorageOnlyFencingLevel(config.fencing, name)) &&
+      !config.clones.some(({ meta }) => meta.promotable),
     hasTakeoverHold: isPair && !ignoresQuorum && !fencesAtStartup,
     hasAddressHold: isPair && stopsWithoutQuorum && !fences,
   };
+}
+
+/**
+ * Returns the first resource that may fail over without waiting for fencing, because of its
+ * `requires` setting. Returns null if there is none.
+ */
+export function startedUnfenced(config: ClusterConfig): string | null {
+  const parts = resourceHierarchyByName(config);
+  const unfencedResource = config.resources.find(({ id }) => {
+    const part = parts.get(id);
+    const requires = part &&
+      effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).requires;
+    return requires === "nothing" || requires === "quorum";
+  });
+  return unfencedResource?.id ?? null;
 }

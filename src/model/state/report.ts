@@ -183,6 +183,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * check runs on several instances, and can send its request to this one.
    */
   outdoes: v.optional(v.array(WIRE_FIELD_SCHEMAS.name<NodeName>())),
+  /** Present if a lost lease stopped the resource: `engine/node/resources/interruptions.ts`. */
+  interrupted: v.optional(v.picklist(["noLease", "rejoining", "earlier"])),
   /** True from a failed promotion until its back-off ends. */
   promotionBackoff: v.optional(v.boolean()),
   /**

@@ -70,6 +70,8 @@ const REQUEST_BATCH_WINDOW: Millis = 20;
 /** While this node has no DC, it broadcasts its full report once per this many heartbeats. */
 const REPEAT_AFTER = 5;
 
+const HEARTBEAT_REQUEST: PeerRetransmitRequest = { kind: "want", lost: [], heartbeat: true };
+
 export class Outbox {
   /**
    * Counts the changes to this node's report, except for changes of resource states, which
@@ -176,6 +178,7 @@ export class Outbox {
       ...reports,
       ...this.#forwardAttributes(attributes, now),
       ...isDue ? this.#sendHeartbeat({ ...message, report: this.version }, interval, now) : [],
+      ...this.membership.requests.take(now).flatMap((to) => this.send(HEARTBEAT_REQUEST, to, now)),
     ];
   }
 
@@ -283,11 +286,18 @@ export class Outbox {
    */
   repeatHeartbeat(lent: Millis | null, interval: Millis, now: Instant): readonly Effect[] {
     if (this.#lastHeartbeat === null) return [];
-    const echoes = {
+    const { stalled: _, ...last } = this.#lastHeartbeat;
+    return this.#sendHeartbeat({ ...last, ...this.#echoes(now), lent }, interval, now);
+  }
+
+  /** `stalled` refers to the echo beside it, so they are always renewed together. */
+  #echoes(now: Instant): Pick<FullHeartbeatMessage, "hears" | "listening" | "stalled"> {
+    const { stalled } = this.membership;
+    return {
       hears: this.membership.echoes(now),
       listening: this.membership.listening(now),
+      ...stalled > 0 && { stalled },
     };
-    return this.#sendHeartbeat({ ...this.#lastHeartbeat, ...echoes, lent }, interval, now);
   }
 
   /**
@@ -350,8 +360,7 @@ export class Outbox {
       leads,
       configDigest,
       report: this.version,
-      hears: this.membership.echoes(now),
-      listening: this.membership.listening(now),
+      ...this.#echoes(now),
       succeeds,
       lent,
       terms: ownState.terms,
@@ -379,6 +388,8 @@ export class Outbox {
     now: Instant,
   ): readonly Effect[] {
     if (heartbeat) {
+      // The peer may also have lost the heartbeat to which a short one would refer.
+      this.codec.forgetLastHeartbeat();
       this.#lastHeartbeatKey = null;
       return [];
     }
@@ -400,7 +411,7 @@ export class Outbox {
    */
   exchangeHeartbeats(now: Instant): readonly Effect[] {
     this.#lastHeartbeatKey = null;
-    return this.send({ kind: "want", lost: [], heartbeat: true }, null, now);
+    return this.send(HEARTBEAT_REQUEST, null, now);
   }
 
   /**

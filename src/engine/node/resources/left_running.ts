@@ -9,7 +9,7 @@ import {
   resourceIdWithoutInstanceNumber,
 } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";
+import { type ClusterConfig, type ResourceId, statelessResourcesOf } from "../../../model/mod.ts";
 
 /**
  * Returns the active resources that are unmanaged or whose stop has failed, together with their
@@ -26,6 +26,17 @@ export function resourcesToLeaveRunning(
   const needed = dependenciesOf(new Set([...kept].map(resourceIdWithoutInstanceNumber)), config);
   return active.filter((id) => kept.has(id) || needed.has(resourceIdWithoutInstanceNumber(id)));
 }
+
+/** The stateless resources that depend only on stateless ones. They run without a lease. */
+export const leaseFreeResources = (config: ClusterConfig): ReadonlySet<ResourceId> =>
+  getOrInsertComputed(LEASE_FREE, config, () => {
+    const stateless = statelessResourcesOf(config);
+    return new Set(
+      [...stateless].filter((id) => dependenciesOf(new Set([id]), config).isSubsetOf(stateless)),
+    );
+  });
+
+const LEASE_FREE = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
 
 /**
  * Returns the resources that `resources` depend on, through groups or mandatory order constraints.

@@ -12,11 +12,7 @@
  * have stopped counting it.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
-import {
-  type Membership,
-  SHARED_ARBITER_LEASE_FRACTION,
-  totalVotesOf,
-} from "../../membership/mod.ts";
+import { type Membership, PEER_CLOCK_FRACTION, totalVotesOf } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -114,7 +110,7 @@ export class ArbiterVoteRequestPolicy {
     if (until === null || until <= now || !this.#wanted || this.#enoughSince !== null) return null;
     if (!this.#isNeededByOthers(config)) return null;
     this.#lentAt = now;
-    return millisBetween(now, until) * SHARED_ARBITER_LEASE_FRACTION;
+    return millisBetween(now, until) * PEER_CLOCK_FRACTION;
   }
 
   /** True if a peer may still be counting the arbiter's vote that this node shared with it. */

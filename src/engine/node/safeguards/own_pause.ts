@@ -48,7 +48,9 @@ export function handleDaemonPause(node: WakeContext, now: Instant): readonly Eve
   const length = unsafeHeartbeatGap(node, now);
   if (length === null) return [];
   const why = `this node stalled for ${Math.round(length)} ms`;
-  return [{ kind: "paused", length }, ...stopResourcesAndRejoin(why, node, now)];
+  // Until deadtime, heartbeats prevent a takeover. Later they would disturb one.
+  const mute = length >= membership.deadtime;
+  return [{ kind: "paused", length }, ...stopResourcesAndRejoin(why, mute, node, now)];
 }
 
 /**
@@ -67,13 +69,16 @@ const isLate = ({ expected, config }: WakeContext, now: Instant): boolean =>
  */
 export function stopResourcesAndRejoin(
   why: string,
-  { entries, membership, safeguards, reports, lifecycle }: PeerKnowledge,
+  mute: boolean,
+  { entries, membership, safeguards, reports, lifecycle, config }:
+    & PeerKnowledge
+    & Pick<WakeContext, "config">,
   now: Instant,
 ): readonly Event[] {
   for (const name of membership.names) reports.forget(name);
   entries.noteInterruption();
   safeguards.startOver(now);
-  return lifecycle.startOver(why, now);
+  return lifecycle.startOver(why, mute, config, now);
 }
 
 /**

@@ -311,6 +311,7 @@ export class Safeguards {
 
   drain(): readonly Effect[] {
     const events = this.#events.splice(0);
+    const pings = [this.#pings.takePing(), this.parts.membership.isolation.takePing()];
     return [
       ...events.map((event) => ({ kind: "report", event }) as const),
       ...this.#fenceExecutor.drain(),
@@ -318,7 +319,7 @@ export class Safeguards {
         ({ kind: "askArbiter", request }) as const
       ),
       ...this.#watchdog.drain(),
-      ...this.parts.membership.isolation.takePing() ? [{ kind: "ping" } as const] : [],
+      ...pings.includes(true) ? [{ kind: "ping" } as const] : [],
     ];
   }
 

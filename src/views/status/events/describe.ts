@@ -235,7 +235,7 @@ const SENTENCES: Sentences = {
   reportsMissing: ({ node, mtu }) =>
     error(
       `Resource reports missing: heartbeats from ${node} arrive but its reports do not. The network ` +
-        `probably drops large packets; check that the path MTU is at least ${mtu}`,
+        `drops many packets, or all large ones; check that the path MTU is at least ${mtu}`,
     ),
   notUnderstood: ({ node, release, own }) =>
     error(

@@ -61,6 +61,7 @@ const RESOURCE = {
   checkFault: "internal",
   outdoes: "internal",
   promotionBackoff: "internal",
+  interrupted: "internal",
   retry: "public",
   manualControl: "public",
 } as const satisfies Visibility<ResourceReport>;

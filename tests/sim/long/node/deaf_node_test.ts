@@ -150,7 +150,8 @@ Deno.test("configured ping nodes do not delay a failover, even if neither cluste
     const rig = pair(ping);
     if (lostFor > 0) losePing(rig, N1, N2);
     rig.run(lostFor);
-    assertEquals(rig.effects(N2, "ping"), []);
+    // Only an overdue reply is repeated, and only until deadping.
+    assertLessOrEqual(rig.effects(N2, "ping").length, lostFor > 0 ? 36 : 0);
     rig.crash(N1);
     const hasBegun = () =>
       rig.effects(N2, "runAgent").some(({ operation }) => operation.action === "start");

@@ -7,7 +7,7 @@ import {
   Absences,
   hasQuorum,
   Membership,
-  SHARED_ARBITER_LEASE_FRACTION,
+  PEER_CLOCK_FRACTION,
 } from "../../../../src/engine/membership/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
@@ -276,7 +276,7 @@ export class SkewedCluster {
     const message = {
       ...keepalive(membership.echoes(now), phase, membership.listening(now)),
       lent: membership.hasArbiter(now)
-        ? Math.max(0, millisBetween(now, one.lendsUntil)) * SHARED_ARBITER_LEASE_FRACTION
+        ? Math.max(0, millisBetween(now, one.lendsUntil)) * PEER_CLOCK_FRACTION
         : null,
     };
     const datagram = received({ from, generation, seq, message }, now);

@@ -473,7 +473,7 @@ const TABLE: EventDescriptionCases = {
     { node: n2, mtu: 1280 },
     "error",
     "Resource reports missing: heartbeats from n2 arrive but its reports do not. The network " +
-    "probably drops large packets; check that the path MTU is at least 1280",
+    "drops many packets, or all large ones; check that the path MTU is at least 1280",
   ]],
   notUnderstood: [[
     {

@@ -165,7 +165,8 @@ function preferLastActiveNode(
 ): readonly PlannerLocationConstraint[] {
   if (clone !== null) return [];
   return members.flatMap((member) => {
-    const node = lastActiveNodeOfResource(member.id, input);
+    const node = lastActiveNodeOfResource(member.id, input) ??
+      input.nodes.find(({ resources }) => resources?.[member.id]?.interrupted)?.name;
     if (node === undefined) return [];
     if (
       activeNodes.some((activeNode) =>
@@ -231,6 +232,7 @@ function bansWithoutPingNodes(
   unit: Unit,
   { nodes }: ScheduleInput,
 ): readonly PlannerLocationConstraint[] {
+  if (unit.members.every(({ stateless }) => stateless)) return [];
   const online = nodes.filter(({ standing }) => standing === "online");
   const better = online.find(({ reach }) => reach !== null && reach > 0);
   if (better === undefined) return [];

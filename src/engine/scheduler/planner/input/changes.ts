@@ -62,6 +62,7 @@ const REPORT: Readonly<Record<keyof ResourceReport, "plan" | "progress" | "displ
   promotionBackoff: "plan",
   retry: "plan",
   manualControl: "plan",
+  interrupted: "plan",
   busy: "progress",
   instruction: "progress",
   definition: "progress",

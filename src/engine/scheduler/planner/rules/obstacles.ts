@@ -32,6 +32,7 @@ export const findBlockedStartsAndPromotions = (
     ...own,
     ...input.units.flatMap((unit) => groupProbeObstacles(unit, input)),
     ...input.units.flatMap((unit) => notifyCloneObstacles(unit, own)),
+    ...input.units.flatMap((unit) => rejoinObstacles(unit, input)),
     ...actionsAwaitingUnfencing(input, instances),
     ...startsBlockedByOutdatedConfig(input, instances),
     ...input.shortLived,
@@ -156,6 +157,26 @@ function notifyCloneObstacles(
     members.some(({ id }) => id === resource)
   );
   return unknown === undefined ? [] : members.map(({ id }) => ({ ...unknown, resource: id }));
+}
+
+/** Lets a node that has just lost its lease rejoin before its resources start elsewhere. */
+function rejoinObstacles(
+  { clone, members }: Unit,
+  { nodes }: ScheduleInput,
+): readonly BlockedResourceAction[] {
+  const node = nodes.find(({ standing, resources }) =>
+    members.some(({ id }) => {
+      const mark = resources?.[id]?.interrupted;
+      if (standing === "joining") return mark === "noLease" || mark === "rejoining";
+      return standing === "online" && mark === "noLease";
+    })
+  );
+  return clone !== null || node === undefined ? [] : members.map(({ id }) => ({
+    resource: id,
+    task: "start",
+    node: null,
+    ...blockedByPendingOperation(id, node.name),
+  }));
 }
 
 export const blockedByPendingOperation = (
