@@ -24,7 +24,7 @@ scenarioServedByN1(
       const { code, output } = await n1.hb(...args);
       assertEquals(code, 0, output);
     };
-    await hb("wait");
+    await eventually(async () => (await n1.hb("status", "--nagios")).code === 0, "n2 is ready");
     const assertSame = [await watchInstance(n1), await watchInstance(n2)];
     await hb("move", GROUP_NAME, "n2");
     await awaitServedBy(probe, "n2");
