@@ -151,9 +151,12 @@ function judgeBan(
   document: StatusDocument,
 ): ControlRequestProgress {
   const { snapshot } = document;
-  const target = resolveResourceOperand(name, document);
-  if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
-  const { unit, resources } = target;
+  const named = resolveResourceOperand(name, document);
+  if (named === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
+  const { unit } = named;
+  // The ban of a group does not stop its stateless members.
+  const resources = named.resources.filter((one) => unit.resources.includes(one));
+  const target = { name, unit, resources };
   if (!bansOfUnitAndItsMembers(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
     return { kind: "failed", text: "the ban has already expired or been lifted" };
   }

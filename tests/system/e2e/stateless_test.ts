@@ -1,7 +1,7 @@
 /** Tests a service that runs on every node (`stateless = true`), while only its virtual IP moves. */
 import { assertEquals } from "@std/assert";
 import { eventually } from "../../support/eventually.ts";
-import { awaitServedBy, watchInstance } from "./continuity.ts";
+import { awaitServedBy } from "./continuity.ts";
 import { GROUP_NAME, LONG_TIMERS, scenarioServedByN1, SERVICE_ADDRESS } from "./scenario.ts";
 
 scenarioServedByN1(
@@ -25,17 +25,19 @@ scenarioServedByN1(
       assertEquals(code, 0, output);
     };
     await eventually(async () => (await n1.hb("status", "--nagios")).code === 0, "n2 is ready");
-    const assertSame = [await watchInstance(n1), await watchInstance(n2)];
+    const pids = () => [n1, n2].flatMap((node) => node.processes("nginx"));
+    const before = pids();
     await hb("move", GROUP_NAME, "n2");
     await awaitServedBy(probe, "n2");
-    for (const assertion of assertSame) await assertion();
+    assertEquals(pids(), before);
 
     n2.killService();
     await awaitServedBy(probe, "n1");
     await eventually(() => n2.processes("nginx").length > 0, "nginx restarts on n2");
 
+    await hb("ban", GROUP_NAME, "n2");
     await hb("stop", GROUP_NAME);
-    assertEquals([n1, n2].flatMap((node) => node.processes("nginx")), []);
+    assertEquals(pids(), []);
     await hb("start", GROUP_NAME);
     await awaitServedBy(probe, "n1");
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);

@@ -394,8 +394,10 @@ function failedTooOften(
   to: NodeName,
   { snapshot }: AdminRequestContext,
 ): string | null {
-  const seen = snapshot().units.find((each) => each.name === name);
-  for (const { id, migrationThreshold, on } of seen?.resources ?? []) {
+  const { units } = snapshot();
+  const names = [name, ...units.find((each) => each.name === name)?.statelessClones ?? []];
+  const resources = units.flatMap((each) => names.includes(each.name) ? each.resources : []);
+  for (const { id, migrationThreshold, on } of resources) {
     const { failcount = 0, lastFailure = null } = on.find(({ node }) => node === to) ?? {};
     if (failcount < migrationThreshold) continue;
     const remedy = `hb cleanup ${id} --node ${to}`;

@@ -65,6 +65,8 @@ Deno.test("a broken standby instance is a warning that a cleanup of the group cl
   crash(rig, n2, false);
   assertEquals(rig.during(20_000).filter((action) => !action.endsWith("nginx n2")), []);
   assertMatch(rig.nagios(), /^CLUSTER WARN: Failover not possible: web would be down/);
+  const refusal = rig.sendRequest(n1, { kind: "move", unit: asUnitName("web"), to: n2 });
+  assertMatch(refusal ?? "", /nginx cannot run on n2/);
   rig.agent = () => null;
   rig.sendRequest(n1, { kind: "cleanup", resource: asResourceId("web"), node: null });
   assertEquals(rig.during(500), ["start nginx n2"]);

@@ -66,7 +66,6 @@ export function extractPlanFromActionGraph(
   working: WorkingSet,
   isBusy: PendingOperationWaitPredicate,
   reasonOf: (action: GraphAction) => ClusterDecisionReason,
-  localPrerequisites?: ReadonlyMap<ResourceId, readonly ResourceId[]>,
 ): PlanExtractedFromActionGraph {
   const ids = new Map(
     working.actions.filter(isResourceAgentGraphAction).filter(({ inPlan }) => inPlan)
@@ -75,14 +74,9 @@ export function extractPlanFromActionGraph(
   const postponed: ActionAwaitingFencing[] = [];
   const stalled = new Map<PlannedActionId, ClusterDecisionReason>();
   const all = [...ids].map(([action, id]): PlannedAction => {
-    const [resource, node] = [resourceIdInReports(action.resource), action.node.name as NodeName];
-    const local = localPrerequisites?.get(resource) ?? [];
-    const before = new PrerequisiteCollector(
-      ids,
-      isBusy,
-      (first) => first.node.name !== node && local.includes(resourceIdInReports(first.resource)),
-    );
+    const before = new PrerequisiteCollector(ids, isBusy);
     before.collect(action);
+    const [resource, node] = [resourceIdInReports(action.resource), action.node.name as NodeName];
     const order = {
       id,
       kind: KINDS.get(action.task) as DispatchedActionName,
@@ -232,7 +226,6 @@ class PrerequisiteCollector {
   constructor(
     private readonly planned: ReadonlyMap<ResourceAgentGraphAction, PlannedActionId>,
     private readonly isBusy: PendingOperationWaitPredicate,
-    private readonly isIgnored: (first: ResourceAgentGraphAction) => boolean,
   ) {}
 
   /**
@@ -250,7 +243,6 @@ class PrerequisiteCollector {
       if (follows && isFencingActionInPlan(first)) this.fenced = first.node?.name as NodeName;
       if (follows) this.unstoppable.push(...blockersOf(first));
       if (!isResourceAgentGraphAction(first)) this.collect(first, follows && first.inPlan);
-      else if (this.isIgnored(first)) continue;
       else if (!first.inPlan) {
         this.waits ||= this.isBusy(
           resourceIdInReports(first.resource),

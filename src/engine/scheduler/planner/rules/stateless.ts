@@ -1,6 +1,6 @@
 /**
- * Lets a group follow the instances of its stateless members. Constraints alone fall short: a
- * colocation accepts a node whose instance has yet to start, and an order waits for all instances.
+ * Lets a group follow the instances of its stateless members. The colocation alone falls short,
+ * because it accepts a node whose instance has yet to start.
  */
 import {
   type ClusterNodeState,
@@ -14,9 +14,6 @@ import { locationConstraintForNode } from "../input/configured_input.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-const statelessMembersOf = ({ name }: Unit, { config }: ScheduleInput): readonly ResourceId[] =>
-  statelessClonesOf(config, name).map(({ of }) => of as ResourceId);
-
 /**
  * While another node can serve, the group leaves an instance that has failed, and does not move to
  * one that is still starting. A first start waits for the preferred node. The ban ends as soon as
@@ -27,7 +24,7 @@ export function bansWithoutInstance(
   activeNodes: readonly ClusterNodeState[],
   input: ScheduleInput,
 ): readonly PlannerLocationConstraint[] {
-  const ids = statelessMembersOf(unit, input);
+  const ids = statelessClonesOf(input.config, unit.name).map(({ of }) => of as ResourceId);
   const missingOn = (node: ClusterNodeState): readonly ResourceId[] =>
     ids.filter((id) => {
       const { state, changing } = resourceStatusOn(node, { id });
@@ -47,12 +44,3 @@ function isRecovering(id: ResourceId, node: ClusterNodeState): boolean {
   const { state } = resourceStatusOn(node, { id });
   return state !== "on" && state !== "unknown" && (node.resources?.[id]?.failcount ?? 0) > 0;
 }
-
-/** Maps each group member to the resources that it waits for only on its own node. */
-export const localPrerequisitesIn = (
-  input: ScheduleInput,
-): ReadonlyMap<ResourceId, readonly ResourceId[]> =>
-  new Map(input.units.flatMap((unit) => {
-    const ids = statelessMembersOf(unit, input);
-    return ids.length === 0 ? [] : unit.members.map(({ id }) => [id, ids] as const);
-  }));
