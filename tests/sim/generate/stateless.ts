@@ -1,6 +1,6 @@
 /** Adds stateless resources to a generated run, and leaves its other random choices unchanged. */
 import { Random } from "../../../src/base/mod.ts";
-import { formatConfigAsToml } from "../../../src/config/mod.ts";
+import { formatConfigAsToml, parseConfig } from "../../../src/config/mod.ts";
 import { parseConfigLines } from "./config.ts";
 import type { RunSpec } from "./run_spec.ts";
 
@@ -14,7 +14,9 @@ export function withStateless(spec: RunSpec): RunSpec {
   if (headers.length === 0) return spec;
   const text = headers.reduce((text, header) => {
     if (!text.includes(header)) throw new Error(`cluster.toml lacks ${header}`);
-    return text.replace(header, `${header}stateless = true\n`);
+    const changed = text.replace(header, `${header}stateless = true\n`);
+    // hb rejects the key on some members, such as a virtual IP.
+    return parseConfig(changed, "cluster.toml").config === null ? text : changed;
   }, formatConfigAsToml(spec.config));
   return { ...spec, config: parseConfigLines([text]) };
 }
