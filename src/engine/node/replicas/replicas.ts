@@ -24,6 +24,7 @@ import {
   type NodeName,
   type OutdatedReplica,
   type ResourceId,
+  type ResourceReport,
   type RuntimeSettingsByKey,
   type Unit,
   type WallTime,
@@ -61,6 +62,15 @@ function hasReplicas(unit: Unit): boolean {
   const { promotedMax = 1, cloneMax, promoteOutdated } = unit.clone.meta;
   const isCache = unit.members.every(({ agent }) => agent.type === "conntrackd");
   return promotedMax === 1 && cloneMax !== 1 && !(promoteOutdated ?? isCache);
+}
+
+/**
+ * True during a notification, and from its timeout until the next start. Redis's agent sets a score
+ * first, and then waits in the start or in a notification until the replica has synchronized.
+ */
+function maySynchronize({ busy, history }: ResourceReport): boolean {
+  const last = history.findLast(({ action }) => action === "start" || action === "notify");
+  return busy === "notify" || (last?.action === "notify" && last.status === null);
 }
 
 const dataNodesOf = (config: ClusterConfig): readonly NodeName[] =>
@@ -166,13 +176,15 @@ export class Replicas {
       const isAwaited = peer.kind === "unseen" && !peer.dead && !leadership.quorum.held;
       return isAwaited || leadership.isReachable(node) ? "undecided" : "away";
     }
-    const states = ids.map((id) => reports.of(node)?.resources[id]?.state ?? "unknown");
+    const instances = ids.map((id) => reports.of(node)?.resources[id]);
+    const states = instances.map((one) => one?.state ?? "unknown");
     if (states.includes("unknown")) return "undecided";
     if (states.some((state) => state !== "started")) {
       trustedFrom.set(node, now);
       return "away";
     }
     const from = getOrInsertComputed(trustedFrom, node, () => instantAfter(now, CATCH_UP));
+    if (instances.some((one) => one && maySynchronize(one))) return "undecided";
     return isEligible && now >= from ? "following" : "undecided";
   }
 }

@@ -1,5 +1,6 @@
 /** Tests that a replica which was away needs consent to be promoted, and that no other does. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import type { ResourceAgentOperation } from "../../../../src/engine/executor/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { hb, isolateNode } from "../../cli/simulated_cluster.ts";
@@ -240,4 +241,38 @@ Deno.test("promote_outdated and conntrackd need no consent", () => {
     assertEquals(primaries(rig, 25_000), [n2]);
     assertNotMatch(rig.nagios(n2), ADVICE);
   }
+});
+
+/** Restarts the cluster with an outdated n2 that has the best score and synchronizes slowly. */
+function resynchronizing(): ServiceRig {
+  const rig = cluster(shapeOf(2, "notify = true"));
+  score(rig, n2, 1000);
+  rig.host(n2).duration = (operation) => isPostPromote(operation) ? 18_000 : 10;
+  inTurn(rig).start(n1);
+  assertEquals(primaries(rig, 5000), [n1]);
+  return rig;
+}
+
+/** Redis's agent waits in this notification until the replica has synchronized. */
+const isPostPromote = ({ meta }: ResourceAgentOperation): boolean =>
+  meta["notify_type"] === "post" && meta["notify_operation"] === "promote";
+
+Deno.test("a replica is outdated while its agent synchronizes it in a notification", () => {
+  for (const [crashAfter, expected] of [[9000, []], [30_000, [n2]]] as const) {
+    const rig = resynchronizing();
+    rig.during(crashAfter);
+    rig.crash(n1);
+    assertEquals(primaries(rig, 25_000), expected);
+  }
+});
+
+Deno.test("a replica whose synchronization timed out is outdated until it restarts", async () => {
+  const rig = resynchronizing();
+  rig.agent = (node, operation) =>
+    node === n2 && isPostPromote(operation)
+      ? { kind: "timedOut", after: 18_000, output: "" }
+      : null;
+  assertEquals(primaries(rig, 40_000), [n1]);
+  for (const command of ["standby n2", "online n2"]) await hb(rig, n1, command);
+  assertEquals(primaries(rig, 5000), [n2]);
 });
