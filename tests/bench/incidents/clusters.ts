@@ -15,14 +15,19 @@ export interface ClusterManager {
   readonly checksHttp: boolean;
   /** Starts the cluster and enables it at boot. The hosts have SSH access to each other. */
   readonly setUp: (hosts: readonly BootedHost[]) => Promise<unknown>;
-  /** The shell commands that stop and restart the cluster manager. */
+  /** The shell commands that control the cluster manager. */
+  readonly start: string;
   readonly stop: string;
   readonly restart: string;
+  /** Stops the manager, and makes it forget failures and moves. */
+  readonly reset: string;
+  /** The command for a planned move, which runs on the active host. */
+  readonly moveTo: (node: string) => string;
 }
 
-const hb = (executable: string): ClusterManager => ({
-  name: "hb",
-  title: "hb",
+const hb = (executable: string, name: string, title: string, flags: string): ClusterManager => ({
+  name,
+  title,
   needs: [],
   checksHttp: true,
   setUp: async (hosts) => {
@@ -33,22 +38,27 @@ const hb = (executable: string): ClusterManager => ({
     );
     const [n1] = hosts as readonly [BootedHost];
     await n1.copy(executable, "/opt/hb", 0o755);
-    await n1.shell(`/opt/hb setup n1 n2 --vip ${BENCHMARK_VIRTUAL_IP} --service nginx --yes`);
+    await n1.shell(
+      `/opt/hb setup n1 n2 --vip ${BENCHMARK_VIRTUAL_IP} --service nginx --yes ${flags}`,
+    );
   },
+  start: "systemctl start hb",
   stop: "systemctl stop hb",
   restart: "systemctl restart hb",
+  reset: "systemctl stop hb; rm -rf /var/lib/hb/*",
+  moveTo: (node) => `hb move web ${node}`,
 });
 
-/**
- * Returns a keepalived.conf with default timers: VRRP advertisements and health checks run every
- * second, and one failed check causes a failover.
- */
-const keepalivedConf = (priority: number): string =>
+/** A failed check only lowers the priority, so the address stays if both nodes fail it. */
+const WEIGHTED_CHECK = ["interval 2", "timeout 1", "fall 2", "weight -20"];
+
+const keepalivedConf = (priority: number, check: readonly string[]): string =>
   `global_defs {
   script_user root
 }
 vrrp_script http {
   script "/usr/bin/curl -fs --noproxy 127.0.0.1 -o /dev/null http://127.0.0.1/"
+  ${check.join("\n  ")}
 }
 vrrp_instance web {
   interface eth0
@@ -63,23 +73,26 @@ vrrp_instance web {
 }
 `;
 
-const KEEPALIVED: ClusterManager = {
-  name: "keepalived",
-  title: "keepalived",
+const keepalived = (name: string, title: string, check: readonly string[]): ClusterManager => ({
+  name,
+  title,
   needs: ["keepalived", "curl"],
   checksHttp: true,
   setUp: (hosts) =>
     Promise.all(hosts.map(async (host, index) => {
-      await host.write("/etc/keepalived/keepalived.conf", keepalivedConf(101 - index));
+      await host.write("/etc/keepalived/keepalived.conf", keepalivedConf(101 - index, check));
       await host.shell(`set -e
         firewall-cmd --add-protocol=vrrp
         firewall-cmd --permanent --add-protocol=vrrp
         systemctl add-wants multi-user.target nginx keepalived
         systemctl start nginx keepalived`);
     })),
+  start: "systemctl start nginx && systemctl start keepalived",
   stop: "systemctl stop keepalived",
   restart: "systemctl restart keepalived",
-};
+  reset: "systemctl stop keepalived",
+  moveTo: () => "systemctl stop keepalived",
+});
 
 const DEFAULT_COROSYNC = COROSYNC_CONF.replaceAll(/^ *(token|wait_for_all):.*\n/gm, "");
 
@@ -107,12 +120,17 @@ const PACEMAKER: ClusterManager = {
   checksHttp: false,
   setUp: (hosts) =>
     Promise.all(hosts.map((host) => startPacemaker(host, DEFAULT_COROSYNC, DEFAULT_CIB))),
+  start: "systemctl start pacemaker",
   stop: "systemctl stop pacemaker corosync",
   restart: "systemctl restart pacemaker",
+  reset: "crm_resource --clear --resource web || true; systemctl stop pacemaker corosync",
+  moveTo: (node) => `crm_resource --move --resource web --node ${node}`,
 };
 
 export const clusterManagers = (hbExecutable: string): readonly ClusterManager[] => [
-  hb(hbExecutable),
-  KEEPALIVED,
+  hb(hbExecutable, "hb", "hb", "--stateless"),
+  hb(hbExecutable, "hb-single", "hb, single instance", ""),
+  keepalived("keepalived", "keepalived", WEIGHTED_CHECK),
+  keepalived("keepalived-default", "keepalived, default check", []),
   PACEMAKER,
 ];

@@ -7,18 +7,19 @@ import { findProgram, type HbExecutableArgv, sleepMillis } from "../../../src/cl
 import { exitWithError } from "../../../tools/command.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
-import { type Incident, INCIDENTS, type RunningTwoNodeCluster } from "./incidents.ts";
 import { type ClusterManager, clusterManagers } from "./clusters.ts";
-import { CLIENT_START_TIME, measureDowntime, setUpTwoNodeCluster } from "./trial.ts";
+import { DISTURBANCES } from "./disturbances.ts";
+import { applies, FAILURES, type Incident } from "./incidents.ts";
+import { cellOf, printResults, type Result } from "./results.ts";
+import { resetCluster, setUpCluster, Trial } from "./trial.ts";
 
 const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MANAGER,...] " +
   "[--hb EXECUTABLE] [--rounds N] [--limit SECONDS] [--journals DIRECTORY]";
 
-/**
- * If an incident's outage lasts at least this many milliseconds, the benchmark runs other incidents
- * while it waits.
- */
-const LONG_OUTAGE = 60_000;
+/** Milliseconds between the starts of two clusters, so that they do not compete for processors. */
+const START_SPACING = 400;
+/** The same for clusters whose hosts boot. */
+const BOOT_SPACING = 4000;
 
 interface Options {
   readonly hb: HbExecutableArgv;
@@ -26,17 +27,15 @@ interface Options {
   readonly managers: readonly ClusterManager[];
   readonly rounds: number;
   readonly limit: number;
-  readonly journals: string | null;
+  readonly journals: string;
 }
 
-interface Result {
-  readonly incident: Incident;
+/** A pair of hosts that runs one round of all incidents for one manager. */
+interface Lane {
   readonly manager: ClusterManager;
-  /**
-   * The downtime in milliseconds. `error` means that the benchmark itself failed, which proves
-   * nothing about the manager.
-   */
-  readonly downtime: number | "not recovered" | "error";
+  readonly round: number;
+  /** Null before the first trial and after a benchmark error. */
+  lab: BootedLab | null;
 }
 
 export async function compareIncidents(
@@ -51,137 +50,79 @@ export async function compareIncidents(
     exitWithError(`Install ${missing}, or select other managers with --with`);
   }
   const results: Result[] = [];
-  const runInTurn = async (incidents: readonly Incident[]): Promise<void> => {
-    for (let round = 1; round <= options.rounds; round += 1) {
-      for (const incident of incidents) {
-        results.push(...await runIncident(incident, round, options));
-      }
-    }
-  };
-  await Promise.all([
-    runInTurn(options.incidents.filter(isLong)),
-    runInTurn(options.incidents.filter((incident) => !isLong(incident))),
-  ]);
-  printResults(results, options);
-}
-
-const isLong = ({ outage }: Incident): boolean => (outage?.duration ?? 0) >= LONG_OUTAGE;
-
-const applies = (incident: Incident, manager: ClusterManager): boolean =>
-  manager.checksHttp || !incident.needsHttpCheck;
-
-let lastTurn: Promise<unknown> = Promise.resolve();
-
-/**
- * Runs `work` after the work of all earlier calls has finished. This keeps the booting of hosts,
- * which uses every processor, from distorting another incident's measurement.
- */
-function exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
-  const turn = lastTurn.then(work);
-  lastTurn = turn.catch(() => {});
-  return turn;
+  const { incidents, managers, rounds, journals } = options;
+  await Deno.mkdir(journals, { recursive: true });
+  console.error(`Journals: ${journals}\nResults: failed time, moves/stops/cut connections`);
+  const lanes = Array.from({ length: rounds }).flatMap((_, index) =>
+    managers.map((manager): Lane => ({ manager, round: index + 1, lab: null }))
+  );
+  for (const incident of incidents) {
+    const own = lanes.filter(({ manager }) => applies(incident, manager));
+    results.push(...await runIncident(incident, own, options));
+  }
+  printResults(results, incidents, managers);
+  await Promise.all(lanes.map(({ lab }) => lab?.close()));
 }
 
 /**
- * Runs one incident against all cluster managers concurrently, so that the machine's load affects
- * them equally.
+ * Runs the incident in all lanes concurrently. All lanes finish each step together, so that the
+ * load of a set-up never distorts a measurement.
  */
 async function runIncident(
   incident: Incident,
-  round: number,
-  { hb, managers, limit, journals }: Options,
+  lanes: readonly Lane[],
+  { hb, rounds, limit, journals }: Options,
 ): Promise<readonly Result[]> {
-  const { name, begin, outage } = incident;
-  const results: Result[] = [];
-  const labs = new Map<ClusterManager, BootedLab>();
-  let pairs: RunningTwoNodeCluster[] = [];
-  const record = (manager: ClusterManager, downtime: Result["downtime"]): void => {
-    results.push({ incident, manager, downtime });
-    console.error(`${name}, round ${round}, ${manager.title}: ${cellOf([downtime], limit)}`);
-  };
-  const fail = (manager: ClusterManager, cause: Error): void => {
-    console.error(cause.message);
-    record(manager, "error");
-    pairs = pairs.filter((pair) => pair.manager !== manager);
-  };
-  const forAllPairs = (step: (pair: RunningTwoNodeCluster) => Promise<unknown>): Promise<unknown> =>
-    Promise.all(pairs.map((pair) => step(pair).catch((cause) => fail(pair.manager, cause))));
-  const start = async (): Promise<void> => {
-    await Promise.all(
-      managers.filter((one) => applies(incident, one)).map(async (manager) => {
-        try {
-          const lab = await BootedLab.open(hb, 2);
-          labs.set(manager, lab);
-          const pair = await setUpTwoNodeCluster(lab, manager, incident);
-          pairs.push(pair);
-        } catch (cause) {
-          fail(manager, cause as Error);
-        }
+  const outcomes = new Map<Lane, Result["outcome"]>();
+  const trials = new Map<Lane, Trial>();
+  const nameOf = ({ round, manager }: Lane): string => `${incident.name}-${round}-${manager.name}`;
+  const step = (spacing: number, work: (lane: Lane) => Promise<unknown>): Promise<unknown> =>
+    Promise.all(
+      lanes.filter((lane) => !outcomes.has(lane)).map(async (lane, index) => {
+        await sleepMillis(index * spacing);
+        await work(lane).catch((cause: Error) => {
+          console.error(`${nameOf(lane)}: benchmark error: ${cause.message}`);
+          outcomes.set(lane, null);
+        });
       }),
     );
-    if (outage !== undefined) await forAllPairs(begin);
-  };
-  const waitForOutage = (): Promise<void> =>
-    sleepMillis(outage ? outage.duration - CLIENT_START_TIME : 0);
-  const finish = async (): Promise<void> => {
-    await forAllPairs(async (pair) => {
-      const downtime = await measureDowntime(pair, () => (outage?.end ?? begin)(pair), limit);
-      record(pair.manager, downtime ?? "not recovered");
-    });
-    await Promise.all([...labs].map(async ([manager, lab]) => {
-      if (journals !== null) await saveJournals(lab, journals, `${name}-${round}-${manager.name}`);
-      await lab.close();
-    }));
-  };
-  if (isLong(incident)) {
-    await exclusively(start).then(waitForOutage).then(() => exclusively(finish));
-  } else await exclusively(() => start().then(waitForOutage).then(finish));
-  return results;
+
+  await step(lanes.some(({ lab }) => lab === null) ? BOOT_SPACING : 0, async (lane) => {
+    if (lane.lab === null) {
+      lane.lab = await BootedLab.open(hb, 2);
+      await setUpCluster(lane.lab, lane.manager);
+    }
+    await resetCluster(lane.lab, lane.manager, incident);
+    await Promise.all(lane.lab.hosts.map((host) => host.shell(`logger ${nameOf(lane)}`)));
+  });
+  await step(
+    START_SPACING,
+    async (lane) => trials.set(lane, await Trial.start(lane.lab!, lane.manager, incident)),
+  );
+  await step(incident.bootsHosts ? BOOT_SPACING : 0, async (lane) => {
+    const outcome = await trials.get(lane)!.measure((lane.round - 0.5) / rounds, limit);
+    outcomes.set(lane, outcome);
+    const time = new Date(outcome.faultAt).toISOString().slice(11);
+    console.error(`${time} ${nameOf(lane)}: ${cellOf([outcome])}`);
+  });
+  return await Promise.all(lanes.map(async (lane) => {
+    const outcome = outcomes.get(lane) ?? null;
+    if (lane.lab !== null) await saveJournals(lane.lab, journals, nameOf(lane));
+    if (outcome === null) {
+      await lane.lab?.close();
+      lane.lab = null;
+    }
+    return { incident, manager: lane.manager, outcome };
+  }));
 }
 
-async function saveJournals(lab: BootedLab, directory: string, prefix: string): Promise<void> {
-  await Deno.mkdir(directory, { recursive: true });
+/** Saves each journal from the line that names the trial, or all of it if the set-up failed. */
+async function saveJournals(lab: BootedLab, directory: string, trial: string): Promise<void> {
   for (const host of lab.hosts) {
-    await Deno.writeTextFile(`${directory}/${prefix}-${host.name}.log`, await host.journal());
+    const journal = await host.journal();
+    const own = journal.slice(Math.max(0, journal.indexOf(trial)));
+    await Deno.writeTextFile(`${directory}/${trial}-${host.name}.log`, own);
   }
-}
-
-function printResults(
-  results: readonly Result[],
-  { incidents, managers, rounds, limit }: Options,
-): void {
-  const row = (cells: readonly string[]): void => console.log(`| ${cells.join(" | ")} |`);
-  console.log(`\nClient downtime${rounds > 1 ? `: median (range) of ${rounds} rounds` : ""}\n`);
-  row(["Incident", ...managers.map(({ title }) => title)]);
-  row(["---", ...managers.map(() => "---")]);
-  for (const incident of incidents) {
-    row([
-      incident.title,
-      ...managers.map((manager) => {
-        if (!applies(incident, manager)) return "not run: no HTTP check";
-        const own = results.filter((one) => one.incident === incident && one.manager === manager);
-        return cellOf(own.map(({ downtime }) => downtime), limit);
-      }),
-    ]);
-  }
-}
-
-function cellOf(downtimes: readonly Result["downtime"][], limit: number): string {
-  const seconds = downtimes.filter((one) => typeof one === "number").toSorted((a, b) => a - b)
-    .map((millis) => (millis / 1000).toFixed(1));
-  const range = seconds.length > 1 ? ` (${seconds[0]}–${seconds.at(-1)})` : "";
-  const failures = (kind: Result["downtime"], text: string): readonly string[] => {
-    const count = downtimes.filter((one) => one === kind).length;
-    if (count === 0) return [];
-    return [
-      count === downtimes.length ? text : `${text} in ${count} of ${downtimes.length} rounds`,
-    ];
-  };
-  return [
-    ...seconds.length > 0 ? [`${seconds[Math.floor(seconds.length / 2)]} s${range}`] : [],
-    ...failures("not recovered", `not recovered after ${limit / 1000} s`),
-    ...failures("error", "benchmark error"),
-  ].join("; ");
 }
 
 function readOptions([built]: HbExecutableArgv, args: readonly string[]): Options {
@@ -198,11 +139,11 @@ function readOptions([built]: HbExecutableArgv, args: readonly string[]): Option
     }
     return {
       hb: [executable],
-      incidents: select(INCIDENTS, values.only),
-      managers: select(clusterManagers(executable), values.with),
+      incidents: select([...DISTURBANCES, ...FAILURES], values.only),
+      managers: select(clusterManagers(executable), values.with ?? "hb,hb-single,keepalived"),
       rounds,
       limit: limit * 1000,
-      journals: values.journals ?? null,
+      journals: values.journals ?? `.cache/incidents/${new Date().toISOString().slice(0, 19)}`,
     };
   } catch (cause) {
     exitWithError(`${(cause as Error).message}\n${USAGE}`);

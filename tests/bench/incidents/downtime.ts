@@ -1,9 +1,9 @@
 /** Derives a client's downtime from the times of its successful responses. */
-import type { HttpPollSample } from "../../../src/cli/demo/lab/probe.ts";
+import type { Answer } from "./client.ts";
 
 /**
  * The shortest gap between two responses, in milliseconds, that counts as downtime. Shorter gaps
- * are jitter; the client sends a request every 10 ms.
+ * are jitter; the client sends a request every 30 ms.
  */
 const MIN_GAP = 100;
 /**
@@ -26,23 +26,15 @@ export interface Downtime {
   readonly servedSince: number;
 }
 
-/**
- * Returns the client's downtime between the times `from` and `now`. Time in which the client itself
- * was stalled does not count.
- */
-export function downtimeOf(
-  answers: readonly HttpPollSample[],
-  from: number,
-  now: number,
-): Downtime {
-  let previous = { at: from, stalledFor: answers.findLast(({ at }) => at < from)?.stalledFor ?? 0 };
+/** Returns the client's downtime between the times `from` and `now`. */
+export function downtimeOf(answers: readonly Answer[], from: number, now: number): Downtime {
+  let previous = from;
   let total = 0;
   let servedSince = from;
-  const end = { at: now, stalledFor: answers.at(-1)?.stalledFor ?? 0 };
-  for (const next of [...answers.filter(({ at }) => at >= from), end]) {
-    const gap = next.at - previous.at - (next.stalledFor - previous.stalledFor);
+  for (const next of [...answers.map(({ at }) => at).filter((at) => at >= from), now]) {
+    const gap = next - previous;
     if (gap >= MIN_GAP) total += gap;
-    if (gap >= MIN_OUTAGE) servedSince = next.at;
+    if (gap >= MIN_OUTAGE) servedSince = next;
     previous = next;
   }
   return { total, servedSince };

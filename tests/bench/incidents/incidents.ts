@@ -24,7 +24,10 @@ export interface Incident {
   readonly title: string;
   /** Only an HTTP check can detect the fault. */
   readonly needsHttpCheck?: true;
-  /** Runs before the cluster is set up. */
+  /** The hosts share one backend, whose errors do not count: the client asks nginx itself. */
+  readonly sharesBackend?: true;
+  readonly bootsHosts?: true;
+  /** Runs before the cluster starts. Nothing undoes it, so such an incident comes last. */
   readonly prepare?: (lab: BootedLab) => Promise<unknown>;
   readonly begin: (pair: RunningTwoNodeCluster) => Promise<unknown>;
   /**
@@ -37,10 +40,13 @@ export interface Incident {
   };
 }
 
+export const applies = (incident: Incident, manager: ClusterManager): boolean =>
+  manager.checksHttp || !incident.needsHttpCheck;
+
 const onBoth = ({ lab }: RunningTwoNodeCluster, script: string): Promise<unknown> =>
   Promise.all(lab.hosts.map((host) => host.shell(script)));
 
-export const INCIDENTS: readonly Incident[] = [
+export const FAILURES: readonly Incident[] = [
   {
     name: "power-loss",
     title: "The active node loses power",
@@ -74,6 +80,17 @@ export const INCIDENTS: readonly Incident[] = [
     outage: { duration: 240_000, end: (pair) => onBoth(pair, "systemctl start backend") },
   },
   {
+    name: "name-resolution",
+    title: "Name resolution returns 10 s after a cold start",
+    bootsHosts: true,
+    begin: async (pair) => {
+      await onBoth(pair, REMOVE_BACKEND_HOSTNAME_COMMAND);
+      await Promise.all(pair.lab.hosts.map((host) => host.powerOff()));
+      await Promise.all(pair.lab.hosts.map((host) => host.powerOn()));
+    },
+    outage: { duration: 10_000, end: (pair) => onBoth(pair, ADD_BACKEND_HOSTNAME_COMMAND) },
+  },
+  {
     name: "switch-reboot",
     title: "The switch returns after a reboot, under NetworkManager",
     prepare: async (lab) => {
@@ -85,15 +102,5 @@ export const INCIDENTS: readonly Incident[] = [
       duration: 12_000,
       end: ({ lab }) => Promise.all(lab.hosts.map((host) => host.vethLinks[0]?.plug())),
     },
-  },
-  {
-    name: "name-resolution",
-    title: "Name resolution returns 10 s after a cold start",
-    begin: async (pair) => {
-      await onBoth(pair, REMOVE_BACKEND_HOSTNAME_COMMAND);
-      await Promise.all(pair.lab.hosts.map((host) => host.powerOff()));
-      await Promise.all(pair.lab.hosts.map((host) => host.powerOn()));
-    },
-    outage: { duration: 10_000, end: (pair) => onBoth(pair, ADD_BACKEND_HOSTNAME_COMMAND) },
   },
 ];

@@ -1,9 +1,13 @@
 /**
- * The web site of the incident benchmark. On each host, nginx forwards requests to a local backend
- * server, which it looks up by host name. The backend responds with the name of its host. No
- * cluster manager controls the backend.
+ * The web site of the incident benchmark. On each host, nginx forwards `/` to a backend that it
+ * looks up by name: a local one, which responds with the name of its host, or a shared one. No
+ * cluster manager controls a backend.
  */
+import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
+import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import { GATEWAY } from "../../support/lab/nmcli.ts";
+import { scriptCommand } from "../../support/lab/script_command.ts";
 
 const BACKEND_NAME = "backend.test";
 
@@ -13,6 +17,9 @@ export const REMOVE_BACKEND_HOSTNAME_COMMAND = `sed -i /${BACKEND_NAME}/d /etc/h
 const PROXY = `server {
   listen 80;
   access_log off;
+  keepalive_timeout 1h;
+  location = /node { return 200 "$hostname\\n"; }
+  location = /download { root /var/www; limit_rate 8k; }
   location / { proxy_pass http://${BACKEND_NAME}:8080; }
 }
 `;
@@ -38,8 +45,29 @@ export async function installWebSite(host: BootedHost): Promise<void> {
   await host.write("/etc/backend.conf", backendConf(host.name));
   await host.write("/etc/systemd/system/backend.service", BACKEND_UNIT);
   await host.shell(`set -e
+    truncate --size=1G /var/www/download
     sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
     ${ADD_BACKEND_HOSTNAME_COMMAND}
     systemctl add-wants multi-user.target backend
     systemctl start backend`);
 }
+
+/** Stops nginx, and selects the backend for its next start. */
+export async function resetWebSite(host: BootedHost, sharesBackend: boolean): Promise<void> {
+  await host.shell(`set -e
+    systemctl stop nginx
+    systemctl start backend
+    ${REMOVE_BACKEND_HOSTNAME_COMMAND}
+    echo ${sharesBackend ? GATEWAY : "127.0.0.1"} ${BACKEND_NAME} >>/etc/hosts`);
+}
+
+/** Starts the shared backend beside the client. It runs until the lab closes. */
+export function startSharedBackend(lab: BootedLab): void {
+  const command = scriptCommand(import.meta.resolve("./backend_process.ts"), GATEWAY);
+  void runLabCommand(lab.client.enter(command));
+}
+
+export const setSharedBackend = (lab: BootedLab, settings: string): Promise<unknown> =>
+  runOrThrow(
+    lab.client.enter(["curl", "-fsS", "--noproxy", "*", `http://${GATEWAY}:8080/set?${settings}`]),
+  );

@@ -1,105 +1,146 @@
 /**
- * Benchmarks one failure scenario (an incident) with one cluster manager, on two newly booted
- * hosts.
+ * A trial is one incident on one cluster. Trials reuse the booted hosts, but restart the cluster
+ * manager without its state, because a manager that remembers failures reacts differently.
  */
-import { type LabHttpPoller, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { enableSsh } from "../../system/hosts/ssh_access.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { GATEWAY } from "../../support/lab/nmcli.ts";
 import { BENCHMARK_VIRTUAL_IP } from "../contenders.ts";
+import { Client } from "./client.ts";
+import type { ClusterManager } from "./clusters.ts";
 import { downtimeOf } from "./downtime.ts";
 import type { Incident, RunningTwoNodeCluster } from "./incidents.ts";
-import type { ClusterManager } from "./clusters.ts";
-import { installWebSite } from "./site.ts";
-import { seededRandom } from "../../support/seed.ts";
-
-const random = seededRandom();
+import type { Outcome } from "./results.ts";
+import { installWebSite, resetWebSite, startSharedBackend } from "./site.ts";
 
 const SET_UP_LIMIT = 120_000;
-/**
- * A new cluster counts as ready after the same node has served the client for this many
- * milliseconds.
- */
-const SETTLED_AFTER = 3000;
-/**
- * The service counts as recovered once it has responded for this many milliseconds. The wait lets
- * the benchmark also measure an outage that begins late or recurs.
- */
+/** A cluster is ready once one node has served for this many milliseconds. */
+const SETTLED_AFTER = 5000;
+/** The service has recovered once it has responded for this long. An outage may recur. */
 const RECOVERED_AFTER = 10_000;
-/** The milliseconds allowed for the HTTP client to start before the fault is injected. */
-export const CLIENT_START_TIME = 2000;
-/**
- * The fault is delayed by a random time of up to this many milliseconds, so that it falls anywhere
- * between two heartbeats or health checks.
- */
-const PHASES = 1000;
+/** A multiple of the heartbeat and check intervals of hb and keepalived. */
+const PERIOD = 2000;
 
-/** Builds the cluster and waits until it serves the client. */
-export async function setUpTwoNodeCluster(
-  lab: BootedLab,
-  manager: ClusterManager,
-  incident: Incident,
-): Promise<RunningTwoNodeCluster> {
+export async function setUpCluster(lab: BootedLab, manager: ClusterManager): Promise<void> {
+  startSharedBackend(lab);
   await enableSsh(lab.hosts);
   await Promise.all(lab.hosts.map(async (host) => {
     await installWebSite(host);
     await host.shell(`ip route replace default via ${GATEWAY}`);
   }));
-  await incident.prepare?.(lab);
   await manager.setUp(lab.hosts);
-  const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
-  const began = labNow();
-  await until(
-    `${manager.title} serves the client`,
-    SET_UP_LIMIT,
-    () => {
-      const since = labNow() - SETTLED_AFTER;
-      return downtimeOf(probe.answers, began, labNow()).servedSince < since &&
-        probe.answers.every(({ at, from }) => at < since || from === probe.last?.from);
-    },
-    () => lab.hosts[0]!.diagnostics(),
-    200,
-  );
-  const [n1, n2] = lab.hosts as readonly [BootedHost, BootedHost];
-  const [active, standby] = probe.last?.from === n1.name ? [n1, n2] : [n2, n1];
-  await probe.end();
-  return { manager, lab, active, standby };
 }
 
-/**
- * Runs `event`, such as a fault, and returns how long the HTTP client then gets no service.
- *
- * @returns null if the service has not recovered within `limit` milliseconds.
- */
-export async function measureDowntime(
-  { lab }: RunningTwoNodeCluster,
-  event: () => Promise<unknown>,
-  limit: number,
-): Promise<number | null> {
-  const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
-  try {
-    await sleepMillis(CLIENT_START_TIME + random.next() * PHASES);
-    const began = labNow();
-    await event();
-    return await awaitRecovery(probe, began, limit);
-  } finally {
-    await probe.end();
+/** Undoes the previous trial, and leaves the cluster stopped. */
+export async function resetCluster(
+  lab: BootedLab,
+  manager: ClusterManager,
+  incident: Incident,
+): Promise<void> {
+  await Promise.all(lab.hosts.map(async (host) => {
+    await host.powerOn();
+    await host.shell(`systemctl kill --signal=CONT nginx; set -e; ${manager.reset}`);
+    await resetWebSite(host, incident.sharesBackend === true);
+    await host.shell(`systemctl reset-failed; ip route replace default via ${GATEWAY}`);
+  }));
+  await incident.prepare?.(lab);
+}
+
+export class Trial {
+  private constructor(
+    private readonly pair: RunningTwoNodeCluster,
+    private readonly incident: Incident,
+    private readonly client: Client,
+    /** When the active node's manager started, and with it its periodic timers. */
+    private readonly startedAt: number,
+    private readonly earlierStops: number,
+  ) {}
+
+  /** Starts the stopped cluster, and connects the client once the cluster has settled. */
+  static async start(lab: BootedLab, manager: ClusterManager, incident: Incident): Promise<Trial> {
+    const starts = await Promise.all(
+      lab.hosts.map((host) => host.shell(manager.start).then(labNow)),
+    );
+    const active = await awaitActiveHost(lab);
+    const standby = lab.hosts.find((host) => host !== active)!;
+    const client = new Client(lab, incident.sharesBackend ? "/node" : "/");
+    await until("the client is served", SET_UP_LIMIT, () => client.answers.length > 0);
+    const startedAt = starts[lab.hosts.indexOf(active)]!;
+    return new Trial(
+      { manager, lab, active, standby },
+      incident,
+      client,
+      startedAt,
+      await countStops(lab),
+    );
+  }
+
+  /** @param phase where the fault falls in the period of the manager's timers, from 0 to 1. */
+  async measure(phase: number, limit: number): Promise<Outcome> {
+    const { pair, client, incident: { begin, outage } } = this;
+    await sleepMillis(PERIOD - (labNow() - this.startedAt - phase * PERIOD) % PERIOD);
+    const faultAt = labNow();
+    await begin(pair);
+    if (outage) await sleepMillis(outage.duration);
+    const countedFrom = outage ? labNow() : faultAt;
+    await outage?.end(pair);
+    const downtime = await awaitRecovery(client, countedFrom, limit);
+    const nodes = client.answers.map(({ from }) => from);
+    const moves = nodes.slice(1).filter((node, index) => node !== nodes[index]).length;
+    const cuts = await client.finish();
+    return {
+      faultAt,
+      downtime,
+      moves,
+      cuts,
+      stops: await countStops(pair.lab) - this.earlierStops,
+    };
   }
 }
 
-async function awaitRecovery(
-  probe: LabHttpPoller,
-  began: number,
-  limit: number,
-): Promise<number | null> {
+function awaitActiveHost(lab: BootedLab): Promise<BootedHost> {
+  let last = { output: "", since: labNow() };
+  const settledHost = async (): Promise<BootedHost | null> => {
+    const { output } = await lab.runOnClient(
+      `curl -fs -m 1 --noproxy '*' http://${BENCHMARK_VIRTUAL_IP}/node`,
+    );
+    if (output !== last.output) last = { output, since: labNow() };
+    if (labNow() - last.since < SETTLED_AFTER) return null;
+    return lab.hosts.find(({ name }) => name === output.trim()) ?? null;
+  };
+  return until(
+    "one node serves",
+    SET_UP_LIMIT,
+    settledHost,
+    () => lab.hosts[0]!.diagnostics(),
+    500,
+  );
+}
+
+/** Counts how often systemd saw a running nginx end. Failed starts and power losses do not count. */
+async function countStops(lab: BootedLab): Promise<number> {
+  const journals = await Promise.all(lab.hosts.map((host) => host.journal()));
+  const events = journals.join("\n").match(
+    /(?<=systemd\[1\]: )(Start(ing|ed) nginx|nginx\.service: (Deactivated|Failed with))/g,
+  );
+  if (events === null) throw new Error("The journals do not mention nginx");
+  return events.filter((event, index) =>
+    event.startsWith("nginx") && events[index - 1] === "Started nginx"
+  ).length;
+}
+
+/** Returns the downtime since `began`, or infinity if the service is not back within `limit`. */
+async function awaitRecovery(client: Client, began: number, limit: number): Promise<number> {
   const eventEnded = labNow();
   while (true) {
     const now = labNow();
-    const { total, servedSince } = downtimeOf(probe.answers, began, now);
-    if (servedSince - began > limit) return null;
-    const isServed = probe.answers.some(({ at }) => at > now - 200);
+    const { answers } = client;
+    const { total, servedSince } = downtimeOf(answers, began, now);
+    if (servedSince - eventEnded > limit) return Infinity;
+    const isServed = answers.some(({ at }) => at > now - 200);
     if (isServed && now - Math.max(servedSince, eventEnded) >= RECOVERED_AFTER) return total;
-    await sleepMillis(200);
+    await sleepMillis(500);
   }
 }
