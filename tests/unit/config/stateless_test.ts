@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { formatConfigAsToml, parseConfig } from "../../../src/config/mod.ts";
 import { statelessClonesOf } from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
@@ -14,6 +14,15 @@ const cloned = (line: string) => ({
 });
 const build = (shape: Partial<ClusterShape>) =>
   clusterConfig({ nodes: 2, resource: { app: APP, php: APP, vip: VIP, fs: FS }, ...shape });
+
+function errorOf(shape: Partial<ClusterShape>): string {
+  try {
+    build(shape);
+    return "";
+  } catch (error) {
+    return String(error);
+  }
+}
 
 Deno.test("a configuration with stateless resources reads back unchanged", () => {
   const ban = '[[location]]\nresource = "app"\nnode = "n2"\nscore = "-INFINITY"';
@@ -58,5 +67,5 @@ Deno.test("stateless is rejected if the resource cannot run on every node", () =
     [{ ...WEB, more: ['[[order]]\nfirst = "vip"\nthen = "app"'] }, "must start before vip"],
     [{ ...WEB, cluster: ["symmetric_cluster = false"] }, "its own [[location]]"],
   ];
-  for (const [shape, message] of cases) assertThrows(() => build(shape), Error, message);
+  for (const [shape, message] of cases) assertStringIncludes(errorOf(shape), message);
 });
