@@ -33,7 +33,24 @@ export function replicaRecordOf(
     other.value.term - one.value.term || other.stamp.counter - one.stamp.counter ||
     (one.key < other.key ? -1 : 1)
   );
-  return latest?.value ?? null;
+  const [author, ...rivals] = replicas.unreadableIn(settings)
+    .filter(({ names, stamp }) =>
+      names[0] === name && stamp.counter >= (latest?.stamp.counter ?? 0)
+    )
+    .map(({ names: [, node] }) => node).toSorted();
+  if (author === undefined) return latest?.value ?? null;
+  // An unreadable record may exclude any replica but its author, which may itself be deposed.
+  const isCurrent = rivals.length === 0 && (latest?.value.current.includes(author) ?? true);
+  return {
+    resource: "",
+    definition: "",
+    writtenAt: 0,
+    ...latest?.value,
+    term: (latest?.value.term ?? 0) + 1,
+    primary: author,
+    current: isCurrent ? [author] : [],
+    former: [],
+  };
 }
 
 /** Stores the record unless only its time differs. A running primary also ends all acceptances. */

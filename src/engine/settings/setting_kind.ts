@@ -110,6 +110,15 @@ export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
     });
   }
 
+  /** Returns the settings of this kind that are set, but cannot be parsed. */
+  unreadableIn(settings: RuntimeSettingsByKey): readonly Entry<Names, string>[] {
+    return entriesWith(this.#prefix, settings).flatMap(([key, { value, stamp }]) => {
+      const names = this.namesIn(key);
+      const isUnreadable = names !== null && value !== null && this.value.read(value) === null;
+      return isUnreadable ? [{ key, names, value, stamp }] : [];
+    });
+  }
+
   /**
    * Returns the values of the matching settings, indexed by the last name in each key, such as `n1`
    * in `cleanup/db/n1`.

@@ -276,3 +276,24 @@ Deno.test("a replica whose synchronization timed out is outdated until it restar
   for (const command of ["standby n2", "online n2"]) await hb(rig, n1, command);
   assertEquals(primaries(rig, 5000), [n2]);
 });
+
+Deno.test("an unreadable record leaves only its primary current, until a primary replaces it", async () => {
+  for (const ending of ["online n1", ACCEPT]) {
+    const rig = cluster();
+    for (const command of ["standby n2", "standby n1", "online n2"]) await hb(rig, n1, command);
+    for (const node of rig.names) {
+      rig.crash(node);
+      const { disk } = rig.host(node);
+      const [key, { settings }] = ["replicas/data/n1", disk.saved!];
+      const unreadable = { ...settings[key]!, value: "{}" };
+      disk.saved = { ...disk.saved!, settings: { ...settings, [key]: unreadable } };
+    }
+    assertEquals(primaries(rig.boot(), 3000), []);
+    assertMatch(rig.nagios(), /hb accept-data-loss data n2/);
+    await hb(rig, n1, ending);
+    assertEquals(primaries(rig, 3000), [ending === ACCEPT ? n2 : n1]);
+    await hb(rig, n1, "online n1");
+    rig.during(12_000);
+    assertEquals(rig.status().snapshot.outdatedReplicas, undefined);
+  }
+});
