@@ -113,7 +113,8 @@ export class DaemonBackgroundServices {
           post({ kind: "request", id: 0, request, wall: wallNow() });
         }
       },
-    });
+      onProblem: logProblem,
+    }, runtime);
   }
 
   /**

@@ -36,6 +36,7 @@ export interface VipNetworkInterfaceListener {
   onSwitch(id: ResourceId, isOn: boolean): void;
   /** Called with the initial connectivity, and after each change. */
   onConnectivity(id: ResourceId, connectivity: VirtualIpConnectivity): void;
+  readonly onProblem: (problem: string) => void;
 }
 
 /**
@@ -69,7 +70,7 @@ interface Placed {
 
 export class VipInterfaceMonitor {
   readonly #watched = new Map<ResourceId, Watched>();
-  readonly #routes = new DefaultRouteMonitor(() => this.#repeatReview());
+  readonly #routes: DefaultRouteMonitor;
   #repeatReview: () => void = () => {};
 
   constructor(
@@ -77,7 +78,10 @@ export class VipInterfaceMonitor {
     private readonly host: VipInterfaceReadinessTracker,
     private readonly repairs: Pick<MissingVipRestorer, "isTracked">,
     private readonly events: VipNetworkInterfaceListener,
-  ) {}
+    runtime: string,
+  ) {
+    this.#routes = new DefaultRouteMonitor(runtime, () => this.#repeatReview(), events.onProblem);
+  }
 
   review(interfaces: NetworkInterfaces, config: ClusterConfig): void {
     this.#repeatReview = () => this.review(interfaces, config);

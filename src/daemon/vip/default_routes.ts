@@ -6,10 +6,12 @@
  *
  * On a gateway, the default route may come and go with the virtual IP. Its absence is then normal
  * on a standby. Such a route counts as the host's only if it exists without the virtual IP.
+ * A daemon that restarts on the active node cannot observe that, so an empty file records it.
  */
 import type { Millis } from "../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { defaultRouteInterface } from "../../host/net/routes.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 import { clearInterval, setInterval } from "../../host/system/timers.ts";
 
 type Version = 4 | 6;
@@ -32,7 +34,12 @@ export class DefaultRouteMonitor {
   #mayBeBorrowed: () => boolean = () => false;
   #timer: ReturnType<typeof setInterval> | undefined;
 
-  constructor(private readonly onChange: () => void) {}
+  /** @param runtime a directory whose content survives a daemon restart, but not a reboot. */
+  constructor(
+    private readonly runtime: string,
+    private readonly onChange: () => void,
+    private readonly onProblem: (problem: string) => void,
+  ) {}
 
   /**
    * Starts monitoring the default route for each of these IP versions. The first lookup happens
@@ -74,7 +81,10 @@ export class DefaultRouteMonitor {
   /** Returns true if the route was lost or has returned. A failed lookup changes nothing. */
   #update(version: Version): boolean {
     const before = this.#routes.get(version) ?? { interface: undefined, isLost: false };
-    if (before.interface === undefined && this.#doubt > 0) {
+    const marker = `${this.runtime}/default-route-ipv${version}`;
+    const isInherited = !this.#routes.has(version) && statOrNull(marker) !== null;
+    const wasOwn = isInherited || before.interface !== undefined;
+    if (!wasOwn && this.#doubt > 0) {
       this.#routes.set(version, before);
       return false;
     }
@@ -84,6 +94,17 @@ export class DefaultRouteMonitor {
       isLost: false,
     };
     this.#routes.set(version, after);
+    const isOwn = after.interface !== undefined;
+    if (isOwn !== wasOwn) this.#mark(marker, isOwn);
     return after.isLost !== before.isLost;
+  }
+
+  #mark(marker: string, isOwn: boolean): void {
+    try {
+      if (isOwn) Deno.writeTextFileSync(marker, "");
+      else Deno.removeSync(marker);
+    } catch (error) {
+      this.onProblem(`Cannot update ${marker}: ${(error as Error).message}`);
+    }
   }
 }

@@ -12,13 +12,14 @@ import {
 } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 
-const configure = (lab: DemoLab, params: string): Promise<void> =>
+const configure = (lab: DemoLab, params: string, more = ""): Promise<void> =>
   lab.configure(`${labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] })}
 [[resource]]
 name = "vip"
 agent = "hb:vip"
 prefer = ["n1"]
 params = { interface = "eth0", ${params} }
+${more}
 `);
 
 const routesOn = async (node: LabNode): Promise<readonly string[]> =>
@@ -127,5 +128,24 @@ scenario(
     await lookups();
     assertEquals(await routesOn(n1), []);
     assertEquals((await n2.hb("status", "--json")).output.includes("route-vip"), false);
+  },
+);
+
+scenario(
+  "with a notify script, a daemon that restarts on the active node still watches the default route",
+  {},
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const script = '[[notify]]\nresource = "vip"\ncommand = ["/bin/true"]';
+    await configure(lab, 'address = "10.77.0.200/24"', script);
+    for (const node of lab.nodes) await node.shell("ip route add default via 10.77.0.100");
+    for (const node of lab.nodes) node.start();
+    await n1.sees("vip", "n1", EVENTUAL_TIMEOUT_MS);
+    await n1.killDaemon();
+    n1.start();
+    await n1.sees("vip", "n1", EVENTUAL_TIMEOUT_MS);
+    await n2.sees("vip", "n1", EVENTUAL_TIMEOUT_MS);
+    await n1.shell("ip route del default");
+    await n2.sees("vip", "n2", EVENTUAL_TIMEOUT_MS);
   },
 );
