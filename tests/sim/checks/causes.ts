@@ -107,7 +107,7 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
     case "reinstall":
     case "reload":
     case "apply":
-      return { unreliable: cluster.names, for: Infinity };
+      return { unreliable: cluster.names, evacuated: cluster.names, for: Infinity };
   }
 }
 

@@ -4,6 +4,7 @@
  *
  * - A resource failure does not justify stopping an unrelated resource.
  * - The loss of a node does not justify a stop on a node that keeps quorum.
+ * - A loss of quorum does not justify stopping a stateless instance.
  * - A quick daemon restart justifies no stop and no fencing.
  *
  * All justifications expire once the cluster has had time to react to the latest fault or command.
@@ -14,7 +15,13 @@ import {
   resourceIdWithoutInstanceNumber,
 } from "../../../src/engine/executor/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
-import { type Millis, type NodeName, type ResourceId, unitsOf } from "../../../src/model/mod.ts";
+import {
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  statelessResourcesOf,
+  unitsOf,
+} from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
 import { type DisruptionCause, disruptionCauseOf } from "./causes.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
@@ -276,10 +283,15 @@ export class HarmChecker {
 
   #mayStop(id: ResourceId, node: NodeName): boolean {
     const { tied, isPinned } = this.#dependencies.of(resourceIdWithoutInstanceNumber(id));
-    if (!isPinned && this.#any(() => true)) return true;
+    const { config } = this.spec;
+    // With utilization, another resource can displace even a stateless instance.
+    const staysUp = statelessResourcesOf(config).has(id) &&
+      config.options.placementStrategy === "default";
+    if (!isPinned && !staysUp && this.#any(() => true)) return true;
     if (this.#any(({ resources }) => resources?.some((name) => tied.has(name)))) return true;
     if (this.#any(({ evacuated }) => evacuated?.includes(node))) return true;
-    return this.#leaving.has(node) || this.#mayLoseLease(node) || this.#isDuplicate(id, node);
+    if (this.#leaving.has(node)) return true;
+    return !staysUp && (this.#mayLoseLease(node) || this.#isDuplicate(id, node));
   }
 
   /**
