@@ -41,12 +41,7 @@ export function reactionTo(fault: Fault, config: ClusterConfig, active: NodeName
     case "backlog": {
       if (fault.node === active) return "failover";
       if (fault.stall === 0 && fault.lag < limits.none) return "none";
-      // Without stalls, a bare pair cannot distinguish a backlog from a one-way partition.
-      // Fencing does not let a primary continue then, because its replica may miss the writes.
-      const { nodes, pings, fencing, clones, keepalive } = config;
-      const isFenced = fencing.devices.length > 0 && !clones.some(({ meta }) => meta.promotable);
-      const isBare = nodes.length === 2 && pings.length === 0 && !isFenced;
-      return isBare && fault.stall <= keepalive / 2 ? "failover" : "standby";
+      return resemblesOneWayLink(fault, config) ? "failover" : "standby";
     }
     case "checkGlitch":
       return "none";
@@ -56,4 +51,17 @@ export function reactionTo(fault: Fault, config: ClusterConfig, active: NodeName
     default:
       return "failover";
   }
+}
+
+/** True if the active node of a pair must assume that its overloaded standby will take over. */
+function resemblesOneWayLink(
+  { lag, stall, bursts }: Fault & { kind: "backlog" },
+  { nodes, pings, fencing, clones, deadtime }: ClusterConfig,
+): boolean {
+  // Fencing does not let a primary continue, because its replica may miss the writes.
+  const isFenced = fencing.devices.length > 0 && !clones.some(({ meta }) => meta.promotable);
+  // Between two bursts the standby also misses its ping replies, and reports its isolation.
+  if (nodes.length > 2 || isFenced || (bursts && pings.length > 0)) return false;
+  const awake = stall === 0 ? lag : (lag + stall) / 2;
+  return awake >= deadtime / 2;
 }
