@@ -36,7 +36,7 @@ import {
   type PingNodeName,
   safetyPolicyOf,
 } from "../../model/mod.ts";
-import { isPeerOffline, type Peer } from "./peer.ts";
+import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 
 /**
  * A heartbeat is overdue after this many keepalive intervals, or after `OVERDUE_FRACTION` of
@@ -123,6 +123,11 @@ export class IsolationDetector {
    */
   get isRuledOut(): boolean {
     return this.#config === null || this.#repliedAt.size > 0;
+  }
+
+  /** How long after the peer's last message the wait that follows an isolation began. */
+  graceFor(peer: AlivePeer): Millis {
+    return this.#wait === null ? 0 : millisBetween(receivedAt(peer), this.#wait.from);
   }
 
   noteReply(ping: PingNodeName, now: Instant): void {
@@ -212,7 +217,8 @@ export class IsolationDetector {
     if (now < nextAt) return nextAt === NEVER;
     const { deadtime } = pair.config;
     const limit = instantAfter(contactAt, deadtime * ISOLATED_FRACTION);
-    const isOver = count >= MIN_PINGS && now >= limit;
+    // A node that still waits after an isolation has no quorum to lose by a hasty verdict.
+    const isOver = (count >= MIN_PINGS || this.#wait !== null) && now >= limit;
     const next = earliestInstant(
       instantAfter(now, deadtime * PING_INTERVAL_FRACTION),
       now < limit ? limit : NEVER,

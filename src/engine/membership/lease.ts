@@ -79,8 +79,8 @@ const ONE_WAY_FRACTION = 2 / 3;
 /**
  * In a two-node cluster, the peer waits for `deadtime` before it takes over. Returns the earliest
  * time at which that wait can have begun. This is the latest of:
- * - the time at which this node sent the last message that the peer acknowledged, plus the peer's
- *   stalls since, which it does not count;
+ * - the time at which this node sent the last message that the peer acknowledged, plus the `grace`
+ *   in the peer's heartbeat;
  * - the time of the peer's last heartbeat with the `isolated` flag;
  * - `graceSince`, the start of a grace period in which the peer cannot take over.
  *
@@ -91,7 +91,7 @@ export const peerTakeoverTimerStart = (
   { echoedSentAt, graceSince, isolatedAt, keepalive }: AlivePeer,
 ): Instant =>
   Math.max(
-    echoedSentAt === null ? 0 : echoedSentAt + (keepalive?.stalled ?? 0) * PEER_CLOCK_FRACTION,
+    echoedSentAt === null ? 0 : echoedSentAt + (keepalive?.grace ?? 0) * PEER_CLOCK_FRACTION,
     graceSince,
     isolatedAt ?? 0,
   ) as Instant;

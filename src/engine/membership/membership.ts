@@ -365,10 +365,11 @@ export class Membership {
     this.links.discountPause(length, now);
   }
 
-  /** The heartbeat's field `stalled`. It is 0 unless this node has exactly one peer. */
-  get stalled(): Millis {
+  /** The heartbeat's field `grace`. It is 0 unless this node has exactly one peer. */
+  get grace(): Millis {
     const [peer, other] = this.#peers.values();
-    return peer?.kind === "alive" && other === undefined ? Math.floor(peer.discount) : 0;
+    if (peer?.kind !== "alive" || other !== undefined) return 0;
+    return Math.floor(Math.max(peer.discount, this.isolation.graceFor(peer)));
   }
 
   /**

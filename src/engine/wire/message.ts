@@ -175,10 +175,10 @@ const HEARTBEAT = v.object({
    */
   isolated: v.optional(v.boolean(), false),
   /**
-   * How long the sender has stalled since the echoed message of its only peer. It declares that peer
-   * dead so much later. Absent if 0.
+   * How much longer than `deadtime` after the echoed message the sender waits before it takes over
+   * from its only peer, because the sender has stalled or was isolated. Absent if 0.
    */
-  stalled: v.optional(duration),
+  grace: v.optional(duration),
   /** The sender's hb version and protocol levels. */
   release: ADVERTISED_HB_VERSION_SCHEMA,
 });

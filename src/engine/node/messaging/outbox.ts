@@ -286,17 +286,17 @@ export class Outbox {
    */
   repeatHeartbeat(lent: Millis | null, interval: Millis, now: Instant): readonly Effect[] {
     if (this.#lastHeartbeat === null) return [];
-    const { stalled: _, ...last } = this.#lastHeartbeat;
+    const { grace: _, ...last } = this.#lastHeartbeat;
     return this.#sendHeartbeat({ ...last, ...this.#echoes(now), lent }, interval, now);
   }
 
-  /** `stalled` refers to the echo beside it, so they are always renewed together. */
-  #echoes(now: Instant): Pick<FullHeartbeatMessage, "hears" | "listening" | "stalled"> {
-    const { stalled } = this.membership;
+  /** `grace` refers to the echo beside it, so they are always renewed together. */
+  #echoes(now: Instant): Pick<FullHeartbeatMessage, "hears" | "listening" | "grace"> {
+    const { grace } = this.membership;
     return {
       hears: this.membership.echoes(now),
       listening: this.membership.listening(now),
-      ...stalled > 0 && { stalled },
+      ...grace > 0 && { grace },
     };
   }
 
