@@ -8,6 +8,8 @@ import { BENCHMARK_VIRTUAL_IP } from "../contenders.ts";
 export interface Answer {
   readonly at: number;
   readonly from: string;
+  /** Requests are numbered consecutively. */
+  readonly request: number;
 }
 
 export class Client {

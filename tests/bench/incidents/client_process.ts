@@ -30,12 +30,12 @@ async function get(connection: Deno.Conn, path: string): Promise<string> {
   }
 }
 
-async function poll(): Promise<void> {
+async function poll(request: number): Promise<void> {
   const signal = AbortSignal.timeout(REQUEST_TIMEOUT);
   const timeout = new Promise<null>((resolve) => signal.onabort = () => resolve(null));
   using connection = await Deno.connect({ hostname, port: 80, signal });
   const from = await Promise.race([get(connection, page), timeout]);
-  if (from !== null) printJsonLineForParent({ from });
+  if (from !== null) printJsonLineForParent({ from, request });
 }
 
 async function hold(path: string): Promise<Deno.Conn> {
@@ -54,8 +54,9 @@ const downloadContinues = (async (): Promise<boolean> => {
   return false;
 })().catch(() => false);
 
+let requests = 0;
 // A failed request shows as a gap between responses.
-const polling = setInterval(() => poll().catch(() => {}), INTERVAL);
+const polling = setInterval(() => poll(requests++).catch(() => {}), INTERVAL);
 await new Response(Deno.stdin.readable).text();
 clearInterval(polling);
 isEnding = true;

@@ -26,16 +26,22 @@ export interface Downtime {
   readonly servedSince: number;
 }
 
-/** Returns the client's downtime between the times `from` and `now`. */
+/**
+ * Returns the client's downtime between the times `from` and `now`. A gap in which no request
+ * failed does not count, because a busy machine also delays responses and the client itself.
+ */
 export function downtimeOf(answers: readonly Answer[], from: number, now: number): Downtime {
-  let previous = from;
+  const answered = new Set(answers.map(({ request }) => request));
+  let previous = { at: from, request: answers.findLast(({ at }) => at < from)?.request ?? -1 };
   let total = 0;
   let servedSince = from;
-  for (const next of [...answers.map(({ at }) => at).filter((at) => at >= from), now]) {
-    const gap = next - previous;
-    if (gap >= MIN_GAP) total += gap;
-    if (gap >= MIN_OUTAGE) servedSince = next;
+  for (const next of answers.filter(({ at }) => at >= from)) {
+    const gap = next.at - previous.at;
+    let request = previous.request + 1;
+    while (request < next.request && answered.has(request)) request += 1;
+    if (gap >= MIN_GAP && request < next.request) total += gap;
+    if (gap >= MIN_OUTAGE) servedSince = next.at;
     previous = next;
   }
-  return { total, servedSince };
+  return { total, servedSince: now - previous.at >= MIN_OUTAGE ? now : servedSince };
 }
