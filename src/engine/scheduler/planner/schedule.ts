@@ -36,6 +36,7 @@ import {
 } from "./output/read_plan.ts";
 import { isAwaitingHealthCheck, resourceStatusOn } from "./input/resource_status.ts";
 import { withFailCountsHiddenForRetry } from "./rules/retries.ts";
+import { independentResources } from "./rules/stateless.ts";
 import { type ScheduleInput, unitsByResourceId } from "./input/schedule_input.ts";
 
 /**
@@ -130,7 +131,12 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   yield;
   const placements = unitPlacementsWithScores(working, input);
   const reasons = new ActionReasons(input, working, placements);
-  const read = extractPlanFromActionGraph(working, busyIn(known), (action) => reasons.of(action));
+  const read = extractPlanFromActionGraph(
+    working,
+    busyIn(known),
+    (action) => reasons.of(action),
+    independentResources(input),
+  );
   const planned = withStopsOfSplitBrainCopies(read.actions, input);
   const { actions: filtered, blocked, separated } = removeUnsafePlannedActions(
     planned,

@@ -101,3 +101,15 @@ Deno.test("adding and removing the key never stops the active instance", () => {
   assertEquals(rig.during(3000), ["stop nginx n1"]);
   assertMatch(rig.nagios(), /^CLUSTER OK/);
 });
+
+Deno.test("an instance does not wait for a start that is under way on another node", () => {
+  const rig = slowOn(n2, new ServiceRig(shape()));
+  rig.host(n1).duration = ({ action }) => action === "probe" ? 500 : 10;
+  assertEquals(rig.boot().actions, ["start nginx n1", "start vip n1"]);
+});
+
+Deno.test("a crashed instance restarts while the other node's instance is still starting", () => {
+  const rig = slowOn(n2, new ServiceRig(shape())).boot();
+  crash(rig, n1);
+  assertEquals(rig.during(1500), ["stop nginx n1", "start nginx n1"]);
+});

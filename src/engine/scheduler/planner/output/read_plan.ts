@@ -62,10 +62,12 @@ export interface ActionAwaitingFencing {
   readonly fenced: NodeName;
 }
 
+/** @param independent the cloned resources whose instances do not wait for each other. */
 export function extractPlanFromActionGraph(
   working: WorkingSet,
   isBusy: PendingOperationWaitPredicate,
   reasonOf: (action: GraphAction) => ClusterDecisionReason,
+  independent: ReadonlySet<string> = new Set(),
 ): PlanExtractedFromActionGraph {
   const ids = new Map(
     working.actions.filter(isResourceAgentGraphAction).filter(({ inPlan }) => inPlan)
@@ -74,9 +76,11 @@ export function extractPlanFromActionGraph(
   const postponed: ActionAwaitingFencing[] = [];
   const stalled = new Map<PlannedActionId, ClusterDecisionReason>();
   const all = [...ids].map(([action, id]): PlannedAction => {
-    const before = new PrerequisiteCollector(ids, isBusy);
-    before.collect(action);
     const [resource, node] = [resourceIdInReports(action.resource), action.node.name as NodeName];
+    const isSibling = (first: ResourceAgentGraphAction): boolean =>
+      independent.has(resource) && first.resource.baseId === resource && first.node.name !== node;
+    const before = new PrerequisiteCollector(ids, isBusy, isSibling);
+    before.collect(action);
     const order = {
       id,
       kind: KINDS.get(action.task) as DispatchedActionName,
@@ -226,6 +230,7 @@ class PrerequisiteCollector {
   constructor(
     private readonly planned: ReadonlyMap<ResourceAgentGraphAction, PlannedActionId>,
     private readonly isBusy: PendingOperationWaitPredicate,
+    private readonly isIgnored: (first: ResourceAgentGraphAction) => boolean,
   ) {}
 
   /**
@@ -243,6 +248,7 @@ class PrerequisiteCollector {
       if (follows && isFencingActionInPlan(first)) this.fenced = first.node?.name as NodeName;
       if (follows) this.unstoppable.push(...blockersOf(first));
       if (!isResourceAgentGraphAction(first)) this.collect(first, follows && first.inPlan);
+      else if (this.isIgnored(first)) continue;
       else if (!first.inPlan) {
         this.waits ||= this.isBusy(
           resourceIdInReports(first.resource),

@@ -44,3 +44,10 @@ function isRecovering(id: ResourceId, node: ClusterNodeState): boolean {
   const { state } = resourceStatusOn(node, { id });
   return state !== "on" && state !== "unknown" && (node.resources?.[id]?.failcount ?? 0) > 0;
 }
+
+/** A stateless instance that hangs must not keep another node's instance from starting. */
+export const independentResources = ({ units }: ScheduleInput): ReadonlySet<ResourceId> =>
+  new Set(
+    units.filter(({ clone }) => clone !== null && !clone.meta.ordered && !clone.meta.notify)
+      .flatMap(({ members }) => members.filter(({ stateless }) => stateless).map(({ id }) => id)),
+  );
