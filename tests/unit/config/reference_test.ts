@@ -85,8 +85,9 @@ function errorsOf(
   beside: Table,
 ): readonly string[] {
   const file = structuredClone(BASE);
-  // Heartbeat 3 mode does not support clones.
-  if (table.header === "[compat]") delete file.clone;
+  // Heartbeat 3 mode does not support clones, and a replica cannot be stateless.
+  if (table.header === "[compat]" || key.key === "stateless") delete file.clone;
+  if (key.key === "stateless") (file.resource as Table[]).length = 2;
   // Start with an empty link, because each kind of link accepts different keys.
   if (table.header === "[[link]]") file.link = [{}];
   const own = findOrCreateTable(table, file);

@@ -64,6 +64,7 @@ Deno.test("a peer becomes late exactly at warntime and dead exactly at deadtime"
   assertEquals(node.peer, {
     kind: "silent",
     cause: "silence",
+    discount: 0,
     echoedSentAt: null,
     generation: 1,
     seq: 1,
