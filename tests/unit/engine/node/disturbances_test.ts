@@ -166,6 +166,7 @@ Deno.test("the peer takes the address while the isolated node keeps its stateles
   rig.deliver = deliver;
   rig.run(10_000);
   assertEquals(actions(rig, "stop"), ["vip n1"]);
+  assertEquals(rig.reports(N2).filter(({ kind }) => kind === "blocked"), []);
 });
 
 Deno.test("a lost ping node moves the address, and stops no stateless instance", () => {

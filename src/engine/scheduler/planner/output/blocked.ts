@@ -59,7 +59,8 @@ export function findBlockedUnits(
     assert(placement !== undefined, "a unit has no placement");
     const instances = instancesOf.get(unit) ?? [];
     const all = [
-      ...stopsOutOfReach(instances),
+      // A stateless instance is meant to keep running on a node without quorum.
+      ...unit.members.every(({ stateless }) => stateless) ? [] : stopsOutOfReach(instances),
       ...duplicatesOutOfReach(unit, input),
       ...heldByObstacles(instances, obstaclesOf.get(unit) ?? [], placement),
       ...notProbed(unit, placement, input),
