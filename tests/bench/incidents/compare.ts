@@ -18,7 +18,7 @@ const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MA
 
 /** Milliseconds between the starts of two clusters, so that they do not compete for processors. */
 const START_SPACING = 400;
-/** The same for clusters whose hosts boot. */
+/** The same for clusters that boot or take turns. */
 const BOOT_SPACING = 4000;
 
 interface Options {
@@ -99,7 +99,7 @@ async function runIncident(
     START_SPACING,
     async (lane) => trials.set(lane, await Trial.start(lane.lab!, lane.manager, incident)),
   );
-  await step(incident.bootsHosts ? BOOT_SPACING : 0, async (lane) => {
+  await step(incident.takesTurns ? BOOT_SPACING : 0, async (lane) => {
     const outcome = await trials.get(lane)!.measure((lane.round - 0.5) / rounds, limit);
     outcomes.set(lane, outcome);
     const time = new Date(outcome.faultAt).toISOString().slice(11);

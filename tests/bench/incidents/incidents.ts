@@ -26,7 +26,8 @@ export interface Incident {
   readonly needsHttpCheck?: true;
   /** The hosts share one backend, whose errors do not count: the client asks nginx itself. */
   readonly sharesBackend?: true;
-  readonly bootsHosts?: true;
+  /** The clusters take turns, because concurrent boots or link changes delay each other. */
+  readonly takesTurns?: true;
   /** Runs before the cluster starts. Nothing undoes it, so such an incident comes last. */
   readonly prepare?: (lab: BootedLab) => Promise<unknown>;
   readonly begin: (pair: RunningTwoNodeCluster) => Promise<unknown>;
@@ -82,7 +83,7 @@ export const FAILURES: readonly Incident[] = [
   {
     name: "name-resolution",
     title: "Name resolution returns 10 s after a cold start",
-    bootsHosts: true,
+    takesTurns: true,
     begin: async (pair) => {
       await onBoth(pair, REMOVE_BACKEND_HOSTNAME_COMMAND);
       await Promise.all(pair.lab.hosts.map((host) => host.powerOff()));
