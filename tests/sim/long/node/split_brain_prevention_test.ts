@@ -115,7 +115,7 @@ Deno.test("links that flap in one direction never cause a split brain", () => {
  *   with n3.
  */
 function returnDuringPartition(outage: number): readonly string[] {
-  const rig = Rig.settled({ nodes: 3, ...WEB });
+  const rig = Rig.settled({ nodes: 3, ...WEB, cluster: ["auto_failback = true"] });
   const [n1, n2, n3] = rig.names as [NodeName, NodeName, NodeName];
   rig.sendInput(n1, { kind: "leave" });
   rig.run(2000);
@@ -127,6 +127,7 @@ function returnDuringPartition(outage: number): readonly string[] {
     rig.run(1500);
     rig.start(n1);
     rig.until(() => rig.runsOn(n1).length === 2, 10_000);
+    assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
     rig.network.heal();
     for (const name of [n2, n3]) rig.network.cut(n1, name);
     rig.kill(n2);
