@@ -27,6 +27,10 @@ scenarioServedByN1(
     await eventually(async () => (await n1.hb("status", "--nagios")).code === 0, "n2 is ready");
     const pids = () => [n1, n2].flatMap((node) => node.processes("nginx"));
     const before = pids();
+    // A service on the standby can bind to the virtual IP.
+    await n2.shell(
+      `perl -MIO::Socket::INET -e 'IO::Socket::INET->new(LocalAddr => "${SERVICE_ADDRESS}", Listen => 1) or die $!'`,
+    );
     await hb("move", GROUP_NAME, "n2");
     await awaitServedBy(probe, "n2");
     assertEquals(pids(), before);
