@@ -120,7 +120,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     ),
     strays: new StrayResourceTracker(self, executor, runtimeSettings),
     transactions: new ConfigTransactions(
-      { ...watched, generation, change, executor, wall, runtimeSettings: runtimeSettings },
+      { ...watched, generation, change, entries, executor, wall, runtimeSettings },
       init.text,
       saved?.revision ?? null,
       now,

@@ -13,7 +13,9 @@ import {
   type Instant,
   instantAfter,
   type Millis,
+  millisBetween,
   type NodeName,
+  safetyPolicyOf,
   type SettingLogicalTimestamp,
 } from "../../model/mod.ts";
 import {
@@ -36,6 +38,8 @@ import type { ConfigTransactionReplica } from "./replica.ts";
  * dead first.
  */
 const ROUND_LIMIT: Millis = 20_000;
+/** The longest wait for a fence race. It is below `ROUND_LIMIT`, so it fails no round. */
+const FENCE_RACE_LIMIT: Millis = 15_000;
 
 export const NO_QUORUM_MESSAGE =
   "this partition has no quorum. Run the command on a node that has " +
@@ -202,6 +206,23 @@ export class ConfigChangeProposer {
     if (!voters.includes(parts.self)) return false;
     return round.withoutQuorum
       ? onlinePeers.every((node) => voters.includes(node))
-      : parts.leadership.quorum.held && isAcknowledgementQuorum(voters, parts, now);
+      : parts.leadership.quorum.held && isAcknowledgementQuorum(voters, parts, now) &&
+        !this.#isInFenceRace(now);
+  }
+
+  /**
+   * Both nodes of a partitioned pair have quorum until one is fenced, and the loser's change would be
+   * lost. A failed or slow fencing ends the wait, because the change may repair the fence device.
+   */
+  #isInFenceRace(now: Instant): boolean {
+    const { change, entries, leadership, membership } = this.replica.parts;
+    const { allowsSurvivor, fences } = safetyPolicyOf(change.active.config);
+    const hasFailed = leadership.pendingFences.some(({ problem }) => problem !== null);
+    return allowsSurvivor && fences && !hasFailed && membership.names.some((name) => {
+      const peer = membership.peer(name);
+      return peer.kind === "silent" && peer.cause === "silence" &&
+        !entries.wasFenced(name, peer.generation) &&
+        millisBetween(peer.lastHeartbeatAt, now) < membership.deadtime + FENCE_RACE_LIMIT;
+    });
   }
 }

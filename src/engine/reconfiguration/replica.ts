@@ -35,6 +35,7 @@ export interface ConfigReplicaDependencies extends ProposedHealthCheckContext {
   readonly generation: number;
   readonly leadership: Leadership;
   readonly membership: Membership;
+  readonly entries: { wasFenced(node: NodeName, generation: number): boolean };
   readonly wall: WallClock;
   readonly runtimeSettings: ProposedHealthCheckContext["runtimeSettings"] & {
     readonly settings: RuntimeSettingsByKey;

@@ -12,8 +12,8 @@ import { Rig, WEB } from "./rig.ts";
 export class TransactionRig {
   readonly rig: Rig;
 
-  constructor(nodes = 3) {
-    this.rig = Rig.settled({ ...WEB, nodes });
+  constructor(nodes = 3, more: readonly string[] = []) {
+    this.rig = Rig.settled({ ...WEB, nodes, more });
   }
 
   /**

@@ -195,3 +195,26 @@ for (const [nodes, left] of [[3, 1], [5, 2]] as const) {
     assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
   });
 }
+
+const FENCE = '[[fence]]\nname = "power"\nagent = "fence_first"\ndelay = { n1 = "1s", n2 = "2s" }';
+
+Deno.test("in a partitioned pair, only the winner of the fence race commits its change", () => {
+  const cluster = new TransactionRig(2, [FENCE]);
+  cluster.isolate(n1);
+  cluster.submit(n1, 1);
+  cluster.submit(n2, 2);
+  cluster.rig.run(6000);
+  assertEquals([cluster.versions, cluster.outcome(n2)], [[0, 2], "committed"]);
+});
+
+Deno.test("a survivor whose fence device does not work can change the configuration", () => {
+  for (const [behaviour, wait] of [["fails", 6000], ["dead", 18_000]] as const) {
+    const cluster = new TransactionRig(2, [FENCE]);
+    const { rig } = cluster;
+    rig.external.devices.behaviours.set(rig.config.fencing.devices[0]!.name, behaviour);
+    rig.crash(n1);
+    cluster.submit(n2, 2);
+    rig.run(wait);
+    assertEquals(cluster.outcome(n2), "committed", behaviour);
+  }
+});
