@@ -5,6 +5,7 @@ import { clusterStateFromStatus } from "../../../src/cli/inspect/cluster_source.
 import { parseConfig } from "../../../src/config/mod.ts";
 import { convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { PLACEHOLDER_FENCE_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
+import { UNEXPORTED_KEYS } from "../../../src/interop/tools/cib_writer/omissions.ts";
 import { buildCibFromConfig } from "../../../src/interop/tools/cib_writer/write_cib.ts";
 import { buildXmlElement, printXml } from "../../../src/interop/tools/xml.ts";
 import {
@@ -182,8 +183,9 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
     groups: byName(config.groups.map(container), "name"),
     clones: config.clones.map(container),
     resources: byName(
-      config.resources.map(({ check: _, preflight: __, overlap: ___, ...resource }) => ({
+      config.resources.map((resource) => ({
         ...resource,
+        ...Object.fromEntries(UNEXPORTED_KEYS.map((key) => [key, null])),
         prefer: null,
         stickiness: autoFailback ? resource.stickiness || 1 : INFINITY,
         // Round down to whole seconds, as Pacemaker does with `failure-timeout`.

@@ -86,12 +86,13 @@ function omissionsOf(config: ClusterConfig): Lines {
   ];
 }
 
+/** The resource keys that Pacemaker lacks. */
+export const UNEXPORTED_KEYS = ["check", "preflight", "overlap", "stateless"] as const;
+
 function resourceOmissions(resource: ResourceConfig): Lines {
   const { agent, params } = resource;
   return [
-    ...(["check", "preflight", "overlap", "stateless"] as const).flatMap((key) =>
-      when(resource[key], `${key} is omitted`)
-    ),
+    ...UNEXPORTED_KEYS.flatMap((key) => when(resource[key], `${key} is omitted`)),
     ...Object.keys(isVirtualIp(agent) ? params : {}).flatMap((key) =>
       when(
         !VIP_PARAMS_SUPPORTED_BY_IPADDR2.includes(key),
