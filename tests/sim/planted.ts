@@ -194,14 +194,14 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: "src/engine/reconfiguration/installer.ts",
     guards: [["const isUnique = isFork || ", "const isUnique = "]],
     focus: "transactions",
-    seed: 2124,
+    seed: 4,
   },
   {
     bug: "a node logs no warning if its cluster.toml loses a conflict",
     file: "src/engine/reconfiguration/installer.ts",
     guards: [["const isLost = isFork && passed.hash !== known[0];", "const isLost = false;"]],
     focus: "transactions",
-    seed: 2124,
+    seed: 4,
   },
   {
     bug: "a restart of the last of two nodes stops its resources",

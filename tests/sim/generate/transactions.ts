@@ -48,8 +48,11 @@ export function generateTransactionRun(seed: number): RunSpec {
   const shape = { nodes, units: 1, keepalive: 200, deadtime: DEADTIME, failback: false };
   const [slowest, slowestWrite] = [random.pick([1, 25]), random.pick([0, 20, 100])];
   const midChange = (): Millis => random.between(25, 60 + 4 * (slowest + slowestWrite));
+  const mayFork = nodes === 2 && safeguard === SAFEGUARD_TOML.fencing && seed % 2 === 0;
   const faults = Array.from({ length: EPISODES }, (_, episode) => {
-    const draw = random.pick([interruption, interruption, manualEdit, rollout, reinstallation]);
+    const draw = mayFork && episode === EPISODES - 1
+      ? fork
+      : random.pick([interruption, interruption, manualEdit, rollout, reinstallation]);
     const merge: ScheduledFault = {
       at: MERGE_AT,
       fault: { kind: "merge", node: random.pick(names) },
@@ -57,10 +60,11 @@ export function generateTransactionRun(seed: number): RunSpec {
     return [...draw({ random, names, episode, midChange }), merge]
       .map(({ at, fault }) => ({ at: 2 * DEADTIME + episode * EPISODE + at, fault }));
   });
+  const config = parseConfigLines([...generateGroupsToml(random, shape, names), ...safeguard]);
   return {
     load: "transactions",
     seed,
-    config: parseConfigLines([...generateGroupsToml(random, shape, names), ...safeguard]),
+    config: mayFork ? { ...config, waitForAll: false } : config,
     networkConditions: { loss: random.pick([0, 0.03]), doubling: 0.02, slowest },
     agentProfile: { slowestStart: 50, slowestStop: 30, startFails: 0 },
     hardware: { ...IDEAL_HARDWARE, boot: DEADTIME, slowestDevice: 100, slowestWrite },
@@ -152,4 +156,15 @@ function reinstallation(draw: EpisodeContext): ScheduledFault[] {
   const [node, stale] = [random.pick(names), random.chance(0.5)];
   const fault: Fault = { kind: "reinstall", node, stale, for: random.between(200, 4000) };
   return [{ at: midChange(), fault }, ...random.chance(0.7) ? commands(draw) : []];
+}
+
+/** Each node of a pair runs alone in turn and commits a change, so one change must lose. */
+function fork({ random, names }: EpisodeContext): ScheduledFault[] {
+  const [first, second] = (random.chance(0.5) ? names : names.toReversed()) as [NodeName, NodeName];
+  return [
+    { at: 0, fault: { kind: "leave", node: second, for: 3000 } },
+    { at: 1000, fault: { kind: "set", node: first } },
+    { at: 2000, fault: { kind: "leave", node: first, for: 7000 } },
+    { at: random.between(5000, 7000), fault: { kind: "set", node: second } },
+  ];
 }
