@@ -262,6 +262,14 @@ export class Coordinator {
     };
   }
 
+  /** True if the node is lost, and its fencing has failed or is not planned, as in maintenance. */
+  leavesUnfenced(name: NodeName): boolean {
+    const pending = this.fencing.progress.find(({ node }) => node === name);
+    if (pending !== undefined) return pending.problem !== null;
+    const node = this.last?.input.nodes.find((one) => one.name === name);
+    return node?.standing === "unclean";
+  }
+
   #cacheKeyOf(
     { config, definitions, nodes, quorum, settings, wallSeconds, outdatedReplicas }:
       CoordinatorInput,

@@ -217,11 +217,11 @@ export class ConfigChangeProposer {
   #isInFenceRace(now: Instant): boolean {
     const { change, entries, leadership, membership } = this.replica.parts;
     const { allowsSurvivor, fences } = safetyPolicyOf(change.active.config);
-    const hasFailed = leadership.pendingFences.some(({ problem }) => problem !== null);
-    return allowsSurvivor && fences && !hasFailed && membership.names.some((name) => {
+    return allowsSurvivor && fences && membership.names.some((name) => {
       const peer = membership.peer(name);
       return peer.kind === "silent" && peer.cause === "silence" &&
         !entries.wasFenced(name, peer.generation) &&
+        leadership.coordinating?.leavesUnfenced(name) !== true &&
         millisBetween(peer.lastHeartbeatAt, now) < membership.deadtime + FENCE_RACE_LIMIT;
     });
   }
