@@ -53,6 +53,9 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "redis-three/crash:n2",
     "three-fenced/maintenance,stop:n3,manual-move:n3,end-maintenance",
     "three-fenced/maintenance,stop:n1,rename,upgrade,end-maintenance",
+    "stateless-three-fenced/glitch-vip:n2,fail-check:n1",
+    "two-fenced/crash:n1,maintenance,copy",
+    "two-fenced/crash:n2,maintenance:n1,copy",
   ];
   assertEquals(failuresIn(names.map((name) => replaySequence(name))), []);
 });

@@ -70,7 +70,29 @@ function retryStageOf(
     return disturbs(id, node, input) ? "overdue" : "due";
   }
   if (mayAddInstance(id, unit, input)) return "due";
-  return served.some((one) => failsItsCheck(one, input)) ? "overdue" : null;
+  const isFailing = served.some((one) => failsItsCheck(one, input)) ||
+    followsFailingInstance(id, unit, node, input);
+  return isFailing ? "overdue" : null;
+}
+
+/** True if the resource follows a clone whose instance fails its check, but passes on `target`. */
+function followsFailingInstance(
+  id: ResourceId,
+  own: Unit,
+  target: ClusterNodeState,
+  input: ScheduleInput,
+): boolean {
+  const { graph } = indexOf(input);
+  const active = input.nodes.filter((node) =>
+    isActiveFailedOrChanging(resourceStatusOn(node, { id }))
+  );
+  return input.units.some(({ name, clone, members }) =>
+    clone !== null && graph.missing(own.name, (needed) => needed === name) !== null &&
+    members.some((member) =>
+      resourceStatusOn(target, member).state === "on" && !hasFailingCheck(member.id, target) &&
+      active.every((node) => hasFailingCheck(member.id, node))
+    )
+  );
 }
 
 const isDown = (id: ResourceId, { nodes }: ScheduleInput): boolean =>
@@ -78,11 +100,13 @@ const isDown = (id: ResourceId, { nodes }: ScheduleInput): boolean =>
 
 const failsItsCheck = (id: ResourceId, { nodes }: ScheduleInput): boolean =>
   nodes.every((node) =>
-    !isActiveFailedOrChanging(resourceStatusOn(node, { id })) ||
-    isHealthCheckFailing(node.resources?.[id] ?? {}) ||
-    // The check ends when the stop begins, but the move must continue.
-    node.resources?.[id]?.checkFault !== undefined
+    !isActiveFailedOrChanging(resourceStatusOn(node, { id })) || hasFailingCheck(id, node)
   );
+
+const hasFailingCheck = (id: ResourceId, { resources }: ClusterNodeState): boolean =>
+  isHealthCheckFailing(resources?.[id] ?? {}) ||
+  // The check ends when the stop begins, but the move must continue.
+  resources?.[id]?.checkFault !== undefined;
 
 /** True if the node runs a replica that the plan can be expected to promote. */
 const isSuccessor = (
