@@ -23,6 +23,7 @@ export type Obstacle =
   | "on_fail"
   | "limit of the record"
   | "revision cannot be installed"
+  | "unprobed new name"
   | "ban or standby"
   | "agent fails"
   | "check fails"

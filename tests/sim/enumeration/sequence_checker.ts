@@ -344,7 +344,8 @@ export class SequenceChecker {
     const other = this.site.holders(id).find((each) => each !== name);
     if (other === undefined || !this.site.exclusive.includes(id)) return;
     if (this.#isOutsideTable) return this.excuse("split brain: fault outside the guarantee table");
-    if (isInWindow && !variantOf(this.site.fileOn(name)).fencing) {
+    // Either node may have missed the change that enabled fencing.
+    if (isInWindow && [name, other].some((each) => !variantOf(this.site.fileOn(each)).fencing)) {
       return this.excuse("split brain: limit of the record");
     }
     const verb = id === DATA ? "promotes" : "starts";
@@ -393,6 +394,9 @@ export class SequenceChecker {
       if (voters.length < site.members.length - 1) return "missed addition of a node";
     }
     if (this.#isMembershipInDoubt()) return "membership change in doubt";
+    // A node cannot probe a name that its file lacks, and an unknown state must block the start.
+    const names = new Set(connected.map((name) => variantOf(site.fileOn(name)).isRenamed));
+    if (names.size > 1 && connected.some((name) => site.isFull(name))) return "unprobed new name";
     if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) {
       return "wait_for_all";
     }
