@@ -76,7 +76,8 @@ async function mainProcess(
     fullSystemdUnitName(agent.type),
   ] as const;
   const { output } = action === "start" ? await runHostUtility(asked) : outcome;
-  return Number(/^MainPID=(\d+)$/m.exec(output)?.[1] ?? 0);
+  // A wrapper has no process, so its monitor names that of a part.
+  return Number(/^(?:Part|Main)PID=([1-9]\d*)$/m.exec(output)?.[1] ?? 0);
 }
 
 /** Reads the PID from the first numeric line, because PostgreSQL's PID file has several lines. */

@@ -52,3 +52,4 @@ export { type LocalStopOrDemoteStep, localStopOrder } from "./stop_order.ts";
 export type { HealthCheckAttempt } from "./operation.ts";
 export { extractAgentExitReason, parseSystemdUnitProperties } from "./agent/output.ts";
 export { parseSystemdTimespan } from "./agent/metadata_query.ts";
+export { RESOURCES_TARGET, unblockStop } from "./agent/systemd_shutdown.ts";

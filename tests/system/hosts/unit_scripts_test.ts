@@ -19,6 +19,9 @@ import { BootedLab } from "../../support/lab/booted_lab.ts";
 const IGNORES_TERM = "SendSIGKILL=no\nTimeoutStopSec=100ms\nExecStart=/opt/stubborn";
 const FORKS = "Type=forking\nExecStart=/bin/sh -c 'sleep 4321 &'";
 
+const WRAPPER = "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true";
+const PART = "\n[Unit]\nPartOf=suite.service";
+
 const SERVICES: Readonly<Record<string, string>> = {
   "my-db@": IGNORES_TERM,
   sliced: `${IGNORES_TERM}\nSlice=data-sql.slice`,
@@ -33,6 +36,13 @@ const SERVICES: Readonly<Record<string, string>> = {
   slow:
     "KillMode=none\nExecStart=/bin/sleep 4321\nExecStop=/bin/sh -c '(sleep 1; kill $MAINPID) &'",
   guests: "KillMode=process\nExecStart=/bin/sh -c 'sleep 4321 & exec sleep 999'",
+  suite: `${WRAPPER}\n[Unit]\nWants=web.service worker.service task.service broken.service`,
+  web: `ExecStart=/bin/sleep 4321\nExecStop=/bin/sleep 0.5${PART}`,
+  worker: `ExecStart=/bin/sleep 999${PART}`,
+  task: `Type=oneshot\nExecStart=/bin/true${PART}`,
+  broken: `Type=forking\nExecStart=/bin/false${PART}`,
+  empty: `${WRAPPER}\n[Unit]\nWants=only.service`,
+  only: "Type=forking\nExecStart=/bin/false\n[Unit]\nPartOf=empty.service",
 };
 
 const STUBBORN = `#!/bin/sh
@@ -65,7 +75,7 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
     assertEquals(meaning.verdict, verdict, `${action} of ${unit}: ${meaning.reason}`);
     return meaning.reason;
   };
-  for (const unit of ["my-db@example.com", "sliced", "alias", "nested", "forks", "slow"]) {
+  for (const unit of ["my-db@example.com", "sliced", "alias", "nested", "forks", "slow", "suite"]) {
     await t.step(`no process survives the stop of ${unit}`, async () => {
       await expect(unit, "start", "done");
       assert(await isRunning());
@@ -90,6 +100,24 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
     await expect("absent", "start", "failed");
     await expect("oneshot", "start", "done");
     for (const unit of ["missing", "absent", "oneshot"]) await expect(unit, "stop", "done");
+  });
+  await t.step("a wrapper fails with its parts, but not for one that never ran", async () => {
+    assertMatch(await expect("empty", "start", "failed"), /its part only.service is failed/);
+    await expect("suite", "start", "done");
+    await expect("suite", "monitor", "running");
+    await host.shell("systemctl restart web && systemctl stop worker");
+    await expect("suite", "monitor", "running");
+    await host.shell(`systemctl start worker && systemctl kill --signal=KILL worker
+      until systemctl is-failed --quiet worker; do sleep 0.02; done`);
+    assertMatch(await expect("suite", "monitor", "failed"), /its part worker.service is failed/);
+    await expect("suite", "stop", "done");
+    await expect("suite", "probe", "stopped");
+  });
+  await t.step("a part that runs without its wrapper is not stopped", async () => {
+    await host.shell("systemctl start web");
+    assertMatch(await expect("suite", "probe", "failed"), /its part web.service runs/);
+    await expect("suite", "stop", "done");
+    assert(!await isRunning());
   });
   await t.step("a start that hits systemd's start limit reports the limit", async () => {
     for (let start = 0; start < 2; start += 1) {

@@ -1,5 +1,6 @@
 /**
  * The shell scripts that start, stop and monitor a systemd unit. `$0` is the unit's full name.
+ * The shell functions act on `$unit`, which is `$0` or one of its parts (`systemd_parts.ts`).
  *
  * The scripts verify the result of each systemd job, because a successful job does not prove the
  * unit's state:
@@ -16,9 +17,11 @@
  */
 import type { Millis } from "../../../model/mod.ts";
 import type { ResourceAgentOperation } from "../operation.ts";
+import { AWAIT_PARTS, CHECK_PARTS, PARTS, STOP_PARTS } from "./systemd_parts.ts";
+import { stopWithoutSystemd, unblockStop } from "./systemd_shutdown.ts";
 
 export function shellScriptForSystemdOperation(
-  { action, signalsReadiness, staleBefore }: ResourceAgentOperation,
+  { action, signalsReadiness, staleBefore, timeout }: ResourceAgentOperation,
 ): string {
   switch (action) {
     case "start": {
@@ -26,7 +29,7 @@ export function shellScriptForSystemdOperation(
       return `${FUNCTIONS}job=start\n${restart}${START}${signalsReadiness ? READY : ""}${STARTED}`;
     }
     case "stop":
-      return `${FUNCTIONS}job=stop\n${UNBLOCK_AT_SHUTDOWN}${STOP}`;
+      return `${FUNCTIONS}job=stop\n${stopWithoutSystemd(timeout)}${STOP}`;
     case "reload":
       return `${FUNCTIONS}job=reload\nrun_job\n`;
     case "probe":
@@ -68,18 +71,21 @@ const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
 /**
  * Shell functions that run a systemctl job, such as a start or stop. If systemctl loses its
  * connection to systemd, the result is unknown. The job is then repeated, which is harmless.
+ * Only a stop defines `without_systemd`.
  */
-const RUN_JOB = `no_answer() {
+const RUN_JOB = `without_systemd() { :; }
+no_answer() {
+  without_systemd
   echo ${NO_RESPONSE}
   set -f; echo "systemd is not responding\${1:+:}" $1; set +f
 }
 run_job() {
   while :; do
-    said=$(systemctl --no-ask-password $job -- "$0" 2>&1) && return
+    said=$(systemctl --no-ask-password $job -- "$unit" 2>&1) && return
     status=$?
     case $said in
       *"message bus"* | *" to bus"* | *"onnection "* | *"not connected"* | *"receive a reply"*) ;;
-      *) systemctl show --property=ActiveState -- "$0" >/dev/null 2>&1 && break ;;
+      *) systemctl show --property=ActiveState -- "$unit" >/dev/null 2>&1 && break ;;
     esac
     no_answer "$said"
     sleep 0.2
@@ -101,13 +107,15 @@ const PROPERTIES: readonly string[] = [
  * Shell functions that read the state of the systemd unit.
  *
  * - `read_state` puts the output of `systemctl show` in `$state`, and sets one variable for each
- *   property.
+ *   property. Its arguments name further properties.
  * - `settle` calls `read_state` until the unit is not changing state and has no pending job. The
  *   job matters because a unit looks inactive in the middle of `systemctl restart`.
  */
 const READ_STATE = `read_state() {
+  asked=${PROPERTIES.join(",")}
+  for name; do asked=$asked,$name; done
   while :; do
-    if state=$(systemctl show --property=${PROPERTIES.join(",")} -- "$0" 2>&1); then
+    if state=$(systemctl show --property=$asked -- "$unit" 2>&1); then
       case $state in *ActiveState=[a-z]*) break ;; esac
     else
       case $state in *"nit name"* | *mangle*) printf '%s\\n' "$state"; exit 6 ;; esac
@@ -115,12 +123,13 @@ const READ_STATE = `read_state() {
     no_answer "$state"
     sleep 0.2
   done
-  unset ${PROPERTIES.join(" ")}
-  set -f
+  unset ${PROPERTIES.join(" ")} "$@"
+  set -f; IFS='
+'
   for pair in $state; do
-    case \${pair%%=*} in ${PROPERTIES.join(" | ")}) export "$pair" ;; esac
+    case ,$asked, in *,"\${pair%%=*}",*) export "$pair" ;; esac
   done
-  set +f
+  set +f; unset IFS
 }
 settle() {
   set -- 0.02 0.02 0.05 0.05 0.1
@@ -160,7 +169,7 @@ search_slice() {
   return 1
 }
 find_group() {
-  if [ -n "$ControlGroup" ]; then group=$root$ControlGroup; else search_slice $root "\${Id:-$0}"; fi
+  if [ -n "$ControlGroup" ]; then group=$root$ControlGroup; else search_slice $root "\${Id:-$unit}"; fi
 }
 collect() {
   while read -r pid; do [ "$pid" = 0 ] || pids="$pids $pid"; done <"$1/cgroup.procs"
@@ -179,7 +188,7 @@ has_survivors() {
 }
 `;
 
-const FUNCTIONS = `${SYSTEMD_RUNS}${RUN_JOB}${READ_STATE}${CONTROL_GROUP}`;
+const FUNCTIONS = `${SYSTEMD_RUNS}unit=$0\n${RUN_JOB}${READ_STATE}${CONTROL_GROUP}${PARTS}`;
 
 /**
  * Returns a shell snippet that restarts the systemd unit, instead of starting it, if it was already
@@ -261,7 +270,9 @@ case $ActiveState,$Type in active,simple | active,exec | active,idle)
   settle
 esac
 case $ActiveState in
-  active | reloading | refreshing) exit 0 ;;
+  active | reloading | refreshing)
+    ${AWAIT_PARTS}
+    exit 0 ;;
   inactive) why="a condition is not met, or its program has exited" ;;
   *) why="$Result, status $ExecMainStatus" ;;
 esac
@@ -270,46 +281,45 @@ exit 7
 `;
 
 /**
- * A background shell loop that prevents a deadlock when hb stops a systemd unit during a host
- * shutdown.
+ * A shell snippet that stops the systemd unit and its parts, and kills their surviving processes.
+ * Such processes could keep the service's port open or write to its disk. If systemctl exits with 5
+ * (unit not loaded), the snippet reads the unit's state to decide whether the stop succeeded.
  *
- * At shutdown, systemd queues its own stop job for the unit. That job waits for hb to exit
- * (`daemon/agent/unit_overrides.ts`). systemd merges hb's stop request into the same job, so hb
- * would wait for its own exit. Once a shutdown begins, the loop therefore requests the stop with
- * `ignore-dependencies`, which ends the job's wait.
+ * While clients connect, a socket starts its service again after each stop. The snippet then stops
+ * the socket too.
  */
-const UNBLOCK_AT_SHUTDOWN = `while :; do
-  [ "$(systemctl is-system-running)" != stopping ] ||
-    systemctl --no-block --job-mode=ignore-dependencies stop -- "$0"
-  sleep 0.5
-done >/dev/null 2>&1 &
-trap 'kill $!' EXIT
-`;
-
-/**
- * A shell snippet that stops the systemd unit and kills its surviving processes. Such processes
- * could keep the service's port open or write to its disk. If systemctl exits with 5 (unit not
- * loaded), the snippet reads the unit's state to decide whether the stop succeeded.
- */
-const STOP = `find_group || { read_state; find_group; }
-while :; do
-  echo "systemd is still stopping the unit"
-  if run_job; then
-    [ -z "$group" ] || has_processes || exit 0
-  else
-    [ $status = 5 ] || exit $status
-  fi
-  read_state
-  is_down && break
-  echo "the unit was started again after its stop"
-  sleep 0.2
-done
-find_group
-has_survivors && echo "processes survive the stop of the unit:$pids"
-while has_survivors; do
-  spares_processes || kill -KILL $pids 2>/dev/null
-  sleep 0.02
-done
+const STOP = `stop_unit() {
+  find_group
+  while :; do
+    echo "systemd is still stopping $unit"
+    if run_job; then
+      [ -z "$group" ] || has_processes || return 0
+    else
+      [ $status = 5 ] || exit $status
+    fi
+    read_state TriggeredBy
+    is_down && break
+    echo "$unit was started again after its stop"
+    for name in $TriggeredBy; do
+      unquote; case $name in *.socket) systemctl --no-ask-password stop -- "$name" ;; esac
+    done
+    sleep 0.2
+  done
+  kill_survivors
+}
+kill_survivors() {
+  find_group
+  has_survivors && echo "processes survive the stop of $unit:$pids"
+  while has_survivors; do
+    spares_processes || kill -KILL $pids 2>/dev/null
+    sleep 0.02
+  done
+}
+no_answer
+find_parts
+${unblockStop("release_in_order")}
+stop_unit
+${STOP_PARTS}
 exit 0
 `;
 
@@ -324,5 +334,7 @@ if is_orphaned; then
   settle
   is_orphaned && echo "Survivor=\${pids##* }"
 fi
-printf '%s\\n' "$state"
+own=$state
+${CHECK_PARTS}
+printf '%s\\n' "$own"
 `;
