@@ -3,6 +3,7 @@
  * drop-in has three effects:
  *
  * - At host shutdown, systemd stops hb before the unit, so hb can first move its resources away.
+ *   A unit that must stop before hb keeps its own order (`unit_order.ts`).
  * - systemd never restarts the unit.
  * - systemd's start limit is removed, because it would block hb's recovery. hb's fail counts limit
  *   restarts instead.
@@ -15,6 +16,8 @@ import { fullSystemdUnitName, type ResourceConfig } from "../../model/mod.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
+import { RESOURCES_TARGET } from "../../engine/executor/mod.ts";
+import { unitsAfterHb } from "./unit_order.ts";
 
 const UNITS = "/run/systemd/system";
 /**
@@ -25,6 +28,8 @@ const NAME = "zz-hb.conf";
 
 export class SystemdDropInWriter {
   #units: readonly string[] = [];
+  /** Counts the calls, so that a later one or `close` cancels one that waits for systemd. */
+  #calls = 0;
 
   constructor(private readonly logError: (problem: string) => void) {}
 
@@ -40,11 +45,14 @@ export class SystemdDropInWriter {
         agent.class === "systemd" ? [fullSystemdUnitName(agent.type)] : []
       ),
     );
+    const call = ++this.#calls;
+    const late = await this.#unitsAfterHb([...units]);
+    if (call !== this.#calls) return;
     const gone = this.#units.filter((unit) => !units.has(unit));
     this.#units = [...units];
     const changes = [
       ...gone.map(removeOverride),
-      ...this.#units.map((unit) => this.#writeOverride(unit)),
+      ...this.#units.map((unit) => this.#writeOverride(unit, !late.has(unit))),
     ];
     if (!changes.includes(true)) return;
     const { status, output } = await runHostUtility(["systemctl", "daemon-reload"]);
@@ -57,13 +65,29 @@ export class SystemdDropInWriter {
    * service.
    */
   close(): void {
+    this.#calls += 1;
     this.#units.forEach(removeOverride);
     this.#units = [];
   }
 
+  async #unitsAfterHb(units: readonly string[]): Promise<ReadonlySet<string>> {
+    const late = await unitsAfterHb(units);
+    if (!late.ok) {
+      this.logError(`Cannot check the order of the managed systemd units: ${late.problem}`);
+      return new Set();
+    }
+    for (const unit of late.value) {
+      this.logError(
+        `Unit ordered after hb: at shutdown, systemd stops ${unit} before hb can move it. ` +
+          `Remove that After= dependency, then run: systemctl reload hb`,
+      );
+    }
+    return late.value;
+  }
+
   /** Writes hb's drop-in file for a systemd unit. Returns true if the file changed. */
-  #writeOverride(unit: string): boolean {
-    const [path, text] = [pathOf(unit), textFor(unit)];
+  #writeOverride(unit: string, stopsAfterHb: boolean): boolean {
+    const [path, text] = [pathOf(unit), textFor(unit, stopsAfterHb)];
     const there = readTextSync(path);
     if (there.ok && there.value === text) return false;
     try {
@@ -84,12 +108,11 @@ const pathOf = (unit: string): string => `${UNITS}/${unit}.d/${NAME}`;
  * Returns the text of hb's drop-in file for a systemd unit. Source: lib/services/systemd.c of
  * Pacemaker 2.1.
  */
-const textFor = (unit: string): string =>
+const textFor = (unit: string, stopsAfterHb: boolean): string =>
   `# Written by hb, which starts, stops and watches this unit.
 [Unit]
 Description=Cluster Controlled ${unit.replace(/\.\w+$/, "")}
-Before=hb-resources.target
-StartLimitIntervalSec=0
+${stopsAfterHb ? `Before=${RESOURCES_TARGET}\n` : ""}StartLimitIntervalSec=0
 ${unit.endsWith(".service") ? "\n[Service]\nRestart=no\n" : ""}`;
 
 function removeOverride(unit: string): boolean {

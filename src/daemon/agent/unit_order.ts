@@ -1,0 +1,50 @@
+/**
+ * Finds the managed systemd units that are ordered after hb, as with `After=hb.service`. To also
+ * order them before hb would form a cycle, which systemd breaks by dropping an arbitrary stop job.
+ */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { parseSystemdUnitProperties, RESOURCES_TARGET } from "../../engine/executor/mod.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
+
+/** hb starts after these units, so the search need not visit their many predecessors. */
+const EARLY = ["sysinit.target", "basic.target", RESOURCES_TARGET];
+const MAX_OUTPUT = 4 * 1024 * 1024;
+
+export async function unitsAfterHb(
+  units: readonly string[],
+): Promise<Result<ReadonlySet<string>, string>> {
+  const followers = new Map<string, string[]>([...EARLY, ...units].map((unit) => [unit, []]));
+  for (let level = units; level.length > 0;) {
+    const { status, output } = await runHostUtility(
+      ["systemctl", "show", "--property=Id,After", "--", ...level],
+      undefined,
+      MAX_OUTPUT,
+    );
+    const shown = output.split("\n\n").map(parseSystemdUnitProperties);
+    if (status !== 0 || shown.length !== level.length) {
+      return refuse(output.split("\n").at(-1) ?? "");
+    }
+    const next: string[] = [];
+    level.forEach((unit, index) => {
+      for (const earlier of unitListOf(shown[index], "After")) {
+        if (!followers.has(earlier)) next.push(earlier);
+        followers.set(earlier, [...followers.get(earlier) ?? [], unit]);
+      }
+    });
+    level = next;
+  }
+  const after = new Set([RESOURCES_TARGET]);
+  for (const unit of after) followers.get(unit)?.forEach((later) => after.add(later));
+  return ok(after.intersection(new Set(units)));
+}
+
+/**
+ * Splits a list-valued property of a systemd unit into names, and unquotes them. systemctl uses
+ * shell quoting for a name that contains a backslash, such as an escaped mount point.
+ */
+export const unitListOf = (
+  unit: ReadonlyMap<string, string> | undefined,
+  property: string,
+): readonly string[] =>
+  (unit?.get(property) ?? "").split(" ").filter((word) => word !== "")
+    .map((word) => /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word);
