@@ -15,6 +15,7 @@ import { fileURLToPath } from "node:url";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
+import { SYSTEMCTL_WRAPPER } from "./systemctl_wrapper.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { cString, libc } from "../../host/system/libc.ts";
@@ -64,9 +65,14 @@ export function installPacemakerToolsForAgents(
   const target = client.ok ? client.value : Deno.execPath();
   for (const tool of TOOL_NAMES_ON_AGENT_PATH) link(target, `${directory}/${tool}`);
   for (const name of SYSTEM_PROGRAMS) link(`/usr/sbin/${name}`, `${directory}/${name}`);
+  const wrapper = installClient(SYSTEMCTL_WRAPPER, [directory, fallback]);
+  // Some agents use the presence of systemctl to detect systemd.
+  if (wrapper.ok && statOrNull("/run/systemd/system") !== null) {
+    link(wrapper.value, `${directory}/systemctl`);
+  }
   return client.ok ? [] : [
     `Cannot install the tool client for resource agents: ${client.problem}. Agents run ${target} ` +
-    "for each call instead, which is slower. Make one of these directories writable and " +
+    "for each call instead, which is slower, and systemd may stop their units before hb. Make one of these directories writable and " +
     "executable, then restart hb",
   ];
 }
