@@ -41,6 +41,11 @@ export class BootedLab {
     }
   }
 
+  /** The directory that every host sees, read-only, at `SHARED_MOUNT`. */
+  get shared(): string {
+    return this.site.shared;
+  }
+
   /** Starts a client that polls `address` every 10 ms until the lab is closed. */
   probe(address: string): LabHttpPoller {
     const probe = new LabHttpPoller(this.client, this.hb, address);

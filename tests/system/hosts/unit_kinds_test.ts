@@ -1,0 +1,7 @@
+/** A slice of `deno task unit-matrix`. */
+import { testUnits } from "./unit_kinds.ts";
+
+testUnits(
+  ["wrapper", "target", "socket", "late", "afterHb", "agent"],
+  ["a crash of the process", "a move", "a forced reboot", "rescue mode"],
+);
