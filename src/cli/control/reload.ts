@@ -21,10 +21,17 @@ export const reloadCommand: Command = {
   summary: "Reload a service on this node without restarting it",
   details:
     "hb calls the agent's reload action; for systemd:nginx, that is systemctl reload nginx.\n" +
-    "The resource must be running on this node.\n\n" +
+    "The resource must be running on this node. With --if-running, the command also succeeds\n" +
+    "if it is not, so that one hook works on every node.\n\n" +
     "To make hb itself reload cluster.toml, run: systemctl reload hb",
-  examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }],
-  options: [CONTROL_SOCKET_OPTION],
+  examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }, {
+    args: "nginx --if-running",
+    purpose: "Reload nginx from a certificate hook on any node",
+  }],
+  options: [
+    { name: "if-running", help: "Succeed if the resource is stopped on this node" },
+    CONTROL_SOCKET_OPTION,
+  ],
   run: async (given, io) => {
     const [name = ""] = given.operands;
     const cannot = (why: string) => {
@@ -49,7 +56,19 @@ export const reloadCommand: Command = {
     const { madeBy } = status.value;
     const places = nodesRunningResourceOperand(target, status.value);
     const others = places.filter((node) => node !== madeBy);
+    const isOptional = given.flags.has("if-running");
+    // A service that is starting or has failed may already have read its old files.
+    const mayRun = target.resources.some(({ on }) =>
+      !on.some(({ node, state, busy }) => node === madeBy && state === "stopped" && busy === null)
+    );
+    if (isOptional && !mayRun) {
+      io.print(`${name} is stopped on ${madeBy}, so it needs no reload`);
+      return ExitCode.done;
+    }
     if (!places.includes(madeBy)) {
+      if (isOptional) {
+        return cannot(`it is neither running nor stopped on ${madeBy}; see hb status`);
+      }
       return cannot(
         others.length === 0
           ? "it is not running"

@@ -1,6 +1,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { CliIo } from "../../../src/cli/io.ts";
+import type { ResourceStatusOnNode } from "../../../src/engine/node/mod.ts";
 import {
   n1,
   n2,
@@ -76,4 +77,27 @@ Deno.test("hb reload reports why it cannot reload a resource, and runs no other 
     "db",
   );
   await refused(/: lsb:nginx reported: nginx: bad file$/, ["reload nginx"], "nginx", [n1], 1);
+});
+
+Deno.test("hb reload --if-running succeeds on a standby, but not if the reload is needed and fails", async () => {
+  const run = async (here: ResourceStatusOnNode, status = 0) => {
+    const begun: string[] = [];
+    const resources = [resourceViewOf("nginx", "lsb:nginx", [here, reportOnNode(n2, "started")])];
+    const io = fakeIo({
+      documents: [statusDocumentOf({ units: [unitViewOf(resources)] })],
+      activeConfig: ACTIVE_CONFIG,
+      changes: {
+        runOperation: ({ action }) => {
+          begun.push(action);
+          return Promise.resolve(exitedOutcome(status, ""));
+        },
+      },
+    });
+    return [await main(["reload", "nginx", "--if-running"], io), ...begun];
+  };
+  assertEquals(await run(reportOnNode(n1, "stopped")), [0]);
+  assertEquals(await run(reportOnNode(n1, "started")), [0, "reload"]);
+  assertEquals(await run(reportOnNode(n1, "started"), 1), [1, "reload"]);
+  assertEquals(await run(reportOnNode(n1, "stopped", { busy: "start" })), [1]);
+  assertEquals(await run(reportOnNode(n1, "unknown")), [1]);
 });
