@@ -8,6 +8,7 @@ import {
   isNodeUp,
   isTargetRoleStopped,
 } from "../queries.ts";
+import { healthCheckStatesOnOnlineNodes } from "../warnings/health_checks.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { countWithNoun } from "../format.ts";
 
@@ -25,7 +26,7 @@ export function nagiosResultOf(
   const { snapshot } = document;
   const warnings = statusWarningsOf(document);
   const idle = inactiveUnits(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
-    .map(({ name }) => `${name} is not fully running on any node`);
+    .map((unit) => `${unit.name} is not fully running on any node${awaitedChecks(unit, snapshot)}`);
   const textsOf = (wanted: StatusWarning["severity"]) =>
     warnings.filter(({ severity }) => severity === wanted).map(({ text }) => text);
   const critical = [...textsOf("critical"), ...idle];
@@ -37,6 +38,14 @@ export function nagiosResultOf(
   if (lesser.length > 0) return { code: 1, line: lineOf("WARN", lesser, figures) };
   return { code: 0, line: lineOf("OK", [okSummary(snapshot), ...textsOf("notice")], figures) };
 }
+
+/** Returns the last results of the unit's pending health checks, as a suffix. */
+const awaitedChecks = (unit: UnitView, snapshot: ClusterStatusSnapshot): string =>
+  healthCheckStatesOnOnlineNodes({ ...snapshot, units: [unit] })
+    .filter(({ state }) => state === "pending")
+    .map(({ resource, node, name, detail }) =>
+      ` (${resource} on ${node} waits for its health check ${name}: ${detail})`
+    ).join("");
 
 /** The CRITICAL result for a status that could not be obtained. */
 export const nagiosResultForMissingStatus = (why: string): NagiosResult => ({

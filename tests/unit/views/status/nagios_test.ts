@@ -79,3 +79,13 @@ Deno.test("Nagios reports CRITICAL for split brain, a stopped service, lost quor
     assertMatch(line, /^CLUSTER CRIT: .+ \| nodes_up=2/);
   }
 });
+
+Deno.test("while a start waits for its health check, the Nagios check shows the last result", () => {
+  const check = { name: "http://127.0.0.1/", state: "pending", detail: "HTTP status 404" } as const;
+  const starting = webResourcesOn(reportOnNode(n1, "stopped", { busy: "start", check })).slice(1);
+  const { code, line } = nagiosResultOf(
+    statusDocumentOf({ units: [unitViewOf(starting, { holder: null })] }),
+  );
+  assertEquals(code, 2);
+  assertMatch(line, /any node \(nginx on n1 waits for its health check \S+: HTTP status 404\)/);
+});
