@@ -67,6 +67,8 @@ interface WaitingReasons {
   /** The resource has failed, and `on_fail` is "block". */
   leftFailed: { resource: ResourceId; node: NodeName };
   notStopped: { resource: ResourceId; node: NodeName };
+  /** As `notStopped`, but hb has exited on the node, so a cleanup cannot reach it. */
+  leftNotStopped: { resource: ResourceId; node: NodeName };
   /** Another action in progress must finish first. */
   before: { action: string };
   /** Only outdated replicas are left to promote. */

@@ -42,6 +42,9 @@ const FORMATTERS: {
     `${policy === "stop" ? "it stopped" : "that node in standby"}${cleanup(resource)}`,
   notStopped: ({ resource, node }) =>
     `${resource} could not be stopped on ${node}${cleanup(resource)}`,
+  leftNotStopped: ({ resource, node }) =>
+    `${node} left the cluster after failing to stop ${resource}. Start hb there or, if you are ` +
+    `sure that the node is powered off, run: hb fence confirm ${node}`,
   before: ({ action }) => `another operation must finish before ${action}`,
   outdatedReplica: ({ replica }) =>
     `no current replica is available: ${describeOutdatedReplica(replica)}. ` +

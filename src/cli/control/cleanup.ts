@@ -48,7 +48,13 @@ function judgeCleanup(
   const more = document.snapshot.nodes.filter(({ name }) =>
     !up.has(name) && name === (node ?? name)
   )
-    .map(({ name }) => `${name} is unreachable and clears its failures when it rejoins`);
+    .flatMap(({ name, mayRun = [] }) => [
+      `${name} is unreachable and clears its failures when it rejoins`,
+      ...mayRun.length === 0 ? [] : [
+        `Resources may still run on ${name}. If you are sure that it is powered off, run: ` +
+        `hb fence confirm ${name}`,
+      ],
+    ]);
   const left = failuresOf(resource, node, document);
   return left.length === 0
     ? { kind: "done", text: summary, more }

@@ -45,8 +45,10 @@ function linksTo(node: NodeView, { document, paint }: StatusRenderInput): readon
   ];
 }
 
-function describeLastHeartbeat({ heardAgo, because, hearsUs }: NodeView): string {
-  if (because === "left") return "shut down cleanly";
+function describeLastHeartbeat({ heardAgo, because, hearsUs, mayRun }: NodeView): string {
+  if (because === "left") {
+    return mayRun?.length ? "shut down, but resources may still run there" : "shut down cleanly";
+  }
   if (heardAgo === null) return "no heartbeat since hb started on this node";
   const oneWay = hearsUs === false ? ", not receiving this node's heartbeats" : "";
   return `last heartbeat ${formatElapsedTime(heardAgo)} ago${oneWay}`;

@@ -38,6 +38,7 @@ import {
   localNodeOf,
   resourceGroupAndCloneNames,
   splitBrainUnits,
+  upNodeNames,
 } from "../queries.ts";
 import { warnOfStrayResources } from "./strays.ts";
 import { warnOfVersionMismatch } from "./versions.ts";
@@ -233,10 +234,13 @@ function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly 
 }
 
 function warnOfUnits(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+  const up = upNodeNames(snapshot);
   const failedStops = allReportedResources(snapshot).filter(({ here }) =>
     here.state === "stopFailed"
   )
-    .map(({ resource, here }) => criticalWarning(failedStopWarningText(resource.id, here)));
+    .map(({ resource, here }) =>
+      criticalWarning(failedStopWarningText(resource.id, here, up.has(here.node)))
+    );
   const blocked = snapshot.units.flatMap(({ name, blocked, unsureOf }) =>
     blocked === null ? [] : [
       criticalWarning(
@@ -251,10 +255,13 @@ function warnOfUnits(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] 
 export function failedStopWarningText(
   id: string,
   { node, lastFailure }: ResourceStatusOnNode,
+  isUp = true,
 ): string {
   const reason = lastFailure?.reason || lastFailure?.meaning || "no reason given";
-  return `Stop failed: ${id} could not be stopped on ${node} (${reason}). Stop it manually on ` +
-    `that node, then run: hb cleanup ${id}`;
+  const remedy = isUp
+    ? `Stop it manually on that node, then run: hb cleanup ${id}`
+    : `Start hb there or, if you are sure that the node is powered off, run: hb fence confirm ${node}`;
+  return `Stop failed: ${id} could not be stopped on ${node} (${reason}). ${remedy}`;
 }
 
 /**

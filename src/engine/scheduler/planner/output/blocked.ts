@@ -172,7 +172,8 @@ const leftFailed = (
         );
       if (state === "failed" && !asksFor("block")) return [];
       if (!asksFor("fence")) {
-        const kind = state === "failed" ? "leftFailed" : "notStopped";
+        const notStopped = node.standing === "left" ? "leftNotStopped" : "notStopped";
+        const kind = state === "failed" ? "leftFailed" : notStopped;
         return [{ reason: { kind, resource: id, node: node.name }, passing: false }];
       }
       const kind = state === "failed" ? "failedThere" : "notStoppedThere";
