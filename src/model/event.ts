@@ -127,6 +127,8 @@ interface Events {
     detail: string;
   };
   adopted: { resource: ResourceId };
+  /** A systemd unit was restarted outside of hb. `timeout` is the resource's start timeout. */
+  unitRestarted: { resource: ResourceId; timeout: Millis };
   failures: { resource: ResourceId; count: number; threshold: number };
   renamed: { resource: ResourceId; from: ResourceId };
   failuresForgotten: { resource: ResourceId; why: FailureClearReason };

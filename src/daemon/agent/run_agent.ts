@@ -40,6 +40,7 @@ import { OrphanedAgentProcessTracker } from "./leftovers.ts";
 import { killProcessTreeById, newProcessTreeId } from "../../host/process/kill.ts";
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
 import { SystemdUnitAdoptionPolicy } from "./start_sequence.ts";
+import { querySystemd, UnitRestarts } from "./unit_restarts.ts";
 import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
@@ -56,6 +57,7 @@ export class AgentRunner {
   readonly #startMarks = new Map<ResourceId, string>();
   readonly #services: ServiceExitWatcher;
   readonly #starts = new SystemdUnitAdoptionPolicy(monotonicNow);
+  readonly #restarts = new UnitRestarts(monotonicNow, querySystemd);
   readonly #output = new AgentOutputLogFilter();
   readonly #lastOperations = new Map<ResourceId, ResourceAgentOperation>();
 
@@ -110,7 +112,7 @@ export class AgentRunner {
         signal,
       );
       if (checkResult === null) return CANCELLED;
-      return { kind: "exited", status: 0, output: "", notes: [], checkResult };
+      return await this.#restarts.annotate(operation, { ...DONE, checkResult }, signal);
     }
     this.#lastOperations.set(id, operation);
     if (operation.resumesService) {
@@ -126,7 +128,7 @@ export class AgentRunner {
       ? await this.#runQueued(operation, { signal })
       : await this.#runAlone(operation, signal);
     for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
-    return outcome;
+    return await this.#restarts.annotate(operation, outcome, signal);
   }
 
   /**
@@ -292,7 +294,12 @@ const secretsOf = ({ agent, params }: ResourceConfig, named: readonly string[] =
   );
 
 const CANCELLED: RawAgentRunResult = { kind: "timedOut", after: 0, output: "" };
-const DONE: RawAgentRunResult = { kind: "exited", status: 0, output: "", notes: [] };
+const DONE: RawAgentRunResult & { kind: "exited" } = {
+  kind: "exited",
+  status: 0,
+  output: "",
+  notes: [],
+};
 
 async function runBuiltIn(
   operation: ResourceAgentOperation,

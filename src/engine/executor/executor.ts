@@ -12,6 +12,7 @@ import {
   type Event,
   type FailureClearReason,
   type Instant,
+  instantAfter,
   NEVER,
   type NodeName,
   type ResourceConfig,
@@ -68,6 +69,7 @@ import {
   type SavedResourceStates,
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceIdPredicate } from "./monitoring/paused_monitors.ts";
+import type { UnitRestart } from "./monitoring/unit_restart.ts";
 import { nextStopActionsWithoutDc } from "./local_stop.ts";
 import { findFormerNames, sharesAgentWithRemovedResource, unrelatedResources } from "./orphans.ts";
 import type { LocalStopOrDemoteStep } from "./stop_order.ts";
@@ -83,7 +85,8 @@ export class Executor {
   maxConcurrentAgents = Infinity;
   readonly #effects = new EffectQueue<ExecutorEffect>();
   readonly #checks: HealthCheckScheduler = new HealthCheckScheduler({
-    run: (record, check) => this.#runForHealthCheck(this.#operations.checkAttempt(record, check)),
+    run: (record, check, detectsRestart) =>
+      this.#runForHealthCheck(this.#operations.checkAttempt(record, check, detectsRestart)),
     monitor: (record, monitor) =>
       this.#runForHealthCheck(this.#operations.monitor(record, monitor)),
     cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
@@ -437,8 +440,10 @@ export class Executor {
 
   finished(end: FinishedOperation, now: Instant): void {
     this.#lastInput = now;
-    if (this.#checks.finished(end, now)) return;
     const { operation, outcome } = end;
+    const restart = outcome.kind === "notSpawned" ? undefined : outcome.restart;
+    if (restart !== undefined) this.#noteRestart(operation, restart, now);
+    if (this.#checks.finished(end, now)) return;
     const record = this.#byOperation.get(operation);
     if (record === undefined || record.running === null) return;
     const { operation: done, cancelled, isRetry } = record.running;
@@ -448,6 +453,11 @@ export class Executor {
       record.running = null;
       if (record.config !== null) this.#failures.noteRepeatedProbe(record, end, now);
       return this.#dropRemoved([record]);
+    }
+    if (outcome.kind === "timedOut" && restart && now < (record.restart?.until ?? now)) {
+      // The monitor waits for the unit's job, which may take longer than the monitor's timeout.
+      this.#end(record, done.action, applyCancelledOperation(record, done.action));
+      return scheduleImmediateMonitor(record, now);
     }
     if (cancelled || record.config?.check === undefined) return this.#conclude(record, end, now);
     const succeeded =
@@ -467,6 +477,16 @@ export class Executor {
         now,
       );
     }
+  }
+
+  /** Logs a restart outside of hb once, and begins its start timeout. */
+  #noteRestart(operation: number, { began, age }: UnitRestart, now: Instant): void {
+    const record = this.#byOperation.get(operation) ?? this.#checks.recordOf(operation);
+    if (!record?.config || began <= (record.restart?.began ?? -Infinity)) return;
+    const timeout = actionTimeoutOf(record.config, "start", this.#rules.agents);
+    record.restart = { began, until: instantAfter(now, timeout - age) };
+    this.#effects.emit({ kind: "unitRestarted", resource: record.id, timeout });
+    this.#checks.noteRestart(record, record.restart.until, now);
   }
 
   #conclude(

@@ -53,3 +53,4 @@ export type { HealthCheckAttempt } from "./operation.ts";
 export { extractAgentExitReason, parseSystemdUnitProperties } from "./agent/output.ts";
 export { parseSystemdTimespan } from "./agent/metadata_query.ts";
 export { RESOURCES_TARGET, unblockStop } from "./agent/systemd_shutdown.ts";
+export { findUnitRestart, UNIT_RESTART_SCRIPT } from "./monitoring/unit_restart.ts";

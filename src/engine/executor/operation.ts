@@ -10,6 +10,7 @@ import type {
   SingleHealthCheckRunSettings,
   WallTime,
 } from "../../model/mod.ts";
+import type { UnitRestart } from "./monitoring/unit_restart.ts";
 
 /** One run of an agent. */
 export interface ResourceAgentOperation {
@@ -60,6 +61,8 @@ export interface HealthCheckAttempt {
   readonly check: SingleHealthCheckRunSettings;
   /** All virtual IPs of the cluster. */
   readonly virtualIps: ReadonlySet<string>;
+  /** If the check fails, the result must show whether the systemd unit was restarted. */
+  readonly detectsRestart?: true;
 }
 
 /** OCF 1.1 agents reload with `reload-agent`, and older agents with `reload`, as in Pacemaker. */
@@ -105,8 +108,14 @@ export type RawAgentRunResult =
      * the agent.
      */
     readonly checkResult?: HealthCheckResult;
+    readonly restart?: UnitRestart;
   }
-  | { readonly kind: "timedOut"; readonly after: Millis; readonly output: string }
+  | {
+    readonly kind: "timedOut";
+    readonly after: Millis;
+    readonly output: string;
+    readonly restart?: UnitRestart;
+  }
   /**
    * The agent could not be executed, so the resource's state is unknown.
    * - `forbidden`: permission was denied.

@@ -44,7 +44,11 @@ export class AgentOperationFactory {
     return this.#query(record, "monitor", monitor);
   }
 
-  checkAttempt(record: ExecutorResourceState, check: HealthCheck): ResourceAgentOperation {
+  checkAttempt(
+    record: ExecutorResourceState,
+    check: HealthCheck,
+    detectsRestart: boolean,
+  ): ResourceAgentOperation {
     return {
       ...createOneOffOperation(
         resourceConfigForAction(record, "monitor"),
@@ -52,7 +56,11 @@ export class AgentOperationFactory {
         check.timeout,
       ),
       id: this.#lastId += 1,
-      attempt: { check, virtualIps: this.rules().virtualIps ?? new Set() },
+      attempt: {
+        check,
+        virtualIps: this.rules().virtualIps ?? new Set(),
+        ...detectsRestart && { detectsRestart },
+      },
     };
   }
 

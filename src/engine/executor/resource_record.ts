@@ -44,6 +44,8 @@ export interface ExecutorResourceState {
   promoted: boolean;
   migration: LiveMigrationReport | null;
   startedAt: Instant | null;
+  /** The last restart outside of hb (`UnitRestart`), and the end of its start timeout. */
+  restart: { readonly began: Millis; readonly until: Instant } | null;
   /**
    * The additional `CRM_meta` variables that the agent received at the start, such as the clone
    * instance number.
@@ -159,6 +161,7 @@ export function newExecutorResourceState(
     promoted: false,
     migration: null,
     startedAt: null,
+    restart: null,
     meta: {},
     running: null,
     next: null,

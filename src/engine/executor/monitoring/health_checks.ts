@@ -7,6 +7,7 @@
  * - A successful start or promotion is not reported until the health check passes or the operation
  *   times out. Meanwhile, the agent's monitor runs between the checks, to detect a service that has
  *   exited.
+ * - A restart outside of hb gets the same grace period (`unit_restart.ts`).
  */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
@@ -49,7 +50,7 @@ import {
 /** The executor callbacks that `HealthCheckScheduler` uses. */
 export interface HealthCheckSchedulerCallbacks {
   /** Begins one run of a health check, and returns its operation id. */
-  run(record: ExecutorResourceState, check: HealthCheck): number;
+  run(record: ExecutorResourceState, check: HealthCheck, detectsRestart: boolean): number;
   /**
    * Runs the agent's monitor action, and returns its operation id. This detects a service that
    * exits while its start or promotion is waiting for the health check.
@@ -82,7 +83,9 @@ interface Watch {
 /** The grace period after a service starts, during which its health check is allowed to fail. */
 interface Startup {
   readonly from: Instant;
-  readonly until: Instant;
+  until: Instant;
+  /** The number of restarts outside of hb since the check last passed. */
+  restarts: number;
   /**
    * The operation that is waiting for the health check to pass, or null if there is none. `end` is
    * the result that its agent has already returned.
@@ -106,6 +109,9 @@ type CheckedAction = "start" | "migrate_from" | "promote";
  */
 const BATCH_SIZE = 16;
 const BATCH_PAUSE: Millis = 10;
+
+/** More restarts without a passed check are a crash loop, as of a unit that a socket activates. */
+const MAX_RESTARTS = 2;
 
 const NO_RESULT = { cause: null, detail: "no result yet" } as const;
 
@@ -163,10 +169,35 @@ export class HealthCheckScheduler {
     watch.startup = {
       from: now,
       until: instantAfter(now, Math.max(0, limit)),
+      restarts: 0,
       waiting,
       monitorDueAt,
     };
     return true;
+  }
+
+  /** Returns the resource whose health check began this operation. */
+  recordOf(operation: number): ExecutorResourceState | undefined {
+    return this.#attempts.get(operation)?.record;
+  }
+
+  /** Lets a service that was restarted outside of hb fail its health check until `until`. */
+  noteRestart(record: ExecutorResourceState, until: Instant, now: Instant): void {
+    if (until <= now || !this.#watches.has(record) || !this.#awaitsRestarts(record)) return;
+    if (this.#watches.get(record)?.startup === null) this.awaitStartup(record, 0, now);
+    const startup = this.#watches.get(record)?.startup;
+    if (!startup || startup.waiting !== null) return;
+    startup.restarts += 1;
+    startup.until = startup.restarts > MAX_RESTARTS ? now : until;
+  }
+
+  /**
+   * A restart does not excuse an earlier failure. Nor do clients wait for it if another instance of
+   * the clone can serve them.
+   */
+  #awaitsRestarts(record: ExecutorResourceState): boolean {
+    return record.config?.agent.class === "systemd" && record.state === "started" &&
+      !record.hasFailedCheck && this.#peersOf(record).compared.size === 0;
   }
 
   /**
@@ -354,7 +385,8 @@ export class HealthCheckScheduler {
       watch.attempt = { id: this.owner.monitor(record, monitor), kind: "monitor" };
     } else {
       const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
-      const id = this.owner.run(record, { ...check, timeout: Math.min(check.timeout, left) });
+      const limited = { ...check, timeout: Math.min(check.timeout, left) };
+      const id = this.owner.run(record, limited, startup === null && this.#awaitsRestarts(record));
       watch.attempt = { id, kind: "check" };
       watch.rivals = new Map(this.#peersOf(record).failing);
       watch.dueAt = instantAfter(now, check.interval);

@@ -82,7 +82,7 @@ const SENTENCES: Sentences = {
     return error(
       `hb left the cluster after a failed stop: ${stopFailed.join(", ")} may still be running.` +
         `${kept} To let another node take over, reboot this host, or fix the resource, start hb ` +
-        "and run: hb cleanup",
+        "and run: hb cleanup. If this host stays powered off, run hb fence confirm on another node",
     );
   },
   stillThere: ({ node }) =>
@@ -264,6 +264,8 @@ const SENTENCES: Sentences = {
     (state === "passing" ? info : warning)(
       `${HEALTH_CHECK_STATE_PHRASES[state]}: ${check} of ${resource}: ${detail}`,
     ),
+  unitRestarted: ({ resource }) =>
+    info(`Unit restarted outside of hb: ${resource}, for example by systemctl restart`),
   adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
   failures: ({ resource, count, threshold }) =>
     warning(

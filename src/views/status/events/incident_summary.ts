@@ -51,7 +51,7 @@ const FAULTS: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
 ]);
 
 const CHANGES: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
-  ...["setting", "revisionInstalled", "leaving", "peerLeft", "started"] as const,
+  ...["setting", "revisionInstalled", "leaving", "peerLeft", "started", "unitRestarted"] as const,
 ]);
 
 const DONE: Readonly<Record<string, string>> = {

@@ -70,8 +70,10 @@ export interface UnitDowntime {
 /**
  * Returns how long after this event the next event may occur and still belong to the same incident.
  */
-function maxPauseAfter({ kind }: Event): Millis {
-  switch (kind) {
+function maxPauseAfter(event: Event): Millis {
+  switch (event.kind) {
+    case "unitRestarted":
+      return event.timeout + 1000;
     case "fencing":
       return 120_000;
     case "peerDead":
@@ -214,7 +216,7 @@ function isSignificant(event: Event): boolean {
 
 const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["peerDead", "serves", "releasing", "severalHolders", "fencingFailed", "paused"] as const,
-  ...["putBack", "watchdogReset", "blocked", "operation"] as const,
+  ...["putBack", "watchdogReset", "blocked", "operation", "unitRestarted"] as const,
 ]);
 
 function narrate(
@@ -262,6 +264,11 @@ function narrate(
         return addStep(
           `${event.resource} now has fail-count ${formatScore(event.count)} on ${recorder} ` +
             `(migration-threshold ${formatScore(event.threshold)})`,
+        );
+      case "unitRestarted":
+        return addStep(
+          `${event.resource} was restarted on ${recorder} outside of hb, for example by ` +
+            "systemctl restart",
         );
       case "releasing":
         return addStep(

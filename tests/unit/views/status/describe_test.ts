@@ -353,6 +353,11 @@ const TABLE: EventDescriptionCases = {
       "is unchanged",
     ],
   ],
+  unitRestarted: [[
+    { resource: vip, timeout: 110_000 },
+    "info",
+    "Unit restarted outside of hb: vip, for example by systemctl restart",
+  ]],
   adopted: [[{ resource: vip }, "info", "Resource adopted: vip is already running on this node"]],
   failures: [
     [

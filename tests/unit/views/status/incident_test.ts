@@ -47,6 +47,14 @@ const SERVES = { kind: "serves", unit: "web", node: "n1", promoted: false, resou
 const STANDBY = { kind: "setting", what: "n2 is in standby", by: "n1", user: "alice" };
 const DEAD = { kind: "peerDead", node: "n2", silent: 3000 };
 
+Deno.test("a restart outside of hb is an incident, and names its node", async () => {
+  const restarted = { kind: "unitRestarted", resource: "app", timeout: 110_000 };
+  assertEquals(
+    (await incidentOf([], [[1000, restarted]]))?.cause,
+    "app was restarted on n2 outside of hb, for example by systemctl restart",
+  );
+});
+
 Deno.test("if a node is declared dead, the incident summary gives the maximum downtime and notes that the node's events are missing", async () => {
   assertEquals(await incidentOf([[5000, DEAD], [5100, operation("start")], [5200, SERVES]]), {
     from: 2000,
