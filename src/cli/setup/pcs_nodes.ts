@@ -15,6 +15,7 @@ import { type RootShellHost, sh } from "./host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import { requireNodeNameIsHostName } from "./pcs_setup.ts";
 import { openRootShellsOnHosts, pollUntilNoProblem } from "./procedure.ts";
+import { stopNodes } from "./stop_nodes.ts";
 import { awaitNodesJoined, fetchClusterSnapshotViaHost, hasNodeJoinedCluster } from "./verify.ts";
 import { wouldKeepQuorum } from "./votes.ts";
 
@@ -54,7 +55,7 @@ export async function runPcsAuthOrServiceCommand(
         io.print(`${name}: ${SERVICE.start}`);
       } else hosts.push(...await reach(name, request, shells, io).catch(record));
     }
-    await perform(request, hosts, io);
+    await perform(request, hosts, snapshot, io);
     const [observer] = hosts;
     if (request.action === "start" && observer !== undefined && problems.length === 0) {
       await awaitStart(request, names, observer, io);
@@ -128,26 +129,38 @@ async function reach(
 async function perform(
   { action }: PcsNodeActionRequest,
   hosts: readonly RootShellHost[],
+  snapshot: ClusterStatusSnapshot | null,
   io: CliIo,
 ): Promise<void> {
   if (action === "auth") return;
-  if (action === "destroy") return await destroy(hosts, io);
-  await runAllAndAggregateSetupErrors(hosts, async (host) => {
-    await host.run(sh`systemctl ${action} hb`);
+  if (action === "destroy") return await destroy(hosts, snapshot, io);
+  const systemctl = async (host: RootShellHost, wait = ""): Promise<void> => {
+    await host.run(wait + sh`systemctl ${action} hb`);
     io.print(`${host.name}: ${SERVICE[action]}`);
-  });
+  };
+  if (action === "stop") await stopNodes(hosts, snapshot, systemctl, io);
+  else await runAllAndAggregateSetupErrors(hosts, systemctl);
 }
 
 /**
  * Implements `pcs cluster destroy`. It stops hb on all hosts before it removes any file, and keeps
  * cluster.toml as a backup.
  */
-async function destroy(hosts: readonly RootShellHost[], io: CliIo): Promise<void> {
-  await runAllAndAggregateSetupErrors(
+async function destroy(
+  hosts: readonly RootShellHost[],
+  snapshot: ClusterStatusSnapshot | null,
+  io: CliIo,
+): Promise<void> {
+  const installed = await runAllAndAggregateSetupErrors(
     hosts,
-    async (host) =>
-      (await host.unit("hb")).isLoaded &&
-      host.run("systemctl disable hb; systemctl stop hb hb-cleanup"),
+    async (host) => (await host.unit("hb")).isLoaded ? [host] : [],
+  );
+  // Disable hb last, because that reloads systemd, which would delay the stop.
+  await stopNodes(
+    installed.flat(),
+    snapshot,
+    (host, wait) => host.run(`${wait}systemctl stop hb hb-cleanup; systemctl disable hb`),
+    io,
   );
   await runAllAndAggregateSetupErrors(hosts, async (host) => {
     const text = await host.read(DEFAULT_CONFIG_PATH);

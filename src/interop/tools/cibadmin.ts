@@ -107,13 +107,15 @@ async function query(options: Options, call: ImitatedToolInvocation): Promise<Im
       active,
       hasToolOption(options, "secrets"),
     );
-    if (path === null) {
+    const tag = /^\/\/([\w-]+)$/.exec(path ?? "")?.[1];
+    if (path === null || tag !== undefined) {
       if (section !== "status") warnOfCibOmissions(config, call);
-      return withClusterStatus(
-        call,
-        ({ snapshot }) =>
-          printSection(buildCibFromConfig(withAllDefaults(config, text), snapshot), section, call),
-      );
+      return withClusterStatus(call, ({ snapshot }) => {
+        const cib = buildCibFromConfig(withAllDefaults(config, text), snapshot);
+        return tag === undefined
+          ? printSection(cib, section, call)
+          : printMatches(elementsNamed(tag, cib), call);
+      });
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
     if (named === undefined) {
@@ -151,6 +153,11 @@ function printSection(whole: XmlElement, name: string, call: ImitatedToolInvocat
   call.print(printXml(cibSectionOf(whole, name) ?? whole));
   return ToolExitStatus.ok;
 }
+
+const elementsNamed = (tag: string, element: XmlElement): readonly XmlElement[] => [
+  ...element.name === tag ? [element] : [],
+  ...element.children.flatMap((child) => elementsNamed(tag, child)),
+];
 
 /** An XPath query for transient attributes, as predicates on the node and on the attribute name. */
 interface AttributeQuery {

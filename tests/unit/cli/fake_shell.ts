@@ -25,6 +25,7 @@ const bareHost = (number: string): ShellReplies => ({
   "ping -n": 1,
   "for unit in pacemaker": "",
   "ss -H": "",
+  "cat /proc/uptime": "100.00 100.00\n",
   "hb version": `hb ${BUILD.version} (commit ${BUILD.commit}, deno)`,
 });
 

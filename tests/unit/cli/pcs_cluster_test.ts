@@ -4,11 +4,12 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
+import type { RootShell } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { asNodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type NodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
-import { hb } from "./simulated_cluster.ts";
+import { activeOn, hb } from "./simulated_cluster.ts";
 
 /** Runs pcs on n1. `hosts` scripts the SSH replies of each host; SSH to any other host fails. */
 const pcs = (rig: Rig, line: string, hosts: Readonly<Record<string, ShellReplies>> = {}) =>
@@ -81,15 +82,95 @@ Deno.test("pcs cluster setup writes one link for each address", async () => {
     const [words, problem] of [
       ["n1 n2", /n1 does not resolve to an address of this host/],
       ["n1 addr=a addr=b n2", /same number of addresses/],
-      [`${nodes} totem consensus=9`, /does not support totem consensus=9/],
+      [`${nodes} totem token=soon`, /does not support totem token=soon/],
+      [`${nodes} totem tokn=9`, /does not support totem tokn=9/],
+      [`${nodes} quorum auto_tie_breaker=1`, /does not support quorum auto_tie_breaker=1/],
       ["n1 n2;reboot", /invalid node name/],
     ] as const
   ) assertMatch(await setup(words), problem);
   assertEquals(written, "");
-  assertMatch(await setup(`${nodes} transport knet totem token=30000`), /^\[0\]/);
+  assertMatch(
+    await setup(`${nodes} transport knet totem token=30000 join=60 max_messages=20`),
+    /^\[0\].*Note: hb ignores the totem options join, max_messages,/s,
+  );
   const config = parseConfig(written, "cluster.toml").config!;
   assertEquals<unknown>(
     [config.deadtime, config.links.map((link) => link.kind === "ucast" && link.addresses)],
     [30_000, [{ n1: "192.168.1.1", n2: "192.168.1.2" }, { n1: "fd00::1", n2: "fd00::2" }]],
   );
+});
+
+/**
+ * Runs pcs on n1 while each SSH command on the node `slow` begins two seconds late. Returns the
+ * nodes in the order of their SIGTERM, and the resources that began to run on a node meanwhile.
+ */
+async function stopWithSlowLogin(
+  rig: Rig,
+  line: string,
+  slow: string,
+): Promise<{ order: string[]; started: string[] }> {
+  const running = () => rig.names.flatMap((name) => rig.runsOn(name).map((id) => `${id} ${name}`));
+  const [before, seen] = [new Set(running()), new Set<string>()];
+  const order: string[] = [];
+  const waiting = new Map<() => void, () => boolean>();
+  const until = (isDue: () => boolean) => new Promise<void>((go) => waiting.set(go, isDue));
+  const shellOf = (name: NodeName): RootShell => {
+    const boot = -100_000 * Number(name.slice(1));
+    const replies = { "uname -n": name, "systemctl stop": "", "disable": "", "rm -f": "" };
+    const fake = fakeShell(name.slice(1), replies);
+    return {
+      ...fake,
+      run: async (script, input) => {
+        const login = rig.now + (name === slow ? 2000 : 0);
+        const moment = boot + 10 * Number(/until=(\d+)/.exec(script)?.[1] ?? 0);
+        await until(() => rig.now >= Math.max(login, moment));
+        if (script.includes("systemctl stop hb")) {
+          order.push(name);
+          rig.sendInput(name, { kind: "leave" });
+          await until(() => !rig.daemons.has(name));
+        }
+        return script === "cat /proc/uptime"
+          ? { status: 0, stdout: `${(rig.now - boot) / 1000} 0`, stderr: "" }
+          : fake.run(script, input);
+      },
+    };
+  };
+  let output: string | undefined;
+  const command = hb(rig, asNodeName("n1"), `tool pcs ${line}`, {
+    hostname: () => "n1",
+    openRootShell: (name) => Promise.resolve(ok(shellOf(asNodeName(name ?? "n1")))),
+  }).then((text) => output = text, (error) => output = String(error));
+  for (const end = rig.now + 120_000; output === undefined && rig.now < end;) {
+    await new Promise((resolve) => setTimeout(resolve));
+    if (waiting.size === 0) continue;
+    rig.until(() => {
+      running().forEach((one) => seen.add(one));
+      return waiting.values().some((isDue) => isDue());
+    }, 120_000);
+    for (const [go, isDue] of waiting) if (isDue() && waiting.delete(go)) go();
+  }
+  assertMatch(output ?? "the command did not end", /^\[0\]/);
+  await command;
+  assertEquals(running(), []);
+  return { order, started: [...seen.difference(before)] };
+}
+
+Deno.test("pcs cluster stop --all and destroy --all start nothing on a node with a slow login", async () => {
+  for (const line of ["cluster stop --all", "cluster destroy --all"]) {
+    for (const nodes of [2, 3]) {
+      const rig = Rig.settled({ ...WEB, nodes });
+      const [active] = activeOn(rig, "vip");
+      const slow = rig.names.findLast((name) => name !== active)!;
+      const { order, started } = await stopWithSlowLogin(rig, line, slow);
+      assertEquals([started, order.at(-1)], [[], active]);
+    }
+  }
+});
+
+Deno.test("pcs cluster stop --all starts nothing if both nodes are active", async () => {
+  for (const slow of ["n1", "n2"]) {
+    const rig = Rig.settled({ nodes: 2, groups: ["a: one prefer n1", "b: two prefer n2"] });
+    assertEquals(rig.names.map((name) => rig.runsOn(name).length), [1, 1]);
+    assertEquals((await stopWithSlowLogin(rig, "cluster stop --all", slow)).started, []);
+  }
 });

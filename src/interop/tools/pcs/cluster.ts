@@ -15,6 +15,13 @@ import type { PcsRuntimeCommand } from "./runtime.ts";
 /** Corosync 3.1's default token timeout. */
 const DEFAULT_TOKEN = "3000";
 
+/** The `totem` options of pcs that only tune Corosync's protocol. */
+const TOTEM_TUNING: readonly string[] = (
+  "block_unlisted_ips consensus downcheck fail_recv_const heartbeat_failures_allowed hold join " +
+  "max_messages max_network_delay merge miss_count_const send_join seqno_unchanged_const " +
+  "token_coefficient token_retransmit token_retransmits_before_loss_const window_size"
+).split(" ");
+
 /** Validates a host name, because ssh may pass it to a shell, for example in a ProxyCommand. */
 const validHost = (name: string): string =>
   /^\w[\w.-]*$/.test(name) ? name : throwPcsError(`invalid node name '${name}'`);
@@ -54,15 +61,24 @@ function authenticate(
   });
 }
 
-function setupRequest(line: PcsCommandLine): Omit<PcsClusterSetupRequest, "timeout"> {
+function setupRequest(
+  line: PcsCommandLine,
+  call: ImitatedToolInvocation,
+): Omit<PcsClusterSetupRequest, "timeout"> {
   const { name, nodes, clauses } = parsePcsClusterSetup(line);
   nodes.forEach((node) => validHost(node.name));
   if (new Set(nodes.map(({ addresses }) => addresses.length || 1)).size > 1) {
     throwPcsError("all nodes must have the same number of addresses");
   }
+  const ignored: string[] = [];
   const settings = clauses.flatMap(({ keyword, words }) =>
     words.flatMap((word) => {
       if (/^transport (?:knet|udpu)$/.test(`${keyword} ${word}`)) return [];
+      const option = /^(\w+)=./.exec(word)?.[1] ?? "";
+      if (keyword === "totem" && TOTEM_TUNING.includes(option)) {
+        ignored.push(option);
+        return [];
+      }
       return /^(?:totem token=\d+|quorum wait_for_all=[01])$/.test(`${keyword} ${word}`)
         ? word
         : throwPcsError(
@@ -71,6 +87,11 @@ function setupRequest(line: PcsCommandLine): Omit<PcsClusterSetupRequest, "timeo
     })
   );
   const values = parseNameValueWords(settings);
+  if (ignored.length > 0) {
+    call.printError(
+      `Note: hb ignores the totem options ${ignored.join(", ")}, because it does not use Corosync`,
+    );
+  }
   return {
     action: "setup",
     name,
@@ -96,7 +117,7 @@ export const PCS_CLUSTER_SUBCOMMANDS: Readonly<Record<string, PcsRuntimeCommand>
     usage: PCS_CLUSTER_SETUP_USAGE,
     waitsItself: true,
     run: (line, call, timeout) =>
-      requirePcsToolDependencies(call).administer({ ...setupRequest(line), timeout }),
+      requirePcsToolDependencies(call).administer({ ...setupRequest(line, call), timeout }),
   },
   "cluster start": onNodes("start", "[NODE…] [--all] [--wait]"),
   "cluster stop": onNodes("stop", "[NODE…] [--all] [--force]"),

@@ -80,11 +80,12 @@ async function dispatch(
     ]);
     return asksHelp ? ToolExitStatus.ok : ToolExitStatus.error;
   }
-  rejectUnsupportedPcsCommand(line);
+  const runtime = findPcsSubcommand(COMMANDS, line);
+  // The list of unsupported commands also serves hb convert, which cannot confirm a fencing.
+  if (runtime?.name !== "stonith confirm") rejectUnsupportedPcsCommand(line);
   const listing = findPcsListingSubcommand(line);
   if (listing !== null) return await list(listing, call);
   const edit = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, line);
-  const runtime = findPcsSubcommand(COMMANDS, line);
   const file = options.get("-f");
   if (file !== undefined) {
     if (options.has("--wait")) throwPcsError("-f cannot be combined with --wait");

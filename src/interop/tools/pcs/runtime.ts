@@ -218,6 +218,12 @@ export const PCS_RUNTIME_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> =
     }
     return [["fence", "confirm", ...waitsFor, ...options.has("--force") ? ["--yes"] : []]];
   }),
+  "stonith confirm": byHb(
+    "NODE [--force]",
+    (
+      { words, options },
+    ) => [["fence", "confirm", ...words, ...options.has("--force") ? ["--yes"] : []]],
+  ),
   "stonith fence": byHb(
     "NODE [--off]",
     (

@@ -139,6 +139,8 @@ Deno.test("pcs commands such as node standby and resource move run the equivalen
       ["resource cleanup vip node=n2", "cleanup vip --node n2"],
       ["resource cleanup vip n2", "cleanup vip --node n2"],
       ["stonith fence n2 --off", "fence n2 --action off"],
+      ["stonith confirm n2", "fence confirm n2"],
+      ["stonith confirm n2 --force", "fence confirm n2 --yes"],
       ["property set maintenance-mode=true", "maintenance on"],
       ["property unset maintenance-mode", "maintenance off"],
     ]

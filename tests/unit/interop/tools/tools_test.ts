@@ -245,7 +245,12 @@ Deno.test("cibadmin answers the XPath queries for attributes that agents use", a
     (await callTool("cibadmin -Q --xpath //node_state//nvpair[@name='none']")).status,
     105,
   );
-  assertEquals((await callTool("cibadmin -Q --xpath //primitive")).status, 3);
+  const primitives = (await callTool("cibadmin -Q --xpath //primitive")).printed.join("\n");
+  const count = (xml: string) => xml.split("<primitive ").length - 1;
+  assertMatch(primitives, /^<xpath-query>\s*<primitive /);
+  assertEquals(count(primitives), count((await callTool("cibadmin -Q")).printed.join("\n")));
+  assertEquals((await callTool("cibadmin -Q --xpath //bundle")).status, 105);
+  assertEquals((await callTool("cibadmin -Q --xpath //primitive/..")).status, 3);
   assertEquals((await callTool("cibadmin --delete")).status, 3);
   assertStringIncludes(
     (await callTool("cibadmin -Q")).printed.join(""),
