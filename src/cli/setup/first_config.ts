@@ -1,7 +1,7 @@
 /** The cluster.toml that `hb setup` writes. */
 import { formatTomlValue, type NodeLinkAddress } from "../../config/mod.ts";
 import { isCheapToRestart } from "../check/known_services.ts";
-import type { SetupCommandOptions } from "./request.ts";
+import type { RequestedCheck, SetupCommandOptions } from "./request.ts";
 
 export interface InitialConfigNode extends NodeLinkAddress {
   readonly name: string;
@@ -90,9 +90,15 @@ export function generateInitialConfig(
 const deadtimeFor = ({ service, stateless }: SetupCommandOptions): string =>
   stateless || service === null || isCheapToRestart(service) ? "2800ms" : "10s";
 
+const endpointOf = (vip: string, port: number): string =>
+  `${vip.includes(":") ? `[${vip}]` : vip}:${port}`;
+
+export const urlOfCheck = (vip: string, { port, page }: RequestedCheck): string =>
+  new URL(`${page?.scheme ?? "http"}://${endpointOf(vip, port)}${page?.path ?? ""}`).href;
+
 function checkLines({ vip, check, stateless }: SetupCommandOptions): readonly string[] {
   if (check === null) return [];
-  const endpoint = `${vip.includes(":") ? `[${vip}]` : vip}:${check.port}`;
+  const endpoint = endpointOf(vip, check.port);
   return [
     "",
     stateless
@@ -103,7 +109,8 @@ function checkLines({ vip, check, stateless }: SetupCommandOptions): readonly st
     "# If the check fails on every node, the service keeps running.",
     "[resource.check]",
     ...check.kind === "tcp" ? [`tcp = ${formatTomlValue(endpoint)}`, 'interval = "1s"'] : [
-      `http = ${formatTomlValue(new URL(`http://${endpoint}`).href)}`,
+      `http = ${formatTomlValue(urlOfCheck(vip, check))}`,
+      ...check.page?.host === undefined ? [] : [`host = ${formatTomlValue(check.page.host)}`],
       `status = ${formatTomlValue(HEALTHY)}`,
       'interval = "500ms"',
       "# If this page can be slower, check a faster URL or raise the timeout.",

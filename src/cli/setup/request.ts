@@ -12,8 +12,29 @@ export interface SetupCommandOptions {
   readonly prefix: number | null;
   readonly service: string | null;
   readonly stateless: boolean;
-  readonly check: { readonly kind: "http" | "tcp"; readonly port: number } | null;
+  readonly check: RequestedCheck | null;
 }
+
+/** A health check on the virtual IP. */
+export interface RequestedCheck {
+  readonly kind: "http" | "tcp";
+  readonly port: number;
+  /** The details of an HTTP check that `--url` specifies. The path includes the query. */
+  readonly page?: { readonly scheme: string; readonly path: string; readonly host?: string };
+}
+
+export const checkOfUrl = (url: URL, host: string | undefined): RequestedCheck => ({
+  kind: "http",
+  port: Number(url.port || (url.protocol === "https:" ? 443 : 80)),
+  page: {
+    scheme: url.protocol.slice(0, -1),
+    path: url.pathname + url.search,
+    ...host !== undefined && { host },
+  },
+});
+
+/** The names that a cluster may have if `--name` is absent. */
+export const DEFAULT_NAMES = { http: "web", other: "main" } as const;
 
 /**
  * The error for a `--service` that needs `--port` when no port was given. It has its own type so
@@ -46,16 +67,38 @@ export function parseSetupRequest(
       `${service} stores data, so an instance on every node would lose writes; omit --stateless`,
     );
   }
-  const check = readCheck(service, values.get("check"), values.get("port"));
+  const vip = address.includes(":") ? canonicalIpv6(address) : address;
+  const url = values.get("url");
+  if (url !== undefined && (service === null || values.has("check") || values.has("port"))) {
+    return refuse("--url requires --service, and replaces --check and --port");
+  }
+  const check = url === undefined
+    ? readCheck(service, values.get("check"), values.get("port"))
+    : readUrl(url, vip);
   if (!check.ok) return check;
   return ok({
-    name: values.get("name") ?? (check.value?.kind === "http" ? "web" : "main"),
-    vip: address.includes(":") ? canonicalIpv6(address) : address,
+    name: values.get("name") ?? DEFAULT_NAMES[check.value?.kind === "http" ? "http" : "other"],
+    vip,
     prefix: prefix === undefined ? null : Number(prefix),
     service,
     stateless,
     check: check.value,
   });
+}
+
+function readUrl(typed: string, vip: string): Result<RequestedCheck, string> {
+  const url = URL.parse(typed);
+  if (url === null || !/^https?:$/.test(url.protocol) || url.port === "0") {
+    return refuse("--url must be an HTTP or HTTPS URL, as in --url https://www.example.org/health");
+  }
+  if (url.username !== "" || url.password !== "") {
+    return refuse("--url must not contain a user or password; add a header with hb config edit");
+  }
+  const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
+  if (host === vip) return ok(checkOfUrl(url, undefined));
+  return parseIpNetwork(host) === null
+    ? ok(checkOfUrl(url, host))
+    : refuse(`--url must contain a host name or the virtual IP, not ${host}`);
 }
 
 function readCheck(

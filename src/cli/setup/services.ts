@@ -147,7 +147,7 @@ async function checkRestart(
   if (http?.passed === false) {
     host.fail(
       `${id} would fail its health check: ${http.result} on port ${endpoint.port}. ` +
-        "Fix the service, or use a TCP check",
+        "Fix the service, give the check a host name or path (hb setup --url), or use a TCP check",
     );
   }
 }

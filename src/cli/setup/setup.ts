@@ -11,8 +11,15 @@ import { serviceKindOf } from "../check/known_services.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { parseConfigOrAbort, runAllAndAggregateSetupErrors, SetupUsageError } from "./failure.ts";
-import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
+import { isServiceHealthy, planCheckCorrection, readEarlierAttempt } from "./earlier_attempt.ts";
+import {
+  abortSetup,
+  parseConfigOrAbort,
+  runAllAndAggregateSetupErrors,
+  SetupAbortedError,
+  SetupUsageError,
+} from "./failure.ts";
+import { generateInitialConfig, type InitialConfigNode, urlOfCheck } from "./first_config.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";
 import type { RootShellHost } from "./host.ts";
 import {
@@ -35,6 +42,7 @@ import {
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
 import {
+  DEFAULT_NAMES,
   type MissingPortOptionError,
   parseSetupRequest,
   type SetupCommandOptions,
@@ -61,7 +69,8 @@ export const setupCommand: Command = {
     "the virtual IP moves, which suits a proxy or a web server that stores no data.\n\n" +
     "--config deploys an existing file instead, with the keys file in its directory if there is\n" +
     "one. List one HOST for each node of the file, including witnesses.\n\n" +
-    "The command never overwrites an existing cluster. Repeat it to resume after a failure.",
+    "The command never overwrites an existing cluster. Repeat it to resume after a failure,\n" +
+    "if necessary with another --port, --check or --url.",
   examples: [
     {
       args: "node1 node2 --vip 192.168.1.100 --service nginx --stateless",
@@ -101,6 +110,12 @@ export const setupCommand: Command = {
       value: "KIND",
       help: "http, tcp or none (default: http for web servers, otherwise tcp)",
     },
+    {
+      name: "url",
+      value: "URL",
+      many: true,
+      help: "The HTTP or HTTPS page to check; hb requests it from the virtual IP",
+    },
     { name: "witness", value: "HOST", many: true, help: "An additional host that only votes" },
     {
       name: "name",
@@ -128,7 +143,8 @@ export const setupCommand: Command = {
       destinations,
       async (connect) => {
         const hosts = await connect();
-        return await planSetup(request.value, hosts, hosts[given.operands.length], io);
+        const isNamed = given.values.has("name");
+        return await planSetup(request.value, isNamed, hosts, hosts[given.operands.length], io);
       },
       given,
       io,
@@ -156,7 +172,7 @@ function rejectRequest(
 }
 
 function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Promise<ExitCode> {
-  const conflict = ["vip", "service", "stateless", "port", "check", "witness", "name"].find((
+  const conflict = ["vip", "service", "stateless", "port", "check", "url", "witness", "name"].find((
     name,
   ) => given.values.has(name) || given.flags.has(name));
   if (conflict !== undefined) {
@@ -176,14 +192,18 @@ function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Prom
 }
 
 async function planSetup(
-  request: SetupCommandOptions,
+  typed: SetupCommandOptions,
+  isNamed: boolean,
   hosts: readonly RootShellHost[],
   witness: RootShellHost | undefined,
   io: CliIo,
 ): Promise<SetupPlan> {
   const all = await runAllAndAggregateSetupErrors(hosts, inspectSetupHost);
-  const existing = await existingConfig(request, all, witness);
-  const text = existing ?? await discoverConfig(request, all, witness, io);
+  const request = isNamed ? typed : withRunningDefaultName(typed, all);
+  const corrected = await correctedConfig(request, all, witness, io);
+  const existing = corrected === null ? await existingConfig(request, all, witness) : null;
+  const text = corrected ?? existing ?? await discoverConfig(request, all, witness, io);
+  const isLive = corrected !== null && all.every(({ isRunning }) => isRunning);
   const config = parseConfigOrAbort(text);
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
   const provisions = await runAllAndAggregateSetupErrors(all, async (inventory) => {
@@ -200,7 +220,10 @@ async function planSetup(
       : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
   );
   const { service, stateless } = request;
-  if (existing === null && service !== null && !stateless && serviceKindOf(service) !== "data") {
+  if (
+    existing === null && !isLive && service !== null && !stateless &&
+    serviceKindOf(service) !== "data"
+  ) {
     io.print([
       `${service} will run on one node at a time. If it stores no data, add --stateless: it then ` +
       "runs on every node, and only the virtual IP moves.",
@@ -208,7 +231,7 @@ async function planSetup(
     ]);
   }
   return {
-    phases: groupStepsIntoPhases(provisions),
+    phases: isLive ? await planCheckCorrection(all, text) : groupStepsIntoPhases(provisions),
     finish: async (timeout) => {
       await awaitNodesJoined(
         hosts.map(({ name }) => name),
@@ -222,12 +245,21 @@ async function planSetup(
         hosts,
         timeout,
         io,
-      );
+      ).catch((error) => {
+        if (!(error instanceof SetupAbortedError) || request.check === null) throw error;
+        abortSetup(
+          `${error.message}\nIf the check is wrong, repeat the command with --port or --url`,
+        );
+      });
       const promises = guaranteesOf(config);
       const needsVote = hosts.length === 2 &&
         promises.some(({ fault, atMostOne }) => fault === "cut" && !atMostOne);
+      const group = config.groups[0]?.name;
       io.print([
         `The cluster ${config.name} is running.`,
+        ...group === undefined
+          ? []
+          : [`Its group is named ${group}. To move it, run on a node: hb move ${group}`],
         "",
         ...splitBrainProtectionLines(promises),
         ...needsVote
@@ -252,6 +284,8 @@ function requestedResources(
   const isService = ({ id, agent, check: actual }: ResourceConfig): boolean =>
     agent.class === "systemd" && agent.type === service &&
     (!stateless || statelessResourcesOf(config).has(id)) &&
+    (check?.page === undefined ||
+      (actual?.http === urlOfCheck(vip, check) && actual.host === check.page.host)) &&
     (check === null ||
       (actual?.[check.kind] !== undefined && healthCheckEndpoint(actual)?.port === check.port));
   const found = [
@@ -259,6 +293,58 @@ function requestedResources(
     ...service === null ? [] : [config.resources.find(isService)],
   ];
   return found.every((one) => one !== undefined) ? found : null;
+}
+
+/** The default name depends on the check, but a corrected check must not rename a running group. */
+function withRunningDefaultName(
+  request: SetupCommandOptions,
+  all: readonly HostInspectionResult[],
+): SetupCommandOptions {
+  const text = all.find(({ isRunning }) => isRunning)?.configText ?? "";
+  const running = parseConfig(text, DEFAULT_CONFIG_PATH).config?.name;
+  return {
+    ...request,
+    name: Object.values(DEFAULT_NAMES).find((one) => one === running) ?? request.name,
+  };
+}
+
+const hasSameNodes = (
+  nodes: readonly { readonly name: string; readonly witness: boolean }[],
+  all: readonly HostInspectionResult[],
+  witness: RootShellHost | undefined,
+): boolean =>
+  nodes.length === all.length &&
+  all.every(({ host }) =>
+    nodes.some((node) => node.name === host.name && node.witness === (host === witness))
+  );
+
+/**
+ * Returns the cluster.toml that replaces the unedited file of a failed attempt on the same hosts,
+ * or null. Any option may change until hb has run. Afterwards only the health check may change, and
+ * only while the service is not healthy.
+ */
+async function correctedConfig(
+  request: SetupCommandOptions,
+  all: readonly HostInspectionResult[],
+  witness: RootShellHost | undefined,
+  io: CliIo,
+): Promise<string | null> {
+  const texts = [...new Set(all.flatMap(({ configText }) => configText ?? []))];
+  const attempts = texts.map(readEarlierAttempt);
+  const [text, earlier] = [texts[0], attempts[0]];
+  if (text === undefined || !earlier) return null;
+  if (!attempts.every((one) => one && hasSameNodes(one.members, all, witness))) return null;
+  const { members, pingNode, request: { prefix } } = earlier;
+  const generate = (options: SetupCommandOptions): string =>
+    generateInitialConfig({ ...options, prefix: options.prefix ?? prefix }, members, pingNode);
+  if (texts.length === 1 && generate(request) === text) return null;
+  if (all.every(({ isRunning, hasState }) => !isRunning && !hasState)) {
+    return await discoverConfig(request, all, witness, io);
+  }
+  const isCorrectable = texts.length === 1 && all.every(({ isRunning }) => isRunning) &&
+    generate({ ...request, check: earlier.request.check }) === text &&
+    !await isServiceHealthy((all[0] as HostInspectionResult).host);
+  return isCorrectable ? generate(request) : null;
 }
 
 /**
@@ -273,10 +359,7 @@ async function existingConfig(
   const source = all.find(({ configText }) => configText !== null);
   const isRequested = (config: ClusterConfig | null): boolean =>
     config?.name === request.name && requestedResources(request, config) !== null &&
-    config.nodes.length === all.length &&
-    all.every(({ host }) =>
-      config.nodes.some((node) => node.name === host.name && node.witness === (host === witness))
-    );
+    hasSameNodes(config.nodes, all, witness);
   await runAllAndAggregateSetupErrors(all, (one) => {
     if (one.configText === null) abortIfHbRunsOrHasSavedState(one);
     else if (!isRequested(parseConfig(one.configText, DEFAULT_CONFIG_PATH).config)) {

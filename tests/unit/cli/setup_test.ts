@@ -15,6 +15,8 @@ import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { fakeIo } from "./fake_io.ts";
+import { Rig } from "../engine/node/rig.ts";
+import { statusDocumentOf } from "../views/status/documents.ts";
 
 /**
  * Runs an hb command against fake hosts. The command fails with an internal error if it tries to
@@ -23,13 +25,14 @@ import { fakeIo } from "./fake_io.ts";
 async function hb(
   line: string,
   node2: ShellReplies = {},
+  node1: ShellReplies = {},
 ): Promise<{ status: number; output: string }> {
   const io = fakeIo({
     changes: {
       confirm: () => null,
       openRootShell: (destination) => {
         const number = destination?.at(-1) ?? "";
-        return Promise.resolve(ok(fakeShell(number, number === "2" ? node2 : {})));
+        return Promise.resolve(ok(fakeShell(number, number === "2" ? node2 : node1)));
       },
     },
   });
@@ -90,6 +93,11 @@ Deno.test("hb setup generates resources, health checks and interface names that 
     [`${VIP} --service app --check http`, 'deadtime = "10s"'],
     [`${VIP} --service mariadb --port 3306`, 'deadtime = "10s"'],
     [`${WEB} --port 443`, 'tcp = "192.168.1.100:443"'],
+    [
+      `${WEB} --url https://shop.example/up?a=1`,
+      'http = "https://192.168.1.100/up?a=1"\n  host = "shop.example"',
+    ],
+    [`${WEB} --url http://192.168.1.100:81/up`, 'http = "http://192.168.1.100:81/up"\n  status'],
     [`${VIP} --service postgresql@15-main.service --port 5432`, '"systemd:postgresql@15-main"'],
     [`${VIP} --service web --check http`, 'members = ["vip", "web-service"]'],
     [`${VIP} --service named --check none`, "named has no health check"],
@@ -210,8 +218,62 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     [`${VIP} --service postgresql-16 --stateless`, "stores data"],
     [`${VIP} --service postgresql@15-main.service --stateless`, "stores data"],
     [`${VIP} --service nfs-server --port 2049 --stateless`, "stores data"],
+    [`${WEB} --url shop.example/up`, "HTTP or HTTPS URL"],
+    [`${WEB} --url http://192.168.1.1/`, "a host name or the virtual IP"],
+    [`${WEB} --url http://me:secret@shop.example/`, "user or password"],
+    [`${WEB} --url http://shop.example/ --port 81`, "replaces --check and --port"],
     [`${WEB} --port 65536`, "from 1 to 65535"],
     [`${WEB} --service httpd`, "only once"],
   ] as const;
   for (const [line, text] of cases) await expect(64, line, text);
+});
+
+/** Returns the cluster.toml that the command would write. */
+const generatedBy = async (line: string): Promise<string> =>
+  /cluster\.toml:\n((?: {2}.*\n|\n)*?)\n(?=\S)/.exec((await hb(`${line} --dry-run`)).output)![1]!
+    .replaceAll(/^ {2}/gm, "");
+
+Deno.test("hb setup replaces the unedited file of an attempt that never started hb", async () => {
+  const repeat = (text: string, more: ShellReplies = {}) =>
+    hb(`${WEB} --port 443 --dry-run`, { "cat /etc/hb/cluster.toml": text, ...more });
+  for (const line of [WEB, VIP, `${WEB} --stateless --url https://shop.example/up`]) {
+    const { status, output } = await repeat(await generatedBy(line));
+    assertEquals(status, 0, output);
+    assertStringIncludes(output, "node2.example.com: write /etc/hb/cluster.toml");
+  }
+  const text = await generatedBy(WEB);
+  for (const refused of [repeat(`${text}# mine\n`), repeat(text, { "state.json": 0 })]) {
+    assertStringIncludes((await refused).output, "existing cluster found");
+  }
+});
+
+Deno.test("hb setup corrects the check of a running cluster only if its service is not healthy", async () => {
+  const rig = Rig.settled({ nodes: 2, groups: ["web: vip nginx"] });
+  const [name] = rig.names;
+  const status = () =>
+    JSON.stringify({
+      ...statusDocumentOf(),
+      snapshot: rig.daemons.get(name!)!.node.snapshot(rig.now),
+    });
+  const healthy = status();
+  rig.sendRequest(name!, { kind: "target", name: "nginx", role: "stopped" });
+  rig.run(3000);
+  const text = await generatedBy(WEB);
+  const repeat = async (options: string, json: string, file = text) => {
+    const host = {
+      "cat /etc/hb/cluster.toml": file,
+      "-- hb": "LoadState=loaded\nActiveState=active",
+      "hb status": json,
+    };
+    return (await hb(`${WEB} ${options} --dry-run`, host, host)).output;
+  };
+  const output = await repeat("--port 443", status());
+  for (const part of ["replace the health check", '"192.168.1.100:443"', 'name = "web"']) {
+    assertStringIncludes(output, part);
+  }
+  assertStringIncludes(await repeat("--port 443", healthy), "existing cluster found");
+  assertStringIncludes(await repeat("--url http://a.example/", healthy), "existing cluster found");
+  assertStringIncludes(await repeat("--port 443 --stateless", status()), "existing cluster found");
+  const corrected = await generatedBy(`${WEB} --port 443 --name web`);
+  assertStringIncludes(await repeat("--port 443", healthy, corrected), "No changes are needed");
 });

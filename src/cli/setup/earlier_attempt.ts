@@ -1,0 +1,91 @@
+/** Lets `hb setup` correct the cluster.toml of an attempt that failed. */
+import { parseConfig } from "../../config/mod.ts";
+import { type HealthCheck, healthCheckEndpoint, linkInterfaceOnNode } from "../../model/mod.ts";
+import { DEFAULT_CONFIG_PATH } from "../command.ts";
+import { parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
+import { type RootShellHost, sh } from "./host.ts";
+import type { HostInspectionResult } from "./inventory.ts";
+import type { SetupPlan } from "./procedure.ts";
+import { isWitnessHost } from "./provision.ts";
+import { checkOfUrl, type SetupCommandOptions } from "./request.ts";
+import { planOpeningVipFirewallPorts } from "./services.ts";
+import { fetchClusterSnapshotViaHost } from "./verify.ts";
+
+/** The inputs from which `hb setup` generated a cluster.toml. */
+export interface EarlierAttempt {
+  readonly request: SetupCommandOptions;
+  readonly members: readonly InitialConfigNode[];
+  readonly pingNode: string | null;
+}
+
+/** Returns null unless `text` is exactly what `hb setup` writes, so that no edit is ever lost. */
+export function readEarlierAttempt(text: string): EarlierAttempt | null {
+  const { config } = parseConfig(text, DEFAULT_CONFIG_PATH);
+  const link = config?.links[0];
+  if (config === null || link?.kind !== "ucast") return null;
+  const [vip = "", prefix] = config.resources.find(({ id }) => id === "vip")
+    ?.params["address"]?.split("/") ?? [];
+  const service = config.resources.find(({ agent }) => agent.class === "systemd");
+  const request: SetupCommandOptions = {
+    name: config.name,
+    vip,
+    prefix: Number(prefix),
+    service: service?.agent.type ?? null,
+    stateless: /^stateless = true/m.test(text),
+    check: requestedCheckOf(service?.check),
+  };
+  const members = config.nodes.map(({ name, witness }): InitialConfigNode => ({
+    name,
+    witness,
+    interface: linkInterfaceOnNode(link, name),
+    address: link.addresses[name] ?? "",
+    prefix: Number(prefix),
+  }));
+  const pingNode = /^\[\[ping\]\]\naddress = "(.*)"$/m.exec(text)?.[1] ?? null;
+  return generateInitialConfig(request, members, pingNode) === text
+    ? { request, members, pingNode }
+    : null;
+}
+
+function requestedCheckOf(check: HealthCheck | undefined): SetupCommandOptions["check"] {
+  const port = check && healthCheckEndpoint(check)?.port;
+  if (check === undefined || port === undefined) return null;
+  return check.http === undefined
+    ? { kind: "tcp", port }
+    : checkOfUrl(new URL(check.http), check.host);
+}
+
+/** True if the service has started, and its check passes on every node that runs it. */
+export async function isServiceHealthy(observer: RootShellHost): Promise<boolean> {
+  const { units } = await fetchClusterSnapshotViaHost(observer);
+  return units.flatMap(({ resources }) => resources).every(({ on }) => {
+    const started = on.filter(({ state }) => state === "started");
+    return started.length > 0 &&
+      started.every(({ busy, check }) =>
+        busy !== "start" && (check?.state ?? "passing") === "passing"
+      );
+  });
+}
+
+/** Returns the steps that replace the health check of the running cluster with that of `text`. */
+export async function planCheckCorrection(
+  all: readonly HostInspectionResult[],
+  text: string,
+): Promise<SetupPlan["phases"]> {
+  const config = parseConfigOrAbort(text);
+  const { host } = all[0] as HostInspectionResult;
+  const file = `${DEFAULT_CONFIG_PATH}.setup`;
+  const ports = await runAllAndAggregateSetupErrors(
+    all.filter((one) => !isWitnessHost(one.host, config)),
+    (one) => planOpeningVipFirewallPorts(one, config),
+  );
+  return [ports.flat(), [{
+    where: "cluster",
+    what: "replace the health check, and clear the failures of the earlier attempt",
+    run: async () => {
+      await host.write(file, text, "600");
+      await host.run(sh`trap 'rm -f ${file}' EXIT; hb apply ${file} >&2; hb cleanup --no-wait`);
+    },
+  }]];
+}
