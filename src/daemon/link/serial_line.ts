@@ -26,21 +26,6 @@ const TCSANOW = 0;
  */
 const TIOCEXCL = 0x540cn;
 
-/** Maps baud rates to their termios constants. Source: the kernel's asm-generic/termbits.h. */
-const SPEEDS: Readonly<Record<number, number>> = {
-  1200: 0o11,
-  2400: 0o13,
-  4800: 0o14,
-  9600: 0o15,
-  19200: 0o16,
-  38400: 0o17,
-  57600: 0o10001,
-  115200: 0o10002,
-  230400: 0o10003,
-  460800: 0o10004,
-  921600: 0o10007,
-};
-
 const CHUNK = 4096;
 
 export class SerialLine {
@@ -120,10 +105,8 @@ function setUp(fd: number, baud: number): string | null {
   const flags = new DataView(settings.buffer);
   const before = flags.getUint32(TERMIOS.cflag, true);
   flags.setUint32(TERMIOS.cflag, ((before | CLOCAL | CREAD) & ~CRTSCTS) >>> 0, true);
-  const speed = SPEEDS[baud];
-  if (speed === undefined || c.cfsetspeed(settings, speed) !== 0) {
-    return `unsupported baud rate ${baud}`;
-  }
+  // Every glibc accepts the rate itself. The kernel's constants give a wrong rate since glibc 2.42.
+  if (c.cfsetspeed(settings, baud) !== 0) return `unsupported baud rate ${baud}`;
   if (c.tcsetattr(fd, TCSANOW, settings) !== 0) return lastSystemError().text;
   return c.ioctl(fd, TIOCEXCL, null) === 0 ? null : lastSystemError().text;
 }

@@ -192,3 +192,12 @@ Deno.test({
       assertEquals(other.received, ["want"]);
     }),
 });
+
+Deno.test("the kernel reports the configured baud rate", async () => {
+  for (const baud of [9600, 115200, 921600]) {
+    await withNullModem(baud, async (_one, _other, { devices: [device] }) => {
+      const { stdout } = await new Deno.Command("stty", { args: ["-F", device, "speed"] }).output();
+      assertEquals(text(stdout).trim(), String(baud));
+    });
+  }
+});
