@@ -74,7 +74,11 @@ export class WebhookSender {
       const answer = await fetch(url, {
         method: "POST",
         body,
-        headers: { "content-type": "application/json", "user-agent": "hb", ...headers },
+        headers: {
+          "content-type": "application/json",
+          "user-agent": "hb",
+          ...Object.fromEntries(new Headers(headers)),
+        },
         redirect: "manual",
         signal,
         client: await getOrInsertComputed(this.#clients, proxy?.label, open),

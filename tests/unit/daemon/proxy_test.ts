@@ -70,3 +70,21 @@ Deno.test("a webhook's proxy is chosen by the URL's scheme and by no_proxy", () 
     assertEquals(selectProxyForUrl(new URL(url), env)?.label.split(" ")[1], proxy, url);
   }
 });
+
+Deno.test("a configured header of a webhook replaces hb's own, whatever its case", async () => {
+  const seen: (string | null)[] = [];
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen: () => {} },
+    ({ headers }) => {
+      seen.push(headers.get("content-type"), headers.get("user-agent"));
+      return new Response();
+    },
+  );
+  const webhooks = new WebhookSender({ pauses: [] });
+  const webhook = `http://127.0.0.1:${server.addr.port}`;
+  for (const headers of [{}, { "Content-Type": "text/plain", "User-Agent": "ops" }]) {
+    await webhooks.post({ webhook, headers, timeout: 30_000 } as AlertConfig, "{}", bootNow());
+  }
+  await webhooks.close();
+  assertEquals(seen, ["application/json", "hb", "text/plain", "ops"]);
+});
