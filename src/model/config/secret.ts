@@ -55,11 +55,13 @@ const OPTION = /(?<![\w-])(?:([\w-]+)=|([\w-]*--[\w-]+)\s+)("[^"]*"|'[^']*'|[^\s
  * and `--password SECRET`.
  */
 function secretsWithin(value: string): readonly string[] {
-  const inUrls = [...value.matchAll(/:\/\/[^\s/:@]*:([^\s/@]+)@/g)].map(([, secret = ""]) =>
-    secret
-  );
+  const inUrls = [...value.matchAll(/:\/\/[^\s/:]*:([^\s/]+)@/g)].map(([, secret = ""]) => secret);
   const options = [...value.matchAll(OPTION)]
-    .filter(([, name, option = ""]) => isSecretParameterName(name ?? option))
+    .filter(([, name, option = "", secret = ""]) =>
+      // ODBC's Pwd is a password, but the shell's PWD is a directory.
+      isSecretParameterName(name ?? option) ||
+      (/^(\w+_)?pwd$/i.test(name ?? "") && secret[0] !== "/")
+    )
     .map(([, , , secret = ""]) => secret.replace(/^(["'])(.*)\1$/, "$2"));
   return [...inUrls, ...options];
 }

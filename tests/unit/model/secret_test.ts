@@ -82,3 +82,15 @@ Deno.test("a secret with a single quote is redacted from a shell trace", () => {
   const secrets = findSecretsInParams({ password: "it's-secret" });
   assertEquals(redactSecretsInText("+ login 'it'\\''s-secret'", secrets), "+ login '****'");
 });
+
+Deno.test("a URL's password may contain @, and a connection string may name it Pwd", () => {
+  for (
+    const [value, shown] of [
+      ["postgres://u:abc@def@host/db?by=a@b", "postgres://u:****@host/db?by=a@b"],
+      ["postgres://me@corp:abcdef@host/db", "postgres://me@corp:****@host/db"],
+      ["redis://:abcdef@one,redis://:ghijkl@two", "redis://:****@one,redis://:****@two"],
+      ["Server=db;Uid=shop;Pwd=abcdef;", "Server=db;Uid=shop;Pwd=****;"],
+      ["PWD=/srv/shop", "PWD=/srv/shop"],
+    ] as const
+  ) assertEquals(redacted(value, { options: value }), shown);
+});
