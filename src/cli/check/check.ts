@@ -91,7 +91,7 @@ export const checkCommand: Command = {
     const config = parsed.config &&
       { ...parsed.config, keysFile: given.values.get("keys") ?? parsed.config.keysFile };
     const host = config === null || node === null
-      ? { problems: [], agents: new Map() }
+      ? { problems: await givenKeysProblems(given, io), agents: new Map() }
       : await inspectHost({ ...parsed, config }, config, node, io, file);
     const running = node === null
       ? []
@@ -226,6 +226,16 @@ async function timeLines(
 async function keyProblems(keysFile: string, io: CliIo): Promise<readonly ConfigProblem[]> {
   const text = await io.readFile(keysFile);
   return text.ok ? parseKeysFile(text.value, keysFile).problems : [];
+}
+
+/** Checks the file of `--keys` on a host that is not a node. Its permissions do not matter there. */
+async function givenKeysProblems(given: ParsedArgs, io: CliIo): Promise<readonly ConfigProblem[]> {
+  const file = given.values.get("keys");
+  if (file === undefined) return [];
+  const text = await io.readFile(file);
+  if (text.ok) return parseKeysFile(text.value, file).problems;
+  const message = `Cannot read the keys file: ${text.problem}`;
+  return [{ severity: "error", file, line: 1, column: 1, message }];
 }
 
 const hasFailed = (problems: readonly ConfigProblem[], given: ParsedArgs): boolean =>

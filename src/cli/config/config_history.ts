@@ -144,7 +144,11 @@ export const configRollbackCommand: Command = {
     { args: "", purpose: "Undo the latest change" },
     { args: "4 --dry-run", purpose: "Preview a return to revision 4" },
   ],
-  options: [FORCE_HEALTH_CHECKS_OPTION, ...CONFIG_CHANGE_OPTIONS],
+  options: [
+    FORCE_HEALTH_CHECKS_OPTION,
+    { name: "yes", help: "Has no effect, because the command never asks for confirmation" },
+    ...CONFIG_CHANGE_OPTIONS,
+  ],
   run: async (given, io) => {
     const [typed] = given.operands;
     if (typed !== undefined && !isConfigRevisionLabel(typed)) {

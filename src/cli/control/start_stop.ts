@@ -1,5 +1,6 @@
 /** `hb start`, `hb stop` and `hb restart` for a resource, group or clone. */
 import {
+  nodesWithAnyResourceActive,
   possiblyActiveNodesOf,
   promotedNodesOf,
   type StatusDocument,
@@ -130,7 +131,11 @@ function judgeStop(
   if (alone !== null) return { kind: "done", text: `stop requested for ${name}`, more: [alone] };
   const stuck = describeFailedStop(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
-  return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
+  const active = nodesWithAnyResourceActive(target, document.snapshot);
+  const where = active.length > 0
+    ? `it runs on ${active.join(", ")}`
+    : `the resource state on ${places.join(", ")} is unknown`;
+  return { kind: "waiting", what: target.unit.blocked ?? where };
 }
 
 export function startRequestProgressOf(

@@ -52,12 +52,19 @@ export const nodeThatRecordedEvents = (
 ): NodeName => events.at(-1)?.node ?? asNodeName(io.hostname());
 
 /**
- * Parses a time argument: `2h` (two hours ago), `03:10` (within the last 24 hours) or a date.
- * Returns null for any other text.
+ * Parses a time argument: `2h` or `1d` (ago), `03:10` (within the last 24 hours), `today` or
+ * `yesterday` (from midnight, as in journalctl) or a date. Returns null for any other text.
  */
 export function parseTimestampOrAgeArgument(typed: string, now: WallTime): WallTime | null {
-  const ago = parseDurationMillis(typed);
+  const ago = parseDurationMillis(
+    typed.replace(/min$/, "m").replace(/^(\d+)d/, (_, days) => `${days * 24}h`),
+  );
   if (ago !== null) return now - ago;
+  const daysAgo = ["today", "yesterday"].indexOf(typed);
+  if (daysAgo >= 0) {
+    const day = new Date(now);
+    return new Date(day.getFullYear(), day.getMonth(), day.getDate() - daysAgo).getTime();
+  }
   if (/^\d\d?:\d\d(:\d\d)?$/.test(typed)) {
     const [hours = 0, minutes = 0, seconds = 0] = typed.split(":").map(Number);
     const moment = new Date(now).setHours(hours, minutes, seconds, 0);

@@ -24,7 +24,7 @@ export const historyCommand: Command = {
     {
       name: "since",
       value: "TIME",
-      help: "Start time: 30m or 2h (ago), 03:10 (last 24 hours) or 2026-12-23T03:10",
+      help: "Start time: 30m or 1d (ago), 03:10, yesterday or 2026-12-23T03:10",
     },
     { name: "json", help: "Print each event as a line of JSON, with all its fields" },
     ...EVENT_TIMELINE_OPTIONS,

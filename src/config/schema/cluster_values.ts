@@ -2,6 +2,7 @@
  * Readers for hb's own value types: names, addresses, agents, parameters and the status port's
  * listen address.
  */
+import { parseVipRoutes } from "./vip_routes.ts";
 import { isObjectPrototypeProperty } from "../../base/mod.ts";
 import {
   type AgentRef,
@@ -228,6 +229,11 @@ function listParam(tree: TomlArrayTree, reading: TomlReadContext): string | unde
       ? rejectTomlValue(item, reading, `a parameter must be ${PARAM}`)
       : agentParamReader(item, reading)
   );
+  // A route of hb:vip has spaces. A list without any stays space-separated for other agents.
+  if (reading.what === "params.routes" && parts.some((part) => part?.includes(" "))) {
+    const routes = parts.join(", ");
+    if (!parts.includes(undefined) && parseVipRoutes(routes).ok) return routes;
+  }
   const odd = tree.items.find((_, at) => /^$|\s/.test(parts[at] ?? "-"));
   if (odd !== undefined) {
     return rejectTomlValue(

@@ -361,6 +361,7 @@ function refuseKey(
  * hb's equivalent. Otherwise it suggests a similarly spelled key from `known`.
  */
 function hintFor(key: string, known: readonly string[]): string {
-  const foreign = known.includes(key.toLowerCase()) ? null : equivalentConfigKeyHint(key);
+  const isMisspelled = known.includes(key.toLowerCase().replaceAll("-", "_"));
+  const foreign = isMisspelled ? null : equivalentConfigKeyHint(key);
   return foreign ?? formatSpellingSuggestion(key, known);
 }

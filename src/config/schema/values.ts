@@ -100,7 +100,7 @@ const UNITS: Readonly<Record<string, Millis>> = {
 const USUAL_TIMES = ["5s", "1s"];
 
 /**
- * Reads a duration from `low` to `high`, such as "200ms", "0.5s", "10s", "1m" or "1h".
+ * Reads a duration from `low` to `high`, such as "200ms", "0.5s", "10s", "1m" or "1h30m".
  * @param words keywords that are also accepted, with their values: `{ off: 0 }`.
  */
 export function tomlDurationReader(
@@ -148,6 +148,9 @@ function explainTime(found: string, words: readonly string[]): string {
 
 /** Parses a duration into milliseconds. Returns null if `value` is not a valid duration. */
 export function parseDurationMillis(value: string): Millis | null {
-  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(value) ?? [];
-  return number === undefined ? null : Math.round(Number(number) * (UNITS[unit] ?? 0));
+  const parts = [...value.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];
+  if (parts.length === 0 || parts.map(([part]) => part).join("") !== value) return null;
+  return Math.round(
+    parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (UNITS[unit] ?? 0), 0),
+  );
 }

@@ -61,7 +61,7 @@ export const VIP_PARAMS = {
   routes: {
     help: "Routes that move with the address, in the syntax of `ip route add` and separated by " +
       'commas: "10.1.0.0/16 via 10.0.0.254, default via 10.0.0.1 table 7". A route without via or ' +
-      "dev uses the address's interface.",
+      "dev uses the address's interface. hb accepts `proto static`, but sets its own protocol number.",
     explain: (text) => {
       const routes = parseVipRoutes(text);
       return routes.ok ? null : routes.problem;

@@ -5,7 +5,16 @@ import { hasHostBits, ok, refuse, type Result } from "../../base/mod.ts";
 import { parseIpNetwork } from "./address.ts";
 
 const TYPES = ["unicast", "blackhole", "unreachable", "prohibit"] as const;
-const WITH_VALUE: readonly string[] = ["to", "via", "dev", "src", "metric", "table", "scope"];
+const WITH_VALUE: readonly string[] = [
+  "to",
+  "via",
+  "dev",
+  "src",
+  "metric",
+  "table",
+  "scope",
+  "proto",
+];
 const MAX_NUMBER = 2 ** 32 - 1;
 
 export interface VipRoute {
@@ -56,7 +65,11 @@ function parseRoute(text: string): Result<VipRoute, string> {
   }
   const scope = gateway === null ? "link" : "global";
   if ((options.get("scope") ?? scope) !== scope) return refuse(`its scope can only be ${scope}`);
-  const [metric = null, table = null] = ["metric", "table"].map((key) => options.get(key));
+  if ((options.get("proto") ?? "static") !== "static") {
+    return refuse("its proto can only be static");
+  }
+  const [metric = null, named = null] = ["metric", "table"].map((key) => options.get(key));
+  const table = named === "main" ? null : named;
   const notNumber = [metric, table].find((one) =>
     one !== null && !(/^\d+$/.test(one) && Number(one) <= MAX_NUMBER)
   );

@@ -38,6 +38,32 @@ Deno.test("--keys checks the given keys file instead of the configured one", asy
   assertMatch(io.printed.join("\n"), /^\/bad:1:\d+: error: /m);
 });
 
+Deno.test("--keys checks the file on a host that is not a cluster node", async () => {
+  const files = { "/c.toml": toml(["a", "b"]), "/good": KEYS, "/bad": "junk\n" };
+  for (const [keys, code] of [["/good", 0], ["/bad", 78], ["/missing", 78]] as const) {
+    assertEquals(await main(["check", "/c.toml", "--keys", keys], fakeIo({ files })), code, keys);
+  }
+});
+
+Deno.test("hb check names the right spelling of a key that has hyphens", async () => {
+  const { text } = await check(
+    toml(["n1", "n2"]).replace("keys =", 'failback-delay = "5s"\nkeys ='),
+  );
+  assertMatch(text, /no such key in \[cluster\]; did you mean "?failback_delay/);
+});
+
+Deno.test("hb check accepts a time with several units, and a list of routes", async () => {
+  const routes = 'routes = ["10.1.0.0/16 via 10.0.0.1 table main", "10.2.0.0/16 proto static"]';
+  const { code, text } = await check(
+    toml(["n1", "n2"]).replace("keys =", 'failback_delay = "1h30m"\nkeys =')
+      .replace('"eth0" }', `"eth0", ${routes} }`),
+    "--print",
+  );
+  assertEquals(code, 0);
+  assertStringIncludes(text, 'failback_delay = "90m"');
+  assertStringIncludes(text, '"10.1.0.0/16 via 10.0.0.1 table main, 10.2.0.0/16 proto static"');
+});
+
 Deno.test("hb check prints a short summary of split-brain protection after the warnings", async () => {
   const lines = (await check(toml(["n1", "n2", "n3"]))).text.split("\n");
   assertEquals(lines.slice(lines.findLastIndex((line) => line.includes(": warning: ")) + 1, -1), [

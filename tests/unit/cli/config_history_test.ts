@@ -136,6 +136,7 @@ Deno.test("hb config diff shows that a secret changed without printing it", asyn
 Deno.test("hb config rollback returns to the previous revision, or to the given one", async () => {
   assertStringIncludes((await hb("rollback --dry-run", stored(1, 2, 3))).output, "13s -> 12s");
   assertStringIncludes((await hb("rollback 1 --dry-run", stored(1, 2, 3))).output, "13s -> 11s");
+  assertStringIncludes((await hb("rollback --yes --dry-run", stored(1, 2))).output, "12s -> 11s");
 });
 
 Deno.test("hb config rollback and diff explain why a requested revision is unavailable", async () => {

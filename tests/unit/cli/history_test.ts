@@ -39,6 +39,11 @@ Deno.test("hb history --since accepts a duration, a time of day or a date", asyn
     "three",
   ]);
   assertEquals(await historyLines("--since", "1m"), [""]);
+  assertEquals(await historyLines("--since", "30min"), ["three"]);
+  assertEquals(await historyLines("--since", "1h45m"), ["error: two", "three"]);
+  for (const typed of ["1d", "yesterday"]) {
+    assertEquals((await historyLines("--since", typed)).length, 3, typed);
+  }
   const io = fakeIo({ files: FILES });
   assertEquals(await main(["history", "--since", "soon"], io), 64);
 });

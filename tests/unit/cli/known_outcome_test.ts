@@ -108,3 +108,14 @@ Deno.test("hb start, move, restart and standby report it if the service fails it
   await expect("start web", "\\[1\\] web runs on");
   await expect(`standby ${activeOn(rig, "nginx")[0]}`, "\\[0\\] n\\d is in standby");
 });
+
+Deno.test("hb stop does not claim that a resource runs on a node that has not probed it yet", async () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB });
+  rig.cutPower(n1, "the test");
+  rig.run(5000);
+  rig.host(n1).agentFaults.set("probe nginx", "hangs");
+  rig.restorePower(n1);
+  assert(rig.until(() => rig.daemons.has(n1), 120_000) !== null);
+  rig.run(1000);
+  assertMatch(await hb(rig, n2, "stop nginx --timeout 2s"), /^\[1\].*state on n1 is unknown/);
+});

@@ -20,10 +20,11 @@ Deno.test("an invalid route is rejected with its text and the reason", () => {
     "10.1.0.0/16 via fd00::1": "it mixes IPv4 and IPv6 addresses",
     "10.1.0.0/16 10.2.0.0/16": "10.2.0.0/16 conflicts with 10.1.0.0/16",
     "10.1.0.0/16 dev": "dev needs a value",
-    "10.1.0.0/16 table main": "main is not a number",
+    "10.1.0.0/16 table office": "office is not a number",
+    "10.1.0.0/16 proto bird": "its proto can only be static",
     "10.1.0.0/16 scope host": "its scope can only be link",
     "10.1.0.0/16 mtu 1400":
-      "hb does not support mtu; it supports to, via, dev, src, metric, table, scope and onlink",
+      "hb does not support mtu; it supports to, via, dev, src, metric, table, scope, proto and onlink",
   };
   for (const [route, cause] of Object.entries(cases)) {
     assertEquals(parseVipRoutes(`10.9.0.0/16, ${route}`), {
@@ -31,4 +32,12 @@ Deno.test("an invalid route is rejected with its text and the reason", () => {
       problem: `${route}: ${cause}`,
     });
   }
+});
+
+Deno.test("table main and proto static select the defaults", () => {
+  const [plain, explicit] = ["", " table main proto static"].map((more) => {
+    const routes = parseVipRoutes(`10.1.0.0/16${more}`);
+    return routes.ok ? { ...routes.value[0], text: "" } : routes.problem;
+  });
+  assertEquals(explicit, plain);
 });
