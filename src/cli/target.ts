@@ -68,10 +68,12 @@ export function nodesRunningResourceOperand(
 /** Describes the first failed stop among the resources, or returns null if there is none. */
 export function describeFailedStop(
   { resources }: Pick<ResourceOperand, "resources">,
+  snapshot: StatusDocument["snapshot"],
 ): string | null {
+  const up = upNodeNames(snapshot);
   const [stuck] = resources.flatMap(({ id, on }) =>
     on.filter(({ state, busy }) => state === "stopFailed" && busy === null)
-      .map((here) => failedStopWarningText(id, here))
+      .map((here) => failedStopWarningText(id, here, up.has(here.node)))
   );
   return stuck ?? null;
 }

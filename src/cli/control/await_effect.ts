@@ -307,7 +307,8 @@ function explainIdle(
   { snapshot }: StatusDocument,
 ): readonly string[] {
   const others = snapshot.units.filter((unit) =>
-    unit.blocked !== null && describeFailedStop(unit) !== null && !obstacle.includes(unit.blocked)
+    unit.blocked !== null && describeFailedStop(unit, snapshot) !== null &&
+    !obstacle.includes(unit.blocked)
   );
   const subject =
     snapshot.units.find(({ name, blocked }) => blocked !== null && affects.includes(name))?.name ??

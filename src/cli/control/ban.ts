@@ -171,7 +171,7 @@ function judgeBan(
   if ((promoted ? promotedNodesOf : possiblyActiveNodesOf)(target, snapshot).includes(node)) {
     const unmanaged = explainWhyUnmanaged(target, document);
     if (unmanaged !== null) return done(`it stays on ${node} because ${unmanaged}`);
-    const stuck = snapshot.fencing.enabled ? null : describeFailedStop(target);
+    const stuck = snapshot.fencing.enabled ? null : describeFailedStop(target, snapshot);
     return stuck === null
       ? { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
       : { kind: "failed", text: `the ban is set, but ${stuck}` };

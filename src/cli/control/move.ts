@@ -98,7 +98,9 @@ function judgeMove(
     // Report the move as failed if a stop has failed. Keep waiting if fencing is enabled, because
     // fencing may still recover the resource. Keep waiting for a clone too, because its instance on
     // another node can still be promoted.
-    const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : describeFailedStop(unit);
+    const stuck = snapshot.fencing.enabled || unit.clone !== null
+      ? null
+      : describeFailedStop(unit, snapshot);
     if (stuck !== null) return { kind: "failed", text: stuck };
     const places = nodesRunning(unit, document);
     leftOvers = leftOvers.filter((node) => places.includes(node));

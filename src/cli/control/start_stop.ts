@@ -129,7 +129,7 @@ function judgeStop(
   }
   const alone = explainWhyUnmanaged(target, document);
   if (alone !== null) return { kind: "done", text: `stop requested for ${name}`, more: [alone] };
-  const stuck = describeFailedStop(target);
+  const stuck = describeFailedStop(target, document.snapshot);
   if (stuck !== null) return { kind: "failed", text: stuck };
   const active = nodesWithAnyResourceActive(target, document.snapshot);
   const where = active.length > 0
@@ -166,7 +166,7 @@ function judgeRestart(
 ): ControlRequestProgress {
   const target = resolveResourceOperand(name, document);
   if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
-  const stuck = describeFailedStop(target);
+  const stuck = describeFailedStop(target, document.snapshot);
   if (stuck !== null) return { kind: "failed", text: stuck };
   const old = resolveResourceOperand(name, before);
   if (document.snapshot.wishes.restarting.includes(name)) {
