@@ -2,13 +2,14 @@
  * `deno task ansible-test`: tests the role in config/ansible with a real Ansible installation. n3
  * is the control node.
  */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, ROOT } from "../../contracts/docs/markdown.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { replaceEach } from "../../support/lab/examples.ts";
 import { manualSetupSteps, withLabNamesAndAddresses } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
 import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
@@ -75,12 +76,21 @@ bareHostScenario(
     const before = await processes();
     assertEquals((await play(deploy)).changed, []);
 
-    // Give n2 a heartbeat address that it does not have. Only n2 can detect the error, but n1 must
-    // not install the file either.
-    await control.write(`${files}/cluster.toml`, config.replace(/(n2 = "[\d.]+)"/, '$19"'));
+    // Only n2 lacks the interface of the new link, but n1 must not install the file either.
+    await n1.shell(`ip link add extra type veth peer name far; ip link set far up
+      ip link set extra up; ip address add 198.51.100.1/24 broadcast + dev extra`);
+    await control.write(
+      `${files}/cluster.toml`,
+      `${config}\n[[link]]\nkind = "bcast"\ninterface = "extra"\nport = 695\n`,
+    );
     const refused = await play(deploy, 2);
-    assertStringIncludes(refused.output, "Cannot use address");
+    assertMatch(refused.output, /^fatal: \[n2\][^]*extra/m);
     assertEquals(await onBoth("cat /etc/hb/cluster.toml"), [config, config]);
+    assertStringIncludes(refused.output, "Another host has not accepted the files");
+
+    // Jinja's error message quotes the whole template.
+    await control.write(`${files}/cluster.toml`, `${config}\n# {{.State.Running}} ${key}\n`);
+    assertStringIncludes((await play(preview, 2)).output, "Cannot render files/cluster.toml");
 
     // Simulate an interrupted Ansible run, which left the new cluster.toml on n2 without reloading
     // hb.
@@ -102,7 +112,24 @@ bareHostScenario(
     }
     assertEquals((await play(preview)).changed, []);
     assertEquals(await processes(), before);
+
+    // A check with a wrong port fails the play, and the service stays in place.
+    await control.write(
+      `${files}/cluster.toml`,
+      replaceEach(edited, { [`${SERVICE_ADDRESS}/"`]: `${SERVICE_ADDRESS}:81/"` }),
+    );
+    assertStringIncludes(
+      (await play(`${deploy.trim()} -e hb_wait=6`, 2)).output,
+      "A health check does not pass",
+    );
+    assertEquals(await processes(), before);
     assertEquals(probe.firstFrom("n2", 0), null);
+
+    // A node that starts with another key cannot join.
+    await n2.shell("systemctl stop hb");
+    await control.shell(`/srv/dist/hb keygen >${files}/keys`);
+    const alone = await play(`${deploy.trim()} --limit n2 -e hb_wait=6`, 2);
+    assertStringIncludes(alone.output, "The node has not joined the cluster");
   },
   3,
 );

@@ -9,3 +9,6 @@ hb_strict: false
 # The role validates the files in a temporary directory below this one. Its file system must allow
 # execution, which /tmp often does not.
 hb_staging_parent: /usr/local
+
+# Seconds to wait for each step of the verification. 0 skips the verification.
+hb_wait: 120

@@ -6,7 +6,7 @@
     group: root
     mode: "0755"
 
-# Both files contain secrets, which only a diff would print.
+# Both files contain secrets, which a diff or a template error would print.
 - name: Copy the keys
   ansible.builtin.copy:
     src: "{{ hb_keys }}"
@@ -25,6 +25,7 @@
     group: root
     mode: "0600"
   diff: false
+  no_log: true
   register: hb_config_file
 
 # This follows the configuration, from which hb takes the ports to open in firewalld.

@@ -27,12 +27,24 @@
     mode: "0600"
   changed_when: false
 
+# A template error quotes the whole file, including its passwords.
 - name: Stage the configuration
   ansible.builtin.template:
     src: "{{ hb_config }}"
     dest: "{{ hb_staging.path }}/cluster.toml"
     mode: "0600"
   changed_when: false
+  no_log: true
+  register: hb_rendering
+  ignore_errors: true
+
+- name: Report a template error
+  ansible.builtin.fail:
+    msg: >-
+      Cannot render {{ hb_config }}. The error is hidden, because it can quote passwords. Check that
+      the file exists and can be decrypted, that its variables are defined, and that literal braces
+      are in a Jinja raw block.
+  when: hb_rendering is failed
 
 - name: Check whether the daemon is running
   ansible.builtin.command: systemctl is-active hb
@@ -53,3 +65,7 @@
 - name: Show the warnings and the effect of the change
   ansible.builtin.debug:
     var: hb_validation.stdout_lines
+
+- name: Record that this host accepts the files
+  ansible.builtin.set_fact:
+    hb_accepted: true
