@@ -51,8 +51,10 @@ const SSH_OPTIONS: readonly string[] = [
 const ASK_PASSWORD = `exec </dev/tty; trap 'stty echo; echo >/dev/tty' EXIT; trap 'exit 1' INT
 stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$password"`;
 
-/** The number of password prompts, the same as sudo's default. */
-const MAX_PASSWORD_TRIES = 3;
+/** sudo prints this on standard error each time that it waits for a password. */
+const SUDO_PROMPT = "hb-sudo-prompt";
+
+const IS_ROOT = `sh -c 'test "$(id -u)" = 0'`;
 
 /**
  * A shell script that runs a command and then removes the directory given as $0. The directory is
@@ -132,25 +134,53 @@ async function becomeRoot(
   argv: readonly string[],
   host: string,
 ): Promise<Result<{ readonly sudo: string; readonly password: string }, string>> {
-  const attempt = (sudo: string, password = ""): Promise<ShellScriptResult> =>
-    execute([...argv, `${sudo} sh -c 'test "$(id -u)" = 0'`], encode(password));
   // -k ignores cached credentials, which could expire between two scripts.
   for (const sudo of ["", "sudo -k -n"]) {
-    const { status, stderr } = await attempt(sudo);
+    const { status, stderr } = await execute([...argv, `${sudo} ${IS_ROOT}`]);
     if (status === 0) return ok({ sudo, password: "" });
     if (status !== 1) return refuse(`cannot become root: ${stderr.trim()}`);
   }
-  const sudo = "sudo -k -S -p ''";
-  let problem = "sudo requires a password; use a terminal, passwordless sudo or root@HOST";
-  for (let tries = 0; tries < MAX_PASSWORD_TRIES; tries++) {
-    const prompt = `${tries === 0 ? "" : "Sorry, try again.\n"}sudo password for ${host}: `;
-    const typed = await execute(["/bin/sh", "-c", ASK_PASSWORD, prompt]);
-    if (typed.status !== 0) break;
-    const { status, stderr } = await attempt(sudo, typed.stdout);
-    if (status === 0) return ok({ sudo, password: typed.stdout });
-    problem = `sudo failed: ${stderr.trim()}`;
+  const password = await findSudoPassword(argv, host);
+  return password.ok ? ok({ sudo: "sudo -k -S -p ''", password: password.value }) : password;
+}
+
+/**
+ * Prompts until sudo accepts a password or gives up. One sudo process receives all attempts,
+ * because PAM counts the end of its input as another failure, which can lock the account.
+ */
+async function findSudoPassword(
+  argv: readonly string[],
+  host: string,
+): Promise<Result<string, string>> {
+  const ask = async (preface: string): Promise<string | null> => {
+    const prompt = `${preface}sudo password for ${host}: `;
+    const { status, stdout } = await execute(["/bin/sh", "-c", ASK_PASSWORD, prompt]);
+    return status === 0 ? stdout : null;
+  };
+  // Prompt before sudo starts, so that a missing terminal does not count as a failure.
+  let password = await ask("");
+  if (password === null) {
+    return refuse("sudo requires a password; use a terminal, passwordless sudo or root@HOST");
   }
-  return refuse(problem);
+  const sudo = spawn([...argv, `sudo -k -S -p ${SUDO_PROMPT} ${IS_ROOT} >/dev/null`], "piped");
+  const finished = Promise.all([sudo.status, sudo.stdout.pipeTo(new WritableStream())]);
+  const input = sudo.stdin.getWriter();
+  let messages = "";
+  let isRetry = false;
+  for await (const text of sudo.stderr.pipeThrough(new TextDecoderStream())) {
+    messages += text;
+    if (!messages.includes(SUDO_PROMPT)) continue;
+    messages = messages.slice(messages.indexOf(SUDO_PROMPT) + SUDO_PROMPT.length);
+    if (isRetry) password = await ask("Sorry, try again.\n");
+    isRetry = true;
+    // If sudo has exited, its messages explain the failure better than a broken pipe.
+    await (password === null ? input.close() : input.write(encode(password))).catch(() => {});
+    if (password === null) break;
+  }
+  await input.close().catch(() => {});
+  const [{ success }] = await finished;
+  if (password === null) return refuse("sudo failed: no correct password was entered");
+  return success ? ok(password) : refuse(`sudo failed: ${messages.trim()}`);
 }
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -1,8 +1,8 @@
 /**
- * Tests that an interrupted command does not leave its SSH control directory behind. A shell script
- * replaces ssh.
+ * Tests the cleanup of the SSH control directory, and the prompts for a sudo password. Shell scripts
+ * replace ssh and sudo.
  */
-import { assert } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 
@@ -40,6 +40,72 @@ for (const [signal, target] of [["SIGINT", "group"], ["SIGKILL", "process"]] as 
       Deno.kill(target === "group" ? -child.pid : child.pid, signal);
       await child.status;
       await until(`${directory} is removed`, 20_000, () => !existsSync(directory));
+    } finally {
+      await Deno.remove(bin, { recursive: true });
+    }
+  });
+}
+
+/** Runs the remote command as a user who is not root. */
+const SSH_AS_USER = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\neval "$3"';
+const ID = '#!/bin/sh\necho "${FAKE_UID:-1000}"';
+
+/** Like sudo with PAM, this counts the end of its input at a prompt as a failure. */
+const SUDO = `#!/bin/sh
+[ "$2" = -S ] || exit 1
+prompt=$4; shift 4
+for try in 1 2 3; do
+  printf %s "$prompt" >&2
+  read -r password || { printf x >>"$0.failures"; exit 1; }
+  [ "$password" != correct ] || FAKE_UID=0 exec "$@"
+  printf x >>"$0.failures"
+done
+echo "3 incorrect password attempts" >&2; exit 1
+`;
+
+for (
+  const [typed, failures, isOpen] of [
+    [["correct"], 0, true],
+    [["typo", "typo", "correct"], 2, true],
+    [["typo", "typo", "typo"], 3, false],
+  ] as const
+) {
+  Deno.test(`the sudo passwords ${typed.join(", ")} count as ${failures} failures`, async () => {
+    const bin = await Deno.makeTempDir();
+    try {
+      const files = { ssh: SSH_AS_USER, id: ID, sudo: SUDO, "sudo.failures": "" };
+      for (const [name, text] of Object.entries(files)) {
+        await Deno.writeTextFile(`${bin}/${name}`, text, { mode: 0o755 });
+      }
+      const terminal = new Deno.Command("script", {
+        args: ["-qec", '"$DENO" eval "$CLIENT; Deno.exit()"', "/dev/null"],
+        env: {
+          PATH: `${bin}:${Deno.env.get("PATH")}`,
+          SHELL: "/bin/sh",
+          NO_COLOR: "1",
+          DENO: Deno.execPath(),
+          CLIENT,
+        },
+        stdin: "piped",
+        stdout: "piped",
+      }).spawn();
+      const keyboard = terminal.stdin.getWriter();
+      let screen = "";
+      let answered = 0;
+      for await (const text of terminal.stdout.pipeThrough(new TextDecoderStream())) {
+        screen += text;
+        if (screen.split("sudo password for localhost: ").length - 1 === answered) continue;
+        await keyboard.write(new TextEncoder().encode(`${typed[answered++]}\n`));
+      }
+      await Promise.all([keyboard.close(), terminal.status]);
+      assertEquals(
+        [
+          answered,
+          Deno.readTextFileSync(`${bin}/sudo.failures`).length,
+          screen.trim().split("\n").at(-1),
+        ],
+        [typed.length, failures, String(isOpen)],
+      );
     } finally {
       await Deno.remove(bin, { recursive: true });
     }
