@@ -31,11 +31,14 @@ async function startBird(host: LabNode, config: string): Promise<void> {
 }
 
 /** Builds the network, and returns when the nodes reach each other. It does not start hb. */
-export async function buildRoutedNetwork(lab: DemoLab): Promise<void> {
+export async function buildRoutedNetwork(
+  lab: DemoLab,
+  { routerHasBfd }: { readonly routerHasBfd: boolean } = { routerHasBfd: true },
+): Promise<void> {
   const router = lab.node(3);
   await runOrThrow(lab.client.enter(["ip", "route", "add", "default", "via", "10.77.0.3"]));
   await router.shell("ip link set eth3 down; echo 1 >/proc/sys/net/ipv4/ip_forward");
-  await startBird(router, ROUTER);
+  await startBird(router, routerHasBfd ? ROUTER : replaceEach(ROUTER, { "bfd on; ": "" }));
   for (const number of [1, 2]) {
     const node = lab.node(number);
     await node.shell(`set -e; ip link set eth0 down; ip link set eth${3 - number} down

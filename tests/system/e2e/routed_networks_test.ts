@@ -79,6 +79,19 @@ scenario(
 );
 
 scenario(
+  "with routed.toml, the client is routed to the other node after a power loss even if BFD is down",
+  { ...ROUTED_LAB, needs: { ...NGINX, bird: "bird2" } },
+  async (lab) => {
+    await buildRoutedNetwork(lab, { routerHasBfd: false });
+    const probe = lab.probe(ROUTED_ADDRESS);
+    const [n1, n2] = await startPair(lab, probe);
+    assertNotMatch(await n1.shell("birdc show bfd sessions"), /\bUp\b/);
+    await n1.crash();
+    await servedBy(probe, n2);
+  },
+);
+
+scenario(
   "heartbeats between addresses on lo continue if their route changes to another interface",
   {
     networks: 2,
