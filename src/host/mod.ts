@@ -34,6 +34,7 @@ export {
 export { acceptsTcpConnection, fetchUrlAsText } from "./net/client.ts";
 export { createEditableTempFile, type EditableTempFile } from "./process/editor.ts";
 export { diagnoseExecFailure } from "./process/exec_problem.ts";
+export { ignoreHangup } from "./process/hangup.ts";
 export type { HostUtilityResult } from "./process/run_tool.ts";
 export type { RootShell, ShellScriptResult, ShellScriptStdin } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";

@@ -2,6 +2,7 @@
 import type { Result } from "../../base/mod.ts";
 import type { Millis, NodeName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
+import { ignoreHangup } from "../../host/mod.ts";
 import {
   daemonCanCheckStandbyReadiness,
   firstActiveNodeOf,
@@ -51,7 +52,8 @@ export const drillCommand: Command = {
     "client on this host. The client connects to the group's virtual IP if the port is known\n" +
     "or given with --port. Otherwise, hb polls the cluster status.\n\n" +
     "The drill requires a healthy cluster and another node that can run the group. If you\n" +
-    "press Ctrl-C, hb moves the group back before it exits.",
+    "press Ctrl-C, hb moves the group back before it exits. The drill also finishes if its\n" +
+    "terminal closes, as an SSH session to the virtual IP does.",
   examples: [{ args: "web --port 443", purpose: "Measure the downtime of web on TCP port 443" }],
   options: [
     { name: "yes", help: "Skip the confirmation prompt (required without a terminal)" },
@@ -83,9 +85,34 @@ export const drillCommand: Command = {
       given,
       io,
     );
-    return await rehearse({ unit: chosen, home, service }, given, io, commands);
+    const where = service === null
+      ? "polling the cluster status (no service port is reachable from this host; see --port)"
+      : `connecting to ${service.address} port ${service.port}`;
+    io.print(`Measuring downtime by ${where}`);
+    return await withoutTerminal(
+      io,
+      (detached) => rehearse({ unit: chosen, home, service }, given, detached, commands),
+    );
   },
 };
+
+/**
+ * Finishes `task` even if the terminal closes, because a move resets an SSH session to the virtual
+ * IP. Standard output waits until the end, because hb exits if it cannot write there.
+ */
+async function withoutTerminal(
+  io: CliIo,
+  task: (io: CliIo) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const output: Parameters<CliIo["print"]>[] = [];
+  const restoreHangup = ignoreHangup();
+  try {
+    return await task({ ...io, print: (...text) => void output.push(text) });
+  } finally {
+    restoreHangup();
+    for (const text of output) io.print(...text);
+  }
+}
 
 /**
  * Requests that every node check whether it could start the resources in a failover. Returns the
@@ -184,10 +211,6 @@ async function rehearse(
   io: CliIo,
   { run }: CommandRegistry,
 ): Promise<ExitCode> {
-  const where = service === null
-    ? "polling the cluster status (no service port is reachable from this host; see --port)"
-    : `connecting to ${service.address} port ${service.port}`;
-  io.print(`Measuring downtime by ${where}`);
   const isServed = async (): Promise<boolean> => {
     if (service !== null) return await io.answersOn(service.address, service.port);
     const status = await fetchDaemonStatus(given, io);

@@ -3,12 +3,14 @@
  * and `hb report`.
  */
 import { assertEquals, assertMatch } from "@std/assert";
+import { quoteShellArgument } from "../../../src/base/mod.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  HB,
   PATIENT,
   scenarioServedByN1,
   SERVICE_ADDRESS,
@@ -41,6 +43,30 @@ scenarioServedByN1(
     });
     n1.start();
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
+  },
+);
+
+/** Closes the terminal of a drill after its first line. The drill leads its own session. */
+const CLOSE_TERMINAL = `import os, pty, sys, time
+pid, terminal = pty.fork()
+if pid == 0: os.execvp(sys.argv[1], sys.argv[1:])
+while b"Measuring" not in os.read(terminal, 4096): pass
+time.sleep(0.05)
+os.close(terminal)
+os.waitpid(pid, 0)`;
+
+scenarioServedByN1(
+  "hb drill moves the group back if its terminal closes",
+  PATIENT,
+  async ({ n1, n2, addressMonitor }) => {
+    const drill = [...HB, "drill", GROUP_NAME, "--yes", "--port", "80"];
+    await n2.shell(["python3", "-c", CLOSE_TERMINAL, ...drill].map(quoteShellArgument).join(" "));
+    assertMatch(
+      (await n2.hb("history")).output,
+      /web-vip.*start.*n2|n2.*start.*web-vip|n2.*web-vip.*start/,
+    );
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
   },
 );
 
