@@ -10,7 +10,7 @@
     hb_joining.rc == 0 and hb_state.quorum.held and hb_state.coordinator is not none and
     (hb_members | length > 1 or hb_state.nodes | length == 1 or
     (hb_active.rc == 0 and hb_keys_file is not changed and
-    hb_state.counters.get('junk.badSignature', 0) == 0))
+    hb_state.counters.get('junk.unknownKey', 0) + hb_state.counters.get('junk.badSignature', 0) == 0))
   retries: "{{ (hb_wait | int / 2) | round(0, 'ceil') | int }}"
   delay: 2
   changed_when: false
