@@ -86,6 +86,8 @@ scenario(
     const probe = lab.probe(ROUTED_ADDRESS);
     const [n1, n2] = await startPair(lab, probe);
     assertNotMatch(await n1.shell("birdc show bfd sessions"), /\bUp\b/);
+    // The kernel of a powered-off host would not close the BGP connection.
+    await n1.shell("ip neighbor replace 10.77.1.3 lladdr 02:00:00:00:00:01 dev eth1");
     await n1.crash();
     await servedBy(probe, n2);
   },
