@@ -42,6 +42,7 @@ export {
   type ChangedHealthCheck,
   changedHealthChecks,
   configuredVipAddresses,
+  isEquivalentCheck,
 } from "./change/changed_checks.ts";
 export {
   changedQuorumTomlKeys,

@@ -39,7 +39,7 @@ export function changedHealthChecks(
   }
   const newAddresses = configuredVipAddresses(after).difference(configuredVipAddresses(before));
   return after.resources.flatMap(({ id, check }) => {
-    if (check === undefined || isEquivalent(previous.get(id)?.check, check)) return [];
+    if (check === undefined || isEquivalentCheck(previous.get(id)?.check, check)) return [];
     const altersService = altered.has(id) ||
       newAddresses.has(healthCheckEndpoint(check)?.host ?? "");
     return [{ resource: id, check, altersService }];
@@ -53,6 +53,6 @@ export const configuredVipAddresses = ({ resources }: ClusterConfig): ReadonlySe
  * Returns true if the new health check is sure to pass whenever the old one does. The new check may
  * differ only in its interval, its `rise` and `fall` thresholds, or a longer timeout.
  */
-const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
+export const isEquivalentCheck = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
   old !== undefined && check.timeout >= old.timeout &&
   differingTomlKeys(old, check, ["interval", "rise", "fall", "isPatient", "timeout"]).length === 0;

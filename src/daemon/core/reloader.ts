@@ -87,7 +87,7 @@ export class ConfigReloader {
       `Health check not tried: the reload changed the check of ${
         formatAbbreviatedList(changed.map(({ resource }) => resource))
       }, ` +
-        "and a wrong check can restart or move a healthy service. See the result in hb status. To " +
+        "which only warns until it has passed once. See the result in hb status. To " +
         "try a file before you copy it, run: hb apply FILE --dry-run",
     );
   }

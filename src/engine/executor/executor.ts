@@ -37,6 +37,7 @@ import {
 } from "./requested_action.ts";
 import { ResourceFailureClearer } from "./failure/failure_clearing.ts";
 import { HealthCheckScheduler } from "./monitoring/health_checks.ts";
+import { isUnproven, proveByPeer } from "./monitoring/unproven_check.ts";
 import { interpretAgentOutcome } from "./agent/exit_status.ts";
 import {
   clearMonitorScheduleAndResults,
@@ -93,6 +94,7 @@ export class Executor {
     isPaused: (record) => this.#paused.isPaused(record),
     changed: (record, events) => this.#noteChange(record, events),
     finish: (record, end, now) => this.#conclude(record, end, now),
+    save: () => this.#saved += 1,
   });
   readonly #failures = new ResourceFailureClearer({
     isRetryEnabled: () => this.#rules.retryFailed,
@@ -142,6 +144,7 @@ export class Executor {
       record.config = config;
       record.clone = clone;
       keepDefinitionOfRemovedResource(record, before);
+      if (isUnproven(record)) this.#saved += 1;
       // Report each running resource to the DC again, because the new configuration may change its
       // report. The report includes a digest of the resource's configuration and whether a reload
       // can apply the change.
@@ -354,6 +357,14 @@ export class Executor {
       if (resources.has(resourceIdWithoutInstanceNumber(record.id))) {
         this.#failures.noteReady(record);
       }
+    }
+  }
+
+  /** Takes the reports of a peer that has the same configuration. */
+  notePassedChecks(reports: Readonly<Record<ResourceId, ResourceReport>>): void {
+    for (const [id, report] of Object.entries(reports)) {
+      const record = this.#records.get(id as ResourceId);
+      if (record !== undefined && proveByPeer(record, report)) this.#saved += 1;
     }
   }
 

@@ -9,6 +9,7 @@ import {
   type FailedResourceRetryStatus,
   type FinishedOperationReport,
   formatAgentRef,
+  type HealthCheck,
   type HealthCheckStatus,
   type Instant,
   type LiveMigrationReport,
@@ -109,6 +110,8 @@ export interface ExecutorResourceState {
   /** The reason why the last probe or monitor produced no result. Null if it produced one. */
   monitorProblem: string | null;
   check: HealthCheckStatus | null;
+  /** The last check that was not unproven (`unproven_check.ts`). */
+  provenCheck: HealthCheck | null;
   /**
    * True if the resource is in the state "failed" because its health check failed. A successful
    * monitor operation does not clear this kind of failure.
@@ -185,6 +188,7 @@ export function newExecutorResourceState(
     addressConflicts: new Map(),
     monitorProblem: null,
     check: null,
+    provenCheck: config.check ?? null,
     failedByCheck: false,
     monitorDueAt: new Map(),
     lastMonitorResults: new Map(),

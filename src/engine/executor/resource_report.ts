@@ -3,12 +3,14 @@
  * and the state that is saved across daemon restarts.
  */
 import { isCompared, isDemotedForRestart } from "./monitoring/check_status.ts";
+import { defaultProvenCheck, mustSaveProvenCheck } from "./monitoring/unproven_check.ts";
 import * as v from "valibot";
 import {
   brandedNameSchema,
   castSchemaType,
   formatAgentRef,
   hasFailedDemotion,
+  HEALTH_CHECK_SCHEMA,
   type Infer,
   type Instant,
   lastingPolicyOf,
@@ -98,6 +100,7 @@ const SAVED_RESOURCE = v.object({
     }),
   ),
   hasFailedCheck: v.optional(v.boolean()),
+  provenCheck: v.optional(v.nullable(HEALTH_CHECK_SCHEMA)),
   /**
    * The definition with which the resource was started, so that it is stopped with the same
    * parameters.
@@ -124,8 +127,9 @@ export const resourceStatesToSave = (
   records: readonly ExecutorResourceState[],
 ): SavedResourceStates =>
   Object.fromEntries(
-    records.filter(({ failures, hasFailedCheck, runningAs }) =>
-      failures.length > 0 || hasFailedCheck || runningAs !== null
+    records.filter((record) =>
+      record.failures.length > 0 || record.hasFailedCheck || record.runningAs !== null ||
+      mustSaveProvenCheck(record)
     )
       .map((record) => [record.id, savedRecord(record)]),
   );
@@ -139,6 +143,7 @@ const savedRecord = (record: ExecutorResourceState): SavedResourceState => {
     ...failedAs && { failedAs },
     ...backoff && { backoff },
     ...hasFailedCheck && { hasFailedCheck },
+    ...mustSaveProvenCheck(record) && { provenCheck: record.provenCheck },
   };
 };
 
@@ -147,6 +152,7 @@ export function restoreSavedResourceState(
   { running, ...rest }: SavedResourceState,
 ): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ExecutorResourceState>);
+  if (rest.provenCheck === undefined) record.provenCheck = defaultProvenCheck(record);
   // Older hb versions did not save `failedAs` (a digest of the resource definition that failed) or
   // the retry back-off. If the resource has failed, compute whichever is missing.
   if (record.failedAt === null) return;

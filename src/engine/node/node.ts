@@ -20,6 +20,7 @@ import {
 import {
   type ActiveConfig,
   type ActiveConfigWithRuntimeState,
+  adoptPassedChecks,
   isConfigFileChangeRequest,
   PeerConfigMismatchTracker,
 } from "../reconfiguration/mod.ts";
@@ -367,6 +368,7 @@ export class Node {
           );}
         attributes.confirm(message.report);
         this.#parts.executor.notePeerReports(from, message.report.resources, now);
+        adoptPassedChecks(this.#parts.executor, this.#activeConfig.configDigest, message.report);
         this.#parts.readiness.notePeer(reports.of(from));
         this.#emit(...this.#parts.strays.notePeer(reports.of(from)));
         return this.#emit(...runtimeSettings.merge(from, message.settings, now));
@@ -443,6 +445,9 @@ export class Node {
     links.configure(config.links);
     this.#parts.removed.configure(config);
     executor.configure(deriveResourceExecutorConfig(config, change.agents, self), now);
+    for (const { name } of config.nodes) {
+      adoptPassedChecks(executor, this.#activeConfig.configDigest, this.#parts.reports.of(name));
+    }
     safeguards.configure(config, now);
   }
 

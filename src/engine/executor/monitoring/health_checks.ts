@@ -38,6 +38,7 @@ import {
 import { recentFailures } from "../failure/backoff.ts";
 import { CheckRecord, type FailingPeers } from "./check_record.ts";
 import { recordHealthCheckStatus } from "./check_status.ts";
+import { asWarning, onlyWarns, prove } from "./unproven_check.ts";
 import { interpretAgentOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
 import type { FinishedOperation, RawAgentRunResult, ResourceAgentOperation } from "../operation.ts";
@@ -61,6 +62,7 @@ export interface HealthCheckSchedulerCallbacks {
   changed(record: ExecutorResourceState, events: readonly Event[]): void;
   /** Finishes the start, migration or promotion that waited for the health check to pass. */
   finish(record: ExecutorResourceState, end: FinishedOperation, now: Instant): void;
+  save(): void;
 }
 
 interface Watch {
@@ -303,6 +305,7 @@ export class HealthCheckScheduler {
       return true;
     }
     const result = resultOf(end.outcome);
+    if (result.verdict === "passed" && !result.isUntested && prove(watch.record)) this.owner.save();
     watch.count = advanceRiseFallCounter(watch.count, result, watch.check);
     this.#compare(watch, result, now);
     if (watch.startup === null) this.#apply(watch, result, end, now);
@@ -443,7 +446,8 @@ export class HealthCheckScheduler {
     const failed = result.verdict === "failed";
     watch.count = { healthy: !failed, streak: 0 };
     watch.startup = null;
-    if (failed && waiting !== null && shouldFailOperationOnFailedCheck(record, waiting.action)) {
+    const counts = failed && !onlyWarns(record);
+    if (counts && waiting !== null && shouldFailOperationOnFailedCheck(record, waiting.action)) {
       this.reset(record);
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
@@ -493,6 +497,7 @@ export class HealthCheckScheduler {
       applyHealthCheckRecovery(record);
       return this.#report(watch, "passing", result);
     }
+    if (onlyWarns(record)) return this.#report(watch, "failing", asWarning(result));
     const reason = failureText(check, result);
     const failure = {
       reason,

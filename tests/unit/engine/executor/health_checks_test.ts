@@ -179,3 +179,21 @@ Deno.test("a node's report contains the validity dates of the TLS certificate fr
     assertEquals(rig.of("a").check?.certificate, certificate);
   }
 });
+
+const MISTYPED = { ...A, check: { ...check, http: "http://127.0.0.1:81/" } };
+
+Deno.test("a changed health check that has never passed still only warns after a daemon restart", () => {
+  for (const before of [started().configure(MISTYPED), started()]) {
+    const rig = new ExecutorRig([MISTYPED], before.executor.saved()).tick().end(OK).tick();
+    assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 0, "failing"]);
+    const proven = new ExecutorRig([MISTYPED], answer(rig, PASS).executor.saved());
+    assertEquals(summary(answer(proven.tick().end(OK), FAIL, FAIL)), ["started", 1, "failing"]);
+  }
+});
+
+Deno.test("a changed health check that has never passed does not fail a start", () => {
+  const onFail = { start: "stop" } as const;
+  const rig = ExecutorRig.idle({ ...A, onFail }).configure({ ...MISTYPED, onFail });
+  answer(rig.order("a", "start").end(OK).tick(5000), FAIL);
+  assertEquals([...summary(rig), rig.of("a").busy], ["started", 0, "failing", null]);
+});
