@@ -32,7 +32,10 @@ export function parsePcsCommandLine(args: readonly string[]): PcsCommandLine {
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
     if (arg === "--") words.push(...rest.splice(0));
     else if (!/^-./.test(arg) || isPcsScore(arg)) words.push(arg);
-    else {
+    else if (arg === "--clone" && words[0] === "resource" && words[1] === "create") {
+      // RHEL 7's spelling of the keyword. The clone's options follow it.
+      words.push("clone");
+    } else {
       const [, name = arg, attached] = /^(--[^=]*)=(.*)$/s.exec(arg) ?? /^(-\w)(.+)$/s.exec(arg) ??
         [];
       if (options.has(name)) throwPcsError(`${name} can be used only once`);

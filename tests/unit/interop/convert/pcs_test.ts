@@ -114,3 +114,9 @@ Deno.test("hb convert never advises running pcs cluster destroy on the new clust
     /1:1 left: this command discards a cluster/,
   );
 });
+
+Deno.test("pcs resource create accepts RHEL 7's --clone, followed by the clone's options", () => {
+  const config = configOf(`${SETUP}\n${CREATE} x=1 --clone clone-max=1`);
+  assertEquals(config.clones.map(({ of }) => String(of)), ["a"]);
+  assertEquals(config, configOf(`${SETUP}\n${CREATE} x=1 clone clone-max=1`));
+});
