@@ -49,7 +49,7 @@ export function convertHeartbeat(
   const lines = resources === null ? [] : readHaresources(resources, account);
   if (config === null) return void convertAlone(lines, task);
   const settings = new HaCfDirectiveLookup(readHaCf(config, account), account);
-  const decider = resourceSourceOf(settings, task);
+  const decider = resourceSourceOf(settings, lines, task);
   const nodes = convertNodeDirectives(settings, draft);
   const here = nodes.some((node) => nodeNamesEqualIgnoringCase(node, host?.hostname ?? ""))
     ? host
@@ -92,6 +92,7 @@ function convertAlone(
 
 function resourceSourceOf(
   settings: HaCfDirectiveLookup,
+  lines: readonly HaresourcesLine[],
   { files, account }: ConfigConversionContext,
 ): HeartbeatResourceFileKind {
   const nodeDirective = settings.last("crm", "pacemaker");
@@ -109,11 +110,15 @@ function resourceSourceOf(
     );
     return "CIB";
   }
-  account.left(
-    statement,
-    "the resources are defined in Pacemaker's CIB; export it and also pass " +
-      "it to hb convert: cibadmin --query > cib.xml",
-  );
+  const advice = "export it and also pass it to hb convert: cibadmin --query > cib.xml";
+  if (lines.length === 0) {
+    account.left(statement, `the resources are defined in Pacemaker's CIB; ${advice}`);
+  } else {
+    account.changed(
+      statement,
+      `the resources come from haresources; if Pacemaker's CIB defines others, ${advice}`,
+    );
+  }
   return "CIB that is not there";
 }
 

@@ -16,6 +16,8 @@ export interface IpaddrArgument {
    */
   readonly prefix: number | null;
   readonly interface: string | null;
+  /** The part of an alias such as `eth0:0` after the colon, or null. */
+  readonly label: string | null;
   /**
    * An error message if the IPaddr argument contains a likely mistake, which Heartbeat would not
    * interpret as the administrator intended. Otherwise null.
@@ -47,6 +49,7 @@ export function parseIpaddrArgument(word: string): Result<IpaddrArgument, string
     address,
     prefix,
     interface: interfaceName === undefined ? null : stripInterfaceAlias(interfaceName),
+    label: /:(.+)/.exec(interfaceName ?? "")?.[1] ?? null,
     mistake: isInterface
       ? `Heartbeat reads ${mask} as the netmask, which must come before ` +
         `the interface: ${address}/24/${mask}`

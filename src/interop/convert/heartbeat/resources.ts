@@ -1,4 +1,5 @@
 /** Converts the lines of haresources to [[group]] and [[resource]] tables. */
+import { VIP_PARAMS } from "../../../config/mod.ts";
 import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { ConverterHostFacts } from "../task.ts";
@@ -113,16 +114,19 @@ function convertResource(
     );
     return null;
   }
-  const { address: ip, prefix, interface: interfaceName, mistake, change } = address.value;
+  const { address: ip, prefix, interface: interfaceName, label, mistake, change } = address.value;
   if (!isBare && !script.startsWith("IPaddr")) {
     account.refused(statement, `unknown script ${script}; Heartbeat's script is named IPaddr`);
   }
   if (mistake !== null) account.refused(statement, mistake);
   if (change !== null) account.changed(statement, change);
+  const labelProblem = label && VIP_PARAMS.label.explain(label, { interface: interfaceName ?? "" });
+  if (labelProblem) account.changed(statement, `the alias is omitted: ${labelProblem}`);
   const name = draft.freeName("vip");
   const params = {
     address: prefix === null ? ip : `${ip}/${prefix}`,
     ...interfaceName === null ? {} : { interface: interfaceName },
+    ...label === null || labelProblem ? {} : { label },
   };
   const table = draft.table("[[resource]]")
     .set("name", name, statement).set("agent", "hb:vip", statement)
