@@ -33,6 +33,7 @@ const CONFIG = clusterConfig(shapeWith('http = "http://10.0.0.9/?key=secret"'));
 
 class Pair {
   readonly rig: Rig = Rig.settled({ nodes: 2, ...WEB });
+  onEveryNode: string | null = null;
   #results: readonly HealthCheckResult[] = [];
   readonly rounds: readonly ServiceReachabilityCheckRunner[] = [n1, n2].map((name, index) => {
     const rounds = new ServiceReachabilityCheckRunner(name, {
@@ -41,6 +42,7 @@ class Pair {
     }, {
       run: () => Promise.resolve(this.#results[index]!),
       advise: ({ port }) => Promise.resolve(`Open ${port} on ${name}`),
+      isLocal: (address) => address === this.onEveryNode,
     });
     rounds.configure(CONFIG);
     return rounds;
@@ -100,6 +102,13 @@ Deno.test("if the standby cannot reach a healthy service's port, every node warn
   for (const name of [n1, n2]) assertStringIncludes(pair.nagios(name), "CLUSTER OK");
   assertEquals(pair.alerts, ["n1 external-check 1", "n1 external-check 0"]);
   assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
+});
+
+Deno.test("a standby that has the virtual IP on a local interface skips the external check", async () => {
+  const pair = new Pair();
+  pair.onEveryNode = "10.0.0.9";
+  await pair.run(8, PASSED, FAILED);
+  assertEquals(pair.alerts, []);
 });
 
 Deno.test("hb sends no alert if the standby's health check fails only briefly, is inconclusive, or fails on the active node too", async () => {

@@ -25,6 +25,7 @@ import type { ServiceToHealthCheckViaVip } from "./targets.ts";
 export interface ServiceReachabilityCheckIo {
   run(check: HealthCheck): Promise<HealthCheckResult>;
   advise(endpoint: HealthCheckEndpoint): Promise<string>;
+  isLocal(address: string): boolean;
 }
 
 /**
@@ -62,7 +63,10 @@ export class ServiceReachabilityCheck {
     if (this.failure?.active !== active?.name) this.failure = null;
     if (active?.name === this.self) return await this.#confirm(nodes);
     this.#withdraw();
-    if (active !== undefined) await this.#observe(active);
+    if (active === undefined) return;
+    // A standby node that has the address too, as on kube-ipvs0 or lo, would only test itself.
+    if (this.host.isLocal(this.target.endpoint.host)) this.failure = null;
+    else await this.#observe(active);
   }
 
   async #observe({ name: active, externalChecks }: NodeView): Promise<void> {

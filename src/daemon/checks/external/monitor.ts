@@ -3,6 +3,7 @@
  * virtual IP. This module provides the timers, the sockets and the access to firewalld.
  */
 import type { ClusterConfig, HealthCheckEndpoint, Millis, NodeName } from "../../../model/mod.ts";
+import { isLocalAddress } from "../probe/local_check.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { readFirewalldRules } from "../../../host/facts/firewalld.ts";
 import { collectHostFacts } from "../../../host/facts/host.ts";
@@ -44,6 +45,7 @@ export class ExternalCheckScheduler {
     }, {
       run: (check) => runHealthCheckOnce(check, { signal: this.#closed.signal }),
       advise: (endpoint) => this.#advise(endpoint),
+      isLocal: isLocalAddress,
     });
   }
 

@@ -15,22 +15,31 @@ import {
 } from "../../../model/mod.ts";
 import { CHILD_PROCESS_PATH_DIRS } from "../../../host/facts/host.ts";
 import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../../host/process/as_user.ts";
+import { newProcessTreeId } from "../../../host/process/kill.ts";
 import { runProgram } from "../../../host/process/program.ts";
 
 export interface CommandCheckOptions {
   readonly signal?: AbortSignal;
   /** Additional environment variables. */
   readonly env?: ResourceAgentCommandAndEnv["env"];
+  /**
+   * Whether a timeout also kills descendants that have left the command's process group. By
+   * default they survive, as in keepalived, because a tracking script may start its service.
+   */
+  readonly killsDaemons?: boolean;
   /** Reduces the output of a failed command to one line. The default is its last line. */
   readonly summarize?: (output: string) => string;
 }
 
 export async function runCommandCheck(
   { command = [], user, timeout }: SingleHealthCheckRunSettings,
-  { signal, env = {}, summarize = extractAgentExitReason }: CommandCheckOptions,
+  { signal, env = {}, killsDaemons = false, summarize = extractAgentExitReason }:
+    CommandCheckOptions,
 ): Promise<HealthCheckResult> {
   const secrets = findSecretsInParams({ ...env, words: command.join(" ") });
-  const outcome = await runProgram(invocationOf(command, user, env), { timeout, signal, secrets });
+  const spared = killsDaemons ? {} : { sparedMark: newProcessTreeId() };
+  const options = { timeout, signal, secrets, ...spared };
+  const outcome = await runProgram(invocationOf(command, user, env), options);
   if (outcome.kind === "notSpawned") {
     const cause = outcome.transient ? "exhausted" : "setup";
     return { verdict: "unknown", cause, detail: outcome.why };

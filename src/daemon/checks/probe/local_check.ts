@@ -29,14 +29,14 @@ export async function runLocalHealthCheck(
 ): Promise<HealthCheckResult> {
   const absent: string[] = [];
   const redirect = (address: string): string => {
-    if (!virtualIps.has(address) || isLocal(bytesOf(address))) return address;
+    if (!virtualIps.has(address) || isLocalAddress(address)) return address;
     absent.push(address);
     return address.includes(":") ? "::1" : "127.0.0.1";
   };
   const servers: HttpsCheckEndpoint[] = [];
   const onHandshake = (server: HttpsCheckEndpoint): void => void servers.push(server);
   const result = withCertificate(
-    await runHealthCheckOnce(check, { signal, redirect, onHandshake }),
+    await runHealthCheckOnce(check, { signal, redirect, onHandshake, killsDaemons: true }),
     servers[0],
   );
   const [address] = absent;
@@ -74,7 +74,9 @@ const RTA_DST = 1;
 const RTN_LOCAL = 2;
 const RTM_TYPE_OFFSET = 7;
 
-function isLocal(address: FfiByteBuffer): boolean {
+/** True if connections to this address stay on this host. */
+export function isLocalAddress(text: string): boolean {
+  const address = bytesOf(text);
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
   const route = requestNetlinkObject(RTM_GETROUTE, buildNetlinkBody(rtmsg, [[RTA_DST, address]]));

@@ -31,6 +31,7 @@ export async function runPreflightCommand(
   const check = { command: wrapped.value, timeout: TIMEOUT };
   let output = "";
   const { verdict, detail } = await runHealthCheckOnce(check, {
+    killsDaemons: true,
     signal,
     summarize: (text) => {
       output = text;
