@@ -4,8 +4,10 @@
  * hosts must have the virtual IPs in both clusters.
  *
  *     deno test -A tests/system/e2e/keepalived_differential_test.ts -- --seeds=1-12
+ *
+ * `-- --slow` adds the cases that CI does not run.
  */
-import { assert, assertEquals, assertLess } from "@std/assert";
+import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import {
   DemoLab,
@@ -66,14 +68,19 @@ async function keepalivedCluster(lab: DemoLab, { files }: Files): Promise<Cluste
   };
 }
 
-async function hbCluster(lab: DemoLab, { files }: Files): Promise<Cluster> {
+/** @param remedy returns the tables to add, given the output of `hb convert`. */
+async function hbCluster(
+  lab: DemoLab,
+  { files }: Files,
+  remedy: (output: string) => string = () => "",
+): Promise<Cluster> {
   await writeFiles(lab, files);
   const paths = lab.nodes.map(({ directory }) => `${directory}/keepalived.conf`);
   const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.directory}/new`);
   // Continue even if `hb convert` warns, for example about a weight without effect. hb must still
   // behave like keepalived.
   if (code !== 0) console.log(output);
-  const text = await Deno.readTextFile(`${lab.directory}/new/cluster.toml`);
+  const text = await Deno.readTextFile(`${lab.directory}/new/cluster.toml`) + remedy(output);
   await lab.configure(text.replace(/^\[cluster\].*\n/m, `$&keys = "${lab.directory}/keys"\n`));
   return { lab, start: (node) => node.start(), stop: (node) => node.stop() };
 }
@@ -295,3 +302,132 @@ scenario(
     }
   },
 );
+
+interface PairCase {
+  /** Returns a host's keepalived.conf. */
+  readonly file: (node: LabNode, priority: number) => string;
+  readonly networks?: number;
+  readonly isSlow?: true;
+  readonly remedy?: (output: string) => string;
+}
+
+/** Registers a test whose assertions must hold under both keepalived and hb. n1 is preferred. */
+function underBoth(
+  name: string,
+  { file, networks = 1, isSlow, remedy }: PairCase,
+  play: (cluster: Cluster) => Promise<void>,
+): void {
+  if (isSlow && !Deno.args.includes("--slow")) return;
+  const needs = { networks, needs: { keepalived: "keepalived" }, rootOnly: true } as const;
+  scenario(`under keepalived and hb, ${name}`, needs, async (lab) => {
+    const reference = await DemoLab.open({ hb: HB, nodes: 2, networks });
+    const filesOf = ({ nodes }: DemoLab): Files => ({
+      files: nodes.map((node, index) => file(node, 150 - 50 * index)),
+    });
+    try {
+      const results = await Promise.allSettled([
+        keepalivedCluster(reference, filesOf(reference)).then(play),
+        hbCluster(lab, filesOf(lab), remedy).then(play),
+      ]);
+      const [keepalived, hb] = results.map((one) => "reason" in one ? String(one.reason) : "ok");
+      assertEquals({ keepalived, hb }, { keepalived: "ok", hb: "ok" });
+    } finally {
+      await reference.close();
+    }
+  });
+}
+
+const instance = (priority: number, lines: string, network: number = 0): string =>
+  `vrrp_instance VI_${network} {
+  version 3
+  interface eth${network}
+  virtual_router_id ${51 + network}
+  priority ${priority}
+  advert_int 0.5
+  virtual_ipaddress {
+    10.77.${network}.200/24
+  }
+  ${lines}
+}
+`;
+
+const reaches = (cluster: Cluster, host: string) =>
+  until(
+    `${host} is active`,
+    EVENTUAL_TIMEOUT_MS,
+    () => placement(cluster, [SERVICE_ADDRESS]) === host,
+  );
+
+async function startPair(cluster: Cluster): Promise<void> {
+  await Promise.all([1, 2].map((host) => inject(cluster, { kind: "start", host })));
+  await reaches(cluster, "n1");
+}
+
+function writeScript({ lab }: Cluster, text: string): void {
+  for (const { directory } of lab.nodes) {
+    const script = `#!/bin/sh\ncd ${directory}\n${text}\n`;
+    Deno.writeTextFileSync(`${directory}/script`, script, { mode: 0o755 });
+    Deno.writeTextFileSync(`${directory}/calls`, "");
+  }
+}
+
+const callsOn = ({ directory }: LabNode): readonly string[] =>
+  Deno.readTextFileSync(`${directory}/calls`).split("\n").slice(0, -1);
+
+underBoth("a repaired host runs notify_backup while its peer is still the master", {
+  file: ({ directory }, priority) =>
+    `vrrp_script up {\n script "/bin/grep -q 0 ${directory}/${TRACKED_FILE}"\n interval 1\n}\n` +
+    instance(priority, `track_script {\n up\n}\nnotify_backup ${directory}/script`),
+}, async (cluster) => {
+  const n1 = cluster.lab.node(1);
+  // Like a replica, the script needs the master for a moment.
+  writeScript(cluster, `sleep 0.3; ip -o address | grep -c ${SERVICE_ADDRESS}/ >>calls; true`);
+  await startPair(cluster);
+  await until("the first call ends", EVENTUAL_TIMEOUT_MS, () => callsOn(n1).length > 0);
+  await inject(cluster, { kind: "write", host: 1, file: TRACKED_FILE, value: 1 });
+  await reaches(cluster, "n2");
+  const before = callsOn(n1).length;
+  await inject(cluster, { kind: "write", host: 1, file: TRACKED_FILE, value: 0 });
+  await until("notify_backup ends", EVENTUAL_TIMEOUT_MS, () => callsOn(n1).length > before);
+  assertEquals(callsOn(n1)[before], "0", "n1 took the address during notify_backup");
+  await reaches(cluster, "n1");
+});
+
+underBoth("a daemon that a check script starts survives the script's timeout", {
+  file: ({ directory }, priority) =>
+    `vrrp_script revive {\n script ${directory}/script\n interval 1\n}\n` +
+    instance(priority, "track_script {\n revive\n}"),
+}, async (cluster) => {
+  const n1 = cluster.lab.node(1);
+  writeScript(
+    cluster,
+    `flock -n lock true || { echo alive >>calls; exit; }
+grep -q 0 ${TRACKED_FILE} && exit
+setsid flock lock sleep 600 &
+sleep 600`,
+  );
+  await startPair(cluster);
+  await inject(cluster, { kind: "write", host: 1, file: TRACKED_FILE, value: 1 });
+  await until("a later check finds the daemon", EVENTUAL_TIMEOUT_MS, () => callsOn(n1).length > 1);
+  await reaches(cluster, "n1");
+});
+
+underBoth("an address moves if its own network fails, given the pings that hb convert asks for", {
+  networks: 2,
+  isSlow: true,
+  file: (_, priority) => instance(priority, "") + instance(priority, "", 1),
+  remedy: (output) => {
+    assertStringIncludes(output, "add a [[ping]]");
+    // The client stands for the router of the network that fails.
+    return '\n[[ping]]\naddress = "10.77.0.100"\n';
+  },
+}, async (cluster) => {
+  await startPair(cluster);
+  await cluster.lab.node(1).vethLinks[0]?.disconnectSilently();
+  // Under keepalived, the isolated host keeps the address too.
+  await until(
+    "n2 has the address",
+    EVENTUAL_TIMEOUT_MS,
+    () => placement(cluster, [SERVICE_ADDRESS]).includes("n2"),
+  );
+});

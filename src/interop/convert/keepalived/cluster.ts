@@ -1,18 +1,18 @@
 /** Writes the cluster name, keepalive and deadtime to [cluster]. */
-import { formatMillis } from "../../../model/mod.ts";
+import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { readKeepalivedNumberInRange } from "./tracked.ts";
 
 /**
- * Writes the [cluster] table of cluster.toml.
+ * Writes the [cluster] table of cluster.toml, and returns its deadtime.
  * @param instances the VRRP instances of all hosts.
  */
 export function convertVrrpToClusterTable(
   instances: readonly VrrpInstance[],
   reporter: KeepalivedConversionReporter,
-): void {
+): Millis {
   const table = reporter.draft.table("[cluster]");
   const routers = instances.flatMap(({ directives }) => directives.get("virtual_router_id") ?? []);
   const id = routers[0]?.args[0] ?? "";
@@ -27,7 +27,7 @@ export function convertVrrpToClusterTable(
   for (const entry of others ?? []) {
     reporter.needless(entry, "hb identifies clusters by name");
   }
-  writeTimes(instances, table, reporter);
+  return writeTimes(instances, table, reporter);
 }
 
 /** keepalived's defaults for `advert_int`, in seconds, and for `down_timer_adverts`. */
@@ -43,7 +43,7 @@ function writeTimes(
   instances: readonly VrrpInstance[],
   table: ConvertedTomlTableBuilder,
   reporter: KeepalivedConversionReporter,
-): void {
+): Millis {
   const adverts = instances.map((instance) => ({
     seconds: advertOf(instance, reporter) ?? DEFAULT_ADVERT_INT,
     entry: instance.directives.get("advert_int"),
@@ -65,6 +65,10 @@ function writeTimes(
       DEFAULT_DOWN_TIMER_ADVERTS
   );
   const counted = instances.flatMap(({ directives }) => directives.get("down_timer_adverts") ?? []);
+  const deadtime = Math.min(
+    (Math.max(DEFAULT_DOWN_TIMER_ADVERTS, ...counts) + 1) * seconds * 1000,
+    MAX_DEADTIME,
+  );
   table.set(
     "keepalive",
     formatMillis(Math.min(seconds * 1000, MAX_KEEPALIVE)),
@@ -73,16 +77,12 @@ function writeTimes(
       : `keepalived's default advert_int: ${DEFAULT_ADVERT_INT} s`,
   ).set(
     "deadtime",
-    formatMillis(
-      Math.min(
-        (Math.max(DEFAULT_DOWN_TIMER_ADVERTS, ...counts) + 1) * seconds * 1000,
-        MAX_DEADTIME,
-      ),
-    ),
+    formatMillis(deadtime),
     counted.length > 0
       ? reporter.cite(counted)
       : "VRRP declares the master down after 3 to 4 advertisement intervals",
   );
+  return deadtime;
 }
 
 /** The upper limits of keepalive and deadtime in cluster.toml, in milliseconds. */

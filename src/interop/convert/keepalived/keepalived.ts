@@ -21,7 +21,7 @@ import { convertVrrpToClusterTable } from "./cluster.ts";
 import type { KeepalivedDirective } from "./entry.ts";
 import { type KeepalivedHost, readKeepalivedHosts } from "./host.ts";
 import { KeepalivedConversionReporter } from "./reporter.ts";
-import { writeNodesAndLinks } from "./links.ts";
+import { reportSeparateNetworks, writeNodesAndLinks } from "./links.ts";
 import { readVrrpNodePreferences, writeAutoFailbackOption } from "./placement.ts";
 import { convertPreemptDelay } from "./preempt_delay.ts";
 import { writeVrrpResourceOrGroup } from "./services.ts";
@@ -45,7 +45,7 @@ export function convertKeepalived(
   const units = readVrrpInstancesAndSyncGroups(hosts, reporter);
   const routers = units.flatMap((unit) => unit.routers);
   if (routers.length > 0) {
-    convertVrrpToClusterTable(routers.flat(), reporter);
+    const deadtime = convertVrrpToClusterTable(routers.flat(), reporter);
     const all = writeNodesAndLinks(hosts, routers, reporter);
     const context = {
       hosts: all,
@@ -64,7 +64,8 @@ export function convertKeepalived(
       writeVrrpResourceOrGroup(unit, place, interfaceNames, context)
     );
     writeAutoFailbackOption(placed.map(({ place }) => place), tables, reporter);
-    convertPreemptDelay(placed, reporter);
+    convertPreemptDelay(placed, deadtime, reporter);
+    reportSeparateNetworks(units, reporter);
     const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
     convertLvsVirtualServers(hosts, names, reporter);
   }

@@ -5,8 +5,9 @@ import {
   type KeepalivedHost,
   placeholderVrrpPeerHost,
 } from "./host.ts";
+import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
-import type { VrrpVirtualRouter } from "./unit.ts";
+import type { VrrpInstanceOrSyncGroup, VrrpVirtualRouter } from "./unit.ts";
 
 /**
  * Writes the [[node]] and [[link]] tables. Returns all hosts, including placeholders for peers
@@ -43,6 +44,42 @@ export function writeNodesAndLinks(
 
 const NO_QUORUM = "(*) As in VRRP, the last surviving node runs the virtual IPs, and a network " +
   "partition causes a split brain. Remove this key to require a majority of the nodes.";
+
+/**
+ * Reports each instance or sync group whose VRRP election ignores a network that hb uses as a link.
+ * keepalived fails over if the advertisements stop on the instance's own networks, but hb only if
+ * the heartbeats stop on all links.
+ */
+export function reportSeparateNetworks(
+  units: readonly VrrpInstanceOrSyncGroup[],
+  reporter: KeepalivedConversionReporter,
+): void {
+  const all = units.flatMap(({ routers }) => routers.flat());
+  for (const { routers } of units) {
+    const own = routers.flat();
+    const isSeparate = (host: KeepalivedHost): boolean =>
+      interfacesOn(host, own).size < interfacesOn(host, all).size;
+    const first = own.find(({ host }) => isSeparate(host));
+    const entry = first?.directives.get("interface");
+    if (first === undefined || entry === undefined) continue;
+    const names = [...interfacesOn(first.host, own)].join(" and ");
+    reporter.left(
+      entry,
+      `keepalived fails over if the master is cut off on ${names} alone, as by a missing VLAN; ` +
+        "hb does not while the carrier stays and another link works; add a [[ping]] with the " +
+        "address of a router in each network",
+    );
+  }
+}
+
+const interfacesOn = (
+  host: KeepalivedHost,
+  instances: readonly VrrpInstance[],
+): ReadonlySet<string> =>
+  new Set(
+    instances.filter((instance) => instance.host === host)
+      .flatMap(({ directives }) => directives.get("interface")?.args[0] ?? []),
+  );
 
 /** The unicast address of each host in one virtual router. */
 interface Unicast {

@@ -63,7 +63,7 @@ export const TOP_LEVEL_OMISSION_REASONS = omissionReasonsByKeyword({
 export const GLOBAL_DEFS_OMISSION_REASONS = omissionReasonsByKeyword({
   "notification_email notification_email_from smtp_server smtp_helo_name smtp_connect_timeout no_email_faults no_checker_emails checker_log_all_failures smtp_alert_checker rs_init_notifies":
     "hb does not use keepalived's mail settings; to send mail, add an [[alert]]",
-  router_id: "hb identifies nodes by host name (uname -n)",
+  "router_id lvs_id": "hb identifies nodes by host name (uname -n)",
   "vrrp_mcast_group4 vrrp_mcast_group6 vrrp_version vrrp_check_unicast_src vrrp_skip_check_adv_addr vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert log_unknown_vrids vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier":
     VRRP_ONLY,
   "vrrp_garp_master_repeat vrrp_garp_master_refresh_repeat vrrp_garp_lower_prio_repeat vrrp_min_garp":
@@ -126,7 +126,10 @@ export const VRRP_INSTANCE_OMISSION_REASONS = omissionReasonsByKeyword({
   dont_track_primary: "an unreachable node loses its virtual IPs to a peer; add a " +
     "second [[link]] to keep it reachable",
   smtp_alert: MAIL,
-  "notify_deleted notify_priority_changes notify_master_rx_lower_pri": EVENTS,
+  "notify_deleted notify_priority_changes": EVENTS,
+  notify_master_rx_lower_pri: "hb runs no notify script on the node that keeps the virtual IP " +
+    "after a split brain; to repeat a claim at a provider, use an ocf:hb:check resource as in " +
+    "config/floating-ip.toml",
   "garp_lower_prio_delay garp_extra_if": GARP_TIMING,
   strict_mode: STRICT,
   "track_src_ip unicast_fault_no_peer":

@@ -1,7 +1,12 @@
 /**
  * Converts keepalived's `preempt_delay`, which is set per VRRP instance, to hb's cluster-wide
  * `failback_delay`.
+ *
+ * Even without `preempt_delay`, a better host stays BACKUP until its master-down timer expires
+ * (RFC 5798, section 6.4.2). Notify scripts rely on that time, for example to copy a database from
+ * the master. The delay is therefore at least `deadtime`, which is derived from the same timer.
  */
+import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { KeepalivedDirective } from "./entry.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
@@ -16,6 +21,7 @@ interface Delay {
 
 export function convertPreemptDelay(
   units: readonly { readonly unit: VrrpInstanceOrSyncGroup; readonly place: VrrpNodePreferences }[],
+  deadtime: Millis,
   reporter: KeepalivedConversionReporter,
 ): void {
   const byUnit = units.map(({ unit, place }) => ({
@@ -23,11 +29,18 @@ export function convertPreemptDelay(
     delays: unit.routers.flat().flatMap((instance) => delayOf(instance, place, reporter) ?? []),
   }));
   const delays = byUnit.flatMap(({ delays }) => delays);
-  if (delays.length === 0) return;
-  const seconds = Math.max(...delays.map((delay) => delay.seconds));
+  if (units.every(({ place }) => place.nopreemptLine !== null)) return;
+  const cluster = reporter.draft.table("[cluster]");
+  const seconds = Math.max(0, ...delays.map((delay) => delay.seconds));
+  if (seconds * 1000 < deadtime) {
+    const origin = "as in VRRP, a better host stays BACKUP this long before it takes over";
+    cluster.set("failback_delay", formatMillis(deadtime), origin);
+    for (const { entry } of delays) reporter.needless(entry, "failback_delay is already longer");
+    return;
+  }
   const longest = delays.filter((delay) => delay.seconds === seconds).map(({ entry }) => entry);
   const value = `${Math.ceil(seconds)}s`;
-  reporter.draft.table("[cluster]").set("failback_delay", value, reporter.cite(longest));
+  cluster.set("failback_delay", value, reporter.cite(longest));
   const reason = `hb has one failback_delay for all resources, and uses the longest: ${value}`;
   for (const { entry } of delays) if (!longest.includes(entry)) reporter.left(entry, reason);
   for (const { place: { nopreemptLine, ranks: [preferred] } } of byUnit) {
@@ -37,7 +50,7 @@ export function convertPreemptDelay(
     // priority the highest.
     const own = preferred.instance.directives.get("preempt_delay");
     if (delays.some(({ entry }) => entry === own)) continue;
-    reporter.left(preferred.instance, `this instance fails back immediately, but ${reason}`);
+    reporter.left(preferred.instance, `this instance has no preempt_delay, but ${reason}`);
   }
 }
 

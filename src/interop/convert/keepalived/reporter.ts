@@ -41,11 +41,12 @@ export class KeepalivedConversionReporter {
     return statements.filter(({ text }, index) => texts.indexOf(text) === index);
   }
 
-  /** Validates a block that takes no arguments and must not be empty. */
+  /** Validates a block that takes no arguments. */
   checkUnnamedBlock(entry: KeepalivedDirective): void {
     const { keyword, args, block } = entry;
     if (args.length > 0) this.refused(entry, `${keyword} does not accept arguments before {`);
-    else if (!block?.length) this.refused(entry, `the ${keyword} block is empty and has no effect`);
+    else if (block === null) this.refused(entry, "the { … } block is missing");
+    else if (block.length === 0) this.needless(entry, "this block is empty");
   }
 
   /**

@@ -197,7 +197,7 @@ Deno.test("hb convert preserves virtual_server blocks by running keepalived --ch
 Deno.test("hb convert turns preempt_delay into failback_delay, except with nopreempt or state MASTER, which make keepalived ignore it", () => {
   const delayOf = (lines: string) => complete({ vrrp_instance: lines }).failbackDelay;
   assertEquals(delayOf("preempt_delay 300"), 300_000);
-  assertEquals(delayOf("state MASTER\npreempt_delay 300"), null);
+  assertEquals(delayOf("state MASTER\npreempt_delay 300"), 4000);
   assertEquals(delayOf("nopreempt\npreempt_delay 300"), null);
   for (const preferred of ["preempt_delay 5", ""]) {
     const { config, problems } = converted({ vrrp_instance: preferred }, {
@@ -221,4 +221,36 @@ Deno.test("virtual_routes and garp_master_delay become parameters of hb:vip", ()
   ]);
   const { problems } = converted({ vrrp_instance: "virtual_routes { 10.1.0.0/16 mtu 1400 }" });
   assertStringIncludes(problems.join(), "hb does not support mtu");
+});
+
+Deno.test("a converted cluster waits for VRRP's master-down interval before a failback", () => {
+  const delayOf = (lines: string) => complete({ vrrp_instance: lines }).failbackDelay;
+  assertEquals(
+    ["", "advert_int 3", "preempt_delay 1", "advert_int 255", "nopreempt"].map(delayOf),
+    [4000, 12_000, 4000, 1_020_000, null],
+  );
+});
+
+Deno.test("hb convert asks for ping nodes only if independent instances use separate networks", () => {
+  const second = (nic: string): string =>
+    `vrrp_instance W {\ninterface ${nic}\nvirtual_router_id 2\nvirtual_ipaddress { 192.0.2.7 }\n}`;
+  const { problems } = converted({ top: second("eth1") });
+  assertEquals(problems.map((text) => /on (\w+) alone.*\[\[ping/.exec(text)?.[1]).sort(), [
+    "eth0",
+    "eth1",
+  ]);
+  complete({ top: second("eth0") }, { top: second("ens192"), nic: "ens192" });
+  complete({ top: second("eth1"), vrrp_sync_group: "group { W }" });
+});
+
+Deno.test("hb convert accepts empty blocks and lvs_id, but not a missing block", () => {
+  complete({ top: "global_defs {\n}", global_defs: "lvs_id lb", vrrp_instance: "track_script {}" });
+  assertEquals(converted({ vrrp_instance: "track_script" }, {}).problems, [
+    "the { … } block is missing",
+  ]);
+});
+
+Deno.test("hb convert names a replacement for notify_master_rx_lower_pri", () => {
+  const { problems } = converted({ vrrp_instance: "notify_master_rx_lower_pri /claim" });
+  assertStringIncludes(problems.join(), "config/floating-ip.toml");
 });

@@ -37,7 +37,8 @@ export function converted(kind: string, definition: string, onB = definition) {
         V: { ...STOPPED_RESOURCE_REPORT, state: name === active ? "started" : "stopped" },
       } as const,
     }));
-    return forecastPlan(initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes })).outcome
+    const state = { ...DEFAULT_CLUSTER_STATE, config, nodes, isFailbackDue: true } as const;
+    return forecastPlan(initialScheduleInput(state)).outcome
       .nodes
       .filter(({ resources }) =>
         Object.entries(resources ?? {}).some(([id, { state }]) => id === "V" && state === "started")
