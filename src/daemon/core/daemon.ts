@@ -414,6 +414,7 @@ export class Daemon {
     const { level, text } = this.#nodeHistory.add(event);
     this.#services.sendAlerts(event, () => this.#driver.snapshotOfStep());
     this.#events.log(level, text, logSummaryKeyOf(event));
+    this.#services.udpFlows.onEvent(event);
     if (level !== "debug") this.#notifier.onEvent(event);
   }
 

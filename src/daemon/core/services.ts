@@ -32,6 +32,7 @@ import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
 import { allowNonlocalBind } from "../vip/nonlocal_bind.ts";
 import { VipInterfaceMonitor } from "../vip/address_interfaces.ts";
+import { UdpFlowSweeper } from "../vip/udp_flows.ts";
 import {
   hostAddressTracker,
   missingVipRestorer,
@@ -46,6 +47,7 @@ export class DaemonBackgroundServices {
   readonly virtualIpPings: VirtualIpPinger;
   readonly readiness: StartPrerequisiteVerifier;
   readonly #sbd: SbdMonitor;
+  readonly udpFlows: UdpFlowSweeper;
   readonly #alerts: AlertDispatcher;
   readonly #units: SystemdDropInWriter;
   readonly #strays: StrayCandidateScanner;
@@ -93,6 +95,10 @@ export class DaemonBackgroundServices {
       () => collectHostFacts(this.config.keysFile),
       new PrivateRunDirectory(logProblem),
       turn,
+    );
+    this.udpFlows = new UdpFlowSweeper(
+      () => addressesOfVipResources(this.config.resources),
+      logProblem,
     );
     this.#alerts = new AlertDispatcher(logProblem);
     this.#units = new SystemdDropInWriter(logProblem);
@@ -215,6 +221,7 @@ export class DaemonBackgroundServices {
     void this.arbiterWrites.close();
     this.#units.close();
     this.#addresses.close();
+    this.udpFlows.close();
     void this.#alerts.close();
     if (isIdle) return this.watchdog.disarm();
     if (!this.watchdog.isArmed) return;
