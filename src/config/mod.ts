@@ -33,6 +33,7 @@ export type { AgentMetadataByName } from "./host/agents.ts";
 export {
   checkConfigAgainstHost,
   explainMissingVipInterface,
+  explainOnlyHostAddress,
   type HostFacts,
   type InterfaceFacts,
   type KeysFileFacts,

@@ -10,6 +10,7 @@ import {
 } from "../../model/mod.ts";
 import { canonicalIpv6, isIpv6, parseIpv4Cidr } from "../schema/address.ts";
 import { configuredVipInterface, splitSpaceSeparatedParam } from "../schema/vip_params.ts";
+import { ipAddressesAddedByResource } from "../check/addresses.ts";
 import { explainMissingAgent } from "./agent_files.ts";
 import { type AgentMetadataByName, checkAgainstAgentMetaData } from "./agents.ts";
 import { explainExposedSecretFile } from "./path_trust.ts";
@@ -84,6 +85,10 @@ export function checkConfigAgainstHost(
         locate([...path, "params", unreachable.param]),
         `Cannot bring up ${resource.id}: ${unreachable.reason}`,
       );
+    }
+    const onlyAddress = explainOnlyHostAddress(resource, facts.interfaces);
+    if (onlyAddress !== null) {
+      problems.warning(locate(path), `${resource.id} cannot move safely: ${onlyAddress}`);
     }
     const absent = explainMissingAgent(resource.agent, facts);
     if (absent !== null) {
@@ -205,4 +210,19 @@ export function explainMissingVipInterface(
   const reason =
     `no interface on this host is in the subnet of ${outsideSubnets}; add interface = "…" to params`;
   return { param: "address", reason };
+}
+
+/** Returns a problem if a resource manages the host's only IPv4 address, and otherwise null. */
+export function explainOnlyHostAddress(
+  resource: ResourceConfig,
+  interfaces: readonly InterfaceFacts[],
+): string | null {
+  const managed = ipAddressesAddedByResource(resource, 0).map(({ address }) => address);
+  if (managed.length === 0) return null;
+  const held = interfaces.flatMap(({ addresses }) => addresses)
+    .map((address) => address.replace(/\/.*/, ""))
+    .filter((address) => !/:|^127\.|^169\.254\./.test(address));
+  return held.length > 0 && held.every((address) => managed.includes(address))
+    ? `the virtual IP ${held[0]} is this host's only address; give the host an address of its own`
+    : null;
 }

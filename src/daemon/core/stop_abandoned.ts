@@ -8,6 +8,8 @@ import { LeftoverResourceStopper } from "../../engine/node/mod.ts";
 import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
+import { addressesOfVipResources } from "../checks/readiness/verify.ts";
+import { hostAddressTracker } from "../vip/vip.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { statOrNull } from "../../host/file/stat.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -76,6 +78,7 @@ async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): P
   const self = asNodeName(options.node ?? hostname());
   const logger = openLogger(config.log, self);
   logger.warning("Stopping all managed resources: the daemon exited and cannot resume monitoring");
+  hostAddressTracker.configure(addressesOfVipResources(config.resources), config.links, self);
   const stop = new LeftoverResourceStopper(config, self, saved, bootId(), bootNow());
   await runStops(stop, config, self, paths, logger);
   const isStopped = stop.failed.length === 0;

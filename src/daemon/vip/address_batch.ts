@@ -93,15 +93,20 @@ export class VipAddressChangeBatch {
   }
 
   #send(change: Change): void {
-    const next = this.#pending[change].splice(0, ADDRESSES_PER_CALL);
+    const taken = this.#pending[change].splice(0, ADDRESSES_PER_CALL);
     if (this.#pending[change].length > 0) workQueue.add(change, this.#tasks[change]);
     const interfaces = change === "add" ? this.#readBeforeAdding() : readNetworkInterfaces();
     if (!interfaces.ok) return;
+    const next = taken.filter(({ vip }) => {
+      const place = change === "remove" ? findVipInterface(vip, interfaces.value) : undefined;
+      return place === undefined || !this.host.isOnlyHostAddress(vip, place, interfaces.value);
+    });
     const messages = next.flatMap(({ resource, vip, signal }) => {
       const place = signal.aborted ? undefined : findVipInterface(vip, interfaces.value);
       if (place === undefined) return [];
       if (change === "remove") this.repairs.forget(resource, vip);
       const addresses = change === "add" ? addable(vip, place, this.host) : removable(vip, place);
+      if (change === "add" && addresses.length > 0) this.host.noteAdded(vip.address);
       return addresses.map((address) => encodeAddressMessage(place.index, address));
     });
     if (change === "add") {

@@ -69,6 +69,10 @@ export class VipInterfaceReadinessTracker {
   #current = new WeakMap<NetworkInterface, readonly InterfaceAddress<IpAddress>[]>();
   #links: readonly LinkAddress[] = [];
   #hasOtherLinks = false;
+  /** The interfaces of this node's broadcast and IPv4 multicast links. */
+  #sharedLinks: readonly string[] = [];
+  /** The virtual IPs that this process has added. */
+  readonly #added = new Set<number | string>();
 
   configure(virtualIps: Iterable<string>, links: readonly LinkConfig[], self: NodeName): void {
     for (const address of virtualIps) {
@@ -86,6 +90,32 @@ export class VipInterfaceReadinessTracker {
         : [{ interface: linkInterfaceOnNode(link, self), address, prefix }];
     });
     this.#hasOtherLinks = own.length > this.#links.length;
+    this.#sharedLinks = own.flatMap((link) =>
+      link.kind === "bcast" || (link.kind === "mcast" && !link.group.includes(":"))
+        ? [linkInterfaceOnNode(link, self)]
+        : []
+    );
+  }
+
+  noteAdded(address: IpAddress): void {
+    this.#added.add(keyOf(address));
+  }
+
+  /**
+   * True if the virtual IP is really the host's only IPv4 address, which hb must not remove. Only a
+   * link without configured addresses can hide that mistake. A host that has merely lost its own
+   * address must still give up the virtual IP.
+   */
+  isOnlyHostAddress(
+    { address }: VipParams,
+    place: NetworkInterface,
+    interfaces: NetworkInterfaces,
+  ): boolean {
+    return typeof address === "number" && !this.#added.has(address) &&
+      this.#sharedLinks.includes(place.name) &&
+      matchingInterfaceAddresses(place, address).some(({ isSecondary }) => !isSecondary) &&
+      ![...interfaces.values()].flatMap((one) => [...this.on(one), ...this.#expectedOn(one.name)])
+        .some((own) => typeof own.address === "number");
   }
 
   /**

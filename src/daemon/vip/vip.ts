@@ -261,6 +261,13 @@ async function runOne(
   const place = hostAddressTracker.placeOf(vip, interfaces.value);
   if (place === undefined) return outcomeWithoutInterface(action, vip);
   const address = createVipOnInterface(vip, place, interfaces.value);
+  if (action === "stop" && hostAddressTracker.isOnlyHostAddress(vip, place, interfaces.value)) {
+    return exited(
+      OCF_ERR_GENERIC,
+      `Cannot stop ${address.name}: it is this host's only address; give the host an address ` +
+        "of its own, then run: hb cleanup",
+    );
+  }
   return await act(action, { address, vip, resource, signal });
 }
 
@@ -360,6 +367,7 @@ async function start(context: ActionContext): Promise<RawAgentRunResult> {
     const newObstacle = hostAddressTracker.obstacle(context.vip, now ?? place);
     if (newObstacle !== null) return deferStart(context, newObstacle);
   }
+  hostAddressTracker.noteAdded(context.vip.address);
   const added = adding.make();
   if (!added.ok && added.problem.name !== "EEXIST") {
     const why = await retryWithIpCommand(added.problem, "add", adding, context);

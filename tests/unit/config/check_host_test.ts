@@ -318,3 +318,18 @@ Deno.test("a witness does not need the resource agents installed", () => {
   const text = TEXT.replace('name = "node1"', 'name = "node1"\nwitness = true');
   assertEquals(check({ fileExists: () => false, commandPath: () => null }, text), []);
 });
+
+Deno.test("a virtual IP that is the host's only address causes a warning, and the file still loads", () => {
+  const parsed = parseConfig(TEXT.replace(/\[\[link]]\nkind = "ucast"[^[]*/, ""), "cluster.toml");
+  const problemsWith = (...addresses: readonly string[]): readonly string[] => {
+    const eth0 = { name: "eth0", up: true, broadcast: true, addresses };
+    const facts = { ...GOOD, interfaces: [GOOD.interfaces[0]!, eth0] };
+    return checkConfigAgainstHost(parsed, asNodeName("node1"), facts, "cluster.toml")
+      .map(({ severity, message }) => `${severity}: ${message}`);
+  };
+  assertEquals(problemsWith("10.1.0.100/24", "fe80::1/64"), [
+    "warning: vip cannot move safely: the virtual IP 10.1.0.100 is this host's only address; " +
+    "give the host an address of its own",
+  ]);
+  assertEquals(problemsWith("10.1.0.1/24", "10.1.0.100/24"), []);
+});

@@ -2,6 +2,7 @@
 import {
   canonicalIpv6,
   explainMissingVipInterface,
+  explainOnlyHostAddress,
   type HostFacts,
   splitSpaceSeparatedParam,
 } from "../../../config/mod.ts";
@@ -120,7 +121,8 @@ export function verifyVipInterfaces(
   return resources.flatMap((resource): readonly ResourceReadinessProblem[] => {
     const vip = asBuiltIn(resource);
     if (explainMissingVipInterface(vip, node, up) === null) return [];
-    const reason = explainMissingVipInterface(vip, node, all)?.reason ??
+    const reason = explainOnlyHostAddress(resource, interfaces) ??
+      explainMissingVipInterface(vip, node, all)?.reason ??
       "its network interface is down";
     return [{ kind: "interface", resource: resource.id, reason }];
   });
