@@ -1,5 +1,5 @@
 /** hb removes a virtual IP from a host without another address only if the host once had one. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   EVENTUAL_TIMEOUT_MS,
@@ -14,13 +14,23 @@ const BROADCAST = { cluster: { ...LONG_TIMERS, links: ["bcast"] } } as const;
 const addressesOf = async (node: LabNode): Promise<string> =>
   (await node.shell("ip -4 -o address show eth0 | awk '{print $4}'")).trim();
 
-scenario("a move fails if the virtual IP is the host's only address", BROADCAST, async (lab) => {
+const PREFERS_N2 = {
+  cluster: {
+    ...BROADCAST.cluster,
+    autoFailback: true,
+    groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n2"] }],
+  },
+} as const;
+
+scenario("a move fails if the virtual IP is the host's only address", PREFERS_N2, async (lab) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   await n1.shell(`ip -4 address flush eth0; ip address add ${SERVICE_ADDRESS}/24 brd + dev eth0`);
   lab.nodes.forEach((node) => node.start());
-  await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
-  await n1.hb("move", GROUP_NAME, "n2");
-  assertStringIncludes(await n1.diagnostics(), `Cannot stop ${SERVICE_ADDRESS}: it is this host's`);
+  await until(
+    "the stop fails",
+    EVENTUAL_TIMEOUT_MS,
+    async () => (await n2.diagnostics()).includes("could not be stopped on n1"),
+  );
   assertEquals(await Promise.all([n1, n2].map(addressesOf)), [
     `${SERVICE_ADDRESS}/24`,
     "10.77.0.2/24",
@@ -28,7 +38,6 @@ scenario("a move fails if the virtual IP is the host's only address", BROADCAST,
 
   await n1.shell("ip address add 10.77.0.1/24 brd + dev eth0");
   await n1.hb("cleanup");
-  await n1.hb("move", GROUP_NAME, "n2");
   await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
   assertEquals(await addressesOf(n1), "10.77.0.1/24");
 });

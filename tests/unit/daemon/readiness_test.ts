@@ -99,17 +99,21 @@ for (const [name, expected, properties, ...lines] of CASES) {
 
 Deno.test("a standby node is reported as able to start a virtual IP only if an interface in the address's subnet is up", () => {
   const { resources } = clusterConfig({ nodes: 2, alone: ["vip"], resource: { vip: VIP } });
-  const reason = (up: boolean, address: string): string =>
+  const reason = (up: boolean, ...addresses: readonly string[]): string =>
     verifyVipInterfaces(resources, asNodeName("n1"), [{
       name: "eth0",
       up,
       broadcast: true,
-      addresses: [address],
+      addresses,
     }])
       .map((finding) => finding.reason).join();
   assertEquals(reason(true, "192.0.2.1/24"), "");
   assertMatch(reason(false, "192.0.2.1/24"), /is down/);
-  assertMatch(reason(true, "192.0.2.10/24"), /no interface on this host is in the subnet/);
+  assertMatch(
+    reason(true, "192.0.2.10/24", "198.51.100.1/24"),
+    /no interface on this host is in the subnet/,
+  );
+  assertMatch(reason(true, "192.0.2.10/24"), /is this host's only address/);
 });
 
 Deno.test("at startup and then every minute, the daemon schedules a check of whether its node could start each resource", () => {
