@@ -1,5 +1,5 @@
 /** The keys of [[notify]]. */
-import { VRRP_NOTIFY_STATES } from "../../model/mod.ts";
+import { NOTIFY_TRIGGERS, VRRP_NOTIFY_STATES } from "../../model/mod.ts";
 import {
   commandArgumentReader,
   configObjectNameReader,
@@ -29,10 +29,11 @@ export const NOTIFY_SCRIPT_SCHEMA = {
     "The resource or group whose state on the local node triggers the script.",
   ),
   on: optionalKey(
-    tomlListReader(tomlChoiceReader([...VRRP_NOTIFY_STATES])),
+    tomlListReader(tomlChoiceReader([...NOTIFY_TRIGGERS])),
     [...VRRP_NOTIFY_STATES],
     'The states that trigger the script. "MASTER": the node runs the resource. "BACKUP": it ' +
-      'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down.',
+      'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down. ' +
+      '"MASTER_RX_LOWER_PRI": the node keeps the virtual IP after a split brain.',
   ),
   command: markKeySensitive(
     "command",

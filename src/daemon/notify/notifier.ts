@@ -10,10 +10,10 @@ import {
   type Millis,
   type NodeName,
   type NotifyScript,
+  type NotifyTrigger,
   resourceHierarchyByName,
   type ResourceHierarchyEntry,
   VRRP_NOTIFY_STATES,
-  type VrrpNotifyState,
 } from "../../model/mod.ts";
 import {
   type ClusterStatusSnapshot,
@@ -46,6 +46,8 @@ export class NotifyScriptDispatcher {
    * STOP at shutdown, because the resources keep running after the daemon exits.
    */
   readonly #leftRunning = new Set<string>();
+  /** The resources and groups that have won a split brain since the last check of the states. */
+  readonly #won = new Set<string>();
   #scripts: ReadonlyMap<string, readonly NotifyScript[]> = new Map();
   #parts: ReadonlyMap<string, ResourceHierarchyEntry> = new Map();
   #locations: ClusterConfig["locations"] = [];
@@ -84,13 +86,14 @@ export class NotifyScriptDispatcher {
   }
 
   onEvent(event: Event): void {
-    // If a resource starts and no state has been recorded for its notify scripts yet, record INIT.
-    // This is needed because a fast first start can finish before this class has seen the resource
-    // as stopped.
-    const isStart = event.kind === "operation" && event.action === "start";
-    const part = isStart ? this.#parts.get(event.resource) : undefined;
+    if (event.kind !== "operation") return this.refresh();
+    const part = this.#parts.get(event.resource);
     for (const { name } of part === undefined ? [] : [part, ...part.parents]) {
-      if (this.#scripts.has(name) && !this.#states.has(name)) this.#states.set(name, "INIT");
+      if (!this.#scripts.has(name)) continue;
+      // A fast first start can finish before this class has seen the resource as stopped.
+      if (event.action === "start" && !this.#states.has(name)) this.#states.set(name, "INIT");
+      // The DC orders gratuitous ARP on the winner of a split brain, once the losers have stopped.
+      if (event.action === "announce") this.#won.add(name);
     }
     this.refresh();
   }
@@ -134,20 +137,26 @@ export class NotifyScriptDispatcher {
         this.#enter(resource, state);
         changed = true;
       }
+      if (this.#won.delete(resource) && this.#states.get(resource) === "MASTER") {
+        this.#call(resource, "MASTER_RX_LOWER_PRI");
+      }
     }
     if (changed) this.#save();
   }
 
   #enter(resource: string, state: LastNotifiedVrrpState): void {
     this.#states.set(resource, state);
-    if (state === "INIT") return;
+    if (state !== "INIT") this.#call(resource, state);
+  }
+
+  #call(resource: string, state: NotifyTrigger): void {
     for (const script of this.#scripts.get(resource) ?? []) {
       if (!script.on.includes(state)) continue;
       this.#queue.add({ script, state, command: this.#commandOf(script, state) });
     }
   }
 
-  #commandOf(script: NotifyScript, state: VrrpNotifyState): readonly string[] {
+  #commandOf(script: NotifyScript, state: NotifyTrigger): readonly string[] {
     if (!script.appendState) return script.command;
     const base = script.priority[this.self];
     const weight = Math.trunc((this.#scores.get(script.resource) ?? 0) / 10);

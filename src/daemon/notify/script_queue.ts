@@ -6,7 +6,7 @@ import {
   findSecretsInParams,
   type Millis,
   type NotifyScript,
-  type VrrpNotifyState,
+  type NotifyTrigger,
 } from "../../model/mod.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { EXEC_AS_USER_SCRIPT } from "../../host/process/as_user.ts";
@@ -22,7 +22,7 @@ export type NotifyScriptLogger = (level: "info" | "warning", text: string) => vo
 
 interface Call {
   readonly script: NotifyScript;
-  readonly state: VrrpNotifyState;
+  readonly state: NotifyTrigger;
   readonly command: readonly string[];
 }
 

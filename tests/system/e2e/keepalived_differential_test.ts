@@ -431,3 +431,23 @@ underBoth("an address moves if its own network fails, given the pings that hb co
     () => placement(cluster, [SERVICE_ADDRESS]).includes("n2"),
   );
 });
+
+underBoth("the winner of a split brain runs notify_master_rx_lower_pri", {
+  isSlow: true,
+  file: ({ directory }, priority) =>
+    instance(
+      priority,
+      `higher_prio_send_advert true\nnotify_master_rx_lower_pri ${directory}/script`,
+    ),
+}, async (cluster) => {
+  const [n1, n2] = [cluster.lab.node(1), cluster.lab.node(2)];
+  writeScript(cluster, "echo won >>calls");
+  await startPair(cluster);
+  await n2.disconnectSilently();
+  await reaches(cluster, "n1+n2");
+  const before = callsOn(n1).length;
+  await n2.reconnectSilently();
+  await until("n1 runs the script", EVENTUAL_TIMEOUT_MS, () => callsOn(n1).length > before);
+  await reaches(cluster, "n1");
+  assertEquals(callsOn(n2), []);
+});

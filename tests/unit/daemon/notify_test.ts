@@ -88,12 +88,12 @@ priority = { n1 = 120 }`,
     }
   }
 
-  reportStart(): void {
+  report(action: "start" | "announce"): void {
     const result = { good: true, meaning: "ok", reason: "", took: 1 };
     this.#notifier?.onEvent({
       kind: "operation",
       resource: asResourceId("web"),
-      action: "start",
+      action,
       ...result,
     });
   }
@@ -133,7 +133,7 @@ Deno.test("notify scripts receive the same state names and effective priority as
 Deno.test("notify scripts receive BACKUP before MASTER even if the resource starts immediately", async () => {
   const fixture = new Fixture();
   fixture.start();
-  fixture.reportStart();
+  fixture.report("start");
   await fixture.play(["started", UP]);
   await fixture.logged(2);
   assertEquals(await fixture.finish(), "BACKUP 120, MASTER 120, STOP 120");
@@ -176,4 +176,20 @@ Deno.test("if hb shuts down in maintenance mode and leaves a resource running, n
     await fixture.play(["started", UP, "leaving"]);
     assertEquals(await fixture.finish(), "MASTER 120");
   }
+});
+
+Deno.test("the winner of a split brain runs only the scripts that ask for it, and only once", async () => {
+  const fixture = new Fixture();
+  fixture.start(`[[notify]]
+resource = "web"
+on = ["MASTER_RX_LOWER_PRI"]
+command = ["sh", "-c", "echo won >>${fixture.directory}/calls"]`);
+  await fixture.play(["started", UP]);
+  fixture.report("announce");
+  fixture.report("announce");
+  await fixture.play(["started", UP], ["started", UP]);
+  fixture.report("announce");
+  await fixture.play(["stopped", UP]);
+  await fixture.logged(3);
+  assertEquals(await fixture.finish(), "MASTER 120, won, BACKUP 120, STOP 120");
 });

@@ -49,6 +49,7 @@ export const NOTIFY_KEYWORDS: readonly string[] = [
   "notify_backup",
   "notify_fault",
   "notify_stop",
+  "notify_master_rx_lower_pri",
   "notify",
 ];
 

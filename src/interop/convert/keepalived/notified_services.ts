@@ -19,7 +19,9 @@ export function findServicesRunByNotifyScripts(
   const orders = instances.flatMap(({ notifyLines }) => notifyLines).map((line) => ({
     line,
     isMaster: line.keyword === "notify_master",
-    order: line.keyword === "notify" ? null : parseServiceCommand(line.args.join(" ")),
+    order: /^notify(_master_rx_lower_pri)?$/.test(line.keyword)
+      ? null
+      : parseServiceCommand(line.args.join(" ")),
   }));
   const services = Map.groupBy(
     orders.filter(({ isMaster, order }) => order !== null && order.isStart === isMaster),

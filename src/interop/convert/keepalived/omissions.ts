@@ -127,9 +127,6 @@ export const VRRP_INSTANCE_OMISSION_REASONS = omissionReasonsByKeyword({
     "second [[link]] to keep it reachable",
   smtp_alert: MAIL,
   "notify_deleted notify_priority_changes": EVENTS,
-  notify_master_rx_lower_pri: "hb runs no notify script on the node that keeps the virtual IP " +
-    "after a split brain; to repeat a claim at a provider, use an ocf:hb:check resource as in " +
-    "config/floating-ip.toml",
   "garp_lower_prio_delay garp_extra_if": GARP_TIMING,
   strict_mode: STRICT,
   "track_src_ip unicast_fault_no_peer":

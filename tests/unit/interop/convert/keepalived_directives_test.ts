@@ -250,7 +250,7 @@ Deno.test("hb convert accepts empty blocks and lvs_id, but not a missing block",
   ]);
 });
 
-Deno.test("hb convert names a replacement for notify_master_rx_lower_pri", () => {
-  const { problems } = converted({ vrrp_instance: "notify_master_rx_lower_pri /claim" });
-  assertStringIncludes(problems.join(), "config/floating-ip.toml");
+Deno.test("hb convert keeps notify_master_rx_lower_pri", () => {
+  const { notifyScripts } = complete({ vrrp_instance: "notify_master_rx_lower_pri /claim" });
+  assertEquals(notifyScripts.map(({ on }) => on), [["MASTER_RX_LOWER_PRI"]]);
 });
