@@ -3,7 +3,11 @@
  * order them before hb would form a cycle, which systemd breaks by dropping an arbitrary stop job.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { parseSystemdUnitProperties, RESOURCES_TARGET } from "../../engine/executor/mod.ts";
+import {
+  parseSystemdUnitProperties,
+  RESOURCES_TARGET,
+  unitListOf,
+} from "../../engine/executor/mod.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 
 /** hb starts after these units, so the search need not visit their many predecessors. */
@@ -37,14 +41,3 @@ export async function unitsAfterHb(
   for (const unit of after) followers.get(unit)?.forEach((later) => after.add(later));
   return ok(after.intersection(new Set(units)));
 }
-
-/**
- * Splits a list-valued property of a systemd unit into names, and unquotes them. systemctl uses
- * shell quoting for a name that contains a backslash, such as an escaped mount point.
- */
-export const unitListOf = (
-  unit: ReadonlyMap<string, string> | undefined,
-  property: string,
-): readonly string[] =>
-  (unit?.get(property) ?? "").split(" ").filter((word) => word !== "")
-    .map((word) => /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word);

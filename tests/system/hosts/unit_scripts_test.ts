@@ -41,6 +41,7 @@ const SERVICES: Readonly<Record<string, string>> = {
   worker: `ExecStart=/bin/sleep 999${PART}`,
   task: `Type=oneshot\nExecStart=/bin/true${PART}`,
   broken: `Type=forking\nExecStart=/bin/false${PART}`,
+  lazy: "ExecStart=/bin/sleep 4321\n[Unit]\nStartLimitIntervalSec=0",
   empty: `${WRAPPER}\n[Unit]\nWants=only.service`,
   only: "Type=forking\nExecStart=/bin/false\n[Unit]\nPartOf=empty.service",
 };
@@ -119,6 +120,19 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
     await expect("suite", "stop", "done");
     assert(!await isRunning());
   });
+  for (const unit of ["lazy.socket", "lazy"]) {
+    await t.step(
+      `a waiting client does not keep a service alive after the stop of ${unit}`,
+      async () => {
+        await expect("lazy.socket", "start", "done");
+        await host.shell(`curl -s --noproxy '*' -m 0.2 http://127.0.0.1:8000/
+        until systemctl is-active --quiet lazy; do sleep 0.02; done`);
+        await expect(unit, "stop", "done");
+        await host.shell("sleep 0.3");
+        assert(!await isRunning());
+      },
+    );
+  }
   await t.step("a start that hits systemd's start limit reports the limit", async () => {
     for (let start = 0; start < 2; start += 1) {
       assertNotMatch(await expect("limited", "start", "failed"), /start limit/);
@@ -174,6 +188,7 @@ Deno.test(
         "/etc/systemd/system/mnt.mount",
         "[Mount]\nWhat=tmpfs\nWhere=/mnt\nType=tmpfs\n",
       );
+      await host.write("/etc/systemd/system/lazy.socket", "[Socket]\nListenStream=8000\n");
       await host.shell("systemctl daemon-reload");
       await checkUnits(t, host);
     } finally {

@@ -2,7 +2,7 @@
  * Finds the resources' systemd units that are active or enabled. It also checks the socket, timer
  * and path units that can start them.
  */
-import { parseSystemdUnitProperties } from "../../../engine/executor/mod.ts";
+import { parseSystemdUnitProperties, unitListOf } from "../../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   fullSystemdUnitName,
@@ -48,7 +48,7 @@ export class ActiveOrEnabledSystemdUnitFinder {
     const known = await this.#show([...names.union(new Set(this.#triggers))]);
     if (!known.ok) return known;
     const triggersOf = (unit: string): readonly string[] =>
-      listOf(known.value.get(unit), "TriggeredBy").filter((trigger) => !names.has(trigger));
+      unitListOf(known.value.get(unit), "TriggeredBy").filter((trigger) => !names.has(trigger));
     this.#triggers = [...new Set([...names].flatMap(triggersOf))];
     const added = await this.#show(this.#triggers.filter((trigger) => !known.value.has(trigger)));
     if (!added.ok) return added;
@@ -105,7 +105,7 @@ function findingsOf(
  * requires it, because systemd also reports a mere alias as "enabled".
  */
 function bootKinds(name: string, unit: Properties): readonly StrayResource["kind"][] {
-  const dependents = [...listOf(unit, "WantedBy"), ...listOf(unit, "RequiredBy")];
+  const dependents = [...unitListOf(unit, "WantedBy"), ...unitListOf(unit, "RequiredBy")];
   switch (unit.get("UnitFileState")) {
     case "enabled":
       return dependents.length > 0 ? ["enabled"] : [];
@@ -120,11 +120,3 @@ function bootKinds(name: string, unit: Properties): readonly StrayResource["kind
 }
 
 const BOOT_TARGET = /^(local-fs|remote-fs|swap|multi-user|graphical)\.target$/;
-
-/**
- * Splits a list-valued property of a systemd unit into names, and unquotes them. systemctl uses
- * shell quoting for a name that contains a backslash, such as an escaped mount point.
- */
-const listOf = (unit: Properties | undefined, property: string): readonly string[] =>
-  (unit?.get(property) ?? "").split(" ").filter((word) => word !== "")
-    .map((word) => /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word);

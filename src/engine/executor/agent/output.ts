@@ -18,6 +18,17 @@ export const parseSystemdUnitProperties = (output: string): ReadonlyMap<string, 
   );
 
 /**
+ * Splits a list-valued property of a systemd unit into names, and unquotes them. systemctl uses
+ * shell quoting for a name that contains a backslash, such as an escaped mount point.
+ */
+export const unitListOf = (
+  unit: ReadonlyMap<string, string> | undefined,
+  property: string,
+): readonly string[] =>
+  (unit?.get(property) ?? "").split(" ").filter((word) => word !== "")
+    .map((word) => /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word);
+
+/**
  * A systemd unit that fails within this time after becoming active counts as a failed start.
  * Pacemaker 2.1 checks a started unit after the same delay.
  */
