@@ -61,6 +61,7 @@ export class Lifecycle {
     | { readonly config: ClusterConfig; readonly steps: readonly LocalStopOrDemoteStep[] }
     | null = null;
   #leaving = false;
+  #hasStartedOver = false;
   /**
    * During a shutdown, this node waits for its peers to acknowledge which resources it leaves
    * running. This is the time at which that wait began, or null if the node is not waiting.
@@ -145,6 +146,7 @@ export class Lifecycle {
    */
   startOver(why: string, mute: boolean, config: ClusterConfig, now: Instant): readonly Event[] {
     this.#phase = "starting";
+    this.#hasStartedOver = true;
     this.membership.resetAfterPause(now);
     const events = this.leadership.stepDown(now);
     const keeps = this.#keptWithoutLease(config);
@@ -175,7 +177,7 @@ export class Lifecycle {
     if (this.#localStop !== null) events.push(...this.#continueLocalStop(config, now));
     this.interruptions.settle(this.#localStop !== null, now);
     if (this.#localStop !== null) return events;
-    if (this.#phase === "starting" && this.#isStartupComplete(now)) this.#phase = "ready";
+    if (this.#phase === "starting" && this.#isStartupComplete(config, now)) this.#phase = "ready";
     return this.#leaving && this.#phase !== "left"
       ? [...events, ...this.#handOver(config, now)]
       : events;
@@ -318,19 +320,23 @@ export class Lifecycle {
    * Returns true if this node's start-up is complete. One of these conditions must hold:
    * - This node exchanges heartbeats with a DC in both directions.
    * - Every peer either exchanges heartbeats with this node in both directions, or is known to be
-   *   off.
+   *   off. After a pause, a peer's last heartbeat may have waited in the socket while that peer
+   *   restarted. This node therefore first listens for three heartbeat intervals.
    * - The start-up timeout `initdead` has passed, and every peer either sends heartbeats or is
    *   known to be off.
    *
    * With `wait_for_all`, all nodes must also have been online at the same time.
    */
-  #isStartupComplete(now: Instant): boolean {
+  #isStartupComplete(config: ClusterConfig, now: Instant): boolean {
     const { membership } = this;
     if (membership.waitsFor.length > 0) return false;
     const isAliveOrOff = (name: NodeName) =>
       membership.off(name) || membership.peer(name).kind === "alive";
+    const trustsOff = !this.#hasStartedOver || membership.listening(now) >= 3 * config.keepalive;
+    const isKnown = (name: NodeName) =>
+      membership.isMutual(name) || (trustsOff && membership.off(name));
     return this.leadership.mutualPeers().some(({ keepalive }) => keepalive.leads !== null) ||
-      membership.names.every((name) => membership.isMutual(name) || membership.off(name)) ||
+      membership.names.every(isKnown) ||
       (membership.hasInitdeadPassed(now) && membership.names.every(isAliveOrOff));
   }
 

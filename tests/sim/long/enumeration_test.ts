@@ -55,6 +55,7 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "three-fenced/maintenance,stop:n1,rename,upgrade,end-maintenance",
     "stateless-three-fenced/glitch-vip:n2,fail-check:n1",
     "two-fenced/crash:n1,maintenance,copy",
+    "two/hang:n2,reboot:n1,resume:n2",
     "two-fenced/crash:n2,maintenance:n1,copy",
   ];
   assertEquals(failuresIn(names.map((name) => replaySequence(name))), []);
