@@ -21,7 +21,8 @@ const RM = '#!/bin/sh\nkill -HUP $$; exec /bin/rm "$@"';
 
 const MODULE = import.meta.resolve("../../../src/host/process/root_shell.ts");
 const CLIENT = `import { openRootShell } from ${JSON.stringify(MODULE)};
-console.log((await openRootShell("localhost")).ok);`;
+const shell = await openRootShell("localhost");
+console.log(shell.ok);`;
 
 for (const [signal, target] of [["SIGINT", "group"], ["SIGKILL", "process"]] as const) {
   Deno.test(`if a command's ${target} receives ${signal}, the command's SSH control directory is removed`, async () => {
@@ -78,7 +79,7 @@ for (
         await Deno.writeTextFile(`${bin}/${name}`, text, { mode: 0o755 });
       }
       const terminal = new Deno.Command("script", {
-        args: ["-qec", '"$DENO" eval "$CLIENT; Deno.exit()"', "/dev/null"],
+        args: ["-qec", '"$DENO" eval "$CLIENT; await shell.value?.close()"', "/dev/null"],
         env: {
           PATH: `${bin}:${Deno.env.get("PATH")}`,
           SHELL: "/bin/sh",
