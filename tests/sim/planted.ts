@@ -227,7 +227,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "a move for a failed health check is abandoned when the stop ends the check",
     file: "src/engine/scheduler/planner/rules/retries.ts",
-    guards: [["node.resources?.[id]?.checkFault !== undefined", "false"]],
+    guards: [["resources?.[id]?.checkFault !== undefined", "false"]],
     focus: "outages",
     seed: 41,
   },
