@@ -28,6 +28,8 @@ const NAME = "zz-hb.conf";
 
 export class SystemdDropInWriter {
   #units: readonly string[] = [];
+  /** The units that the last search found to be ordered after hb. */
+  #late: ReadonlySet<string> = new Set();
   /** Counts the calls, so that a later one or `close` cancels one that waits for systemd. */
   #calls = 0;
 
@@ -46,13 +48,20 @@ export class SystemdDropInWriter {
       ),
     );
     const call = ++this.#calls;
+    // The search can take a second, and a resource may start meanwhile.
+    await this.#apply(units);
     const late = await this.#unitsAfterHb([...units]);
     if (call !== this.#calls) return;
+    this.#late = late;
+    await this.#apply(units);
+  }
+
+  async #apply(units: ReadonlySet<string>): Promise<void> {
     const gone = this.#units.filter((unit) => !units.has(unit));
     this.#units = [...units];
     const changes = [
       ...gone.map(removeOverride),
-      ...this.#units.map((unit) => this.#writeOverride(unit, !late.has(unit))),
+      ...this.#units.map((unit) => this.#writeOverride(unit, !this.#late.has(unit))),
     ];
     if (!changes.includes(true)) return;
     const { status, output } = await runHostUtility(["systemctl", "daemon-reload"]);
