@@ -10,6 +10,14 @@ Before=resource-agents-deps.target
 ExecStart=/bin/sleep infinity
 `;
 
+/** At shutdown, this unit completes the stop of nginx before hb begins to stop. */
+const KILLER = `[Unit]
+After=hb.service
+[Service]
+RemainAfterExit=yes
+ExecStop=systemctl --job-mode=ignore-dependencies stop nginx
+`;
+
 hostScenario(
   "systemctl reboot hands the resources over first, and the host rejoins",
   {},
@@ -33,6 +41,17 @@ hostScenario(
       /hb left the cluster: handover complete[^]*hb started/,
     );
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
+  },
+);
+
+hostScenario(
+  "a reboot hands the resources over even if the service has ended during the shutdown",
+  {},
+  async ({ n1, n2 }) => {
+    await n1.write("/run/systemd/system/killer.service", KILLER);
+    await n1.shell("systemctl start killer");
+    await n1.run("systemctl", "reboot");
+    await n2.sees("web", "n2", 60_000);
   },
 );
 

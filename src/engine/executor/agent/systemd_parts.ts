@@ -14,7 +14,8 @@
  * - `find_parts` sets `parts` and `wanted`, and then reads the state of `$0` again if necessary.
  *   A part that hb manages as another resource is not wanted.
  * - `unquote` decodes `$name`. systemctl quotes a name that contains a backslash.
- * - `release_in_order` forces the stop of each unit that no running part must precede.
+ * - `release_in_order` forces the stop of each unit that no running part must precede. A unit that
+ *   is already down needs that too, because its stop job waits in the same queue.
  */
 export const PARTS = `unquote() { case $name in '"'*) eval "name=$name" ;; esac; }
 has() { case " $1 " in *" $2 "*) ;; *) return 1 ;; esac; }
@@ -49,7 +50,7 @@ check_parts() {
   since=$ActiveEnterTimestampMonotonic alive= crashed= ended= main=
   for unit in $wanted; do
     case $unit in *.service) read_state ;; *) continue ;; esac
-    if ! is_down || [ -n "\${Job#0}" ]; then
+    if ! stays_down; then
       [ "$SubState" = exited ] || alive=$unit
       [ "$MainPID" = 0 ] || main=\${main:-$MainPID}
     elif [ "$ActiveExitTimestampMonotonic" -gt "$since" ]; then
@@ -69,7 +70,7 @@ fail_if_crashed() {
 }
 release_in_order() {
   up=
-  for unit in $parts "$0"; do read_state; is_down || up="$up $Id"; done
+  for unit in $parts "$0"; do read_state; stays_down || up="$up $Id"; done
   for unit in $up; do
     read_state Before
     for name in $Before; do unquote; ! has "$up" "$name" || continue 2; done

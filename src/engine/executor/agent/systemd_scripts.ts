@@ -97,7 +97,7 @@ run_job() {
 
 const PROPERTIES: readonly string[] = [
   ...["Id", "Type", "KillMode", "ControlGroup", "MainPID", "ExecMainPID", "ExecMainStatus"],
-  ...["LoadState", "ActiveState", "SubState", "Result", "Job"],
+  ...["LoadState", "ActiveState", "SubState", "Result", "Job", "TriggeredBy"],
   ...["ActiveEnterTimestampMonotonic", "ActiveExitTimestampMonotonic"],
   ...["InactiveEnterTimestampMonotonic", "InactiveExitTimestampMonotonic"],
   "StateChangeTimestampMonotonic",
@@ -147,6 +147,7 @@ settle() {
   done
 }
 is_down() { [ "$ActiveState" = inactive ] || [ "$ActiveState" = failed ]; }
+stays_down() { is_down && [ -z "\${Job#0}" ]; }
 `;
 
 /**
@@ -293,12 +294,12 @@ const STOP = `stop_unit() {
   while :; do
     echo "systemd is still stopping $unit"
     if run_job; then
-      [ -z "$group" ] || has_processes || return 0
+      [ -z "$group" ] || [ -n "$TriggeredBy" ] || has_processes || return 0
     else
       [ $status = 5 ] || exit $status
     fi
-    read_state TriggeredBy
-    is_down && break
+    read_state
+    stays_down && break
     echo "$unit was started again after its stop"
     for name in $TriggeredBy; do
       unquote; case $name in *.socket) systemctl --no-ask-password stop -- "$name" ;; esac
