@@ -67,3 +67,11 @@ export * from "./config/quorum_config.ts";
 export * from "./time.ts";
 export * from "./config/unit.ts";
 export * from "./config/watchdog.ts";
+export {
+  type Condition,
+  type ConditionCode,
+  conditionKey,
+  conditionOf,
+  CONDITIONS,
+  SEVERITIES,
+} from "./condition.ts";

@@ -9,6 +9,8 @@
  */
 import { lastHeartbeatOfAlivePeer, type Membership } from "../membership/mod.ts";
 import {
+  type Condition,
+  conditionOf,
   type Event,
   type Instant,
   type Millis,
@@ -90,19 +92,21 @@ export class OverduePeerReportDetector {
    * Returns one warning for each node, including this one, that is not receiving the reports of
    * some peers.
    */
-  warnings(): readonly string[] {
+  warnings(): readonly Condition[] {
     const { self, membership } = this;
     return [self, ...membership.names].flatMap((receiver) => {
       const senders = receiver === self
         ? this.#overdue
         : lastHeartbeatOfAlivePeer(membership.peer(receiver))?.missingReports ?? [];
-      return senders.length === 0 ? [] : [
+      return senders.length === 0 ? [] : conditionOf(
+        "reports_missing",
         `Resource reports missing: ${receiver} receives heartbeats but no reports from ` +
-        `${
-          senders.join(", ")
-        }, which can block starts and failover. The network drops many packets, or all ` +
-        `large ones; check that the path MTU is at least ${MAX_PACKET_BYTES}`,
-      ];
+          `${
+            senders.join(", ")
+          }, which can block starts and failover. The network drops many packets, or all ` +
+          `large ones; check that the path MTU is at least ${MAX_PACKET_BYTES}`,
+        { node: receiver },
+      );
     });
   }
 }

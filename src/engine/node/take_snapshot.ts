@@ -4,6 +4,8 @@ import type { NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
 import type { Peer } from "../membership/mod.ts";
 import {
   type ClusterConfig,
+  type Condition,
+  conditionOf,
   digestListsOverlap,
   explainWhySbdMayNotResetNode,
   type FenceAgentRef,
@@ -116,6 +118,7 @@ export function takeSnapshot(
   );
   const outdatedReplicas = sources.replicas.outdated(sources);
   const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
+  const conditions = conditionsOf(sources, resources, now);
   return {
     cluster: config.name,
     node: self,
@@ -159,7 +162,8 @@ export function takeSnapshot(
       ...optionsOf(config, maintenance),
       ...clusterPropertiesInRuntimeSettings(sources.settings),
     },
-    warnings: warningsOf(sources, resources, now),
+    conditions,
+    warnings: conditions.map(({ text }) => text),
     counters: {
       received: sources.inbox.received,
       sent: sources.outbox.datagrams,
@@ -463,33 +467,45 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributesV
   };
 }
 
-/**
- * Returns warning texts for problems that no other field of the status snapshot shows, such as a
- * failure to save the state.
- */
-function warningsOf(
-  { addressHold, persistence, leadership, membership, inbox, reports, config }: SnapshotSources,
+/** Returns the conditions that no other field of the snapshot shows. */
+function conditionsOf(
+  { self, addressHold, persistence, leadership, membership, inbox, reports, config }:
+    SnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,
   now: Instant,
-): readonly string[] {
+): readonly Condition[] {
   const isMissing = membership.names.some((name) => membership.peer(name).kind !== "alive");
-  const saveProblems = membership.names.flatMap((name) => {
-    const peer = membership.peer(name);
-    const problem = peer.kind === "alive" && reports.current(name, peer.generation, 0)?.saveProblem;
-    return problem ? [`Cannot save the state on ${name}: ${problem}`] : [];
+  const saveProblems = membership.names.flatMap((node) => {
+    const peer = membership.peer(node);
+    const problem = peer.kind === "alive" && reports.current(node, peer.generation, 0)?.saveProblem;
+    return problem
+      ? conditionOf("state_not_saved", `Cannot save the state on ${node}: ${problem}`, { node })
+      : [];
   });
   const remarks = [...resources].flatMap(([node, reported]) =>
-    Object.entries(reported).flatMap(([id, { remark }]) =>
-      remark === null ? [] : [`Resource warning: ${id} on ${node}: ${remark}`]
+    Object.entries(reported).flatMap(([resource, { remark }]) =>
+      remark === null
+        ? []
+        : conditionOf("resource_warning", `Resource warning: ${resource} on ${node}: ${remark}`, {
+          node,
+          resource,
+        })
     )
   );
+  const rejections = isMissing ? inbox.rejectionWarnings(config.deadtime, now) : [];
+  const { problem } = persistence;
+  const hold = addressHold.current;
   return [
-    ...persistence.problem === null ? [] : [`Cannot save the state: ${persistence.problem}`],
+    ...problem === null
+      ? []
+      : [conditionOf("state_not_saved", `Cannot save the state: ${problem}`, { node: self })],
     ...saveProblems,
-    ...isMissing ? inbox.rejectionWarnings(config.deadtime, now) : [],
+    ...rejections.map((text) => conditionOf("packets_rejected", text, { node: self })),
     ...leadership.missing.warnings(),
-    ...twoNodeNoTakeoverWarnings(membership),
-    ...addressHold.current === null ? [] : [formatBlockedTakeoverWarning(addressHold.current)],
+    ...twoNodeNoTakeoverWarnings(self, membership),
+    ...hold === null
+      ? []
+      : [conditionOf("takeover_held", formatBlockedTakeoverWarning(hold), { node: hold.node })],
     ...remarks,
   ];
 }

@@ -1,6 +1,6 @@
 /** The status document that every view renders, and the type of the warnings derived from it. */
 import type { Guarantee } from "../../config/mod.ts";
-import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
+import type { Condition, Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, Event } from "../../engine/node/mod.ts";
 import type { ActiveNodeHistory } from "./events/activity.ts";
 import type { FailoverReadinessView } from "../../engine/failover/mod.ts";
@@ -93,19 +93,5 @@ export interface RecordedEvent {
   readonly units?: readonly string[];
 }
 
-/** A message shown at the top of every status view. */
-export interface StatusWarning {
-  /**
-   * `critical`: a service is down, runs on several nodes, or has an unknown state. `notice`: a
-   * reminder of a setting that an operator made.
-   */
-  readonly severity: "critical" | "warning" | "notice";
-  readonly text: string;
-}
-
-export const criticalWarning = (text: string): StatusWarning => ({ severity: "critical", text });
-export const mediumSeverityWarning = (text: string): StatusWarning => ({
-  severity: "warning",
-  text,
-});
-export const lowSeverityWarning = (text: string): StatusWarning => ({ severity: "notice", text });
+/** A condition, as every status view lists it under its warnings. */
+export type StatusWarning = Condition;

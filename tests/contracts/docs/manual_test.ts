@@ -1,19 +1,16 @@
 /** Checks the manual's links, configuration examples and quoted messages. */
 import { assert, assertEquals } from "@std/assert";
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
 import {
   codeBlocks,
+  filesIn,
   headingAnchors,
   linkTargets,
   readPage,
   ROOT,
   sectionText,
 } from "./markdown.ts";
-
-const filesIn = (folder: string, name: RegExp): readonly string[] =>
-  readdirSync(new URL(folder, ROOT), { recursive: true, encoding: "utf8" })
-    .filter((path) => name.test(path)).map((path) => `${folder}/${path}`);
 
 const DOCS = filesIn("docs", /\.md$/);
 const INDEX = "docs/README.md";

@@ -1,6 +1,12 @@
 /** Reads the project's Markdown pages. Paths are relative to the repository root. */
 
+import { readdirSync } from "node:fs";
+
 export const ROOT = new URL("../../../", import.meta.url);
+
+export const filesIn = (folder: string, name: RegExp): readonly string[] =>
+  readdirSync(new URL(folder, ROOT), { recursive: true, encoding: "utf8" })
+    .filter((path) => name.test(path)).map((path) => `${folder}/${path}`);
 
 export const readPage = (path: string): string => Deno.readTextFileSync(new URL(path, ROOT));
 

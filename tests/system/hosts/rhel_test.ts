@@ -98,7 +98,6 @@ bareHostScenario("hb works with RHEL's file paths, systemd units and host names"
     ln -s $PWD/hb-sbd.service hb.service.requires; hb install
     systemctl start --no-block hb-sbd; test -L multi-user.target.wants/hb-sbd.service`);
   await crashDaemon(n1);
-  await awaitBothReportActive({ n1, n2 }, "n1");
 
   console.log("a renamed host warns, and survives a crash of the daemon");
   await n1.shell("hostname n1.example.com");

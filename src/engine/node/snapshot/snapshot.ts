@@ -5,6 +5,7 @@ import type { ArbiterLeaseStatus } from "../../arbiter/mod.ts";
 import type {
   AgentAction,
   AgentRef,
+  Condition,
   Epoch,
   FailedResourceRetryStatus,
   FenceAgentRef,
@@ -122,9 +123,11 @@ export interface ClusterStatusSnapshot {
   /** Pacemaker's cluster properties, including those that agents have set. */
   readonly properties: Readonly<Record<string, string>>;
   /**
-   * Warnings that cannot be derived from the other fields of this snapshot, such as a failure to
-   * save the state. `views/status/warnings/warnings.ts` derives all other warnings.
+   * The conditions that no other field shows, such as a failure to save the state. Absent in the
+   * status of an older hb. `views/status/warnings/warnings.ts` derives all other conditions.
    */
+  readonly conditions?: readonly Condition[];
+  /** The texts of `conditions`, which older clients read. */
   readonly warnings: readonly string[];
   /** Counters by name, e.g. `sent`, `received`, `junk.badSignature`. */
   readonly counters: Readonly<Record<string, number>>;

@@ -1,6 +1,8 @@
 /** The status of a member of a Heartbeat 3 cluster, in the form of hb's own snapshot. */
 import {
   type ClusterConfig,
+  type Condition,
+  conditionOf,
   type HbReleaseInfo,
   type Instant,
   millisBetween,
@@ -65,6 +67,7 @@ export function clusterSnapshotInHeartbeat3Mode(
     unit,
     why: `it failed to start on ${self}; to retry, run: hb cleanup`,
   }));
+  const conditions = conditionsOf(sources);
   return {
     cluster: config.name,
     node: self,
@@ -99,23 +102,30 @@ export function clusterSnapshotInHeartbeat3Mode(
     links: sources.links.all(),
     pace: { worstLateness: 0, agentsAtOnce: 0 },
     properties: { "cluster-infrastructure": "heartbeat", "cluster-name": config.name },
-    warnings: warningsOf(sources),
+    conditions,
+    warnings: conditions.map(({ text }) => text),
     counters: sources.counters,
   };
 }
 
 const STARTED_REPORT: ResourceReport = { ...STOPPED_RESOURCE_REPORT, state: "started" };
 
-function warningsOf({ authkeys, awaited }: Heartbeat3MemberState): readonly string[] {
+function conditionsOf({ authkeys, awaited }: Heartbeat3MemberState): readonly Condition[] {
   const isSigned = authkeys.keys.get(authkeys.signs)?.method !== "crc";
   return [
-    "Heartbeat 3 compatibility mode (heartbeat3 in [compat]): hb's usual guarantees do " +
-    "not apply. To see which do, run: hb check",
+    conditionOf(
+      "heartbeat3_mode",
+      "Heartbeat 3 compatibility mode (heartbeat3 in [compat]): hb's usual guarantees do " +
+        "not apply. To see which do, run: hb check",
+    ),
     ...isSigned ? [] : [
-      "Unauthenticated heartbeats: authkeys uses the crc method, so any host that can " +
-      "reach the port can control this cluster",
+      conditionOf(
+        "heartbeat3_unauthenticated",
+        "Unauthenticated heartbeats: authkeys uses the crc method, so any host that can " +
+          "reach the port can control this cluster",
+      ),
     ],
-    ...awaited === null ? [] : [awaited],
+    ...awaited === null ? [] : [conditionOf("heartbeat3_waiting", awaited)],
   ];
 }
 

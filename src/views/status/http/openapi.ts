@@ -4,8 +4,8 @@
  * It describes the fields that most scripts need. Every released field is stable, whether or not it
  * is described here: `tests/contracts/public_surface` lists them all.
  */
+import { SEVERITIES } from "../../../model/mod.ts";
 import type { NodeStatus } from "../../../engine/node/mod.ts";
-import type { StatusWarning } from "../document.ts";
 
 /** The format version of the JSON status. Added fields do not change it. */
 export const STATUS_FORMAT_VERSION = 1;
@@ -41,8 +41,6 @@ const STANDINGS: readonly NodeStatus[] = [
   "unclean",
   "offline",
 ];
-
-const SEVERITIES: readonly StatusWarning["severity"][] = ["critical", "warning", "notice"];
 
 const MADE = fields({
   at: text("Time at which the response was generated", { format: "date-time" }),
@@ -90,6 +88,10 @@ const STATUS = fields({
     fields({
       severity: text("Severity; the most severe warnings come first", { enum: SEVERITIES }),
       text: text("Human-readable message; the wording may change"),
+      code: text("Stable name of the condition; later versions add codes"),
+      node: orNull(text("Node that the condition is about, or null")),
+      resource: orNull(text("Resource, group or clone that the condition is about, or null")),
+      remedy: text("General remedy for this code; the wording may change"),
     }),
   ),
   snapshot: fields({

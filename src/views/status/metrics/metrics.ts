@@ -2,6 +2,7 @@
  * Renders the status as Prometheus metrics under hb's own names. The `HELP` table below lists all
  * of them.
  */
+import { conditionKey } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { servicesUnreachableFromStandby } from "../warnings/external_checks.ts";
@@ -87,6 +88,7 @@ const HELP = {
   hb_ping_reached: "1 if the online node can reach the ping node.",
   hb_program_up: "1 if the [[run]] program is running on this node.",
   hb_vip_repairs_total: "Number of removed virtual IPs that this node has restored.",
+  hb_condition: "1 for each condition that hb status shows; otherwise absent.",
   hb_warnings: "Number of warnings in hb status, excluding notices.",
   hb_events_total: "Number of events since the daemon started, by kind.",
 } as const;
@@ -102,6 +104,7 @@ function figuresOf(
   const { snapshot, madeAt, version, arbiterWriteCheck } = document;
   const { node, cluster, nodes, links, units, quorum, pace, config, arbiter, fencing } = snapshot;
   const { devices, history } = fencing;
+  const conditions = statusWarningsOf(document);
   const up = nodes.filter(isNodeUp);
   const namesOfUp = upNodeNames(snapshot);
   const places = allReportedResources(snapshot);
@@ -211,7 +214,11 @@ function figuresOf(
     hb_vip_repairs_total: Object.entries(document.addressRepairs ?? {}).map((
       [resource, count],
     ) => [{ resource }, count]),
-    hb_warnings: statusWarningsOf(document).filter(({ severity }) => severity !== "notice").length,
+    // Conditions can differ only in their text, and Prometheus rejects a repeated series.
+    hb_condition: [...new Map(conditions.map((one) => [conditionKey(one), one])).values()].map((
+      { code, severity, node, resource },
+    ) => [{ code, severity, node: node ?? "", resource: resource ?? "" }, 1]),
+    hb_warnings: conditions.filter(({ severity }) => severity !== "notice").length,
     hb_events_total: Object.entries(snapshot.counters).map(([kind, count]) => [{ kind }, count]),
   };
 }

@@ -1,14 +1,8 @@
 /** The output line and exit status for Nagios. */
 import { escapeUnprintable } from "../../../base/mod.ts";
-import type { ClusterStatusSnapshot, UnitView } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import type { StatusDocument, StatusWarning } from "../document.ts";
-import {
-  countResourceInstances,
-  firstActiveNodeOf,
-  isNodeUp,
-  isTargetRoleStopped,
-} from "../queries.ts";
-import { healthCheckStatesOnOnlineNodes } from "../warnings/health_checks.ts";
+import { countResourceInstances, firstActiveNodeOf, isNodeUp } from "../queries.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { countWithNoun } from "../format.ts";
 
@@ -25,11 +19,9 @@ export function nagiosResultOf(
 ): NagiosResult {
   const { snapshot } = document;
   const warnings = statusWarningsOf(document);
-  const idle = inactiveUnits(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
-    .map((unit) => `${unit.name} is not fully running on any node${awaitedChecks(unit, snapshot)}`);
   const textsOf = (wanted: StatusWarning["severity"]) =>
     warnings.filter(({ severity }) => severity === wanted).map(({ text }) => text);
-  const critical = [...textsOf("critical"), ...idle];
+  const critical = textsOf("critical");
   const lesser = textsOf("warning");
   const figures = performanceData(snapshot);
   if (critical.length > 0) {
@@ -38,14 +30,6 @@ export function nagiosResultOf(
   if (lesser.length > 0) return { code: 1, line: lineOf("WARN", lesser, figures) };
   return { code: 0, line: lineOf("OK", [okSummary(snapshot), ...textsOf("notice")], figures) };
 }
-
-/** Returns the last results of the unit's pending health checks, as a suffix. */
-const awaitedChecks = (unit: UnitView, snapshot: ClusterStatusSnapshot): string =>
-  healthCheckStatesOnOnlineNodes({ ...snapshot, units: [unit] })
-    .filter(({ state }) => state === "pending")
-    .map(({ resource, node, name, detail }) =>
-      ` (${resource} on ${node} waits for its health check ${name}: ${detail})`
-    ).join("");
 
 /** The CRITICAL result for a status that could not be obtained. */
 export const nagiosResultForMissingStatus = (why: string): NagiosResult => ({
@@ -59,25 +43,6 @@ export const nagiosResultForMissingStatus = (why: string): NagiosResult => ({
  */
 const lineOf = (label: string, texts: readonly string[], figures: string): string =>
   escapeUnprintable(`CLUSTER ${label}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
-
-/**
- * Returns the groups, clones and standalone resources, reduced to the resources that should run. A
- * resource is omitted if it is disabled or in maintenance. Later members of its group are omitted
- * too, because they depend on it.
- */
-const wantedOf = ({ units }: ClusterStatusSnapshot): readonly UnitView[] =>
-  units.flatMap((unit) => {
-    if (unit.lacks !== null) return [];
-    const end = unit.resources.findIndex((one) => isTargetRoleStopped(one) || one.maintenance);
-    const resources = end < 0 ? unit.resources : unit.resources.slice(0, end);
-    return resources.length === 0 ? [] : [{ ...unit, resources }];
-  });
-
-/** Returns the resources, groups and clones that are not fully active on any node. */
-const inactiveUnits = (
-  snapshot: ClusterStatusSnapshot,
-  units: readonly UnitView[],
-): readonly UnitView[] => units.filter((unit) => firstActiveNodeOf(unit, snapshot) === null);
 
 function okSummary({ nodes, units }: ClusterStatusSnapshot): string {
   const at = (nodeState: string) => nodes.filter((node) => node.standing === nodeState).length;
@@ -96,7 +61,7 @@ function okSummary({ nodes, units }: ClusterStatusSnapshot): string {
 /** Formats Nagios performance data: `label=value` pairs after a `|`. */
 function performanceData(snapshot: ClusterStatusSnapshot): string {
   const up = snapshot.nodes.filter(isNodeUp).length;
-  const held = snapshot.units.length - inactiveUnits(snapshot, snapshot.units).length;
+  const held = snapshot.units.filter((unit) => firstActiveNodeOf(unit, snapshot) !== null).length;
   return ` | nodes_up=${up};;;0;${snapshot.nodes.length}` +
     ` units_held=${held};;;0;${snapshot.units.length}`;
 }

@@ -5,13 +5,14 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   banAppliesToNode,
+  type Condition,
+  conditionOf,
   describeBan,
   formatClearBanCommand,
   type NodeName,
   nodesLackingFeature,
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceBanView, UnitView } from "../../../engine/node/mod.ts";
-import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { formatSettingExpirySuffix, joinWithAnd } from "../format.ts";
 import type { StatusSectionRenderer } from "../text/section.ts";
 import {
@@ -77,21 +78,26 @@ export function describeAllNodesBanned(
     `Lift a ban: ${bans.map(formatClearBanCommand).join(", or ")}`;
 }
 
-export function warnOfBans(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+export function warnOfBans(snapshot: ClusterStatusSnapshot): readonly Condition[] {
   const { bans = [], nodes, units, coordinator } = snapshot;
   if (bans.length === 0) return [];
   return [
     ...nodesLackingFeature("bans", nodes).map((node) =>
-      mediumSeverityWarning(
+      conditionOf(
+        "bans_unsupported",
         `Bans need all nodes upgraded: ${node} runs an older hb, which ignores bans ` +
           `${node === coordinator ? "and is the DC" : "if it becomes the DC"}. Upgrade ${node}`,
+        { node },
       )
     ),
-    ...units.flatMap((unit) => describeAllNodesBanned(unit, snapshot) ?? []).map(
-      mediumSeverityWarning,
-    ),
+    ...units.flatMap((unit) => {
+      const text = describeAllNodesBanned(unit, snapshot);
+      return text === null ? [] : conditionOf("all_nodes_banned", text, { resource: unit.name });
+    }),
     ...bans.map((ban) =>
-      lowSeverityWarning(`Resource banned: ${describeBanWithClearCommand(ban)}`)
+      conditionOf("resource_banned", `Resource banned: ${describeBanWithClearCommand(ban)}`, {
+        resource: ban.resource,
+      })
     ),
   ];
 }

@@ -1,6 +1,12 @@
 /** Warns before the certificate of an HTTPS health check expires and fails the check. */
-import type { CertificateValidity, Millis, WallTime } from "../../../model/mod.ts";
-import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import {
+  type CertificateValidity,
+  type Condition,
+  conditionOf,
+  type Millis,
+  type WallTime,
+} from "../../../model/mod.ts";
+import type { StatusDocument } from "../document.ts";
 import { formatElapsedTime } from "../format.ts";
 import { healthCheckStatesOnOnlineNodes } from "./health_checks.ts";
 
@@ -16,13 +22,17 @@ const expiresSoon = ({ notBefore, notAfter }: CertificateValidity, now: WallTime
 
 export const warnOfExpiringCertificates = (
   { snapshot, madeAt }: StatusDocument,
-): readonly StatusWarning[] =>
+): readonly Condition[] =>
   healthCheckStatesOnOnlineNodes(snapshot).flatMap(({ resource, node, name, certificate }) =>
     certificate !== undefined && expiresSoon(certificate, madeAt)
-      ? [mediumSeverityWarning(
-        `Certificate expires soon: ${name} of ${resource} on ${node} has ${
-          formatElapsedTime(Math.max(0, certificate.notAfter - madeAt))
-        } left, and then fails its health check. Renew it on every node and reload the service`,
-      )]
+      ? [
+        conditionOf(
+          "certificate_expiring",
+          `Certificate expires soon: ${name} of ${resource} on ${node} has ${
+            formatElapsedTime(Math.max(0, certificate.notAfter - madeAt))
+          } left, and then fails its health check. Renew it on every node and reload the service`,
+          { node, resource },
+        ),
+      ]
       : []
   );

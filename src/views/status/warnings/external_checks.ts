@@ -1,7 +1,11 @@
 /** Services that pass their health check on the active node but fail it from a standby node. */
-import type { NodeName, ServiceUnreachableFromStandby } from "../../../model/mod.ts";
+import {
+  type Condition,
+  conditionOf,
+  type NodeName,
+  type ServiceUnreachableFromStandby,
+} from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
-import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
 type ServiceOnNode = ServiceUnreachableFromStandby & { readonly node: NodeName };
@@ -30,7 +34,10 @@ export const describeUnreachableService = (
 
 export const warnOfFailedExternalChecks = (
   snapshot: ClusterStatusSnapshot,
-): readonly StatusWarning[] =>
+): readonly Condition[] =>
   servicesUnreachableFromStandby(snapshot).map((service) =>
-    mediumSeverityWarning(describeUnreachableService(service))
+    conditionOf("external_check_failed", describeUnreachableService(service), {
+      node: service.node,
+      resource: service.resource,
+    })
   );

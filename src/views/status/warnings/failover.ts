@@ -2,15 +2,9 @@
  * Reports whether resources could fail over now: as warnings, in the status page's headline, and as
  * metrics.
  */
-import type { NodeName } from "../../../model/mod.ts";
+import { type Condition, conditionOf, type NodeName } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
-import {
-  criticalWarning,
-  lowSeverityWarning,
-  mediumSeverityWarning,
-  type StatusDocument,
-  type StatusWarning,
-} from "../document.ts";
+import type { StatusDocument } from "../document.ts";
 import type { MetricSample } from "../metrics/exposition.ts";
 import { countWithNoun, formatAbbreviatedList } from "../format.ts";
 import { hasPassedReadinessVerification } from "./readiness.ts";
@@ -41,10 +35,14 @@ function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailove
   });
 }
 
-export function failoverReadinessWarnings(document: StatusDocument): readonly StatusWarning[] {
+export function failoverReadinessWarnings(document: StatusDocument): readonly Condition[] {
   if (document.failover === null && document.snapshot.coordinator !== null) {
     return [
-      lowSeverityWarning("Failover readiness unknown: this node has not finished its assessment"),
+      conditionOf(
+        "failover_unknown",
+        "Failover readiness unknown: this node has not finished its assessment",
+        { node: document.madeBy },
+      ),
     ];
   }
   const groups = [
@@ -74,11 +72,16 @@ export function failoverReadinessWarnings(document: StatusDocument): readonly St
  * nodes' configurations differ and that prevents a failover, because all nodes then still look
  * healthy.
  */
-function warnOf(entries: readonly UnitFailoverPrediction[], text: string): StatusWarning {
+function warnOf(entries: readonly UnitFailoverPrediction[], text: string): Condition {
   const isBlockedByConfig = entries.some(({ state, obstacles }) =>
     state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
   );
-  return isBlockedByConfig ? criticalWarning(text) : mediumSeverityWarning(text);
+  const [node, ...others] = new Set(entries.map(({ from }) => from));
+  return conditionOf(
+    isBlockedByConfig ? "failover_config_mismatch" : "failover_impossible",
+    text,
+    others.length === 0 ? { node } : {},
+  );
 }
 
 const unitsOf = (entries: readonly UnitFailoverPrediction[]): readonly string[] => [

@@ -3,9 +3,13 @@
  * recover safely. The pgsql agent advises deleting the lock file, but the server would then start
  * with data that may have diverged.
  */
-import { findOutdatedReplica, formatAgentRef } from "../../../model/mod.ts";
+import {
+  type Condition,
+  conditionOf,
+  findOutdatedReplica,
+  formatAgentRef,
+} from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";
-import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { allReportedResources, promotedNodesOf } from "../queries.ts";
 
 const LOCK_FILE = "PGSQL.lock";
@@ -13,28 +17,36 @@ const GUIDE = "docs/operate/postgresql.md";
 
 export function warnOfLockedFormerPgsqlPrimaries(
   snapshot: ClusterStatusSnapshot,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   return allReportedResources(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {
     if (formatAgentRef(agent) !== "ocf:heartbeat:pgsql" || !isLockedOut(here)) return [];
     const { node } = here;
     const [primary] = promotedNodesOf(unit, snapshot);
     const cleanup = `hb cleanup ${id} --node ${node}`;
     if (findOutdatedReplica(snapshot, unit.name, node)?.cause === "diverged") {
-      return mediumSeverityWarning(
+      return conditionOf(
+        "former_primary_newer",
         `Former primary has newer data: ${node} may have the only copy of some commits of ${id}, ` +
           "because an outdated replica was promoted. Copy its data directory to a safe place " +
           "before you change anything there (see docs/operate/replicas.md)",
+        { node, resource: id },
       );
     }
-    return mediumSeverityWarning(
-      primary === undefined
-        ? `Former primary locked: ${id} cannot start on ${node}, and no node is promoted. Delete ` +
+    return primary === undefined
+      ? conditionOf(
+        "former_primary_locked",
+        `Former primary locked: ${id} cannot start on ${node}, and no node is promoted. Delete ` +
           `${LOCK_FILE} only if hb status -A shows ${id}-data-status LATEST for ${node} and ` +
-          `DISCONNECT for the others (see ${GUIDE}), then run: ${cleanup}`
-        : `Former primary not rejoined: the data of ${id} on ${node} may have diverged, so do ` +
+          `DISCONNECT for the others (see ${GUIDE}), then run: ${cleanup}`,
+        { node, resource: id },
+      )
+      : conditionOf(
+        "former_primary_not_rejoined",
+        `Former primary not rejoined: the data of ${id} on ${node} may have diverged, so do ` +
           `not just delete ${LOCK_FILE}. To resynchronize it from ${primary}, run on ${node}: ` +
           `hb rejoin ${id}`,
-    );
+        { node, resource: id },
+      );
   });
 }
 

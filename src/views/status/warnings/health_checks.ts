@@ -2,6 +2,8 @@
  * Shows health checks in the cluster status: one line per check, and a warning for each problem.
  */
 import {
+  type Condition,
+  conditionOf,
   formatUtcTime,
   type HealthCheckStatus,
   isHealthCheckFailing,
@@ -9,7 +11,6 @@ import {
   type ResourceId,
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";
-import { criticalWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 import { allReportedResources, upNodeNames } from "../queries.ts";
 
@@ -50,7 +51,7 @@ export const healthChecksSection = (
 
 export function warnOfFailingHealthChecks(
   snapshot: ClusterStatusSnapshot,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   const online = upNodeNames(snapshot);
   return snapshot.units.flatMap(({ resources }) =>
     resources.flatMap(({ id, on }) => {
@@ -69,17 +70,22 @@ function warnOfCheck(
   id: ResourceId,
   here: ResourceStatusOnNode,
   all: readonly ResourceStatusOnNode[],
-): StatusWarning | null {
+): Condition | null {
   const { node, check, promoted } = here;
   if (check?.state === "failing" || check?.state === "unknown") {
     const text = `${
       HEALTH_CHECK_STATE_PHRASES[check.state]
     }: ${check.name} of ${id} on ${node}: ${check.detail}`;
     const isServed = all.some((one) => one.check?.state === "passing" && one.promoted === promoted);
-    if (!isHealthCheckFailing(here) || isServed) return mediumSeverityWarning(text);
-    return criticalWarning(
+    if (!isHealthCheckFailing(here) || isServed) {
+      const code = check.state === "failing" ? "check_failing" : "check_cannot_run";
+      return conditionOf(code, text, { node, resource: id });
+    }
+    return conditionOf(
+      "check_failing_everywhere",
       `${text}. It passes on no node, so ${id} keeps running.${nextAttempt(all)} ` +
         `To try the other nodes now, run: hb cleanup ${id}`,
+      { resource: id },
     );
   }
   return null;

@@ -1,5 +1,6 @@
 /** The warning for a node whose host has been renamed. */
-import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { type Condition, conditionOf } from "../../../model/mod.ts";
+import type { StatusDocument } from "../document.ts";
 
 export const describeChangedHostName = (node: string, hostName: string): string =>
   `Host name changed: ${node} is now called ${hostName}, so hb will not start there after a stop ` +
@@ -7,5 +8,11 @@ export const describeChangedHostName = (node: string, hostName: string): string 
 
 export const warnOfChangedHostName = (
   { changedHostName, madeBy }: StatusDocument,
-): readonly StatusWarning[] =>
-  changedHostName ? [mediumSeverityWarning(describeChangedHostName(madeBy, changedHostName))] : [];
+): readonly Condition[] =>
+  changedHostName
+    ? [
+      conditionOf("host_name_changed", describeChangedHostName(madeBy, changedHostName), {
+        node: madeBy,
+      }),
+    ]
+    : [];

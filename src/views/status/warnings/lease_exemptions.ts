@@ -2,19 +2,18 @@
  * Warnings about resources that may keep running on a node that has lost quorum, for example
  * because of maintenance mode.
  */
-import type { ResourceId } from "../../../model/mod.ts";
+import { type Condition, conditionOf, type ResourceId } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
-import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MAX_NAMED = 5;
 
 export const warnOfResourcesRunningWithoutQuorum = (
   snapshot: ClusterStatusSnapshot,
-): readonly StatusWarning[] => [
+): readonly Condition[] => [
   ...warnOfResourcesOnOfflineNodes(snapshot),
   ...[describeUnacknowledgedMaintenance(snapshot)].flatMap((text) =>
-    text === null ? [] : mediumSeverityWarning(text)
+    text === null ? [] : conditionOf("maintenance_unacknowledged", text, { node: snapshot.node })
   ),
 ];
 
@@ -37,14 +36,16 @@ export const describeUnacknowledgedMaintenance = (
  */
 export function warnOfResourcesOnOfflineNodes(
   { nodes, units }: ClusterStatusSnapshot,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   return nodes.flatMap(({ name, maintenance, mayRun = [] }) => {
     if (maintenance || mayRun.length === 0) return [];
     const managed = units.flatMap(({ resources }) => resources)
       .flatMap(({ id, managed }) => managed && mayRun.includes(id) ? id : []);
-    return managed.length === 0 ? [] : mediumSeverityWarning(
+    return managed.length === 0 ? [] : conditionOf(
+      "resource_state_unknown",
       `Unknown resource state on ${name}: ${named(managed)} may still run there, which can block ` +
         `a failover. Bring ${name} online or, if it is powered off, run: hb fence confirm ${name}`,
+      { node: name },
     );
   });
 }

@@ -1,5 +1,6 @@
 /** Supervised programs ([[run]]): a status line for each, and a warning about crash loops. */
-import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { type Condition, conditionOf } from "../../../model/mod.ts";
+import type { StatusDocument } from "../document.ts";
 import { countWithNoun, formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 
@@ -21,13 +22,15 @@ export const renderSupervisedProgramsSection = (
 const CRASH_LOOP_EXITS = 3;
 
 export const warnOfCrashingPrograms = (
-  { programs = [] }: StatusDocument,
-): readonly StatusWarning[] =>
+  { programs = [], madeBy }: StatusDocument,
+): readonly Condition[] =>
   programs.filter(({ state, ends }) => state !== "over" && ends >= CRASH_LOOP_EXITS)
     .map(({ name, ends, why }) =>
-      mediumSeverityWarning(
+      conditionOf(
+        "program_crashing",
         `Program keeps exiting: ${name} ([[run]]) exited ${
           countWithNoun(ends, "time")
         } in a row: ${why}`,
+        { node: madeBy },
       )
     );

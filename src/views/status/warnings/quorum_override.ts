@@ -2,9 +2,8 @@
  * Suggests `hb fence confirm --override-quorum` in a partition without quorum, and warns while that
  * override is in effect.
  */
-import type { NodeName } from "../../../model/mod.ts";
+import { type Condition, conditionOf, type NodeName } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
-import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 import { isNodeUp } from "../queries.ts";
 
@@ -37,12 +36,17 @@ const areOff = (nodes: readonly NodeName[]): string =>
 
 export function warnOfQuorumOverride(
   { quorum: { override } }: ClusterStatusSnapshot,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   if (override === undefined) return [];
   const { proxy, nodes } = override;
-  return [mediumSeverityWarning(
-    `Quorum overridden: an administrator confirmed that ${areOff(nodes)}. Start such a node only ` +
-      `if it can reach ${proxy}, or resources can run twice. The override ends when a majority ` +
-      `is online, or when ${proxy} reboots`,
-  )];
+  return [
+    conditionOf(
+      "quorum_overridden",
+      `Quorum overridden: an administrator confirmed that ${
+        areOff(nodes)
+      }. Start such a node only ` +
+        `if it can reach ${proxy}, or resources can run twice. The override ends when a majority ` +
+        `is online, or when ${proxy} reboots`,
+    ),
+  ];
 }

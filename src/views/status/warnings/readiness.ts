@@ -2,12 +2,12 @@
  * Each node checks in advance whether it could start the resources. This file turns the results
  * into status warnings.
  */
+import { type Condition, type ConditionCode, conditionOf } from "../../../model/mod.ts";
 import type {
   ClusterStatusSnapshot,
   NodeView,
   ResourceNotVerifiedStartable,
 } from "../../../engine/node/mod.ts";
-import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { countWithNoun } from "../format.ts";
 
 /** The maximum number of problems listed per node. The remainder is summarized by a count. */
@@ -25,26 +25,42 @@ export function hasPassedReadinessVerification({ readiness }: NodeView): boolean
 
 export const standbyReadinessWarnings = (
   { nodes, units }: ClusterStatusSnapshot,
-): readonly StatusWarning[] =>
+): readonly Condition[] =>
   nodes.flatMap(({ name, readiness }) => {
     if (readiness === undefined) return [];
     const active = new Set(units.flatMap((unit) => unit.holders.includes(name) ? unit.name : []));
     const inconclusive = readiness.inconclusive.filter(({ unit }) => !active.has(unit));
     return [
-      ...listed(`Node not ready: ${name} would fail to start`, readiness.failed).map(
-        mediumSeverityWarning,
+      ...listed(
+        "node_not_ready",
+        name,
+        `Node not ready: ${name} would fail to start`,
+        readiness.failed,
       ),
-      ...listed(`Readiness unknown: ${name} cannot verify`, inconclusive).map(lowSeverityWarning),
+      ...listed(
+        "readiness_unknown",
+        name,
+        `Readiness unknown: ${name} cannot verify`,
+        inconclusive,
+      ),
     ];
   });
 
 const listed = (
+  code: ConditionCode,
+  node: string,
   lead: string,
   entries: readonly ResourceNotVerifiedStartable[],
-): readonly string[] => [
-  ...entries.slice(0, LISTED).map(({ resource, reason }) => `${lead} ${resource}: ${reason}`),
+): readonly Condition[] => [
+  ...entries.slice(0, LISTED).map(({ resource, reason }) =>
+    conditionOf(code, `${lead} ${resource}: ${reason}`, { node, resource })
+  ),
   ...entries.length > LISTED
-    ? [`${lead} ${countWithNoun(entries.length - LISTED, "more resource")}`]
+    ? [
+      conditionOf(code, `${lead} ${countWithNoun(entries.length - LISTED, "more resource")}`, {
+        node,
+      }),
+    ]
     : [],
 ];
 

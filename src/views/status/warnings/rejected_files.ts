@@ -3,12 +3,10 @@
  * The warnings omit the load errors, because an error message may quote secrets from the
  * configuration.
  */
-import {
-  mediumSeverityWarning,
-  type RejectedReloadFileKind,
-  type StatusDocument,
-  type StatusWarning,
-} from "../document.ts";
+import { type Condition, conditionOf } from "../../../model/mod.ts";
+import type { RejectedReloadFileKind, StatusDocument } from "../document.ts";
+
+const CODES = { configuration: "config_refused", executable: "executable_not_loaded" } as const;
 
 const TEXTS: Readonly<Record<RejectedReloadFileKind, (node: string) => string>> = {
   configuration: (node) =>
@@ -25,8 +23,9 @@ const describeUnloaded = (node: string): string =>
 
 export const warnOfUnloadedConfigOrBinary = (
   { rejected = [], hasUnloadedFile, madeBy }: StatusDocument,
-): readonly StatusWarning[] =>
-  [
-    ...rejected.map((file) => TEXTS[file](madeBy)),
-    ...hasUnloadedFile && !rejected.includes("configuration") ? [describeUnloaded(madeBy)] : [],
-  ].map(mediumSeverityWarning);
+): readonly Condition[] => [
+  ...rejected.map((file) => conditionOf(CODES[file], TEXTS[file](madeBy), { node: madeBy })),
+  ...hasUnloadedFile && !rejected.includes("configuration")
+    ? [conditionOf("config_not_loaded", describeUnloaded(madeBy), { node: madeBy })]
+    : [],
+];

@@ -1,5 +1,5 @@
 /** Warnings about fencing, the arbiter, watchdogs and ping nodes. */
-import { describeWrongNodeFencingRisk } from "../../../model/mod.ts";
+import { type Condition, conditionOf, describeWrongNodeFencingRisk } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import {
   describeLastFenceFailure,
@@ -8,17 +8,11 @@ import {
 } from "../fence_state.ts";
 import { countReachablePingNodes, nodesWithUnarmedWatchdog } from "../text/screen_safeguards.ts";
 import { isNodeUp } from "../queries.ts";
-import {
-  criticalWarning,
-  lowSeverityWarning,
-  mediumSeverityWarning,
-  type StatusWarning,
-} from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 export function warnOfSplitBrainProtectionFaults(
   snapshot: ClusterStatusSnapshot,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   const up = snapshot.nodes.filter(isNodeUp);
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
@@ -38,7 +32,7 @@ export function warnOfSplitBrainProtectionFaults(
  * Warns of an unclean node. Its resources cannot start elsewhere until it is fenced, so the warning
  * includes the last fencing failure and the remedy.
  */
-function warnOfUnclean(node: NodeView, snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+function warnOfUnclean(node: NodeView, snapshot: ClusterStatusSnapshot): readonly Condition[] {
   const because = uncleanReasonOf(node, snapshot);
   if (because === null) return [];
   const { name } = node;
@@ -48,13 +42,17 @@ function warnOfUnclean(node: NodeView, snapshot: ClusterStatusSnapshot): readonl
     ? ""
     : `. If you are sure that the node is powered off, run: hb fence confirm ${name}`;
   return [
-    criticalWarning(`Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`),
+    conditionOf(
+      "node_unclean",
+      `Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`,
+      { node: name },
+    ),
   ];
 }
 
-const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly StatusWarning[] =>
-  fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeWrongNodeFencingRisk)).map(
-    criticalWarning,
+const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly Condition[] =>
+  fencing.devices.flatMap(({ conflicts = [] }) => conflicts).map((risk) =>
+    conditionOf("wrong_fence_target", describeWrongNodeFencingRisk(risk), { node: risk.target })
   );
 
 /**
@@ -63,14 +61,16 @@ const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly StatusWar
  */
 function warnOfManualFencing(
   { fencing: { enabled, devices } }: ClusterStatusSnapshot,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
   const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
     !automatic.includes(node)
   );
   return !enabled || automatic.length === 0 ? [] : manual.map((node) =>
-    lowSeverityWarning(
-      `Manual fencing only: a failover from ${node} waits for hb fence confirm (hb fence add)`,
+    conditionOf(
+      "manual_fencing_only",
+      `Manual fencing only: a failover from ${node} waits for hb fence confirm (hb help fence add)`,
+      { node },
     )
   );
 }
@@ -78,19 +78,27 @@ function warnOfManualFencing(
 const warnOfUnfencing = (
   { fencing }: ClusterStatusSnapshot,
   up: readonly NodeView[],
-): readonly StatusWarning[] =>
+): readonly Condition[] =>
   (fencing.notUnfenced ?? []).filter(({ node }) => up.some(({ name }) => name === node))
     .map(({ node, why }) =>
-      mediumSeverityWarning(`Node not unfenced: ${node} cannot start resources because ${why}`)
+      conditionOf(
+        "node_not_unfenced",
+        `Node not unfenced: ${node} cannot start resources because ${why}`,
+        { node },
+      )
     );
 
 /** Returns one warning per device and failure reason, which names all affected nodes. */
-const warnOfDevices = ({ fencing }: ClusterStatusSnapshot): readonly StatusWarning[] =>
+const warnOfDevices = ({ fencing }: ClusterStatusSnapshot): readonly Condition[] =>
   fencing.devices.flatMap((device) =>
     [...Map.groupBy(fenceDeviceMonitorFailuresOf(device), ({ why }) => why)].map(
       ([why, failures]) => {
         const nodes = joinWithAnd(failures.map(({ node }) => node));
-        return mediumSeverityWarning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
+        return conditionOf(
+          "fence_device_failed",
+          `Fence device failed: ${device.name} on ${nodes}: ${why}`,
+          { resource: device.name },
+        );
       },
     )
   );
@@ -99,27 +107,34 @@ const warnOfDevices = ({ fencing }: ClusterStatusSnapshot): readonly StatusWarni
  * Warns if the arbiter is unreachable. The severity is only medium, because the nodes may have
  * quorum without its vote. Loss of quorum has a separate warning.
  */
-function warnOfArbiter({ arbiter }: ClusterStatusSnapshot): readonly StatusWarning[] {
+function warnOfArbiter({ arbiter, node }: ClusterStatusSnapshot): readonly Condition[] {
   if (arbiter === null || arbiter.problem === null) return [];
-  return [mediumSeverityWarning(`Arbiter unreachable: ${arbiter.problem}`)];
+  return [conditionOf("arbiter_unreachable", `Arbiter unreachable: ${arbiter.problem}`, { node })];
 }
 
-const warnOfWatchdogs = (up: readonly NodeView[]): readonly StatusWarning[] =>
+const warnOfWatchdogs = (up: readonly NodeView[]): readonly Condition[] =>
   nodesWithUnarmedWatchdog(up).map(({ nodes, why }) =>
-    mediumSeverityWarning(`Watchdog not armed on ${nodes}${why}`)
+    conditionOf("watchdog_not_armed", `Watchdog not armed on ${nodes}${why}`)
   );
 
-const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly StatusWarning[] =>
-  watchdog?.requested === undefined ? [] : [mediumSeverityWarning(
-    `Watchdog timeout too long: the driver on ${name} set ${
-      watchdog.timeout / 1000
-    } s instead of ` +
-      `${watchdog.requested / 1000} s. Set that timeout in [watchdog] and run hb check`,
-  )];
+const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Condition[] =>
+  watchdog?.requested === undefined ? [] : [
+    conditionOf(
+      "watchdog_timeout_too_long",
+      `Watchdog timeout too long: the driver on ${name} set ${
+        watchdog.timeout / 1000
+      } s instead of ` +
+        `${watchdog.requested / 1000} s. Set that timeout in [watchdog] and run hb check`,
+      { node: name },
+    ),
+  ];
 
-const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly StatusWarning[] =>
+const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Condition[] =>
   sbdProblems.map(({ device, problem }) =>
-    mediumSeverityWarning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
+    conditionOf("sbd_not_ready", `SBD not ready: ${device} cannot fence ${name}: ${problem}`, {
+      node: name,
+      resource: device,
+    })
   );
 
 /**
@@ -127,7 +142,7 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly StatusWarning
  * node that reaches none of them gets a "Connectivity lost" warning. For the other cluster nodes,
  * there is one warning per unreachable ping node.
  */
-function warnOfPings(up: readonly NodeView[]): readonly StatusWarning[] {
+function warnOfPings(up: readonly NodeView[]): readonly Condition[] {
   const lost = up.filter((node) =>
     countReachablePingNodes(node).of > 0 && countReachablePingNodes(node).reached === 0
   );
@@ -137,14 +152,18 @@ function warnOfPings(up: readonly NodeView[]): readonly StatusWarning[] {
     );
   return [
     ...lost.map((node) =>
-      mediumSeverityWarning(
+      conditionOf(
+        "connectivity_lost",
         `Connectivity lost: ${node.name} cannot reach any ping node ` +
           `(${joinWithAnd(countReachablePingNodes(node).missed)}). Check its network connection`,
+        { node: node.name },
       )
     ),
     ...[...Map.groupBy(partly, ({ ping }) => ping)].map(([ping, all]) =>
-      mediumSeverityWarning(
+      conditionOf(
+        "ping_node_unreachable",
         `Ping node unreachable: ${ping} from ${joinWithAnd(all.map(({ node }) => node))}`,
+        { node: ping },
       )
     ),
   ];

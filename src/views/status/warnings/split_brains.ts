@@ -1,15 +1,14 @@
 /** Warns of past split brains until an administrator acknowledges them. */
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
-import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { splitBrainUnits } from "../queries.ts";
-import { formatUtcDateTime } from "../../../model/mod.ts";
+import { type Condition, conditionOf, formatUtcDateTime } from "../../../model/mod.ts";
 
 /**
  * Warns of split brains that have ended and that no administrator has acknowledged yet. An ongoing
  * split brain has a separate, critical warning.
  */
-export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly Condition[] {
   const { splitBrains = [] } = snapshot;
   if (splitBrains.length === 0) return [];
   const ongoing = new Set<string | null>(splitBrainUnits(snapshot).map(({ unit }) => unit.name));
@@ -19,7 +18,8 @@ export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly
   return splitBrains.filter(({ unit }) => !ongoing.has(unit)).map((
     { unit, nodes, began, duration, count },
   ) =>
-    mediumSeverityWarning(
+    conditionOf(
+      "split_brain_occurred",
       `Split brain occurred: ${unit ?? "further resources"} ` +
         `${promotable.has(unit) ? "was promoted" : "ran"} on ${
           joinWithAnd(nodes)
@@ -27,6 +27,7 @@ export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly
         `for ${formatElapsedTime(duration)}, from ${formatUtcDateTime(began)}` +
         `${count > 1 ? ` (the last of ${count} times)` : ""}. Check the data, then run: ` +
         `hb acknowledge${unit === null ? "" : ` ${unit}`}`,
+      { resource: unit },
     )
   );
 }
@@ -44,5 +45,3 @@ export function pastSplitBrainHeadlineParts(snapshot: ClusterStatusSnapshot): re
     } is not acknowledged`,
   ];
 }
-
-/** Uses UTC so that the warning is identical on all nodes and clients. */

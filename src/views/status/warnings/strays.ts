@@ -1,8 +1,12 @@
 /** Warnings of resources that run, or would start, outside of hb's control. */
 import { quoteShellArgument } from "../../../base/mod.ts";
-import type { NodeName, StrayResource } from "../../../model/mod.ts";
+import {
+  type Condition,
+  conditionOf,
+  type NodeName,
+  type StrayResource,
+} from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
-import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
 interface StrayOnNode {
@@ -15,8 +19,13 @@ export const strayResourcesOf = ({ nodes }: ClusterStatusSnapshot): readonly Str
     strays.map((stray) => ({ node, stray }))
   );
 
-export const warnOfStrayResources = (snapshot: ClusterStatusSnapshot): readonly StatusWarning[] =>
-  strayResourcesOf(snapshot).map((found) => mediumSeverityWarning(describeStrayResource(found)));
+export const warnOfStrayResources = (snapshot: ClusterStatusSnapshot): readonly Condition[] =>
+  strayResourcesOf(snapshot).map((found) =>
+    conditionOf("stray_resource", describeStrayResource(found), {
+      node: found.node,
+      resource: found.stray.resource,
+    })
+  );
 
 export function describeStrayResource({ node, stray }: StrayOnNode): string {
   const { resource, kind, name } = stray;

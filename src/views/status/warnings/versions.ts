@@ -1,8 +1,12 @@
 /** Warnings about mixed and incompatible hb versions. */
-import type { HbReleaseInfo, NodeName } from "../../../model/mod.ts";
+import {
+  type Condition,
+  conditionOf,
+  type HbReleaseInfo,
+  type NodeName,
+} from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { isNodeUp } from "../queries.ts";
-import { criticalWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MIXED = "MIXED-VERSION";
@@ -24,24 +28,27 @@ export const hasMixedVersions = (snapshot: ClusterStatusSnapshot): boolean =>
 export const crmMonMixedVersionLabel = (snapshot: ClusterStatusSnapshot): string =>
   hasMixedVersions(snapshot) ? `${MIXED} ` : "";
 
-export function warnOfVersionMismatch(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+export function warnOfVersionMismatch(snapshot: ClusterStatusSnapshot): readonly Condition[] {
   const versions = [...versionsIn(snapshot)].map(([version, on]) =>
     `${version} on ${joinWithAnd(on)}`
   );
   const mixed = hasMixedVersions(snapshot)
     ? [
-      mediumSeverityWarning(
+      conditionOf(
+        "mixed_versions",
         `${MIXED}: ${versions.join("; ")}. Upgrade all nodes to the same version`,
       ),
     ]
     : [];
   const apart = snapshot.nodes.flatMap(({ name, hb }) =>
     hb?.understood === false
-      ? criticalWarning(
+      ? conditionOf(
+        "incompatible_versions",
         `Incompatible versions: ${name} runs ${formatHbVersion(hb)} (protocol ${
           formatProtocolLevelRange(hb)
         }) ` +
           "and cannot communicate with this node. Upgrade the older node",
+        { node: name },
       )
       : []
   );

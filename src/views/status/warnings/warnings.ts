@@ -1,9 +1,15 @@
 /**
- * Computes all warnings of the cluster status, the most severe first. Warnings are derived from the
- * fields of the status snapshot, so a view cannot look healthy while a field shows a problem.
- * Conditions that have no field arrive as finished warnings in `ClusterStatusSnapshot.warnings`.
+ * Derives the list of conditions from a status document, the most severe first. A view therefore
+ * cannot look healthy while a field shows a problem. The engine adds the conditions that no field
+ * shows.
  */
-import type { NodeName } from "../../../model/mod.ts";
+import {
+  type Condition,
+  type ConditionCode,
+  conditionOf,
+  type NodeName,
+  SEVERITIES,
+} from "../../../model/mod.ts";
 import type {
   ClusterStatusSnapshot,
   NodeView,
@@ -17,9 +23,12 @@ import { QUORUM_CONFIG_MISMATCH_TEXT } from "../events/describe.ts";
 import { warnOfFailedExternalChecks } from "./external_checks.ts";
 import { failoverReadinessWarnings } from "./failover.ts";
 import { isNodeSilentAndNotFenced, uncleanReasonOf } from "../fence_state.ts";
+import { isForming } from "./forming.ts";
+import { warnOfInactiveUnits } from "./inactive_units.ts";
 import { warnOfLockedFormerPgsqlPrimaries } from "./former_primaries.ts";
 import { warnOfExpiringCertificates } from "./certificates.ts";
 import { warnOfFailingHealthChecks } from "./health_checks.ts";
+import { progressMarkerOf } from "./progress.ts";
 import { warnOfCrashingPrograms } from "./programs.ts";
 import {
   quorumOverrideCommand,
@@ -45,13 +54,7 @@ import { warnOfVersionMismatch } from "./versions.ts";
 import { warnOfResourcesRunningWithoutQuorum } from "./lease_exemptions.ts";
 import { configRevisionWarnings } from "./revisions.ts";
 import { warnOfSplitBrainProtectionFaults } from "./safeguards.ts";
-import {
-  criticalWarning,
-  lowSeverityWarning,
-  mediumSeverityWarning,
-  type StatusDocument,
-  type StatusWarning,
-} from "../document.ts";
+import type { StatusDocument } from "../document.ts";
 import {
   formatElapsedTime,
   formatQuorumVotes,
@@ -59,13 +62,13 @@ import {
   joinWithAnd,
 } from "../format.ts";
 
-export function statusWarningsOf(document: StatusDocument): readonly StatusWarning[] {
+export function statusWarningsOf(document: StatusDocument): readonly Condition[] {
   const { snapshot } = document;
   const all = [
     ...warnOfLoop(document),
     ...warnOfSplitBrain(snapshot),
     ...warnOfPastSplitBrains(snapshot),
-    ...warnOfPartition(snapshot),
+    ...warnOfPartition(document),
     ...warnOfQuorumOverride(snapshot),
     ...warnOfConfig(snapshot),
     ...configRevisionWarnings(snapshot),
@@ -73,14 +76,14 @@ export function statusWarningsOf(document: StatusDocument): readonly StatusWarni
     ...warnOfChangedHostName(document),
     ...warnOfSplitBrainProtectionFaults(snapshot),
     ...warnOfUnwritableArbiter(document),
-    ...warnOfUnits(snapshot),
+    ...warnOfUnits(document),
     ...warnOfUnreachableVirtualIps(snapshot),
     ...warnOfFailingHealthChecks(snapshot),
     ...warnOfExpiringCertificates(document),
     ...warnOfStrayResources(snapshot),
     ...warnOfFailedExternalChecks(snapshot),
     ...warnOfResourcesRunningWithoutQuorum(snapshot),
-    ...snapshot.warnings.map(mediumSeverityWarning),
+    ...snapshot.conditions ?? snapshot.warnings.map((text) => conditionOf("unclassified", text)),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
     ...warnOfVersionMismatch(snapshot),
     ...warnOfLinks(snapshot),
@@ -88,6 +91,7 @@ export function statusWarningsOf(document: StatusDocument): readonly StatusWarni
     ...warnOfLockedFormerPgsqlPrimaries(snapshot),
     ...failoverReadinessWarnings(document),
     ...warnOfCrashingPrograms(document),
+    ...warnOfInactiveUnits(document),
     ...warnOfBans(snapshot),
     ...overrideNotices(snapshot),
   ];
@@ -95,36 +99,60 @@ export function statusWarningsOf(document: StatusDocument): readonly StatusWarni
   return all.filter(({ text }) => !seen.has(text) && seen.add(text)).toSorted(bySeverity);
 }
 
-function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly StatusWarning[] {
+function warnOfLoop({ loopTurnedAgo, deadtime, madeBy }: StatusDocument): readonly Condition[] {
   if (loopTurnedAgo < deadtime) return [];
-  return [criticalWarning(
-    `Daemon stalled: the main loop on this node last ran ${formatElapsedTime(loopTurnedAgo)} ago`,
-  )];
+  return [
+    conditionOf(
+      "daemon_stalled",
+      `Daemon stalled: the main loop on this node last ran ${formatElapsedTime(loopTurnedAgo)} ago`,
+      { node: madeBy },
+    ),
+  ];
 }
 
-function warnOfSplitBrain(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+function warnOfSplitBrain(snapshot: ClusterStatusSnapshot): readonly Condition[] {
   return splitBrainUnits(snapshot).map(({ unit, holders }) =>
-    criticalWarning(
+    conditionOf(
+      "split_brain",
       `Split brain detected: ${unit.name} ` +
         `${unit.clone?.promotable ? "is promoted" : "runs"} on ${joinWithAnd(holders)} at the ` +
         "same time",
+      { resource: unit.name },
     )
   );
 }
 
-function warnOfPartition(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
-  const { phase, quorum, coordinator, apart, nodes } = snapshot;
+function warnOfPartition(document: StatusDocument): readonly Condition[] {
+  const { snapshot } = document;
+  const { phase, quorum, coordinator, apart, nodes, node } = snapshot;
   switch (phase) {
     case "starting":
       return [warnOfWait(snapshot)];
     case "releasing":
-      return [criticalWarning("Stopping resources: this node is stopping all its resources")];
+      return [
+        conditionOf(
+          "stopping_resources",
+          "Stopping resources: this node is stopping all its resources",
+          { node },
+        ),
+      ];
     case "leaving":
-      return [mediumSeverityWarning("hb is stopping: moving resources off this node")];
+      return [
+        conditionOf("shutting_down", "hb is stopping: moving resources off this node", { node }),
+      ];
     case "apart":
     case "joined": {
+      if (isForming(document)) {
+        return [
+          conditionOf(
+            "quorum_pending",
+            "Quorum pending: a node has just joined, and the nodes are electing a DC",
+          ),
+        ];
+      }
       const without = quorum.held ? [] : [
-        criticalWarning(
+        conditionOf(
+          "no_quorum",
           `No quorum: this partition has ${formatQuorumVotes(quorum)}${missedVote(snapshot)}` +
             quorumOverrideSuggestion(snapshot),
         ),
@@ -132,7 +160,8 @@ function warnOfPartition(snapshot: ClusterStatusSnapshot): readonly StatusWarnin
       const because = apart === null ? "" : ` (${apart})`;
       const leaderless = coordinator === null && nodes.length > 1
         ? [
-          mediumSeverityWarning(
+          conditionOf(
+            "no_dc",
             `No DC${because}: resources cannot start or move until a DC is elected`,
           ),
         ]
@@ -157,18 +186,21 @@ function missedVote({ arbiter }: ClusterStatusSnapshot): string {
  * critical if `wait_for_all` is set and a node is missing. No resource then starts until an
  * administrator acts.
  */
-function warnOfWait(snapshot: ClusterStatusSnapshot): StatusWarning {
+function warnOfWait(snapshot: ClusterStatusSnapshot): Condition {
   const { quorum: { waitsFor, of }, nodes } = snapshot;
   const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isNodeUp(node))
     .filter(({ standing }) => standing !== "pending").map(({ name }) => name);
   if (missing.length === 0) {
-    return mediumSeverityWarning("Waiting for peers: this node has just started");
+    return conditionOf("waiting_for_peers", "Waiting for peers: this node has just started", {
+      node: snapshot.node,
+    });
   }
   const absentVotes = nodes.reduce((sum, node) => sum + (isNodeUp(node) ? 0 : node.votes), 0);
   const remedy = of > 2 && absentVotes * 2 >= of
     ? quorumOverrideCommand(unreachableNodeNames(snapshot))
     : `hb fence confirm ${missing.join(" ")}`;
-  return criticalWarning(
+  return conditionOf(
+    "waiting_for_all",
     "Waiting for all nodes (wait_for_all): resources cannot start without " +
       `${joinWithAnd(missing)}. Start hb there. If you are sure that a missing node is powered ` +
       `off, run: ${remedy}`,
@@ -176,21 +208,27 @@ function warnOfWait(snapshot: ClusterStatusSnapshot): StatusWarning {
 }
 
 /** Warnings about a configuration that differs between nodes or is not active yet. */
-function warnOfConfig(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+function warnOfConfig(snapshot: ClusterStatusSnapshot): readonly Condition[] {
   const { config: { outdated, keyless }, nodes } = snapshot;
   return [
     ...outdated
-      ? [criticalWarning(
-        "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
-          "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
-      )]
+      ? [
+        conditionOf(
+          "config_outdated",
+          "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
+            "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
+          { node: snapshot.node },
+        ),
+      ]
       : [],
     ...warnOfPendingConfig(snapshot),
     ...keyless.map((node) =>
-      mediumSeverityWarning(
+      conditionOf(
+        "key_rotation_pending",
         `Key rotation pending: ${node} does not accept the new key yet, so messages are ` +
           `still signed with the old key. Copy the keys file to ${node} and run there: ` +
           "systemctl reload hb",
+        { node },
       )
     ),
     ...nodes.filter(isNodeUp).flatMap(warnOfOtherConfig),
@@ -199,55 +237,72 @@ function warnOfConfig(snapshot: ClusterStatusSnapshot): readonly StatusWarning[]
 
 function warnOfPendingConfig(
   { node, coordinator, config: { next } }: ClusterStatusSnapshot,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   if (next === null) return [];
   const what = `Configuration change pending (${next.changes.join(", ")})`;
   if (next.awaited.length > 0) {
     return next.awaited.map((each) =>
-      mediumSeverityWarning(`${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`)
+      conditionOf(
+        "config_pending",
+        `${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`,
+        { node: each.node },
+      )
     );
   }
-  return [mediumSeverityWarning(
-    coordinator === null || coordinator === node
-      ? `${what}: it is about to take effect`
-      : `${what}: this node has loaded it. To see which nodes have not, run hb status on the ` +
-        `DC, ${coordinator}`,
-  )];
+  return [
+    conditionOf(
+      "config_pending",
+      coordinator === null || coordinator === node
+        ? `${what}: it is about to take effect`
+        : `${what}: this node has loaded it. To see which nodes have not, run hb status on the ` +
+          `DC, ${coordinator}`,
+    ),
+  ];
 }
 
-function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly StatusWarning[] {
+function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly Condition[] {
   if (sameTerms === false) {
     return [
-      mediumSeverityWarning(
+      conditionOf(
+        "quorum_config_mismatch",
         `Quorum configuration mismatch: ${name} ${QUORUM_CONFIG_MISMATCH_TEXT}`,
+        { node: name },
       ),
     ];
   }
   return sameConfig === false
     ? [
-      mediumSeverityWarning(
+      conditionOf(
+        "config_mismatch",
         `Configuration mismatch: cluster.toml on ${name} differs from this node's. Make the ` +
           "files identical",
+        { node: name },
       ),
     ]
     : [];
 }
 
-function warnOfUnits(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+function warnOfUnits(document: StatusDocument): readonly Condition[] {
+  const { snapshot } = document;
   const up = upNodeNames(snapshot);
   const failedStops = allReportedResources(snapshot).filter(({ here }) =>
     here.state === "stopFailed"
   )
     .map(({ resource, here }) =>
-      criticalWarning(failedStopWarningText(resource.id, here, up.has(here.node)))
+      conditionOf("stop_failed", failedStopWarningText(resource.id, here, up.has(here.node)), {
+        node: here.node,
+        resource: resource.id,
+      })
     );
-  const blocked = snapshot.units.flatMap(({ name, blocked, unsureOf }) =>
-    blocked === null ? [] : [
-      criticalWarning(
-        `Resource blocked: ${name}: ${blocked}${remedyForUnknownState(unsureOf, snapshot)}`,
-      ),
-    ]
-  );
+  if (isForming(document)) return failedStops;
+  const marked = progressMarkerOf(document);
+  const blocked = snapshot.units.filter(({ blocked }) => blocked !== null).map((unit) => {
+    const { name, blocked, unsureOf } = unit;
+    const text = `Resource blocked: ${name}: ${blocked}${
+      remedyForUnknownState(unsureOf, snapshot)
+    }`;
+    return marked(unit, conditionOf("resource_blocked", text, { resource: name }));
+  });
   return [...failedStops, ...blocked];
 }
 
@@ -286,45 +341,53 @@ function remedyForUnknownState(
 function warnOfNode(
   node: NodeView,
   { snapshot, deadtime }: StatusDocument,
-): readonly StatusWarning[] {
+): readonly Condition[] {
   const { name, heardAgo } = node;
   const isUnclean = uncleanReasonOf(node, snapshot) !== null;
   const silence = formatElapsedTime(heardAgo ?? 0);
-  const texts: string[] = [];
+  const found: Condition[] = [];
+  const add = (code: ConditionCode, text: string): void => {
+    found.push(conditionOf(code, text, { node: name }));
+  };
   if (node.because === "silent" && !isNodeUp(node) && !isUnclean) {
-    texts.push(
+    add(
+      "node_unreachable",
       `${isNodeSilentAndNotFenced(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
         `(${heardAgo === null ? "no heartbeat received" : `no heartbeat for ${silence}`}). ` +
         "Check its power and network, and run there: systemctl status hb",
     );
   }
   if (node.because === "unseen" && !isNodeUp(node) && !isUnclean) {
-    texts.push(
+    add(
+      "node_never_seen",
       `Node never seen: no heartbeat from ${name} yet. Check hb, the network and the ` +
         "firewall on that node",
     );
   }
   const advice = recommendDeadtime(node, deadtime);
   if (isNodeUp(node) && node.worstSilence >= deadtime && advice !== null) {
-    texts.push(
+    add(
+      "deadtime_exceeded",
       `Deadtime exceeded: ${name} was declared dead but was only unreachable for ` +
         `${formatElapsedTime(node.worstSilence)}. Reduce its load or ${advice}`,
     );
   }
   if (isNodeUp(node) && node.late) {
-    texts.push(
+    add(
+      "late_heartbeat",
       `Late heartbeat: no heartbeat from ${name} for ${silence} (deadtime ${
         formatElapsedTime(deadtime)
       })`,
     );
   }
   if (isNodeUp(node) && node.hearsUs === false) {
-    texts.push(
+    add(
+      "one_way_connectivity",
       `One-way connectivity: ${name} is not receiving heartbeats from this node. Check the ` +
         `network and the firewall on ${name}`,
     );
   }
-  return texts.map(mediumSeverityWarning);
+  return found;
 }
 
 /**
@@ -332,15 +395,19 @@ function warnOfNode(
  * peer is omitted if the peer or the local interface is down, because that already explains the
  * failure.
  */
-function warnOfLinks(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+function warnOfLinks(snapshot: ClusterStatusSnapshot): readonly Condition[] {
   const own = snapshot.links.filter(({ up }) => !up);
   const ownDown = own.map(({ link, why }) =>
-    mediumSeverityWarning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
+    conditionOf("link_down", `Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`, {
+      node: snapshot.node,
+    })
   );
   const silent = snapshot.nodes.filter((node) => isNodeUp(node) && node !== localNodeOf(snapshot))
     .flatMap((node) =>
       node.links.filter(({ link, up }) => !up && !own.some((down) => down.link === link))
-        .map(({ link }) => mediumSeverityWarning(`Link down: ${link} to ${node.name}`))
+        .map(({ link }) =>
+          conditionOf("link_down", `Link down: ${link} to ${node.name}`, { node: node.name })
+        )
     );
   return [...ownDown, ...silent];
 }
@@ -349,7 +416,7 @@ function warnOfLinks(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] 
  * Returns a notice for each runtime setting, such as maintenance or a stopped resource, with the
  * command that undoes it if there is one.
  */
-function overrideNotices(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
+function overrideNotices(snapshot: ClusterStatusSnapshot): readonly Condition[] {
   const { nodes, units, maintenance, wishes } = snapshot;
   const { targetRoles, managed, restarting } = wishes;
   // An older daemon does not send the list of time-limited settings.
@@ -363,41 +430,61 @@ function overrideNotices(snapshot: ClusterStatusSnapshot): readonly StatusWarnin
   };
   const known = new Set(resourceGroupAndCloneNames({ units }));
   const mine = (names: readonly string[]) => names.filter((name) => known.has(name));
-  const texts = [
+  return [
     ...maintenance
       ? [
-        `Cluster in maintenance${stillFor("maintenance", null)}: hb does not start, stop or ` +
-        "monitor resources" +
-        (wishes.maintenance === null ? " (maintenance_mode)" : " (hb maintenance off)"),
+        conditionOf(
+          "cluster_maintenance",
+          `Cluster in maintenance${stillFor("maintenance", null)}: hb does not start, stop or ` +
+            "monitor resources" +
+            (wishes.maintenance === null ? " (maintenance_mode)" : " (hb maintenance off)"),
+        ),
       ]
       : [],
     ...nodes.filter((node) => node.maintenance).map(({ name }) =>
-      `Node in maintenance: ${name}${stillFor("maintenance", name)} (hb maintenance off ${name})`
+      conditionOf(
+        "node_maintenance",
+        `Node in maintenance: ${name}${stillFor("maintenance", name)} (hb maintenance off ${name})`,
+        { node: name },
+      )
     ),
     ...limited.flatMap(({ wish: setting, node }) =>
       setting === "standby"
-        ? `Node in standby: ${node}${stillFor(setting, node)} (hb online ${node})`
+        ? conditionOf(
+          "node_standby",
+          `Node in standby: ${node}${stillFor(setting, node)} (hb online ${node})`,
+          { node },
+        )
         : []
     ),
     ...mine(namesOf(targetRoles, "stopped")).map((name) => {
       const along = units.filter(({ lacks }) => lacks === name).map((unit) => unit.name);
       const too = along.length === 0 ? "" : `, which also stops ${joinWithAnd(along)}`;
-      return `Resource disabled: an administrator stopped ${name}${too} (hb start ${name})`;
+      return conditionOf(
+        "resource_disabled",
+        `Resource disabled: an administrator stopped ${name}${too} (hb start ${name})`,
+        { resource: name },
+      );
     }),
     ...mine(namesOf(managed, false)).map((name) =>
-      `Resource unmanaged: an administrator disabled management of ${name} (hb manage ${name})`
+      conditionOf(
+        "resource_unmanaged",
+        `Resource unmanaged: an administrator disabled management of ${name} (hb manage ${name})`,
+        { resource: name },
+      )
     ),
     ...mine(restarting).map((name) =>
-      `Resource restarting: an administrator requested a restart of ${name}`
+      conditionOf(
+        "resource_restarting",
+        `Resource restarting: an administrator requested a restart of ${name}`,
+        { resource: name },
+      )
     ),
   ];
-  return texts.map(lowSeverityWarning);
 }
 
 const namesOf = <Value>(all: Readonly<Record<string, Value>>, wanted: Value): readonly string[] =>
   Object.entries(all).flatMap(([name, value]) => value === wanted ? name : []);
 
-const bySeverity = (one: StatusWarning, other: StatusWarning): number =>
+const bySeverity = (one: Condition, other: Condition): number =>
   SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity);
-
-const SEVERITIES: readonly StatusWarning["severity"][] = ["critical", "warning", "notice"];

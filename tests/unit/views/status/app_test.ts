@@ -232,7 +232,14 @@ Deno.test("/api/v1/status returns the status document with its warnings", async 
   const body = await (await ask(statusDocumentOf({ warnings: ["look here"] }), "/api/v1/status"))
     .json();
   assertEquals(body.made, { at: "2026-11-22T08:52:13.000Z", by: "n1" });
-  assertEquals(body.warnings, [{ severity: "warning", text: "look here" }]);
+  assertEquals(body.warnings, [{
+    code: "unclassified",
+    severity: "warning",
+    node: null,
+    resource: null,
+    text: "look here",
+    remedy: "Upgrade the daemon to get a specific code",
+  }]);
   assertEquals(body.snapshot.units[0].resources[1].id, "nginx");
   assertEquals(body.nagios.code, 1);
 });

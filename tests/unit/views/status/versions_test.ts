@@ -1,4 +1,5 @@
 /** Mixed hb versions in every status view. The label MIXED-VERSION comes from crm_mon. */
+import { conditionOf } from "../../../../src/model/mod.ts";
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import type { NodeView } from "../../../../src/engine/node/mod.ts";
 import {
@@ -36,14 +37,15 @@ Deno.test("the text status matches its golden file during a rolling upgrade", as
 });
 
 Deno.test("if nodes run different hb versions, the status page, Nagios check, JSON status and metrics all report the mismatch", async () => {
-  assertEquals(statusWarningsOf(MIXED), [{ severity: "warning", text: MIXED_WARNING }]);
+  const expected = [conditionOf("mixed_versions", MIXED_WARNING)];
+  assertEquals(statusWarningsOf(MIXED), expected);
   const page = renderStatusPageHtml(MIXED, "UTC");
   assertStringIncludes(page, MIXED_WARNING);
   assertStringIncludes(page, "MIXED-VERSION partition");
   assertEquals(nagiosResultOf(MIXED).code, 1);
   const app = createStatusHttpApp(() => MIXED);
   const json = await (await app.request("/api/v1/status")).json();
-  assertEquals(json.warnings, [{ severity: "warning", text: MIXED_WARNING }]);
+  assertEquals(json.warnings, expected);
   assertEquals(json.snapshot.nodes[1].hb, hb("0.2.0", 1, 2));
   const metrics = await (await app.request("/metrics")).text();
   assertStringIncludes(metrics, "\nhb_mixed_version 1\n");
@@ -79,7 +81,11 @@ Deno.test("the status of an older daemon without version fields is still rendere
 Deno.test("if a peer supports none of this node's protocol versions, the status shows a critical warning", () => {
   const [first] = statusWarningsOf(APART);
   assertEquals(first, {
+    code: "incompatible_versions",
     severity: "critical",
+    node: "n2",
+    resource: null,
+    remedy: "Upgrade the older node",
     text: "Incompatible versions: n2 runs hb 3.0.0 (protocol levels 3 to 4) and cannot " +
       "communicate with this node. Upgrade the older node",
   });

@@ -29,7 +29,9 @@
     hb_checking.rc == 0 and
     hb_state.units | map(attribute='resources') | flatten | map(attribute='on') | flatten |
     selectattr('node', 'eq', hb_state.node) | selectattr('check', 'defined') |
-    rejectattr('check.state', 'eq', 'passing') | list | length == 0
+    rejectattr('check.state', 'eq', 'passing') | list | length == 0 and
+    (hb_checking.stdout | from_json).warnings | selectattr('code', 'defined') |
+    selectattr('code', 'eq', 'not_probed') | list | length == 0
   retries: "{{ (hb_wait | int / 2) | round(0, 'ceil') | int }}"
   delay: 2
   changed_when: false
@@ -52,5 +54,5 @@
     success_msg: "{{ hb_status.stdout }}"
     fail_msg: >-
       {{ 'The node has not joined the cluster. Check that its peers run and have the same keys.'
-      if hb_joining is failed else 'A health check does not pass.' if hb_checking is failed
+      if hb_joining is failed else 'A health check does not pass, or a probe hangs.' if hb_checking is failed
       else 'The cluster is not healthy.' }} {{ hb_status.stdout }}
