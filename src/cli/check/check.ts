@@ -106,6 +106,7 @@ export const checkCommand: Command = {
     else if (parsed.config !== null) {
       const promises = guaranteesOf(parsed.config);
       if (errors.length === 0) io.print(splitBrainProtectionLines(promises));
+      io.print(conditionAlertAdvice(parsed.config));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, io);
         io.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);
@@ -123,6 +124,13 @@ export const checkCommand: Command = {
     return hasFailed(problems, given) ? ExitCode.badConfig : compared;
   },
 };
+
+/** This is advice and not a warning, so that --strict accepts a file from an older version. */
+const conditionAlertAdvice = ({ alerts }: ClusterConfig): readonly string[] =>
+  alerts.length === 0 || alerts.some(({ on }) => on.includes("condition")) ? [] : [
+    'No alert reports a split brain or a loss of quorum. Add "condition" to the key on of an ' +
+    "[[alert]], once all nodes run this version of hb.",
+  ];
 
 /** Returns the node to run the host checks for, or null if this host is not a cluster node. */
 function nodeOf(given: ParsedArgs, config: ClusterConfig | null, io: CliIo): NodeName | null {

@@ -189,9 +189,12 @@ export const ALERT_SCHEMA = {
   ),
   on: optionalKey(
     tomlListReader(tomlChoiceReader([...ALERT_KINDS])),
-    [...ALERT_KINDS],
+    // Pacemaker's alert agents know only these kinds.
+    ["node", "fencing", "resource"],
     'The events to send. "node" covers nodes that join or leave. "fencing" covers fencing ' +
-      'results. "resource" covers resource operations, except probes and successful monitors.',
+      'results. "resource" covers resource operations, except probes and successful monitors. ' +
+      '"condition" covers the beginning and the end of each warning in hb status, such as a split ' +
+      "brain or a loss of quorum. All nodes must be newer than hb 0.3.0 before you add it.",
   ),
   timeout: optionalKey(tomlDurationReader("1s", "10m"), 30_000, "The timeout for each delivery."),
 };

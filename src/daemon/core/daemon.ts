@@ -32,6 +32,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
+import { ConditionWatcher } from "../alert/condition_watcher.ts";
 import { ExternalCheckScheduler } from "../checks/external/monitor.ts";
 import { handleUncaughtErrors } from "../../host/system/own_process.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
@@ -98,6 +99,7 @@ export class Daemon {
   readonly #links: LinkManager;
   readonly #services: DaemonBackgroundServices;
   readonly #notifier: NotifyScriptDispatcher;
+  readonly #conditions: ConditionWatcher;
   readonly #external: ExternalCheckScheduler | null;
   /**
    * Checks whether the resources could fail over. Null if this node is part of a Heartbeat 3
@@ -186,6 +188,13 @@ export class Daemon {
       () => this.#driver.snapshot(),
       (level, text) => this.#logger[level](text),
     );
+    this.#conditions = new ConditionWatcher(paths.state, {
+      now: bootNow,
+      document: () => this.#document(),
+      alerts: () => this.#config.alerts,
+      send: (alert, targets) => this.#services.sendAlert(alert, targets),
+      log: (level, text) => this.#logger[level](text),
+    });
     missingVipRestorer.supervisor = {
       mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
       hasOnlinePeer: () =>
@@ -346,6 +355,7 @@ export class Daemon {
     this.#external?.configure(this.#config);
     this.#failover?.start();
     this.#unloadedFile.start();
+    this.#conditions.start();
     this.#nodeHistory.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
@@ -415,7 +425,9 @@ export class Daemon {
     this.#services.sendAlerts(event, () => this.#driver.snapshotOfStep());
     this.#events.log(level, text, logSummaryKeyOf(event));
     this.#services.udpFlows.onEvent(event);
-    if (level !== "debug") this.#notifier.onEvent(event);
+    if (level === "debug") return;
+    this.#notifier.onEvent(event);
+    this.#conditions.onEvent(event);
   }
 
   async #leave(): Promise<void> {
@@ -446,6 +458,7 @@ export class Daemon {
       this.#store.idle(),
       this.#nodeHistory.idle(),
       this.#history.idle(),
+      this.#conditions.idle(),
       this.#logger.idle(),
     ]);
   }
@@ -525,6 +538,7 @@ export class Daemon {
     this.#external?.close();
     this.#failover?.close();
     this.#unloadedFile.close();
+    this.#conditions.close();
     this.#events.flush();
     this.#nodeHistory.close();
     await this.#configured;
@@ -533,7 +547,7 @@ export class Daemon {
       this.#endpoint.close(),
       this.#catalog.close(),
       this.#store.close(code !== "again"),
-      awaitPendingDiskWrites([this.#history.idle()]),
+      awaitPendingDiskWrites([this.#history.idle(), this.#conditions.idle()]),
       this.#services.leave(),
     ]);
     this.#links.close();

@@ -3,13 +3,14 @@
  * alerts. They follow the active configuration.
  */
 import {
+  type AlertConfig,
   type ClusterConfig,
   type Event,
   type NodeName,
   vipConnectivityAttributeUpdates,
 } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, EngineInput } from "../../engine/node/mod.ts";
-import { alertForEvent, type SupervisedProgramStatus } from "../../views/status/mod.ts";
+import { type Alert, alertForEvent, type SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { SystemdDropInWriter } from "../agent/unit_overrides.ts";
 import { AlertDispatcher } from "../alert/alerts.ts";
 import { wallNow } from "../../host/system/clock.ts";
@@ -187,6 +188,11 @@ export class DaemonBackgroundServices {
     const { alerts } = this.config;
     const alert = alerts.length === 0 ? null : alertForEvent(event, snapshot());
     if (alert !== null) void this.#alerts.send(alert, alerts);
+  }
+
+  /** Sends an alert to `targets`, and resolves when each delivery has succeeded or failed. */
+  sendAlert(alert: Alert, targets: readonly AlertConfig[]): Promise<void> {
+    return this.#alerts.send(alert, targets);
   }
 
   /**

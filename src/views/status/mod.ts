@@ -15,7 +15,7 @@
  * - `metrics/`: Prometheus metrics, under hb's names and those of ha_cluster_exporter.
  * - `page/`: the HTML status page, with its style sheet and live-update script.
  * - `text/`: the sections of `hb status`, their rows, and the Nagios line.
- * - `warnings/`: one file per topic; `warnings/warnings.ts` combines them.
+ * - `warnings/`: the conditions (`model/condition.ts`), by topic. `warnings/warnings.ts` lists them.
  *
  * The top-level files define the document, and the queries and formatting that these directories
  * share.
@@ -54,7 +54,13 @@ export {
   RECHECK_FAILOVER_STATUS_URL_PATH,
 } from "./http/control.ts";
 export { describeEvent, type EventDescription, type EventLogLevel } from "./events/describe.ts";
-export { type Alert, alertForEvent } from "./events/alert.ts";
+export { type Alert, alertForCondition, alertForEvent } from "./events/alert.ts";
+export {
+  type ConditionChange,
+  ConditionTracker,
+  describeConditionChange,
+  type OpenCondition,
+} from "./events/condition_tracker.ts";
 export { formatAlertMail, formatAlertWebhookBody } from "./events/alert_message.ts";
 export type {
   ArbiterWriteTestResult,

@@ -210,3 +210,13 @@ Deno.test("hb check --print writes the configuration with defaults to stdout and
   const again = await check(text, "--print");
   assertEquals([again.code, again.text], [0, text]);
 });
+
+Deno.test("hb check mentions that no alert reports conditions, without a warning", async () => {
+  const alert = '[[alert]]\nname = "ops"\nwebhook = "https://example.org/x"';
+  const results = await Promise.all(
+    ["", alert, `${alert}\non = ["condition"]`].map((more) => check(toml(["n1", "n2"], more))),
+  );
+  assertEquals(results.map(({ text }) => text.includes('Add "condition"')), [false, true, false]);
+  const verdicts = results.map(({ code, text }) => `${code} ${text.split("\n").at(-1)}`);
+  assertEquals(verdicts[1], verdicts[2]);
+});

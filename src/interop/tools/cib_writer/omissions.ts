@@ -69,6 +69,12 @@ function omissionsOf(config: ClusterConfig): Lines {
     ...config.alerts.flatMap(({ name, command }) =>
       when(command === null, `[[alert]] ${name} is omitted; Pacemaker needs an alert agent`)
     ),
+    ...config.alerts.flatMap(({ name, command, on }) =>
+      when(
+        command !== null && on.includes("condition"),
+        `[[alert]] ${name}: Pacemaker sends no "condition" alerts`,
+      )
+    ),
     ...when(config.notifyScripts.length, "[[notify]] is omitted; use an alert agent"),
     ...config.runs.map(({ name }) => `[[run]] ${name} is omitted; use a systemd unit`),
     ...resources.flatMap((resource) =>

@@ -168,7 +168,9 @@ const alert = (
       buildXmlElement(
         "select",
         {},
-        [...new Set(on)].map((kind) => buildXmlElement(ALERT_SELECTORS[kind])),
+        [...new Set(on)].filter((kind) => kind !== "condition").map((kind) =>
+          buildXmlElement(ALERT_SELECTORS[kind])
+        ),
       ),
       ...recipients.map((value) => buildXmlElement("recipient", { id: `${id}-recipient`, value })),
     ]),

@@ -1,11 +1,12 @@
 /**
- * Converts events into the alerts that [[alert]] sends. The variables have Pacemaker's names and
+ * Converts events and conditions into the alerts that [[alert]] sends. The variables have Pacemaker's names and
  * values, so its alert agents work unchanged. Source: Pacemaker Explained 2.1, "Writing an Alert
  * Agent".
  */
 import { escapeUnprintable } from "../../../base/mod.ts";
 import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { type ConditionChange, describeConditionChange } from "./condition_tracker.ts";
 import { describeEvent } from "./describe.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
 
@@ -31,6 +32,29 @@ export function alertForEvent(event: Event, snapshot: ClusterStatusSnapshot): Al
   const id = snapshot.nodes.findIndex(({ name }) => name === found.facts["node"]) + 1;
   const facts = id === 0 ? found.facts : { ...found.facts, nodeid: String(id) };
   return { kind: found.kind, facts, text: escapeUnprintable(text) };
+}
+
+/** Converts the beginning or the end of a condition into an alert. */
+export function alertForCondition(
+  change: ConditionChange,
+  { cluster, node: reporter }: Pick<ClusterStatusSnapshot, "cluster" | "node">,
+): Alert {
+  const { state, condition: { code, severity, node, resource, text: desc, remedy } } = change;
+  return {
+    kind: "condition",
+    facts: {
+      code,
+      severity,
+      state,
+      node: node ?? "",
+      rsc: resource ?? "",
+      desc,
+      remedy,
+      cluster,
+      reporter,
+    },
+    text: escapeUnprintable(`[${cluster}] ${reporter}: ${describeConditionChange(change).text}`),
+  };
 }
 
 function factsOf(event: Event, snapshot: ClusterStatusSnapshot): Facts | null {

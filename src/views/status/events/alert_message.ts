@@ -21,6 +21,7 @@ const DETAILS_COMMAND: Readonly<Record<Alert["kind"], string>> = {
   node: "hb status",
   resource: "hb status -rf",
   fencing: "hb status -m",
+  condition: "hb status",
 };
 
 /** The maximum length of the subject, in characters. Mail clients show fewer. */
@@ -33,7 +34,7 @@ export function formatAlertMail(
   { kind, facts, text }: TimestampedAlert,
   to: readonly string[],
 ): string {
-  const { node = "", rsc, timestamp = "" } = facts;
+  const { node, rsc, remedy, timestamp = "" } = facts;
   const subject = text.replaceAll(/[^ -~]/gu, "?").slice(0, MAX_SUBJECT);
   return [
     `To: ${to.join(", ")}`,
@@ -45,9 +46,10 @@ export function formatAlertMail(
     "",
     text,
     "",
-    `Node:      ${escapeUnprintable(node)}`,
-    ...rsc === undefined ? [] : [`Resource:  ${escapeUnprintable(rsc)}`],
+    ...node ? [`Node:      ${escapeUnprintable(node)}`] : [],
+    ...rsc ? [`Resource:  ${escapeUnprintable(rsc)}`] : [],
     `When:      ${timestamp}`,
+    ...remedy ? [`Remedy:    ${remedy}`] : [],
     "",
     "For details, run on any node:",
     "",

@@ -1,0 +1,195 @@
+/**
+ * Logs and alerts the beginning and the end of each condition. It polls the status outside the
+ * engine's steps: seldom in an idle cluster, and often after an event.
+ *
+ * `/var/lib/hb/conditions.json` holds the open conditions and the undelivered alerts, so that a
+ * restart neither repeats a beginning nor loses an end.
+ */
+import * as v from "valibot";
+import { describeBug } from "../../base/mod.ts";
+import {
+  type AlertConfig,
+  type Condition,
+  type ConditionCode,
+  conditionOf,
+  CONDITIONS,
+  type Event,
+  type Instant,
+  type Millis,
+  millisBetween,
+} from "../../model/mod.ts";
+import {
+  type Alert,
+  alertForCondition,
+  type ConditionChange,
+  ConditionTracker,
+  describeConditionChange,
+  type EventLogLevel,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
+import { writeFileDurably } from "../../host/file/durable_file.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { workQueue } from "../../host/system/work_queue.ts";
+
+const IDLE_INTERVAL: Millis = 10_000;
+const BUSY_INTERVAL: Millis = 1000;
+/** The pause is at least this multiple of a poll's duration, which grows with the resources. */
+const PAUSE_FACTOR = 50;
+
+const FILE = "conditions.json";
+const MAX_MIB = 4;
+
+const CONDITION = v.pipe(
+  v.object({
+    code: v.picklist(Object.keys(CONDITIONS) as ConditionCode[]),
+    text: v.string(),
+    node: v.nullable(v.string()),
+    resource: v.nullable(v.string()),
+  }),
+  v.transform(({ code, text, ...subject }): Condition => conditionOf(code, text, subject)),
+);
+
+const SAVED = v.object({
+  /** The names of the alerts that have received the open conditions. */
+  targets: v.array(v.string()),
+  open: v.array(v.object({ condition: CONDITION, owner: v.string() })),
+  unsent: v.array(v.object({ condition: CONDITION, state: v.picklist(["began", "ended"]) })),
+});
+type Saved = v.InferOutput<typeof SAVED>;
+
+const NOTHING: Saved = { targets: [], open: [], unsent: [] };
+
+export interface ConditionWatcherHost {
+  readonly now: () => Instant;
+  readonly document: () => StatusDocument;
+  readonly alerts: () => readonly AlertConfig[];
+  /** Resolves when each delivery has succeeded or failed. */
+  readonly send: (alert: Alert, targets: readonly AlertConfig[]) => Promise<void>;
+  readonly log: (level: EventLogLevel, text: string) => void;
+}
+
+export class ConditionWatcher {
+  readonly #tracker: ConditionTracker;
+  readonly #unsent = new Set<ConditionChange>();
+  /** The alerts that the previous daemon did not deliver. The first poll sends them. */
+  #leftOver: readonly ConditionChange[];
+  #targets: readonly string[];
+  #saved: string;
+  #writing: Promise<void> = Promise.resolve();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isIdle = false;
+  #isProving = false;
+  #isClosed = false;
+  #lastProblem: string | null = null;
+
+  constructor(private readonly directory: string, private readonly host: ConditionWatcherHost) {
+    const saved = read(`${directory}/${FILE}`);
+    this.#tracker = new ConditionTracker(host.now(), saved.open);
+    this.#leftOver = saved.unsent;
+    this.#targets = saved.targets;
+    this.#saved = JSON.stringify(saved);
+  }
+
+  start(): void {
+    this.#schedule(BUSY_INTERVAL);
+  }
+
+  onEvent({ kind }: Event): void {
+    if (this.#isIdle) this.#schedule(BUSY_INTERVAL);
+    if (kind !== "severalHolders" || this.#isProving) return;
+    // The DC ends a split brain long before the next poll. One poll serves all events of its step.
+    this.#isProving = true;
+    queueMicrotask(() => {
+      this.#isProving = false;
+      this.poll("split_brain");
+    });
+  }
+
+  /** Resolves when the file is written. */
+  idle(): Promise<void> {
+    return this.#writing;
+  }
+
+  /** The file keeps the alerts that are still queued, because the shutdown aborts them. */
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  /** Catches exceptions, because every node sees the same status and a bug would crash them all. */
+  poll(proven?: ConditionCode): void {
+    if (this.#isClosed) return;
+    const began = this.host.now();
+    try {
+      this.#announce(this.host.document(), began, proven);
+    } catch (error) {
+      this.#warn(`Cannot evaluate the conditions: ${describeBug(error)}. Please report this bug`);
+    }
+    const interval = this.#tracker.isWaiting ? BUSY_INTERVAL : IDLE_INTERVAL;
+    const pause = PAUSE_FACTOR * millisBetween(began, this.host.now());
+    this.#schedule(Math.min(IDLE_INTERVAL, Math.max(interval, pause)));
+    this.#isIdle = !this.#tracker.isWaiting && pause < BUSY_INTERVAL;
+  }
+
+  #schedule(delay: Millis): void {
+    clearTimeout(this.#timer);
+    this.#isIdle = false;
+    if (this.#isClosed) return;
+    this.#timer = setTimeout(() => workQueue.add("background", () => this.poll()), delay);
+  }
+
+  #announce(document: StatusDocument, now: Instant, proven?: ConditionCode): void {
+    const { snapshot } = document;
+    const targets = this.host.alerts().filter(({ on }) => on.includes("condition"));
+    const added = targets.filter(({ name }) => !this.#targets.includes(name));
+    this.#targets = targets.map(({ name }) => name);
+    const send = (change: ConditionChange, to: readonly AlertConfig[]): void => {
+      if (to.length === 0) return;
+      this.#unsent.add(change);
+      void this.host.send(alertForCondition(change, snapshot), to).then(() => {
+        this.#unsent.delete(change);
+        this.#save();
+      });
+    };
+    for (const change of this.#leftOver) send(change, targets);
+    this.#leftOver = [];
+    for (const { condition, owner } of this.#tracker.open) {
+      if (owner === snapshot.node) send({ state: "began", condition }, added);
+    }
+    const { toLog, toSend } = this.#tracker.update(document, now, proven);
+    for (const { level, text } of toLog.map(describeConditionChange)) this.host.log(level, text);
+    for (const change of toSend) send(change, targets);
+    this.#save();
+  }
+
+  #save(): void {
+    const text = JSON.stringify(
+      this.#targets.length === 0
+        ? NOTHING
+        : { targets: this.#targets, open: this.#tracker.open, unsent: [...this.#unsent] },
+    );
+    if (this.#isClosed || text === this.#saved) return;
+    this.#saved = text;
+    this.#writing = this.#writing.then(async () => {
+      if (text === this.#saved) await writeFileDurably(this.directory, FILE, text);
+    }).catch((error: Error) =>
+      this.#warn(`Cannot save ${FILE}: ${error.message}. A restart may repeat or omit alerts`)
+    );
+  }
+
+  #warn(problem: string): void {
+    if (problem !== this.#lastProblem) this.host.log("warning", problem);
+    this.#lastProblem = problem;
+  }
+}
+
+/** A missing or invalid file counts as empty, so the conditions that still exist begin again. */
+function read(path: string): Saved {
+  const text = readTextSync(path, MAX_MIB);
+  try {
+    return text.ok ? v.parse(SAVED, JSON.parse(text.value)) : NOTHING;
+  } catch {
+    return NOTHING;
+  }
+}

@@ -1,0 +1,286 @@
+/** Runs a condition watcher beside each engine of a simulated cluster, and records its alerts. */
+import { assert, assertEquals } from "@std/assert";
+import { ConditionWatcher } from "../../../src/daemon/alert/condition_watcher.ts";
+import type { AlertConfig, NodeName } from "../../../src/model/mod.ts";
+import { nagiosResultOf, type StatusDocument } from "../../../src/views/status/mod.ts";
+import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
+import { isolateNode } from "../cli/simulated_cluster.ts";
+import { Rig } from "../engine/node/rig.ts";
+import { n1, n2, n3 } from "../engine/node/service_rig.ts";
+import { statusDocumentOf, web } from "../views/status/documents.ts";
+import { alert } from "./alerts_rig.ts";
+
+const WEB = ["web: vip nginx prefer n1"];
+
+class Watched {
+  readonly rig: Rig;
+  /** The delivered alerts, such as `n1 began no_quorum`. */
+  readonly #alerts: { readonly line: string; readonly severity: string | undefined }[] = [];
+  readonly #watchers = new Map<NodeName, ConditionWatcher>();
+  readonly #directory = Deno.makeTempDirSync();
+  targets: readonly AlertConfig[] = [alert("/bin/true", { on: ["condition"] })];
+  isDelivering = true;
+  /** The parts of a node's status that only its daemon knows. */
+  local: (node: NodeName) => Partial<StatusDocument> = () => ({});
+
+  constructor(shape: ClusterShape, slowestStart = 50, initdead = 5000) {
+    this.rig = new Rig({ ...clusterConfig(shape), initdead }, 1, {
+      slowestStart,
+      slowestStop: 50,
+      startFails: 0,
+    });
+  }
+
+  async boot(): Promise<this> {
+    for (const name of this.rig.names) this.start(name);
+    await this.run(5);
+    return this;
+  }
+
+  start(name: NodeName): void {
+    const directory = `${this.#directory}/${name}`;
+    Deno.mkdirSync(directory, { recursive: true });
+    this.rig.start(name);
+    const watcher = new ConditionWatcher(directory, {
+      now: () => this.rig.now,
+      document: () => this.status(name),
+      alerts: () => this.targets,
+      log: (_level, text) => assert(text.startsWith("Condition "), text),
+      send: ({ facts: { state, code, node, rsc, severity } }) => {
+        if (!this.isDelivering) return new Promise(() => {});
+        const line = [name, state, code, node, rsc].filter((word) => word).join(" ");
+        this.#alerts.push({ line, severity });
+        return Promise.resolve();
+      },
+    });
+    this.#watchers.set(name, watcher);
+  }
+
+  status(name: NodeName): StatusDocument {
+    const { now, daemons, config: { deadtime } } = this.rig;
+    const more = { madeAt: now, madeBy: name, deadtime, ...this.local(name) };
+    return statusDocumentOf(daemons.get(name)!.node.snapshot(now), more);
+  }
+
+  get dc(): NodeName {
+    return this.status([...this.#watchers.keys()][0]!).snapshot.coordinator!;
+  }
+
+  async end(name: NodeName, how: "kill" | "crash" | "leave"): Promise<void> {
+    if (how === "leave") {
+      this.rig.sendInput(name, { kind: "leave" });
+      assert(this.rig.until(() => !this.rig.daemons.has(name), 10_000) !== null);
+    } else this.rig[how](name);
+    await this.#close(name);
+  }
+
+  /** Runs the cluster, with a poll each second, and returns the alerts that match `pattern`. */
+  async run(seconds: number, pattern: RegExp | "critical" = /./): Promise<readonly string[]> {
+    this.#alerts.length = 0;
+    for (let second = 0; second < seconds; second++) {
+      this.rig.run(1000);
+      this.rig.steps.length = 0;
+      for (const watcher of this.#watchers.values()) watcher.poll();
+      await Promise.resolve();
+    }
+    return this.#alerts
+      .filter(({ line, severity }) =>
+        pattern === "critical" ? severity === pattern : pattern.test(line)
+      )
+      .map(({ line }) => line);
+  }
+
+  /** Heals the network, and passes the engines' events to the watchers as the daemon does. */
+  async heal(): Promise<readonly string[]> {
+    this.#alerts.length = 0;
+    this.rig.onEffect = (name, effect) => {
+      if (effect.kind === "report") this.#watchers.get(name)?.onEvent(effect.event);
+    };
+    this.rig.network.heal();
+    for (let millis = 0; millis < 1000; millis++) await this.rig.run(1);
+    return this.#alerts.map(({ line }) => line);
+  }
+
+  async #close(name: NodeName): Promise<void> {
+    const watcher = this.#watchers.get(name)!;
+    this.#watchers.delete(name);
+    watcher.close();
+    await watcher.idle();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const name of [...this.#watchers.keys()]) await this.#close(name);
+    Deno.removeSync(this.#directory, { recursive: true });
+  }
+}
+
+Deno.test("an isolated node reports its loss of quorum, and the majority reports the node once", async () => {
+  await using cluster = await new Watched({ nodes: 3, groups: WEB }).boot();
+  const wanted = /no_quorum|node_unreachable n3/;
+  const dc = cluster.dc;
+  isolateNode(cluster.rig, n3);
+  assertEquals(await cluster.run(8), []);
+  assertEquals((await cluster.run(30, wanted)).toSorted(), [
+    `${dc} began node_unreachable n3`,
+    "n3 began no_quorum",
+  ]);
+  cluster.rig.network.heal();
+  assertEquals((await cluster.run(40, wanted)).toSorted(), [
+    `${dc} ended node_unreachable n3`,
+    "n3 ended no_quorum",
+  ]);
+});
+
+Deno.test("a split brain is alerted although it ends within a second of its detection", async () => {
+  await using cluster = await new Watched({ nodes: 2, groups: WEB }).boot();
+  isolateNode(cluster.rig, n1);
+  assertEquals(await cluster.run(5), []);
+  const began = await cluster.heal();
+  const { dc } = cluster;
+  assertEquals(began, [`${dc} began split_brain web`]);
+  assertEquals((await cluster.run(40, /split_brain/)).toSorted(), [
+    `${dc} began split_brain_occurred web`,
+    `${dc} ended split_brain web`,
+  ]);
+});
+
+/** A condition that all nodes see, and that no failure of a node changes. */
+const NO_FAILOVER = (): Partial<StatusDocument> => ({
+  failover: { units: [{ unit: web, from: n1, to: null, state: "impossible", obstacles: [] }] },
+});
+
+Deno.test("a new DC does not repeat a beginning, and sends the end", async () => {
+  await using cluster = await new Watched({ nodes: 3, groups: WEB }).boot();
+  const old = cluster.dc;
+  cluster.local = NO_FAILOVER;
+  assertEquals(await cluster.run(30), [`${old} began failover_impossible n1`]);
+  await cluster.end(old, "crash");
+  assertEquals(await cluster.run(20, /failover/), []);
+  cluster.local = () => ({});
+  assertEquals(await cluster.run(30, /failover/), [`${cluster.dc} ended failover_impossible n1`]);
+});
+
+Deno.test("a beginning is not lost if the DC fails just before it is due", async () => {
+  await using cluster = await new Watched({ nodes: 3, groups: WEB }).boot();
+  cluster.local = NO_FAILOVER;
+  assertEquals(await cluster.run(12), []);
+  await cluster.end(cluster.dc, "crash");
+  assertEquals(await cluster.run(20, /failover/), [`${cluster.dc} began failover_impossible n1`]);
+});
+
+Deno.test("a restarted daemon repeats no beginning, and delivers the end that was still queued", async () => {
+  await using cluster = await new Watched({ nodes: 2, groups: WEB }).boot();
+  const restart = async (): Promise<void> => {
+    await cluster.end(n2, "kill");
+    cluster.start(n2);
+  };
+  const unloaded = (node: NodeName) => ({ hasUnloadedFile: node === n2 });
+  cluster.local = unloaded;
+  assertEquals(await cluster.run(15), ["n2 began config_not_loaded n2"]);
+  await restart();
+  // The new daemon needs a while to find the cause again.
+  cluster.local = () => ({});
+  assertEquals(await cluster.run(20), []);
+  cluster.local = unloaded;
+  assertEquals(await cluster.run(20), []);
+  [cluster.local, cluster.isDelivering] = [() => ({}), false];
+  await cluster.run(15);
+  await new Promise((resolve) => setTimeout(resolve));
+  await restart();
+  cluster.isDelivering = true;
+  assertEquals(await cluster.run(5), ["n2 ended config_not_loaded n2"]);
+});
+
+Deno.test("a flapping condition sends nothing, and an open one does not end in a short gap", async () => {
+  await using cluster = await new Watched({ nodes: 1, groups: WEB }).boot();
+  const alerts = async (hasUnloadedFile: boolean, seconds: number): Promise<number> => {
+    cluster.local = () => ({ hasUnloadedFile });
+    return (await cluster.run(seconds)).length;
+  };
+  assertEquals([await alerts(true, 9), await alerts(false, 1), await alerts(true, 9)], [0, 0, 0]);
+  assertEquals([await alerts(true, 9), await alerts(false, 9), await alerts(true, 20)], [1, 0, 0]);
+});
+
+Deno.test("only an alert that asks for conditions gets them, including those that are open", async () => {
+  await using cluster = await new Watched({ nodes: 1, groups: WEB }).boot();
+  const subscribed = cluster.targets;
+  const more = ['[[alert]]\nname = "old"\ncommand = "/bin/true"'];
+  cluster.targets = clusterConfig({ nodes: 1, more }).alerts;
+  cluster.local = () => ({ hasUnloadedFile: true });
+  assertEquals(await cluster.run(20), []);
+  cluster.targets = subscribed;
+  assertEquals(await cluster.run(20), ["n1 began config_not_loaded n1"]);
+});
+
+Deno.test("a staggered start and a rolling reboot of a slow service raise no critical alert", async () => {
+  await using cluster = new Watched(
+    {
+      nodes: 3,
+      groups: WEB,
+      resource: Object.fromEntries(
+        ["vip", "nginx"].map((
+          id,
+        ) => [id, [
+          'agent = "ocf:heartbeat:Dummy"',
+          'operation = [{ name = "start", timeout = "2m" }]',
+        ]]),
+      ),
+    },
+    40_000,
+    60_000,
+  );
+  const critical: string[] = [];
+  let longestOutage = 0;
+  const settle = async (): Promise<void> => {
+    let seconds = 0;
+    do critical.push(...await cluster.run(1, "critical")); while (
+      ++seconds < 200 && !cluster.rig.names.some((name) => cluster.rig.runsOn(name).length === 2)
+    );
+    longestOutage = Math.max(longestOutage, seconds);
+    critical.push(...await cluster.run(15, "critical"));
+  };
+  cluster.start(n1);
+  critical.push(...await cluster.run(30, "critical"));
+  cluster.start(n2);
+  cluster.start(n3);
+  await settle();
+  for (const name of cluster.rig.names) {
+    await cluster.end(name, "leave");
+    await settle();
+    cluster.start(name);
+    await settle();
+  }
+  assert(longestOutage > 15, "no move outlasted the delay");
+  assertEquals(critical, []);
+});
+
+Deno.test("the number of alerts does not grow with the number of resources", async () => {
+  const alone = Array.from({ length: 25 }, (_, index) => `r${index}`);
+  await using cluster = await new Watched({ nodes: 3, alone }).boot();
+  isolateNode(cluster.rig, n3);
+  const began = await cluster.run(20, /resource_blocked/);
+  assertEquals([began.length, began.at(-1)], [11, "n3 began resource_blocked"]);
+  cluster.rig.network.heal();
+  const ended = await cluster.run(25, /resource_blocked/);
+  assertEquals(ended, began.map((line) => line.replace("began", "ended")));
+});
+
+Deno.test("no status is CRITICAL at any moment of a daemon's restart", async () => {
+  for (const nodes of [1, 2, 3]) {
+    await using cluster = await new Watched({ nodes, groups: WEB }).boot();
+    for (const name of cluster.rig.names) {
+      await cluster.end(name, "kill");
+      cluster.start(name);
+      assertEquals(nagiosResultOf(cluster.status(name)).code, 1);
+      for (let millis = 0; millis < 100; millis++) {
+        cluster.rig.run(1);
+        for (const node of cluster.rig.names) {
+          const { code, line } = nagiosResultOf(cluster.status(node));
+          assert(code < 2, line);
+        }
+      }
+      await cluster.run(3);
+      assertEquals(nagiosResultOf(cluster.status(name)).code, 0);
+    }
+  }
+});
