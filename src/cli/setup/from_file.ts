@@ -1,7 +1,7 @@
 /** `hb setup --config`: deploys an existing configuration file. */
 import { formatConfigProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../config/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
-import { nagiosResultOf } from "../../views/status/mod.ts";
+import { nagiosResultOf, statusWarningsOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
@@ -230,8 +230,12 @@ async function verify(
   io.print("Waiting for the cluster to become healthy");
   await pollUntilNoProblem(
     async () => {
-      const { code, line } = nagiosResultOf(await fetchClusterStatusViaHost(observer));
-      return code < 2 ? null : `${line.split(" | ")[0]}. On ${observer.name}, see hb status`;
+      const status = await fetchClusterStatusViaHost(observer);
+      const { code, line } = nagiosResultOf(status);
+      const isProbing = statusWarningsOf(status).some((one) => one.code === "not_probed");
+      return code < 2 && !isProbing
+        ? null
+        : `${line.split(" | ")[0]}. On ${observer.name}, see hb status`;
     },
     timeout,
     io,
