@@ -125,6 +125,6 @@ bareHostScenario(
     // The external health check must have failed exactly once, when the port was blocked. The moves
     // and the frozen services must not have made it fail.
     const journals = await n1.journal() + await n2.journal();
-    assertEquals(journals.match(/External health check failed/g)?.length, 1);
+    assertEquals(journals.match(/(?<!\(warning\): )External health check failed/g)?.length, 1);
   },
 );
