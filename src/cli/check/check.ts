@@ -106,7 +106,7 @@ export const checkCommand: Command = {
     else if (parsed.config !== null) {
       const promises = guaranteesOf(parsed.config);
       if (errors.length === 0) io.print(splitBrainProtectionLines(promises));
-      io.print(conditionAlertAdvice(parsed.config));
+      conditionAlertAdvice(parsed.config).forEach((line) => io.print(line));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, io);
         io.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);

@@ -190,7 +190,7 @@ export const ALERT_SCHEMA = {
   on: optionalKey(
     tomlListReader(tomlChoiceReader([...ALERT_KINDS])),
     // Pacemaker's alert agents know only these kinds.
-    ["node", "fencing", "resource"],
+    ["node", "fencing", "resource"] as const,
     'The events to send. "node" covers nodes that join or leave. "fencing" covers fencing ' +
       'results. "resource" covers resource operations, except probes and successful monitors. ' +
       '"condition" covers the beginning and the end of each warning in hb status, such as a split ' +

@@ -168,6 +168,15 @@ Deno.test("a beginning is not lost if the DC fails just before it is due", async
   assertEquals(await cluster.run(20, /failover/), [`${cluster.dc} began failover_impossible n1`]);
 });
 
+Deno.test("an end is not lost if the DC fails right after it has sent the beginning", async () => {
+  await using cluster = await new Watched({ nodes: 3, groups: WEB }).boot();
+  cluster.local = NO_FAILOVER;
+  assertEquals((await cluster.run(14)).length, 1);
+  cluster.local = () => ({});
+  await cluster.end(cluster.dc, "crash");
+  assertEquals(await cluster.run(20, /failover/), [`${cluster.dc} ended failover_impossible n1`]);
+});
+
 Deno.test("a restarted daemon repeats no beginning, and delivers the end that was still queued", async () => {
   await using cluster = await new Watched({ nodes: 2, groups: WEB }).boot();
   const restart = async (): Promise<void> => {

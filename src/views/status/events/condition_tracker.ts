@@ -98,13 +98,18 @@ export class ConditionTracker {
       const isPresent = present.has(key);
       if (isPresent) this.#inherited.delete(key);
       const owner = this.#ownerOf(key, condition, snapshot);
+      if (!isPresent && !this.#open.has(key) && this.#awaitsPeer(key)) {
+        // The peer has probably sent the beginning, so some node must send the end.
+        this.#pending.delete(key);
+        this.#open.set(key, { condition, owner });
+      }
       const isChanging = this.#open.has(key)
         ? !isPresent && this.#canSeeEnd(key, condition, snapshot, now)
         : isPresent;
       const change: ConditionChange = { state: isPresent ? "began" : "ended", condition };
       if (!isChanging) {
-        // The opposite change is in the log already, and was waiting for a peer's alert.
-        if (this.#pending.get(key)?.dueAt != null) changes.toLog.push(change);
+        // The condition is back, but its end is in the log already.
+        if (this.#awaitsPeer(key)) changes.toLog.push(change);
         this.#pending.delete(key);
         if (!this.#open.has(key)) this.#known.delete(key);
         continue;
@@ -127,6 +132,11 @@ export class ConditionTracker {
       else this.#open.delete(key);
     }
     return changes;
+  }
+
+  /** True if a change is due and logged, but a peer must announce it. */
+  #awaitsPeer(key: string): boolean {
+    return (this.#pending.get(key)?.dueAt ?? null) !== null;
   }
 
   /** Returns the node that announces the next change, and replaces an unreachable owner. */

@@ -77,7 +77,7 @@ const CASES: Readonly<Record<CriticalCode, StatusDocument>> = {
   check_failing_everywhere: withVip([
     reportOnNode(n1, "started", {
       check: { name: "tcp", state: "failing", detail: "refused" },
-      retry: { cause: "check", stage: "waiting" },
+      retry: { cause: "check", stage: "waiting", dueAt: null, overdueAt: null },
     }),
   ]),
   vip_unreachable: onDc({
