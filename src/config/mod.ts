@@ -172,3 +172,4 @@ export {
   type NodeLinkAddress,
   removeNodeFromConfig,
 } from "./change/nodes.ts";
+export { virtualIpsOf } from "./virtual_ips.ts";
