@@ -4,7 +4,7 @@ import {
   explainMissingVipInterface,
   explainOnlyHostAddress,
   type HostFacts,
-  splitSpaceSeparatedParam,
+  virtualIpsOf,
 } from "../../../config/mod.ts";
 import {
   formatAgentRef,
@@ -142,14 +142,7 @@ function asBuiltIn(resource: ResourceConfig): ResourceConfig {
 /** The addresses that the resources add, without their prefix lengths. */
 export const addressesOfVipResources = (
   resources: readonly ResourceConfig[],
-): ReadonlySet<string> =>
-  new Set(
-    resources.filter(({ agent }) => isIpAddressAgent(agent)).flatMap(({ agent, params }) =>
-      agent.class === "heartbeat"
-        ? agent.args.slice(0, 1)
-        : splitSpaceSeparatedParam(params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? "")
-    ).map(hostPart),
-  );
+): ReadonlySet<string> => new Set(resources.flatMap(virtualIpsOf).map(hostPart));
 
 function hostPart(text: string): string {
   const [address = ""] = text.split("/");

@@ -411,6 +411,8 @@ export interface ResourceView extends DesiredState {
   readonly unmonitored?: true;
   /** Present if the resource may run on two nodes while it moves (`overlap = true`). */
   readonly overlaps?: true;
+  /** The addresses of a virtual IP. Absent for other resources, and in older versions. */
+  readonly addresses?: readonly string[];
   readonly on: readonly ResourceStatusOnNode[];
 }
 

@@ -7,7 +7,7 @@ import {
   resourceIdWithoutInstanceNumber,
   resourceInstancesOf,
 } from "../../executor/mod.ts";
-import { redactAgentArguments } from "../../../config/mod.ts";
+import { redactAgentArguments, virtualIpsOf } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   createStoppedDependencyLookup,
@@ -104,9 +104,11 @@ function viewUnit(
     resources: unit.members.flatMap((member) => {
       const desired = desiredStateOf(parts.get(member.id), sources);
       const overlaps = overlapping.includes(member) ? { overlaps: true } as const : {};
+      const addresses = virtualIpsOf(member);
       return idsOf(member).map((id) => ({
         ...viewResource(id, member, desired, sources),
         ...overlaps,
+        ...addresses.length === 0 ? {} : { addresses },
       }));
     }),
     scores: placement?.candidates.map(({ node, total, parts }) => ({

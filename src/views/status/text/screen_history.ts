@@ -135,7 +135,7 @@ export function failedActionsSection(screen: StatusRenderInput): StatusSection {
 }
 
 /** Describes the last `limit` events above debug level, oldest first. */
-export const describeRecentEvents = ({ events }: StatusDocument, limit: number) =>
+const describeRecentEvents = ({ events }: StatusDocument, limit: number) =>
   events.map(({ wall, event }) => ({ wall, ...describeEvent(event) }))
     .filter(({ level }) => level !== "debug").slice(-limit);
 

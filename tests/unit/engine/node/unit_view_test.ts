@@ -45,6 +45,29 @@ function activeNodesFor(
   return unit?.holders.join(" ");
 }
 
+Deno.test("the status lists the addresses of each kind of virtual IP, and of no other resource", () => {
+  const resource = {
+    own: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24 fd00::9/64" }'],
+    ocf: ['agent = "ocf:heartbeat:IPaddr2"', 'params = { ip = "10.0.0.8" }'],
+    six: ['agent = "ocf:heartbeat:IPv6addr"', 'params = { ipv6addr = "fd00::7" }'],
+    other: ['agent = "ocf:heartbeat:portblock"', 'params = { ip = "10.0.0.8" }'],
+  };
+  const config = clusterConfig({ nodes: 2, alone: Object.keys(resource), resource });
+  const units = buildUnitViews({
+    config,
+    units: unitsOf(config),
+    overrides: NO_RUNTIME_RESOURCE_OVERRIDES,
+    resources: new Map(),
+    left: new Map(),
+    blocked: [],
+    placements: [],
+  });
+  assertEquals(
+    Object.fromEntries(units.map(({ name, resources }) => [name, resources[0]?.addresses])),
+    { own: ["10.0.0.9", "fd00::9"], ocf: ["10.0.0.8"], six: ["fd00::7"], other: undefined },
+  );
+});
+
 const cloned = (...lines: readonly string[]) => ['[[clone]]\nname = "webs"\nof = "web"', ...lines];
 
 Deno.test("a node counts as a group's active node only if it runs every member and is stopping none of them", () => {
