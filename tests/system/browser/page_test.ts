@@ -42,9 +42,9 @@ const until = (page: Page, condition: string) =>
 browserTest(
   "an open status page updates without a reload, and keeps its focus and scroll position",
   async (stage) => {
-    const page = await stage.page(1280);
+    const page = await stage.page(1280, "light", { height: 500 });
     await page.evaluate("globalThis.isSame = true");
-    await page.focus("summary");
+    await page.focus("#promises summary");
     await page.evaluate("scrollTo(0, 40)");
     const scrolled = await page.evaluate("scrollY");
     stage.document = CRITICAL_STATUS;
@@ -82,7 +82,7 @@ browserTest(
     await until(page, "document.title.startsWith('STALE: OK: ')");
     assertMatch(
       await page.textContent("#stale") ?? "",
-      /^\s*STALE: no update since .* 2026\.\s+The status below is \d+ s old\.\s*$/,
+      /^\s*STALE: no update since .* 2026 UTC\S*\.\s+The status below is \d+ s old\.\s*$/,
     );
     assertEquals(
       await page.evaluate("getComputedStyle(document.querySelector('main')).filter"),
@@ -113,6 +113,31 @@ browserTest(
 );
 
 browserTest(
+  "a fold keeps the reader's choice through updates, and a card with a problem is not folded",
+  async (stage) => {
+    const page = await stage.page(1280);
+    const opened = () => page.evaluate("[...document.querySelectorAll('[open]')].map((e) => e.id)");
+    assertEquals(await opened(), []);
+    assertEquals(await page.locator("#links .gaps").first().isVisible(), false);
+    await page.click("#routine summary");
+    await page.click("#links summary");
+    stage.document = { ...CRITICAL_STATUS, events: [] };
+    await until(page, "document.title.startsWith('CRITICAL: ')");
+    assertEquals(await page.locator("#routine, #links summary").count(), 0);
+    assertStringIncludes(await page.innerText("#links"), "down");
+    stage.document = { ...HEALTHY_STATUS, activity: [{ unit: "web", spans: [] }] };
+    await until(page, "document.title.startsWith('OK: ')");
+    assertEquals(await page.locator("#activity summary").count(), 1);
+    assertEquals(await opened(), ["routine", "links"]);
+    await page.click("#routine summary");
+    stage.document = BROKEN_STANDBY_STATUS;
+    await until(page, "document.title.startsWith('WARNING: ')");
+    assertEquals(await opened(), ["links"]);
+    assertEquals(stage.browserErrors, []);
+  },
+);
+
+browserTest(
   "the status page is accessible at narrow and wide widths, in light and dark mode",
   async (stage) => {
     const changed = (changes: Partial<typeof HEALTHY_STATUS.snapshot>) => ({
@@ -125,6 +150,7 @@ browserTest(
       for (const width of [360, 1440]) {
         for (const scheme of SCHEMES) {
           const page = await stage.page(width, scheme);
+          await page.evaluate("document.querySelectorAll('details').forEach((e) => e.open = true)");
           const wide = await page.evaluate("document.documentElement.scrollWidth");
           assertEquals(wide, width, `${width} ${scheme}`);
           assertEquals(await page.evaluate(FIND_LOW_CONTRAST_SCRIPT), [], `${width} ${scheme}`);
@@ -148,8 +174,9 @@ browserTest(
       await page.evaluate("getComputedStyle(document.activeElement).outlineStyle"),
       "solid",
     );
+    assertEquals(await page.isVisible("#routine ol"), false);
     await page.keyboard.press("Enter");
-    assert(await page.isVisible("dl"));
+    assert(await page.isVisible("#routine ol"));
   },
 );
 
@@ -184,7 +211,9 @@ if (Deno.args.includes("--screenshots")) {
     for (const [name, document] of [["good", HEALTHY_STATUS], ["bad", CRITICAL_STATUS]] as const) {
       stage.document = document;
       const page = await stage.page(1200, "light", { height: 760 });
-      await page.screenshot({ path: `${SCREENSHOT_DIRECTORY}status-${name}-day.png` });
+      await page.screenshot({
+        path: `${SCREENSHOT_DIRECTORY}status-${name}-day.png`,
+      });
     }
   });
 }

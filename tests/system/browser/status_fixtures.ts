@@ -17,7 +17,6 @@ import {
   resourceViewOf,
   statusDocumentOf,
   unitViewOf,
-  webResourcesOn,
 } from "../../unit/views/status/documents.ts";
 
 const HOUR = 3_600_000;
@@ -46,9 +45,15 @@ const operation = (id: string, action: "start" | "stop", took: number): Event =>
   took,
 });
 
+const web = (...places: readonly ReturnType<typeof reportOnNode>[]) =>
+  unitViewOf([
+    { ...resourceViewOf("vip", "hb:vip", places), addresses: ["192.168.1.100"] },
+    resourceViewOf("nginx", "systemd:nginx", places),
+  ]);
+
 const databases = (...places: readonly ReturnType<typeof reportOnNode>[]) =>
   unitViewOf([
-    resourceViewOf("db_ip", "hb:vip", places),
+    { ...resourceViewOf("db_ip", "hb:vip", places), addresses: ["192.168.1.101"] },
     resourceViewOf("postgres", "systemd:postgresql", places),
   ], {
     name: asUnitName("db"),
@@ -96,7 +101,7 @@ export const HEALTHY_STATUS: StatusDocument = statusDocumentOf({
     }),
   ],
   units: [
-    unitViewOf(webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped"))),
+    web(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")),
     databases(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")),
   ],
 }, {
@@ -158,7 +163,7 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
   ],
   quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
   units: [
-    unitViewOf(webResourcesOn(reportOnNode(n1, "started"))),
+    web(reportOnNode(n1, "started")),
     {
       ...databases(reportOnNode(n1, "stopped", failed)),
       holder: null,

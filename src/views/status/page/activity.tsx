@@ -1,13 +1,15 @@
 /**
  * Renders the status page's history section. Each resource, group or clone gets a timeline bar that
- * shows its active nodes during the last 24 hours.
+ * shows its active nodes during the last 24 hours, or during a shorter time if that holds all
+ * changes.
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
-import type { WallTime } from "../../../model/mod.ts";
+import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { ACTIVE_NODE_HISTORY_RETENTION_MS, type ActiveNodesTimeSpan } from "../events/activity.ts";
 import { formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput } from "../text/section.ts";
+import { Card } from "./card.tsx";
 
 /** The time axis advances in steps of this length, so that the page does not change constantly. */
 const STEP = 120_000;
@@ -15,16 +17,30 @@ const STEP = 120_000;
 /** The maximum number of timeline bars shown. More would make the section hard to read. */
 const MAX_STRIPS = 12;
 
+const HOUR: Millis = 3_600_000;
+
+/** The lengths of a zoomed time axis. Each divides into four whole hours or quarter hours. */
+const ZOOMS: readonly Millis[] = [HOUR, 4 * HOUR];
+
 export function ActiveNodeHistorySection({ screen: { document } }: { screen: StatusRenderInput }) {
   const { snapshot, activity = [], madeAt } = document;
   if (activity.length === 0) return null;
   const end = Math.ceil(madeAt / STEP) * STEP;
   const shown = activity.slice(0, MAX_STRIPS);
+  const changes = shown.flatMap(({ spans }) => spans.slice(1).map(({ from }) => from));
+  // The margin leaves room to show the state before the first change.
+  const fits = (zoom: Millis): boolean => changes.every((at) => at > end - zoom * 0.9);
+  const length = changes.length > 0 && ZOOMS.find(fits) || ACTIVE_NODE_HISTORY_RETENTION_MS;
+  const isQuiet = activity.every(({ spans }) => spans.length <= 1);
   return (
-    <section id="activity">
-      <h2>
-        Active node history <small>last 24 hours, as seen by {document.madeBy}</small>
-      </h2>
+    <Card
+      id="activity"
+      title="Active node history"
+      legend={`last ${
+        length === HOUR ? "hour" : `${length / HOUR} hours`
+      }, as seen by ${document.madeBy}`}
+      quiet={isQuiet ? "no change recorded" : null}
+    >
       {shown.map(({ unit, spans }) => (
         <div class="strip">
           <b>{unit}</b>
@@ -35,6 +51,7 @@ export function ActiveNodeHistorySection({ screen: { document } }: { screen: Sta
                 span={span}
                 next={spans[index + 1]}
                 end={end}
+                length={length}
                 unit={unit}
                 snapshot={snapshot}
               />
@@ -45,7 +62,7 @@ export function ActiveNodeHistorySection({ screen: { document } }: { screen: Sta
       <div class="strip hours" aria-hidden="true">
         <span />
         <span>
-          {[24, 18, 12, 6].map((hours) => <span>−{hours} h</span>)}
+          {[1, 0.75, 0.5, 0.25].map((part) => <span>−{formatAxisTime(part * length)}</span>)}
           <span>now</span>
         </span>
       </div>
@@ -63,23 +80,26 @@ export function ActiveNodeHistorySection({ screen: { document } }: { screen: Sta
           <i class="unknown" /> unknown
         </span>
       </p>
-    </section>
+    </Card>
   );
 }
+
+const formatAxisTime = (ago: Millis): string =>
+  ago < HOUR ? `${ago / 60_000} min` : `${ago / HOUR} h`;
 
 interface SpanBarProps {
   readonly span: ActiveNodesTimeSpan;
   readonly next: ActiveNodesTimeSpan | undefined;
   readonly end: WallTime;
+  readonly length: Millis;
   readonly unit: string;
   readonly snapshot: ClusterStatusSnapshot;
 }
 
-function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarProps) {
-  if (on === null) return null;
-  const start = end - ACTIVE_NODE_HISTORY_RETENTION_MS;
-  const percent = (at: WallTime) =>
-    Math.max(0, Math.min(100, (at - start) / ACTIVE_NODE_HISTORY_RETENTION_MS * 100));
+function SpanBar({ span: { from, to, on }, next, end, length, unit, snapshot }: SpanBarProps) {
+  const start = end - length;
+  if (on === null || to < start) return null;
+  const percent = (at: WallTime) => Math.max(0, Math.min(100, (at - start) / length * 100));
   // Extend the latest span to the right edge of the bar. That edge is the current time rounded up
   // to a multiple of `STEP`.
   const until = next === undefined && end - to <= 2 * STEP ? end : to;

@@ -16,6 +16,7 @@ export function LatestIncidentSection(
 ) {
   if (incident === null) return null;
   const { from, cause, actions, downtime, missing } = incident;
+  if (cause === null && actions.length + downtime.length + missing.length === 0) return null;
   return (
     <section id="incident">
       <h2>

@@ -1,11 +1,11 @@
 /** A chart for each link to a peer, which compares its heartbeat gaps with deadtime. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { Millis } from "../../../model/mod.ts";
-import type { NodeView } from "../../../engine/node/mod.ts";
 import { formatElapsedTime } from "../format.ts";
 import { recommendDeadtime } from "../text/screen_links.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
+import { Card } from "./card.tsx";
 import { StatusIcon } from "./marks.tsx";
 
 /** Limits the number of charts, to keep the page short. */
@@ -21,15 +21,20 @@ export function LinksSection({ screen: { document } }: { screen: StatusRenderInp
   const shown = all.length <= MAX_CHARTS
     ? all
     : all.toSorted((one, other) => Number(one.up) - Number(other.up)).slice(0, MAX_CHARTS);
+  const advice = peers.filter(isNodeUp).flatMap((node) => {
+    const text = recommendDeadtime(node, deadtime);
+    return text === null ? [] : `${node.name}: ${text}`;
+  });
+  const isQuiet = down.length + advice.length === 0 &&
+    all.every(({ up, gaps }) => up && (gaps ?? []).every((gap) => gap < deadtime / 2));
+  const scale = formatElapsedTime(deadtime);
   return (
-    <section id="links">
-      <h2>
-        Links{" "}
-        <small>
-          longest heartbeat gap per minute, last hour; scale: {formatElapsedTime(deadtime)}{" "}
-          (deadtime)
-        </small>
-      </h2>
+    <Card
+      id="links"
+      title="Links"
+      legend={`longest heartbeat gap per minute, last hour; scale: ${scale} (deadtime)`}
+      quiet={isQuiet ? "all up, without long gaps" : null}
+    >
       <ul class="rows">
         {down.map(({ link, why }) => (
           <li>
@@ -47,15 +52,10 @@ export function LinksSection({ screen: { document } }: { screen: StatusRenderInp
           </li>
         ))}
         {shown.length < all.length && <li>and {all.length - shown.length} more, all up</li>}
-        {peers.filter(isNodeUp).map((node) => <Advice node={node} deadtime={deadtime} />)}
+        {advice.map((text) => <li>{text}</li>)}
       </ul>
-    </section>
+    </Card>
   );
-}
-
-function Advice({ node, deadtime }: { node: NodeView; deadtime: Millis }) {
-  const advice = recommendDeadtime(node, deadtime);
-  return advice === null ? null : <li>{node.name}: {advice}</li>;
 }
 
 /** The height of a heartbeat gap chart in SVG units. A gap of `deadtime` fills the whole height. */

@@ -12,10 +12,10 @@
     if (old.nodeType === 3) old.data = now.data;
     else {
       for (const { name } of [...old.attributes]) {
-        if (!now.hasAttribute(name) && name !== "open") old.removeAttribute(name);
+        if (!now.hasAttribute(name)) old.removeAttribute(name);
       }
       for (const { name, value } of now.attributes) {
-        if (name !== "open" && old.getAttribute(name) !== value) old.setAttribute(name, value);
+        if (old.getAttribute(name) !== value) old.setAttribute(name, value);
       }
       patchChildren(old, now);
     }
@@ -38,6 +38,12 @@
     return next;
   };
 
+  // The reader's choice for each fold outlasts updates in which the fold is absent.
+  const isOpen = new Map();
+  const restoreFolds = (root) => {
+    for (const fold of root.querySelectorAll("details")) fold.open = isOpen.get(fold.id) ?? false;
+  };
+
   const receive = ({ data }) => {
     const update = JSON.parse(data);
     receivedAt = Date.now();
@@ -46,7 +52,10 @@
     }
     $("#made time").textContent = update.time;
     if (update.main) {
-      patchChildren($("main"), new DOMParser().parseFromString(update.main, "text/html").body);
+      const { body } = new DOMParser().parseFromString(update.main, "text/html");
+      for (const { id, open } of document.querySelectorAll("details")) isOpen.set(id, open);
+      restoreFolds(body);
+      patchChildren($("main"), body);
       document.body.className = update.state;
       Object.assign(fresh, { title: update.title, icon: update.icon });
     }
@@ -91,6 +100,6 @@
     const isLost = source.readyState === 2 || Date.now() - receivedAt > STALE_AFTER;
     if (isLost && Date.now() - triedAt > STALE_AFTER / 2) connect();
   }, 1000);
-  $("#promises")?.removeAttribute("open");
+  restoreFolds(document);
   connect();
 })();

@@ -39,10 +39,10 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
   const duties = [
     ...row.name === snapshot.coordinator ? ["DC"] : [],
     ...row.witness ? ["witness"] : [],
-    ...node !== undefined && isReadyToTakeOver(node, document) === false ? ["not ready"] : [],
     ...row.name === madeBy ? ["serves this page"] : [],
     ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
   ];
+  const isUnready = node !== undefined && isReadyToTakeOver(node, document) === false;
   const condition = nodeRowSeverity(row);
   return (
     <li id={`node-${row.name}`} class={`card ${condition}`}>
@@ -50,6 +50,7 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
         <StatusIcon tone={condition} /> {row.name}
       </h3>
       <b class={condition}>{nodeStateLabel(row)}</b>
+      {isUnready && <b class="moving">, not ready</b>}
       <p>
         {runs.length > 0
           ? `runs ${runs.slice(0, MAX_NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`

@@ -10,8 +10,9 @@ import { raw } from "hono/html";
 import { FAILURE_SCENARIO_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
 import { MAINTENANCE_BANNER } from "../../crm_mon/mod.ts";
 import { escapeUnprintable } from "../../../base/mod.ts";
+import type { WallTime } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { formatQuorumVotes, formatShortDateTime, formatWallTime } from "../format.ts";
+import { formatQuorumVotes, formatWallTime } from "../format.ts";
 import { type StatusHeadline, statusHeadlineOf } from "../headline.ts";
 import type { LatestIncidentSummary } from "../events/incident.ts";
 import { selectStatusSections } from "../text/screen.ts";
@@ -22,7 +23,7 @@ import {
   summarySection,
   warningsSection,
 } from "../text/screen_cluster.ts";
-import { describeRecentEvents, renderRecentEventsSection } from "../text/screen_history.ts";
+import { renderRecentEventsSection } from "../text/screen_history.ts";
 import { renderLinksSection } from "../text/screen_links.ts";
 import {
   buildStatusRenderInput,
@@ -33,6 +34,8 @@ import {
 import { crmMonMixedVersionLabel } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { ActiveNodeHistorySection } from "./activity.tsx";
+import { Fold } from "./card.tsx";
+import { EventsSection } from "./events.tsx";
 import { LatestIncidentSection } from "./incident.tsx";
 import { LinksSection } from "./links.tsx";
 import {
@@ -50,9 +53,6 @@ import STYLE from "./style.css" with { type: "text" };
 /** The reload interval in seconds, for a page without live updates. */
 const REFRESH = 5;
 
-/** How many events the page shows, the newest first. */
-const RECENT = 15;
-
 /**
  * The sections of `hb status` that have their own HTML component on the page. All others are
  * rendered as lists of text lines.
@@ -67,7 +67,7 @@ const CUSTOM_SECTIONS: ReadonlySet<StatusSectionRenderer> = new Set([
   renderRecentEventsSection,
 ]);
 
-const FLAGS = { inactive: true, failcounts: true };
+const FLAGS = { inactive: true };
 
 const hashOf = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
@@ -108,7 +108,8 @@ export function renderStatusPageHtml(
           <b role="alert"></b> <span></span>
         </p>
         <p id="made">
-          Updated <time>{formatWallTime(document.madeAt, zone)}</time> on {document.madeBy}, hb{" "}
+          Updated <time>{formatTimeAndZone(document.madeAt, zone)}</time> on {document.madeBy}, hb
+          {" "}
           {document.version}
         </p>
         <main>
@@ -142,10 +143,17 @@ export function renderStatusPageUpdate(
   const headline = statusHeadlineOf(document);
   return {
     version: document.version,
-    time: formatWallTime(document.madeAt),
+    time: formatTimeAndZone(document.madeAt),
     ...tabAppearance(headline, document),
     main: String(<Main screen={screen} headline={headline} incident={incident} />),
   };
+}
+
+/** Formats a time with its zone, such as `UTC+01:00`. */
+function formatTimeAndZone(wall: WallTime, timeZone?: string): string {
+  const offset = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" })
+    .format(wall).match(/[+-]\d\d:\d\d/)?.[0] ?? "+00:00";
+  return `${formatWallTime(wall, timeZone)} UTC${offset === "+00:00" ? "" : offset}`;
 }
 
 /** Returns the state, title and favicon, which show the status even in a background tab. */
@@ -176,7 +184,7 @@ const Main = (
       <div>
         <ResourcesSection screen={screen} />
         <LatestIncidentSection screen={screen} incident={incident} />
-        <Events screen={screen} />
+        <EventsSection screen={screen} />
       </div>
       <div>
         <ActiveNodeHistorySection screen={screen} />
@@ -197,7 +205,8 @@ const CLAUSE_SEPARATOR = "; ";
 
 function Banner({ screen: { document }, headline: { state, clauses } }: PageProps) {
   const { snapshot } = document;
-  const { quorum, coordinator, epoch } = snapshot;
+  const { quorum } = snapshot;
+  const mixed = crmMonMixedVersionLabel(snapshot);
   return (
     <header>
       <StatusIcon tone={HEADLINE_ICON_KINDS[state]} />
@@ -206,7 +215,7 @@ function Banner({ screen: { document }, headline: { state, clauses } }: PageProp
           {state.toUpperCase()} <span>{snapshot.cluster}</span>
         </p>
         <h1>
-          {clauses[0]}
+          <b title={clauses[0]}>{clauses[0]}</b>
           {clauses.length > 1 && (
             <>
               <i>{CLAUSE_SEPARATOR}</i>
@@ -215,11 +224,8 @@ function Banner({ screen: { document }, headline: { state, clauses } }: PageProp
           )}
         </h1>
         <p>
-          Current DC: {coordinator ?? "NONE"}
-          {epoch === null ? "" : ` (epoch ${epoch.counter})`} -{" "}
-          {crmMonMixedVersionLabel(snapshot)}partition <b>{quorum.held ? "with" : "WITHOUT"}</b>
-          {" "}
-          quorum ({formatQuorumVotes(quorum)})
+          {quorum.held ? "Quorum" : <b>NO quorum</b>}: {formatQuorumVotes(quorum)}
+          {mixed && `, ${mixed}partition`}
         </p>
         {snapshot.maintenance && (
           <p>{MAINTENANCE_BANNER[0].trim()} {MAINTENANCE_BANNER[1].trim()}</p>
@@ -248,7 +254,7 @@ function Warnings({ screen: { document } }: { screen: StatusRenderInput }) {
 
 /** Matches the commands in a warning, so that the page can make them selectable with one click. */
 const COMMAND =
-  /(\b(?:systemctl (?:restart|reload|start) hb|hb fence confirm(?: [^\s;,()]+)+ --override-quorum|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
+  /(\b(?:systemctl (?:restart|reload|start|status) hb|hb fence confirm(?: [^\s;,()]+)+ --override-quorum|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
 
 const withCommands = (text: string) =>
   text.split(COMMAND).map((part, index) => index % 2 === 1 ? <code>{part}</code> : part);
@@ -264,36 +270,11 @@ function Lines({ section: { title, lines } }: { section: StatusSection }) {
   );
 }
 
-function Events({ screen: { document, zone } }: { screen: StatusRenderInput }) {
-  const recent = describeRecentEvents(document, RECENT).toReversed();
-  if (recent.length === 0) return null;
-  return (
-    <section id="events">
-      <h2>Recent events</h2>
-      <ol class="rows">
-        {recent.map(({ wall, level, text }) => (
-          <li class={level}>
-            <time datetime={new Date(wall).toISOString()} title={formatWallTime(wall, zone)}>
-              {formatShortDateTime(wall, document.madeAt, zone)}
-            </time>{" "}
-            <span>{text}</span>
-          </li>
-        ))}
-      </ol>
-    </section>
-  );
-}
-
-/**
- * Renders the split-brain guarantees that `hb check` lists. The HTML has the section expanded, and
- * the page's script collapses it. Without JavaScript the page reloads periodically, so a section
- * that started collapsed would keep closing.
- */
+/** Renders the split-brain guarantees that `hb check` lists. */
 function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
   if (promises.length === 0) return null;
   return (
-    <details id="promises" open>
-      <summary>Split-brain protection: active nodes in each failure scenario</summary>
+    <Fold id="promises" summary="Split-brain protection: active nodes in each failure scenario">
       <dl>
         {promises.map((promise) => (
           <div>
@@ -307,6 +288,6 @@ function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
           </div>
         ))}
       </dl>
-    </details>
+    </Fold>
   );
 }

@@ -1,5 +1,6 @@
 /** The tree of groups, clones and resources, with crm_mon's labels. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import type { ResourceView } from "../../../engine/node/mod.ts";
 import {
   formatGroupOrCloneTitle,
   type LabelledNodeList,
@@ -12,20 +13,23 @@ import {
 import type { StatusRenderInput } from "../text/section.ts";
 import { StatusIcon } from "./marks.tsx";
 
-export function ResourcesSection({ screen: { rows } }: { screen: StatusRenderInput }) {
+export function ResourcesSection({ screen: { rows, document } }: { screen: StatusRenderInput }) {
+  const resources = document.snapshot.units.flatMap(({ resources }) => resources);
+  const addresses = new Map<string, ResourceView["addresses"]>(
+    resources.map(({ id, addresses }) => [id, addresses]),
+  );
+  const draw = (row: ResourceRow) => <Resource row={row} addresses={addresses.get(row.id)} />;
   return (
     <section id="resources">
       <h2>Resources</h2>
       <ul class="tree">
         {rows.units.map((unit) =>
-          unit.kind === "resource" ? <Resource row={unit} /> : (
+          unit.kind === "resource" ? draw(unit) : (
             <li>
               <h3>{formatGroupOrCloneTitle(unit)}</h3>
               <ul>
                 {(unit.kind === "clone" ? summarizeCloneInstances(unit) : [unit]).map((item) =>
-                  item.kind === "nodes"
-                    ? <NodesRow list={item} />
-                    : resourceRowsIn(item).map((row) => <Resource row={row} />)
+                  item.kind === "nodes" ? <NodesRow list={item} /> : resourceRowsIn(item).map(draw)
                 )}
               </ul>
             </li>
@@ -42,11 +46,18 @@ const NodesRow = ({ list: { word, names, condition } }: { list: LabelledNodeList
   </li>
 );
 
-function Resource({ row }: { row: ResourceRow }) {
+function Resource(
+  { row, addresses = [] }: { row: ResourceRow; addresses: ResourceView["addresses"] },
+) {
   const condition = row.blocked ? "bad" : resourceRowSeverity(row);
   return (
     <li class="row">
-      <StatusIcon tone={condition} /> <b>{row.id}</b>{" "}
+      <StatusIcon tone={condition} /> <b>{row.id}</b> {addresses.map((address) => (
+        <>
+          <code>{address}</code>
+          {" "}
+        </>
+      ))}
       <span class={condition}>{resourceStateLabel(row)}</span> <small>{row.agent}</small>
     </li>
   );
