@@ -105,7 +105,7 @@ export const checkCommand: Command = {
     if (parsed.config !== null && isPrinted) outside.print(formatConfigLines(parsed.config));
     else if (parsed.config !== null) {
       const promises = guaranteesOf(parsed.config);
-      if (errors.length === 0) io.print(splitBrainProtectionLines(promises));
+      if (errors.length === 0) io.print(riskLines(promises));
       conditionAlertAdvice(parsed.config).forEach((line) => io.print(line));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, io);
@@ -276,12 +276,21 @@ function verdict(
   return `${file}: good (${contents}${found === "" ? "" : `; ${found}`}${where})`;
 }
 
+/** The one-line verdict with which other commands refer to `hb check`. */
+export function splitBrainProtectionLines(promises: readonly Guarantee[]): readonly [string] {
+  const risks = promises.filter(({ atMostOne }) => !atMostOne).length;
+  return [
+    risks === 0
+      ? `Split-brain protection: covers all ${promises.length} types of fault.`
+      : `Split-brain protection: incomplete. ${risks} of ${promises.length} types of fault can ` +
+        "cause a split brain. On a node, run: hb check",
+  ];
+}
+
 /** Lists the faults that can cause a split brain, with the preferred remedies. */
-export function splitBrainProtectionLines(promises: readonly Guarantee[]): readonly string[] {
+function riskLines(promises: readonly Guarantee[]): readonly string[] {
   const risks = promises.filter(({ atMostOne }) => !atMostOne);
-  if (risks.length === 0) {
-    return [`Split-brain protection: covers all ${promises.length} types of fault.`];
-  }
+  if (risks.length === 0) return splitBrainProtectionLines(promises);
   const remedies = new Set(risks.flatMap(({ strengthen }) => strengthen.slice(0, 1)));
   return [
     "Split-brain protection: incomplete. A resource may run on two nodes if:",

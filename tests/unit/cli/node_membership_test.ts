@@ -89,6 +89,16 @@ Deno.test("hb node remove accepts a dead node only after it is confirmed off", a
   }
 });
 
+Deno.test("hb node remove ends with one line on split-brain risks, which refers to hb check", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  await expect(
+    rig,
+    "node remove n3 --yes",
+    /^\[0\].*\nSplit-brain protection: incomplete\. 5 of 8 [^\n]*hb check$/ms,
+    member(rig, n3),
+  );
+});
+
 Deno.test("hb node remove refuses to remove the active node while a fail count keeps its resources off the other node", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "move web n2", DONE);
