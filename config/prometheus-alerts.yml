@@ -1,21 +1,49 @@
-# Prometheus alerting rules for hb. Add this file to rule_files in prometheus.yml and scrape every
-# node. The status port must accept remote connections (see [status] in cluster.toml):
+# Prometheus rules for hb. Add this file to rule_files in prometheus.yml and scrape every node.
+# docs/operate/prometheus.md has the scrape configuration.
 #
-#   scrape_configs:
-#     - job_name: hb
-#       scrape_interval: 15s
-#       static_configs: [{ targets: ["node1:7694", "node2:7694"] }]
-#       # if [status] sets tls and token_file:
-#       # scheme: https
-#       # authorization: { credentials_file: /etc/prometheus/hb-token }
-#
-# To reuse dashboards and rules for ha_cluster_exporter, request its metric names in a job:
-#       # params: { names: [ha_cluster] }
+# Keep the rules in one group and in this order, because the alerts read the recorded series.
+# Every node reports on its whole cluster, so one node's report can raise an alert. A rule that
+# required all reports to agree would be silenced by a healthy cluster of the same name.
 groups:
   - name: hb
     rules:
+      # Only hb_info names the cluster, and a dead node has no hb_info. This rule therefore reads
+      # its own last result for as long as the node is a target. The latest name wins.
+      - record: instance:hb_last_seen:timestamp_seconds
+        expr: |
+          topk by (job, instance) (1,
+            group by (job, instance, cluster, node) (hb_info) * time()
+            or last_over_time(instance:hb_last_seen:timestamp_seconds[1d])
+          )
+          and on (job, instance) up
+      - record: instance:hb_cluster:info
+        expr: group by (job, instance, cluster) (instance:hb_last_seen:timestamp_seconds)
+      # The nodes whose view of the cluster counts. A node without quorum cannot see the majority,
+      # so it counts only if no node of its cluster has quorum.
+      - record: instance:hb_deciding:info
+        expr: |
+          (instance:hb_cluster:info and on (job, instance) hb_quorum == 1)
+          or on (cluster) (instance:hb_cluster:info and on (job, instance) hb_quorum)
+
+      - alert: HbClusterDown
+        expr: |
+          max by (cluster) (
+            up * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          ) == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of cluster {{ $labels.cluster }} is responding. Check the hosts and the network, then run: systemctl status hb"
+      # A node has 15 minutes to reboot if a peer confirms that it is offline.
       - alert: HbNotAnswering
-        expr: up{job="hb"} == 0
+        expr: |
+          up{job="hb"} == 0
+          unless on (job, instance) (
+            instance:hb_last_seen:timestamp_seconds > time() - 13 * 60
+            and on (cluster, node) (
+              hb_node_up * on (job, instance) group_left (cluster) instance:hb_cluster:info == 0
+            )
+          )
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -38,36 +66,74 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has no quorum. Run: hb status"
+      # A resource also stops with a disabled or unmanaged one that it depends on. The metrics do
+      # not show dependencies, so a cluster with such a resource must report a problem too: a
+      # critical condition or, up to hb 0.3.0, any warning.
       - alert: HbNotServed
-        expr: max by (resource) (hb_resource_started) == 0 unless on (resource) hb_resource_disabled == 1
+        expr: |
+          max by (cluster, resource) (
+            (
+              max by (job, instance, resource) (hb_resource_promoted or hb_resource_started) == 0
+              unless on (job, instance, resource) hb_resource_disabled == 1
+              unless on (job, instance) (
+                (hb_resource_disabled == 1 or hb_resource_managed == 0)
+                unless on (job, instance) hb_condition{severity="critical"}
+                unless on (job, instance) (hb_warnings > 0 unless on (job, instance) hb_condition)
+              )
+            )
+            * on (job, instance) group_left (cluster) instance:hb_deciding:info
+          )
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.resource }} is not running on any node. Run: hb explain {{ $labels.resource }}"
+          summary: "{{ $labels.resource }} is not running, or not promoted, on any node of cluster {{ $labels.cluster }}. Run: hb explain {{ $labels.resource }}"
+      # The range bridges the restarts with which hb tries to recover the resource.
+      - alert: HbHealthCheckPassesNowhere
+        expr: |
+          max by (cluster, resource) (
+            (max by (job, instance, resource) (max_over_time(hb_health_check_passing[1m])) == 0)
+            * on (job, instance) group_left (cluster) instance:hb_deciding:info
+          )
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The health check of {{ $labels.resource }} passes on no node of cluster {{ $labels.cluster }}. Run: hb status"
       - alert: HbBlocked
-        expr: max by (unit) (hb_unit_blocked) == 1
+        expr: |
+          max by (cluster, unit) (
+            hb_unit_blocked * on (job, instance) group_left (cluster) instance:hb_deciding:info
+          ) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.unit }} is blocked. For the reason, run: hb status"
+          summary: "Cluster {{ $labels.cluster }}: {{ $labels.unit }} is blocked. For the reason, run: hb status"
       - alert: HbNodeUnclean
-        expr: max by (node) (hb_node_unclean) == 1
+        expr: |
+          max by (cluster, node) (
+            hb_node_unclean * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          ) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} is unclean and has not been fenced. Run: hb status -m"
+          summary: "Cluster {{ $labels.cluster }}: {{ $labels.node }} is unclean and has not been fenced. Run: hb status -m"
       - alert: HbNodeDown
-        expr: max by (node) (hb_node_up) == 0
+        expr: |
+          min by (cluster, node) (
+            hb_node_up * on (job, instance) group_left (cluster) instance:hb_deciding:info
+          ) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} is offline"
+          summary: "Cluster {{ $labels.cluster }}: {{ $labels.node }} is offline"
       - alert: HbResourceFailed
-        expr: max by (resource, node) (hb_resource_failcount) > 0
+        expr: |
+          max by (cluster, resource, node) (
+            hb_resource_failcount * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          ) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.resource }} has failed on {{ $labels.node }}. Run: hb failcount {{ $labels.resource }}"
+          summary: "Cluster {{ $labels.cluster }}: {{ $labels.resource }} has failed on {{ $labels.node }}. Run: hb failcount {{ $labels.resource }}"
       - alert: HbLinkDown
         expr: hb_link_up == 0
         for: 5m
@@ -75,17 +141,23 @@ groups:
         annotations:
           summary: "Link {{ $labels.link }} on {{ $labels.instance }} is down"
       - alert: HbFenceDeviceDown
-        expr: max by (device, node) (hb_fence_device_up) == 0
+        expr: |
+          min by (cluster, device, node) (
+            hb_fence_device_up * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          ) == 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Fence device {{ $labels.device }} is failing for {{ $labels.node }}. Run: hb fence list"
+          summary: "Cluster {{ $labels.cluster }}: fence device {{ $labels.device }} is failing for {{ $labels.node }}. Run: hb fence list"
       - alert: HbWatchdogOff
-        expr: max by (node) (hb_watchdog_armed) == 0
+        expr: |
+          min by (cluster, node) (
+            hb_watchdog_armed * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          ) == 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "The watchdog on {{ $labels.node }} is not armed"
+          summary: "Cluster {{ $labels.cluster }}: the watchdog on {{ $labels.node }} is not armed"
       - alert: HbArbiterSilent
         expr: hb_arbiter_reachable == 0
         for: 15m
@@ -129,11 +201,14 @@ groups:
         annotations:
           summary: "A peer of {{ $labels.instance }} was almost declared dead. For a recommended deadtime, run: hb status"
       - alert: HbFailoverNotPossible
-        expr: min by (unit) (hb_failover_ready) == 0
+        expr: |
+          min by (cluster, unit) (
+            hb_failover_ready * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          ) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.unit }} could not fail over now. For the reason and the remedy, run: hb status"
+          summary: "Cluster {{ $labels.cluster }}: {{ $labels.unit }} could not fail over now. For the reason and the remedy, run: hb status"
       - alert: HbNodeNotReady
         expr: hb_node_ready == 0 unless hb_node_standby == 1 unless hb_node_maintenance == 1
         for: 5m
@@ -158,3 +233,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Maintenance mode or standby has been on for 24 hours. hb status shows the command that ends it"
+      # hb setup gives clusters the same default name, so their alerts would merge.
+      - alert: HbClusterNameShared
+        expr: |
+          count by (cluster) (hb_info)
+          > max by (cluster) (
+            count by (job, instance) (hb_node_up)
+            * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          )
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "More targets belong to cluster {{ $labels.cluster }} than it has nodes. Give each cluster's targets their own cluster label in prometheus.yml, and scrape each node once"

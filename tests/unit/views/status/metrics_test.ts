@@ -55,9 +55,11 @@ for (const file of ["prometheus-alerts.yml", "grafana.json"]) {
     const text = await Deno.readTextFile(new URL(`../../../../config/${file}`, import.meta.url));
     const expressions = file.endsWith(".json")
       ? [...text.matchAll(/"expr": ("(?:[^"\\]|\\.)*")/g)].map(([, found]) => JSON.parse(found!))
-      : [...text.matchAll(/^ +expr: (.+)$/gm)].map(([, found]) => found!);
+      : [...text.matchAll(/^( +)expr: (.+(?:\n\1 .*)*)/gm)].map(([, , found]) => found!);
+    // A recorded series has the labels of hb_info, at most.
+    const withoutRecorded = (expression: string) => expression.replace(/\w+:\w+:\w+/g, "hb_info");
     assert(expressions.length >= 10);
-    for (const expression of expressions) {
+    for (const expression of expressions.map(withoutRecorded)) {
       const names: readonly string[] = expression.match(/\b(hb_\w+|up)\b/g) ?? [];
       const labels = new Set([...ADDED, ...names.flatMap((name) => [...known.get(name) ?? []])]);
       assertEquals([expression, names.filter((name) => name !== "up" && !known.has(name))], [
@@ -66,7 +68,7 @@ for (const file of ["prometheus-alerts.yml", "grafana.json"]) {
       ]);
       const asked = [...expression.matchAll(/\b(?:by|on) \(([^)]*)\)/g)]
         .flatMap(([, list = ""]) => list.split(", "));
-      const chosen = [...expression.matchAll(/(\w+)=~?"/g)].map(([, label = ""]) => label);
+      const chosen = [...expression.matchAll(/(\w+)(?:=|=~|!~)"/g)].map(([, label = ""]) => label);
       assertEquals([expression, [...asked, ...chosen].filter((label) => !labels.has(label))], [
         expression,
         [],
