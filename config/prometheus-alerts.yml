@@ -87,11 +87,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.resource }} is not running, or not promoted, on any node of cluster {{ $labels.cluster }}. Run: hb explain {{ $labels.resource }}"
-      # The range bridges the restarts with which hb tries to recover the resource.
+      # The range bridges the restarts with which hb tries to recover the resource. The condition
+      # adds a promoted instance that fails while its replicas pass.
       - alert: HbHealthCheckPassesNowhere
         expr: |
           max by (cluster, resource) (
-            (max by (job, instance, resource) (max_over_time(hb_health_check_passing[1m])) == 0)
+            (
+              max by (job, instance, resource) (max_over_time(hb_health_check_passing[1m])) == 0
+              or max by (job, instance, resource) (hb_condition{code="check_failing_everywhere"})
+            )
             * on (job, instance) group_left (cluster) instance:hb_deciding:info
           )
         for: 2m
@@ -245,3 +249,35 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "More targets belong to cluster {{ $labels.cluster }} than it has nodes. Give each cluster's targets their own cluster label in prometheus.yml, and scrape each node once"
+
+      # The conditions that have no rule above.
+      - alert: HbCriticalCondition
+        expr: |
+          max by (cluster, code, node, resource) (
+            hb_condition{
+              severity="critical",
+              code!~"no_quorum|waiting_for_all|split_brain|node_unclean",
+              code!~"not_running|resource_blocked|check_failing_everywhere"
+            }
+            * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          )
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Cluster {{ $labels.cluster }}: {{ $labels.code }}{{ with $labels.resource }} of {{ . }}{{ end }}{{ with $labels.node }} on {{ . }}{{ end }}. Run: hb status"
+      - alert: HbWarningCondition
+        expr: |
+          max by (cluster, code, node, resource) (
+            hb_condition{
+              severity="warning",
+              code!~"node_unreachable|node_never_seen|node_not_ready|failover_impossible",
+              code!~"check_failing|check_cannot_run|external_check_failed|stray_resource",
+              code!~"arbiter_unreachable|arbiter_not_writable|fence_device_failed|watchdog_not_armed",
+              code!~"split_brain_occurred|mixed_versions|config_pending|program_crashing"
+            }
+            * on (job, instance) group_left (cluster) instance:hb_cluster:info
+          )
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Cluster {{ $labels.cluster }}: {{ $labels.code }}{{ with $labels.resource }} of {{ . }}{{ end }}{{ with $labels.node }} on {{ . }}{{ end }}. Run: hb status"

@@ -7,7 +7,9 @@ import { renderMetrics } from "../../../src/views/status/metrics/metrics.ts";
 import { SimulatedCluster } from "../../sim/cluster/cluster.ts";
 import { statusDocumentOf } from "../../unit/views/status/documents.ts";
 
-const RULES = fileURLToPath(new URL("../../../config/prometheus-alerts.yml", import.meta.url));
+export const RULES: string = fileURLToPath(
+  new URL("../../../config/prometheus-alerts.yml", import.meta.url),
+);
 
 export const HAS_PROMTOOL: boolean = await new Deno.Command("promtool", { args: ["--version"] })
   .output().then(({ success }) => success, () => false);

@@ -3,13 +3,20 @@
  * Prometheus also scrapes a healthy cluster with the same node and resource names.
  */
 import { assert, assertEquals } from "@std/assert";
-import { asNodeName, asResourceId, asUnitName, type Millis } from "../../../src/model/mod.ts";
+import {
+  asNodeName,
+  asResourceId,
+  asUnitName,
+  CONDITIONS,
+  type Millis,
+} from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import {
   assertAlerts,
   type Expected,
   HAS_PROMTOOL,
   MINUTE,
+  RULES,
   ScrapedCluster,
   type Target,
 } from "./prometheus.ts";
@@ -60,6 +67,9 @@ const hostsRunning = ({ cluster }: ScrapedCluster, id: string): readonly string[
 function standbyAll(shop: ScrapedCluster): void {
   for (const node of shop.cluster.names) shop.request({ kind: "standby", node, on: true });
 }
+
+/** The metrics of this version, and those of hb 0.3.0. */
+const VERSIONS = [{}, { lacks: "hb_condition" }];
 
 const NOT_SERVED = [
   'HbBlocked{cluster="shop",unit="web"}',
@@ -199,7 +209,9 @@ for (const name of ["web", "vip", "nginx"]) {
     shop.request({ kind: "target", name, role: "stopped" });
     shop.run(7 * MINUTE);
     assertEquals(hostsRunning(shop, "nginx"), []);
-    await assertBeside("blog", shop, { pages: [] });
+    for (const version of VERSIONS) {
+      await assertAlerts([{ site: "a", scraped: shop, ...version }], { pages: [] });
+    }
   });
 }
 
@@ -208,7 +220,11 @@ test("a service that is stopped in maintenance mode does not page", async () => 
   shop.request({ kind: "maintenance", on: true, node: null });
   shop.run(MINUTE);
   shop.cluster.host(n1).running.delete(asResourceId("nginx"));
-  shop.run(7 * MINUTE);
+  shop.run(4 * MINUTE);
+  // The probes after a reboot find the resources stopped.
+  shop.cluster.reset(n1, "an administrator");
+  shop.run(4 * MINUTE);
+  assertEquals(hostsRunning(shop, "vip"), []);
   await assertBeside("blog", shop, { pages: [] });
 });
 
@@ -230,7 +246,7 @@ test("a disabled resource hides no outage, in its own cluster or in another", as
     'HbNotServed{cluster="shop",resource="nginx"}',
     'HbBlocked{cluster="shop",unit="web"}',
   ];
-  for (const version of [{}, { lacks: "hb_condition" }]) {
+  for (const version of VERSIONS) {
     const targets = [{ site: "a", scraped: shop }, { site: "b", scraped: blog }];
     await assertAlerts(targets.map((target) => ({ ...target, ...version })), { pages });
   }
@@ -256,4 +272,40 @@ test("a target label names the cluster in its alerts", async () => {
   await assertAlerts([{ site: "a", scraped: shop, cluster: "east" }, healthy("shop")], {
     pages: NOT_SERVED.map((alert) => alert.replace("shop", "east")),
   });
+});
+
+test("a critical condition without a rule of its own pages with its code", async () => {
+  const shop = start("shop");
+  shop.cluster.host(n1).agentFaults.set("stop nginx", "fails");
+  shop.request({ kind: "move", unit: asUnitName("web"), to: n2 });
+  shop.run(4 * MINUTE);
+  await assertBeside("blog", shop, {
+    pages: [
+      'HbCriticalCondition{cluster="shop",code="stop_failed",node="n1",resource="nginx"}',
+      'HbBlocked{cluster="shop",unit="web"}',
+      'HbNotServed{cluster="shop",resource="nginx"}',
+    ],
+  });
+});
+
+test("a warning without a rule of its own raises an alert with its code", async () => {
+  const shop = start("shop");
+  shop.cluster.host(n2).disk.writeError = "no space left on device";
+  shop.request({ kind: "move", unit: asUnitName("web"), to: n2 });
+  shop.run(17 * MINUTE);
+  await assertBeside("blog", shop, {
+    pages: [],
+    alerts: {
+      HbWarningCondition: ['HbWarningCondition{cluster="shop",code="state_not_saved",node="n2"}'],
+    },
+  });
+});
+
+Deno.test("the rules name only existing conditions", async () => {
+  const rules = await Deno.readTextFile(RULES);
+  const codes = [...rules.matchAll(/\bcode(?:=|!~)"(.*?)"/g)].flatMap(([, list]) =>
+    list!.split("|")
+  );
+  assert(codes.includes("not_running"));
+  assertEquals(codes.filter((code) => !(code in CONDITIONS)), []);
 });

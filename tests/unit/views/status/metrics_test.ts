@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { createStatusHttpApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { ALL_METRICS as full } from "./all_metrics.ts";
+import { PROMOTABLE_CLONE_VIEW, THREE_NODE_VIEWS } from "./clones.ts";
 import { statusDocumentOf } from "./documents.ts";
 
 async function metrics(document: StatusDocument, query = ""): Promise<string> {
@@ -51,7 +52,8 @@ const ADDED = ["instance", "job"];
 
 for (const file of ["prometheus-alerts.yml", "grafana.json"]) {
   Deno.test(`config/${file} uses only metrics and labels that /metrics provides`, async () => {
-    const known = labelsIn(await metrics(full));
+    const clones = statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: [PROMOTABLE_CLONE_VIEW] });
+    const known = labelsIn(await metrics(clones) + await metrics(full));
     const text = await Deno.readTextFile(new URL(`../../../../config/${file}`, import.meta.url));
     const expressions = file.endsWith(".json")
       ? [...text.matchAll(/"expr": ("(?:[^"\\]|\\.)*")/g)].map(([, found]) => JSON.parse(found!))
