@@ -22,6 +22,7 @@ import {
 } from "./prometheus.ts";
 
 const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
+const nginx = asResourceId("nginx");
 
 function start(name: string, shape: Partial<ClusterShape> = {}, interval?: Millis): ScrapedCluster {
   const config = clusterConfig({
@@ -91,7 +92,12 @@ test("a health check that passes nowhere pages until it passes", async () => {
   const shop = start("shop");
   shop.run(MINUTE);
   const repairs = shop.cluster.names.map((name) =>
-    shop.cluster.host(name).faults.add({ kind: "backendDown", resource: "nginx", nodes: [name] })
+    shop.cluster.host(name).faults.add({
+      kind: "backendDown",
+      resource: nginx,
+      nodes: [name],
+      for: Infinity,
+    })
   );
   shop.run(12 * MINUTE);
   const pages = ['HbHealthCheckPassesNowhere{cluster="shop",resource="nginx"}'];
@@ -104,7 +110,12 @@ test("a health check that passes nowhere pages until it passes", async () => {
 test("a health check that passes after a failover does not page", async () => {
   const shop = start("shop");
   shop.run(MINUTE);
-  shop.cluster.host(n1).faults.add({ kind: "backendDown", resource: "nginx", nodes: [n1] });
+  shop.cluster.host(n1).faults.add({
+    kind: "backendDown",
+    resource: nginx,
+    nodes: [n1],
+    for: Infinity,
+  });
   shop.run(6 * MINUTE);
   assertEquals(hostsRunning(shop, "nginx"), [n2]);
   await assertBeside("blog", shop, { pages: [] });
@@ -219,7 +230,7 @@ test("a service that is stopped in maintenance mode does not page", async () => 
   const shop = start("shop");
   shop.request({ kind: "maintenance", on: true, node: null });
   shop.run(MINUTE);
-  shop.cluster.host(n1).running.delete(asResourceId("nginx"));
+  shop.cluster.host(n1).running.delete(nginx);
   shop.run(4 * MINUTE);
   // The probes after a reboot find the resources stopped.
   shop.cluster.reset(n1, "an administrator");
@@ -235,12 +246,13 @@ test("a disabled resource hides no outage, in its own cluster or in another", as
   for (const name of shop.cluster.names) {
     shop.cluster.host(name).faults.add({
       kind: "startsFail",
-      resource: "nginx",
+      resource: nginx,
       nodes: [name],
+      for: Infinity,
       status: 1,
     });
   }
-  shop.cluster.host(n1).running.delete(asResourceId("nginx"));
+  shop.cluster.host(n1).running.delete(nginx);
   for (const each of [shop, blog]) each.run(4 * MINUTE);
   const pages = [
     'HbNotServed{cluster="shop",resource="nginx"}',

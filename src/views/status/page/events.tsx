@@ -1,5 +1,4 @@
 /** This node's recent events, the newest first. Routine events are folded away. */
-// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { Event } from "../../../engine/node/mod.ts";
 import type { RecordedEvent } from "../document.ts";
 import { describeEvent, type EventDescription } from "../events/describe.ts";
