@@ -121,6 +121,7 @@ export {
   VIP_PARAMS,
 } from "./schema/vip_params.ts";
 export { parseVipRoutes, type VipRoute } from "./schema/vip_routes.ts";
+export { tomlKeyOfField } from "./schema/model_names.ts";
 export type { PathPermissions } from "./host/path_trust.ts";
 export { type ConfigProblem, formatConfigProblem, type LineAndColumn } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";

@@ -53,6 +53,8 @@ export function buildResourceConfig(
     ...resource.overlap === true ? { overlap: true } : {},
     ...resource.stateless === true ? { stateless: true } : {},
     ...resource.preflight?.length ? { preflight: resource.preflight } : {},
+    ...resource.compare?.length ? { compare: resource.compare } : {},
+    ...resource.compare_exclude?.length ? { compareExclude: resource.compare_exclude } : {},
   };
 }
 

@@ -27,6 +27,7 @@ import {
   tomlDurationReader,
   tomlIntegerReader,
   tomlScoreReader,
+  tomlStringReader,
 } from "./values.ts";
 import {
   agentParamReader,
@@ -375,6 +376,24 @@ const OPERATION = {
   ),
 };
 
+const explainControlCharacter = (text: string): string | null =>
+  /\p{Cc}/u.test(text) ? "it must not contain control characters" : null;
+
+const COMPARED_PATH = tomlStringReader(
+  (path) => path.startsWith("/") ? explainControlCharacter(path) : "it must be an absolute path",
+  "absolute path",
+  "/etc/nginx",
+);
+
+const EXCLUDED_PATTERN = tomlStringReader(
+  (pattern) =>
+    /^[^/]+$|^[/*].*[^/]$/s.test(pattern)
+      ? explainControlCharacter(pattern)
+      : 'it must match a name, such as "*.bak", or a whole path, such as "/etc/nginx/local"',
+  "shell pattern",
+  "*.bak",
+);
+
 const SETTINGS = {
   agent: markKeySensitive(
     "agent",
@@ -411,6 +430,18 @@ const SETTINGS = {
       "A command that tests whether a node could start the resource. Each node runs it as root " +
         "every minute. If it fails, hb warns and refuses planned moves to that node.",
     ),
+  ),
+  compare: optionalKey(
+    withConfigValueHelp(tomlListReader(COMPARED_PATH), { example: ["/etc/nginx"] }),
+    null,
+    "Files and directories that should have the same content on all nodes. hb warns of a " +
+      "lasting difference. It copies nothing, and a difference never prevents a failover.",
+  ),
+  compare_exclude: optionalKey(
+    withConfigValueHelp(tomlListReader(EXCLUDED_PATTERN), { example: ["*.bak"] }),
+    null,
+    "Shell patterns for files and directories that compare omits. A pattern with a slash " +
+      "matches the whole path, and any other pattern matches the name.",
   ),
   check: optionalKey(
     healthCheckTomlReader,

@@ -157,19 +157,25 @@ function resource(
       failureTimeout: fc.oneof(fc.constant(0), millis(1000, 31_622_400_000)),
       stickiness: fc.integer({ min: -1_000_000, max: 1_000_000 }),
     }),
-    fc.constantFrom({}, { overlap: true }, {
-      check: {
-        http: "https://example.org/?a",
-        status: [200, 403],
-        body: "ok",
-        headers: { A: "b" },
-        caFile: "/ca.pem",
-        interval: 1000,
-        timeout: 500,
-        rise: 2,
-        fall: 3,
+    fc.constantFrom(
+      {},
+      { overlap: true },
+      {
+        check: {
+          http: "https://example.org/?a",
+          status: [200, 403],
+          body: "ok",
+          headers: { A: "b" },
+          caFile: "/ca.pem",
+          interval: 1000,
+          timeout: 500,
+          rise: 2,
+          fall: 3,
+        },
       },
-    }, { preflight: ["nginx", "-t"] }),
+      { preflight: ["nginx", "-t"] },
+      { compare: ["/etc/nginx"], compareExclude: ["*.bak"] },
+    ),
   ).map(([one, other, more]) => ({ ...one, ...other, ...more }));
 }
 

@@ -212,7 +212,8 @@ function detached(file: ClusterTomlEditBuffer, table: TomlTable): TomlTable {
 const nativeKeys = (table: TomlTable): TomlTable =>
   Object.fromEntries(
     Object.entries(table).filter(([key]) =>
-      ["prefer", "overlap", "stateless", "check", "preflight"].includes(key)
+      ["prefer", "overlap", "stateless", "check", "preflight", "compare", "compare_exclude"]
+        .includes(key)
     ),
   );
 

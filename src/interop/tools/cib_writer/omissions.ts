@@ -1,5 +1,6 @@
 /** Warns about settings that a CIB cannot express, or that Pacemaker interprets differently. */
 import { escapeUnprintable } from "../../../base/mod.ts";
+import { tomlKeyOfField } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   compareNames,
@@ -93,12 +94,19 @@ function omissionsOf(config: ClusterConfig): Lines {
 }
 
 /** The resource keys that Pacemaker lacks. */
-export const UNEXPORTED_KEYS = ["check", "preflight", "overlap", "stateless"] as const;
+export const UNEXPORTED_KEYS = [
+  "check",
+  "preflight",
+  "overlap",
+  "stateless",
+  "compare",
+  "compareExclude",
+] as const;
 
 function resourceOmissions(resource: ResourceConfig): Lines {
   const { agent, params } = resource;
   return [
-    ...UNEXPORTED_KEYS.flatMap((key) => when(resource[key], `${key} is omitted`)),
+    ...UNEXPORTED_KEYS.flatMap((key) => when(resource[key], `${tomlKeyOfField(key)} is omitted`)),
     ...Object.keys(isVirtualIp(agent) ? params : {}).flatMap((key) =>
       when(
         !VIP_PARAMS_SUPPORTED_BY_IPADDR2.includes(key),
