@@ -40,6 +40,8 @@ export type { RootShell, ShellScriptResult, ShellScriptStdin } from "./process/r
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export {
   closedLinkPorts,
+  findUnitPortsLazily,
+  hashFilesLazily,
   openRootShell,
   readFirewalldRulesLazily,
   runFirewallCmdLazily,

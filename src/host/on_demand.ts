@@ -1,4 +1,6 @@
 /** Functions that few commands need. Their code is loaded at the first call. */
+import type * as listeners from "./net/listeners.ts";
+import type * as hashes from "./file/file_hashes.ts";
 import type * as firewalld from "./facts/firewalld.ts";
 import type * as linkPorts from "./facts/closed_link_ports.ts";
 import type * as shells from "./process/root_shell.ts";
@@ -18,3 +20,9 @@ export const closedLinkPorts: typeof linkPorts.warnOfFirewalledHeartbeatPorts = 
 
 export const openRootShell: typeof shells.openRootShell = async (...args) =>
   await (await import("./process/root_shell.ts")).openRootShell(...args);
+
+export const findUnitPortsLazily: typeof listeners.findUnitPorts = async (...args) =>
+  await (await import("./net/listeners.ts")).findUnitPorts(...args);
+
+export const hashFilesLazily: typeof hashes.hashFiles = async (...args) =>
+  await (await import("./file/file_hashes.ts")).hashFiles(...args);
