@@ -84,6 +84,11 @@ export class ConfigDigests {
     );
   }
 
+  /** Returns a digest of a text that describes compared files. */
+  ofFiles(text: string): string {
+    return this.#digest({ files: text });
+  }
+
   #digest(value: unknown): string {
     const text = canonical(value);
     return this.#keys.map((key) =>

@@ -65,10 +65,12 @@ export class PeerReportStore {
     const fencing = report.fencing ?? known?.fencing ?? EMPTY_FENCING_REPORT;
     const delays = report.delays ?? before?.delays;
     const readiness = report.readiness ?? before?.readiness;
+    const observations = report.observations ?? before?.observations;
     const whole = {
       ...report,
       ...delays && { delays },
       ...readiness && { readiness },
+      ...observations && { observations },
       attributes,
       fencing,
       resources,

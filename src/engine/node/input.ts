@@ -23,6 +23,7 @@ import type {
 } from "../reconfiguration/mod.ts";
 import type { EventHistoryMessage } from "../wire/mod.ts";
 import type { ResourceReadinessProblem } from "./readiness/findings.ts";
+import type { ObservedHost } from "./readiness/host_facts.ts";
 
 export interface ReceivedLinkDatagram {
   readonly link: LinkName;
@@ -86,6 +87,8 @@ export type EngineInput =
    */
   | { readonly kind: "readinessDue" }
   | { readonly kind: "readinessVerified"; readonly findings: readonly ResourceReadinessProblem[] }
+  /** The host's sockets, firewall and compared files. The daemon repeats them periodically. */
+  | { readonly kind: "hostObserved"; readonly facts: ObservedHost }
   /** The local interface of a cluster link has gone down or come up. */
   | {
     readonly kind: "linkState";

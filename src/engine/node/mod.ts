@@ -43,6 +43,18 @@ export { LeftoverResourceStopper } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeEngineOptions } from "./node_init.ts";
 export type { ResourceReadinessProblem, StandbyReadinessProblem } from "./readiness/findings.ts";
+export { mountPointOf } from "./readiness/findings.ts";
+export type { ClosedPort } from "./readiness/differences.ts";
+export type { FileDifference } from "./readiness/file_comparison.ts";
+export {
+  type AdmittedPorts,
+  type ClientFirewall,
+  type ComparedFiles,
+  type Listener,
+  NOTHING_OBSERVED,
+  type ObservedHost,
+  type PortRange,
+} from "./readiness/host_facts.ts";
 export type { ResourceNotVerifiedStartable } from "./readiness/view.ts";
 export {
   type ChangedHealthCheckToTest,

@@ -41,7 +41,6 @@ import { storeNodeAttributeFromAgentResult } from "./settings/operation_attribut
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
 import { buildPublishedNodeState, type PublishedNodeState } from "./messaging/own_state.ts";
 import { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
-import type { ResourceReadinessProblem } from "./readiness/findings.ts";
 import {
   reasonToRefuseMoveToUnreadyNode,
   requiresReadyDestinationNode,
@@ -250,7 +249,12 @@ export class Node {
       case "readinessDue":
         return this.#parts.readiness.schedule();
       case "readinessVerified":
-        return this.#noteReadiness(input.findings, now);
+        return this.#emit(
+          ...this.#parts.readiness.finish(input.findings, () => this.#excludedHere(now), now),
+        );
+      case "hostObserved":
+        this.#parts.observations.noteHost(input.facts);
+        return this.#observe(now);
       case "linkState":
         return this.#emit(...links.set(input.link, input.state === "up", input.why, now));
       case "request":
@@ -276,13 +280,19 @@ export class Node {
     }
   }
 
-  #noteReadiness(findings: readonly ResourceReadinessProblem[], now: Instant): void {
-    const { self, readiness } = this.#parts;
-    this.#emit(...readiness.finish(findings, () => {
-      const state = this.clusterState(now);
-      const attributes = state.nodes.find(({ name }) => name === self)?.attributes ?? {};
-      return resourcesExcludedFromNode({ name: self, attributes }, this.#view(now), state.now);
-    }, now));
+  #excludedHere(now: Instant): ReadonlySet<ResourceId> {
+    const { self } = this.#parts;
+    const state = this.clusterState(now);
+    const attributes = state.nodes.find(({ name }) => name === self)?.attributes ?? {};
+    return resourcesExcludedFromNode({ name: self, attributes }, this.#view(now), state.now);
+  }
+
+  #observe(now: Instant): void {
+    const { change, observations, readiness } = this.#parts;
+    const excluded = () => this.#excludedHere(now);
+    const context = { config: this.#activeConfig.config, key: change.keys[0], excluded };
+    const occupied = observations.settle(context, now);
+    if (occupied !== null) this.#emit(...readiness.noteOccupied(occupied, excluded));
   }
 
   #load(input: EngineInput & { kind: "reconfigure" }, now: Instant): void {
@@ -370,6 +380,7 @@ export class Node {
         this.#parts.executor.notePeerReports(from, message.report.resources, now);
         adoptPassedChecks(this.#parts.executor, this.#activeConfig.configDigest, message.report);
         this.#parts.readiness.notePeer(reports.of(from));
+        this.#parts.observations.notePeer(reports.of(from));
         this.#emit(...this.#parts.strays.notePeer(reports.of(from)));
         return this.#emit(...runtimeSettings.merge(from, message.settings, now));
       case "want":
@@ -466,6 +477,7 @@ export class Node {
     this.#updateSafeguards(now);
     this.#parts.attributes.dampen(this.#activeConfig.config.nodes, now);
     this.#updateReplicas(now);
+    this.#observe(now);
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#activeConfig.config, now));
     this.#emit(...this.#parts.strays.settle());
@@ -666,6 +678,7 @@ export class Node {
         delays: attributes.delays,
         written: attributes.written,
         readiness: this.#parts.readiness.of(self),
+        observations: this.#parts.observations.report,
         externalChecks: this.#parts.external.report,
         strays: this.#parts.strays.report,
         unsaved: this.#parts.persistence.unsaved(

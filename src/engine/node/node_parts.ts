@@ -24,6 +24,7 @@ import { Outbox } from "./messaging/outbox.ts";
 import { LocalLinkStateTracker } from "./messaging/own_links.ts";
 import { LoadThrottle } from "./load_throttle.ts";
 import { SavedStateWriteTracker } from "./persistence.ts";
+import { ObservationTracker } from "./readiness/observations.ts";
 import { ResourceReadinessTracker } from "./readiness/readiness.ts";
 import { ManualStarts } from "./resources/manual_starts.ts";
 import { RejoiningNodeTracker } from "./resources/rejoining.ts";
@@ -103,6 +104,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     manualStarts: new ManualStarts(self, membership, reports, executor, runtimeSettings),
     membership,
     removed: new RemovedResources(config),
+    observations: new ObservationTracker(self, membership, reports, executor),
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),
     persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),

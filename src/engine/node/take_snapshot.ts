@@ -40,6 +40,7 @@ import { buildQuorumOverrideView, type OverrideParts } from "./requests/accept_o
 import { type ConfirmationParts, isOwnSettingUnsavedByQuorum } from "./requests/confirmation.ts";
 import { describeBlockedUnits } from "./messaging/own_state.ts";
 import { twoNodeNoTakeoverWarnings } from "./snapshot/pair_warnings.ts";
+import type { ObservationTracker } from "./readiness/observations.ts";
 import { buildStartReadinessStatus } from "./readiness/view.ts";
 import type {
   ClusterStatusSnapshot,
@@ -77,6 +78,7 @@ export interface SnapshotSources
   >;
   readonly lifecycle: Pick<Lifecycle, "phase">;
   readonly links: Pick<LocalLinkStateTracker, "all">;
+  readonly observations: Pick<ObservationTracker, "online">;
   readonly outbox: Pick<Outbox, "datagrams">;
   readonly replicas: Pick<Replicas, "outdated">;
   readonly settingExpiry: Pick<SettingExpiry, "timeLeft" | "view">;
@@ -101,9 +103,10 @@ export function takeSnapshot(
   const resources = new Map(
     config.nodes.map(({ name }) => [name, resourcesOn(name, sources, now)]),
   );
+  const observed = sources.observations.online(config);
   const nodes = sources.seen.map((seen) => ({
     ...seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now),
-    ...buildStartReadinessStatus(seen, sources, sources.wall.at(now) / 1000),
+    ...buildStartReadinessStatus(seen, sources, sources.wall.at(now) / 1000, observed),
   }));
   const bans = bansInRuntimeSettings(sources.settings, config)
     .map((ban) => ({

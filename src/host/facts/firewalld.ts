@@ -66,7 +66,7 @@ const captures = (text: string, pattern: RegExp): readonly string[] =>
  * a rich rule accepts it only from some sources. Otherwise, hb would open a deliberately restricted
  * port to all sources.
  */
-async function readZone(
+export async function readZone(
   text: string,
   protocol: FirewallProtocol,
   host: FirewalldHostIo,
@@ -90,18 +90,27 @@ async function readZone(
 }
 
 /**
- * Returns the ports of a firewalld service. They are read from its XML file, because each
- * firewall-cmd call is slow.
+ * Returns the ports of a firewalld service and of those that it includes. They are read from the
+ * XML files, because each firewall-cmd call is slow.
  */
 async function servicePorts(
   name: string,
   protocol: FirewallProtocol,
   host: FirewalldHostIo,
+  visited: Set<string> = new Set(),
 ): Promise<readonly string[]> {
+  if (visited.has(name)) return [];
+  visited.add(name);
   const port = new RegExp(`<port(?=[^>]*protocol=.${protocol})[^>]*\\sport=.([0-9-]+)`, "g");
   for (const directory of ["/etc/firewalld", "/usr/lib/firewalld"]) {
     const xml = await host.readFile(`${directory}/services/${name}.xml`);
-    if (xml.ok) return captures(xml.value, port);
+    if (!xml.ok) continue;
+    const included = await Promise.all(
+      captures(xml.value, /<include\s+service=["'](.*?)["']/g)
+        .map((other) => servicePorts(other, protocol, host, visited)),
+    );
+    const admitsAll = new RegExp(`<protocol\\s+value=.${protocol}\\b`).test(xml.value);
+    return [...captures(xml.value, port), ...included.flat(), ...admitsAll ? ["0-65535"] : []];
   }
   return [];
 }

@@ -3,7 +3,7 @@
  * tree or a hung mount cannot stall the daemon or occupy its threads.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { RunUtility } from "../process/run_tool.ts";
+import type { RunUtility } from "../system/utility.ts";
 
 export interface FileSelection {
   readonly paths: readonly string[];

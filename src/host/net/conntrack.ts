@@ -9,11 +9,11 @@ import { ipAddressBytes } from "./ip.ts";
 import {
   buildNetlinkBody,
   dumpNetlinkObjectsUpTo,
+  NETLINK_NETFILTER,
   readNetlinkAttributes,
   sendNetlinkChangesWithoutAck,
 } from "./netlink.ts";
 
-const NETLINK_NETFILTER = 12;
 const CT_GET = 0x101;
 const CT_DELETE = 0x102;
 const SIZE_OF_NFGENMSG = 4;

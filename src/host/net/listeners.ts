@@ -5,7 +5,7 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { canonicalIpv6, type FirewallProtocol } from "../../config/mod.ts";
-import type { RunUtility } from "../process/run_tool.ts";
+import type { RunUtility } from "../system/utility.ts";
 
 export interface ListeningSocket {
   readonly protocol: FirewallProtocol;

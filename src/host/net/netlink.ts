@@ -29,6 +29,7 @@ export interface NetlinkMessage {
 
 const NETLINK_ROUTE = 0;
 export const NETLINK_SOCK_DIAG = 4;
+export const NETLINK_NETFILTER = 12;
 
 export const NLM_F_EXCL = 0x200;
 export const NLM_F_CREATE = 0x400;
@@ -81,8 +82,9 @@ export function sendNetlinkChangesWithoutAck(
 export function requestNetlinkObject(
   type: number,
   body: FfiByteBuffer,
+  protocol?: number,
 ): Result<readonly NetlinkMessage[], SystemError> {
-  const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK, body);
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK, body, protocol);
   return answer.ok ? ok(answer.value.messages) : answer;
 }
 

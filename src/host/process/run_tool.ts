@@ -10,12 +10,6 @@ export interface HostUtilityResult {
   readonly output: string;
 }
 
-/** Runs a utility on this host or on another, and keeps the last `keptBytes` of its output. */
-export type RunUtility = (
-  argv: readonly [string, ...string[]],
-  keptBytes: number,
-) => Promise<HostUtilityResult>;
-
 /** The status of a utility that timed out, as in timeout(1). */
 const TIMED_OUT_EXIT_STATUS = 124;
 

@@ -18,6 +18,7 @@ import {
   type WireOrSavedFieldSchemas,
 } from "../schema.ts";
 import { GENERATION_END_REASON_SCHEMA } from "./node_entry.ts";
+import { OBSERVATIONS_SCHEMA } from "./observations.ts";
 import { STANDBY_READINESS_REPORT_SCHEMA } from "./readiness.ts";
 import { FAILED_RESOURCE_RETRY_STATUS_SCHEMA } from "./retry.ts";
 import { SBD_REPORT_SCHEMA } from "../sbd.ts";
@@ -335,6 +336,8 @@ export const NODE_REPORT_SCHEMA = v.object({
    * results are unchanged, or if the node runs an older hb.
    */
   readiness: v.optional(STANDBY_READINESS_REPORT_SCHEMA),
+  /** Absent if they are unchanged, if the node never had any, or if it runs an older hb. */
+  observations: v.optional(OBSERVATIONS_SCHEMA),
   /** The results of the node's external health checks. Absent if none fails. */
   externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
   /**

@@ -5,6 +5,7 @@
 import type { HostFacts } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
 import type { EngineInput, ResourceReadinessProblem } from "../../../engine/node/mod.ts";
+import { HostObserver } from "../observe/observer.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 import { verifyAgentsAndRunPreflights, verifyVipInterfaces } from "./verify.ts";
 import {
@@ -27,13 +28,20 @@ export class StartPrerequisiteVerifier {
   #debounce: ReturnType<typeof setTimeout> | undefined;
   #resources: readonly ResourceConfig[] = [];
   #interfaceFindings: readonly ResourceReadinessProblem[] = [];
+  readonly #observer: HostObserver;
 
   constructor(
     private readonly self: NodeName,
     private readonly host: () => HostFacts,
     private readonly privateRun: Pick<PrivateRunDirectory, "wrap">,
     private readonly turn: (input: EngineInput) => void,
-  ) {}
+  ) {
+    this.#observer = new HostObserver(
+      self,
+      () => host().interfaces,
+      (facts) => turn({ kind: "hostObserved", facts }),
+    );
+  }
 
   start(): void {
     this.#interval = setInterval(() => this.turn({ kind: "readinessDue" }), INTERVAL);
@@ -42,12 +50,10 @@ export class StartPrerequisiteVerifier {
 
   async verify(resources: readonly ResourceConfig[]): Promise<void> {
     const { signal } = this.#closed;
-    const programs = await verifyAgentsAndRunPreflights(
-      resources,
-      this.host(),
-      this.privateRun,
-      signal,
-    );
+    const [programs] = await Promise.all([
+      verifyAgentsAndRunPreflights(resources, this.host(), this.privateRun, signal),
+      this.#observer.refresh(resources),
+    ]);
     if (signal.aborted) return;
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();
@@ -66,6 +72,7 @@ export class StartPrerequisiteVerifier {
 
   close(): void {
     this.#closed.abort();
+    this.#observer.close();
     clearInterval(this.#interval);
     clearTimeout(this.#debounce);
   }

@@ -27,6 +27,7 @@ import {
   readDrbdOptions,
 } from "./drbd_handlers.ts";
 import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
+import { explainDisabledIpv6, type Ipv6Probe, probeIpv6 } from "./ipv6.ts";
 import { runPreflightCommand } from "./preflight.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 
@@ -109,6 +110,7 @@ export function verifyVipInterfaces(
   resources: readonly ResourceConfig[],
   node: NodeName,
   interfaces: HostFacts["interfaces"],
+  probe: Ipv6Probe = probeIpv6,
 ): readonly ResourceReadinessProblem[] {
   // Remove the virtual IPs from the interfaces' addresses. Only a permanent address may show that
   // an interface belongs to a subnet.
@@ -120,7 +122,10 @@ export function verifyVipInterfaces(
   const up = all.filter((one) => one.up);
   return resources.flatMap((resource): readonly ResourceReadinessProblem[] => {
     const vip = asBuiltIn(resource);
-    if (explainMissingVipInterface(vip, node, up) === null) return [];
+    if (explainMissingVipInterface(vip, node, up) === null) {
+      const reason = explainDisabledIpv6(resource, node, interfaces, probe);
+      return reason === null ? [] : [{ kind: "interface", resource: resource.id, reason }];
+    }
     const reason = explainOnlyHostAddress(resource, interfaces) ??
       explainMissingVipInterface(vip, node, all)?.reason ??
       "its network interface is down";

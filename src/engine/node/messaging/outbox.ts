@@ -213,7 +213,7 @@ export class Outbox {
     this.#begunAt = null;
     if (!isUnchanged) this.#otherChanges += 1;
     this.#lastReport = { settings, reported, others, executor, version: this.version };
-    const { attributes, delays, fencing, readiness } = reported;
+    const { attributes, delays, fencing, readiness, observations } = reported;
     const changes: ReportDelta = {
       base: last?.version ?? 0,
       executor: last?.executor ?? 0,
@@ -224,6 +224,7 @@ export class Outbox {
       delays: last?.reported.delays === delays ? undefined : delays,
       fencing: last?.reported.fencing === fencing ? null : fencing,
       readiness: last?.reported.readiness === readiness ? undefined : readiness,
+      observations: last?.reported.observations === observations ? undefined : observations,
     };
     return this.#mayBeVerified ? this.#sendReport(ownState, changes, null, now) : [];
   }

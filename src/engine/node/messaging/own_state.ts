@@ -51,6 +51,7 @@ export const URGENT_FIELDS = [
   "strays",
   "pings",
   "readiness",
+  "observations",
 ] as const;
 
 type LeadershipField =

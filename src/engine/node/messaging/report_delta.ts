@@ -25,7 +25,7 @@ export interface InputsOfLastNodeReport extends Pick<PublishedNodeState, "settin
  */
 export interface ReportDelta
   extends
-    Pick<NodeReportDelta, "attributes" | "delays" | "fencing" | "readiness">,
+    Pick<NodeReportDelta, "attributes" | "delays" | "fencing" | "readiness" | "observations">,
     Pick<ReportMessage, "settings"> {
   readonly base: number;
   /**

@@ -87,7 +87,7 @@ function explains({ resource, related }: Provider, finding: ResourceReadinessPro
   switch (finding.kind) {
     case "file": {
       if (!FILE_SYSTEM_AGENT.test(resource.agent.type)) return false;
-      const directory = mountPoint(resource)?.replace(/\/*$/, "/");
+      const directory = mountPointOf(resource)?.replace(/\/*$/, "/");
       return directory === undefined ? isRelated : `${finding.path}/`.startsWith(directory);
     }
     case "interface":
@@ -106,7 +106,7 @@ function explains({ resource, related }: Provider, finding: ResourceReadinessPro
  * Returns the path that a file system resource provides, if it is known. A systemd mount unit is
  * named after its mount point; see systemd.mount(5).
  */
-function mountPoint({ agent, params }: ResourceConfig): string | undefined {
+export function mountPointOf({ agent, params }: ResourceConfig): string | undefined {
   if (agent.class === "heartbeat") return agent.args[1];
   if (agent.class !== "systemd") return params["directory"] ?? params["link"];
   return `/${agent.type.replace(/\.\w+$/, "")}`.replaceAll("-", "/")

@@ -13,6 +13,7 @@ import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import {
+  asResourceId,
   type ClusterConfig,
   type Event,
   type Instant,
@@ -26,6 +27,8 @@ import {
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
 import { type ResourceReadinessProblem, splitFailedAndInconclusiveChecks } from "./findings.ts";
+
+type Result = Pick<StandbyReadinessReport, "failed" | "inconclusive">;
 
 interface Verification extends Pick<StandbyReadinessReport, "request" | "answered"> {
   readonly config: ClusterConfig;
@@ -48,6 +51,8 @@ export class ResourceReadinessTracker {
   #config: ClusterConfig | null = null;
   #isDue = false;
   #running: Verification | null = null;
+  #verified: (Result & { readonly config: ClusterConfig }) | null = null;
+  #occupied: ReadonlyMap<ResourceId, string> = new Map();
   #peerRequests: StandbyReadinessReport["answered"] = {};
   #ownAnswered = 0;
   readonly #alarms = new Set<ResourceId>();
@@ -162,14 +167,38 @@ export class ResourceReadinessTracker {
       run.config,
       run.active.intersection(this.#active(run.config, now)),
     );
+    this.#verified = { ...result, config: run.config };
+    this.#ownAnswered = run.request;
+    this.#update({ state: "current", answered: run.answered });
+    return this.#publish(excluded);
+  }
+
+  /** Records the reason for each resource whose port is occupied, between two verifications. */
+  noteOccupied(
+    occupied: ReadonlyMap<ResourceId, string>,
+    excluded: () => ReadonlySet<ResourceId>,
+  ): readonly Event[] {
+    if (JSON.stringify([...occupied]) === JSON.stringify([...this.#occupied])) return [];
+    this.#occupied = occupied;
+    return this.#publish(excluded);
+  }
+
+  #publish(excluded: () => ReadonlySet<ResourceId>): readonly Event[] {
+    if (this.#verified === null) return [];
+    const { config, failed, inconclusive } = this.#verified;
+    const result: Result = {
+      failed: { ...Object.fromEntries(this.#occupied), ...failed },
+      inconclusive: Object.fromEntries(
+        Object.entries(inconclusive).filter(([id]) => !this.#occupied.has(asResourceId(id))),
+      ),
+    };
     const repaired = Object.keys(this.#report?.failed ?? {})
       .filter((id) => !(id in result.failed) && !(id in result.inconclusive));
     if (repaired.length > 0) this.executor.noteReady(new Set(repaired));
-    this.#ownAnswered = run.request;
-    this.#update({ ...result, state: "current", answered: run.answered });
-    if (findings.length === 0 && this.#alarms.size === 0) return [];
+    this.#update(result);
+    if (Object.keys(result.failed).length === 0 && this.#alarms.size === 0) return [];
     const ignored = excluded();
-    const changed = run.config.resources.map(({ id }) => id).filter((id) =>
+    const changed = config.resources.map(({ id }) => id).filter((id) =>
       !ignored.has(id) && !(id in result.inconclusive) &&
       this.#alarms.has(id) !== (id in result.failed)
     );

@@ -4,6 +4,8 @@
  */
 import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
 import {
+  type NodeName,
+  type Observations,
   type ResourceId,
   type StandbyReadinessReport,
   type UnitName,
@@ -11,6 +13,7 @@ import {
   virtualIpConnectivityOf,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
+import { differencesOf, type NodeDifferences } from "./differences.ts";
 import { resourcesExcludedFromNode } from "./exclusions.ts";
 
 export interface ResourceNotVerifiedStartable {
@@ -19,7 +22,7 @@ export interface ResourceNotVerifiedStartable {
   readonly reason: string;
 }
 
-export interface ResourceStartReadinessStatus {
+export interface ResourceStartReadinessStatus extends NodeDifferences {
   /**
    * False until the node has verified that it could start the resources of its active
    * configuration.
@@ -38,11 +41,13 @@ export interface ResourceStartReadinessStatus {
  * Builds the status section that shows which resources a node could not start.
  *
  * @param now seconds since 1970.
+ * @param observed adds the differences between the nodes, which only the status shows.
  */
 export function buildStartReadinessStatus(
   node: Pick<NodeStateWithoutDcOrders, "name" | "attributes" | "readiness" | "standing">,
   view: ActiveConfigWithRuntimeState,
   now: number,
+  observed: ReadonlyMap<NodeName, Observations> = new Map(),
 ): { readonly readiness?: ResourceStartReadinessStatus } {
   if (node.readiness === undefined || node.standing === "witness") return {};
   const excluded = resourcesExcludedFromNode(node, view, now);
@@ -70,6 +75,7 @@ export function buildStartReadinessStatus(
       inconclusive: entries({ ...disconnected, ...node.readiness.inconclusive }),
       excluded: view.units.filter(({ members }) => members.every(({ id }) => excluded.has(id)))
         .map(({ name }) => name),
+      ...differencesOf(node.name, observed),
     },
   };
 }

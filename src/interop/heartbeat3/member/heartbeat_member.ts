@@ -269,6 +269,7 @@ export class Heartbeat3MemberEngine {
       case "virtualIpAnswered":
       case "externalChecks":
       case "hostScanned":
+      case "hostObserved":
       case "readinessDue":
       case "readinessVerified":
       case "sbd":

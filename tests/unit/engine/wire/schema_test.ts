@@ -1,5 +1,6 @@
 /** Compares the message schemas with their golden files, to catch incompatible changes. */
 import { assertEquals } from "@std/assert";
+import * as v from "valibot";
 import { PROTOCOL_LEVELS } from "../../../../src/engine/wire/levels.ts";
 import { MESSAGE_SCHEMA } from "../../../../src/engine/wire/message.ts";
 import {
@@ -8,8 +9,16 @@ import {
   goldenSchemas,
 } from "../../../support/schema_golden.ts";
 
+const LEVEL = `level ${PROTOCOL_LEVELS.highest}`;
+const REPORT = MESSAGE_SCHEMA.options.find(({ entries }) => entries.kind.literal === "report")!;
+const { observations, ...otherFields } =
+  (REPORT.entries as unknown as { report: { entries: v.ObjectEntries } }).report.entries;
+
+// A report's observations have their own golden file, which keeps each file short.
 const kinds = MESSAGE_SCHEMA.options.map((schema) => ({
-  schema,
+  schema: schema === REPORT
+    ? v.object({ ...schema.entries, report: v.object(otherFields) })
+    : schema,
   kind: schema.entries.kind.literal,
 }));
 
@@ -18,10 +27,18 @@ for (const { kind, schema } of kinds) {
     assertSchema(
       `message_${kind}`,
       `the message "${kind}"`,
-      `level ${PROTOCOL_LEVELS.highest}`,
+      LEVEL,
       schema,
     ));
 }
+
+Deno.test("an incompatible change to the schema of a report's observations requires a new protocol level", () =>
+  assertSchema(
+    "report_observations",
+    'the observations in the message "report"',
+    LEVEL,
+    v.object({ observations: observations! }),
+  ));
 
 Deno.test("every message kind has a golden schema file, and every golden message schema has a message kind", () => {
   const known = goldenSchemas().filter((name) => name.startsWith("message_"));

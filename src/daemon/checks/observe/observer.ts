@@ -1,0 +1,147 @@
+/**
+ * Gathers the facts for this node's observations: its listening sockets, its firewall and its
+ * files. Each has its own task, so that a hung mount or firewalld delays nothing else.
+ */
+import { getOrInsertComputed, ok } from "../../../base/mod.ts";
+import type { InterfaceFacts } from "../../../config/mod.ts";
+import {
+  type ClientFirewall,
+  NOTHING_OBSERVED,
+  type ObservedHost,
+} from "../../../engine/node/mod.ts";
+import {
+  isIpAddressAgent,
+  type Millis,
+  millisBetween,
+  type NodeName,
+  type ResourceConfig,
+} from "../../../model/mod.ts";
+import { statOrNull } from "../../../host/file/stat.ts";
+import { readText } from "../../../host/file/text_file.ts";
+import { readRuleSetGeneration } from "../../../host/net/nftables.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
+import type { RunUtility } from "../../../host/system/utility.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import { PeriodicTask } from "../../../host/system/periodic_task.ts";
+import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
+import { placesOfVirtualIp } from "./vip_places.ts";
+import { hashComparedFiles } from "./files.ts";
+import { FirewallWatch } from "./firewall_watch.ts";
+import { ListenerScanner } from "./listeners.ts";
+
+const INTERVAL: Millis = 10_000;
+/** The delay before the scan that confirms a new socket. */
+const RECHECK: Millis = 2000;
+/** A command waits 3 s for a verification, which includes this wait. */
+const REFRESH_LIMIT: Millis = 1000;
+const FILE_INTERVAL: Millis = 60_000;
+/** The pause after a slow pass over the files is this many times as long as the pass. */
+const FILE_BACKOFF = 20;
+const MAX_FILE_PAUSE: Millis = 600_000;
+const TOOL_TIMEOUT: Millis = 30_000;
+
+const run: RunUtility = (argv, keptBytes) => runHostUtility(argv, TOOL_TIMEOUT, keptBytes);
+const runSlowly = (argv: readonly string[], keptBytes?: number) =>
+  runHostUtility(["nice", ...argv], TOOL_TIMEOUT, keptBytes);
+
+export class HostObserver {
+  #resources: readonly ResourceConfig[] = [];
+  #facts: ObservedHost = NOTHING_OBSERVED;
+  /** Null if the host has no systemd resource. */
+  #listeners: ListenerScanner | null = null;
+  #scan: Promise<void> = Promise.resolve();
+  #isClosed = false;
+  readonly #firewall = new FirewallWatch(
+    { runTool: runSlowly, readFile: readText },
+    readRuleSetGeneration,
+  );
+  readonly #listenerTask = new PeriodicTask(async () => {
+    await this.#scanListeners(false);
+    return this.#listeners === null ? Infinity : this.#listeners.hasNewSocket ? RECHECK : INTERVAL;
+  });
+  readonly #firewallTask = new PeriodicTask(() => this.#readFirewall());
+  readonly #fileTask = new PeriodicTask((isCancelled) => this.#hashFiles(isCancelled));
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly interfaces: () => readonly InterfaceFacts[],
+    private readonly report: (facts: ObservedHost) => void,
+  ) {}
+
+  /** Adopts the resources and reports the sockets now, so that a planned move sees fresh facts. */
+  async refresh(resources: readonly ResourceConfig[]): Promise<void> {
+    if (resources !== this.#resources) this.#configure(resources);
+    if (this.#listeners === null) return;
+    await awaitWithTimeout(REFRESH_LIMIT, this.#scanListeners(true));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const task of [this.#listenerTask, this.#firewallTask, this.#fileTask]) task.close();
+  }
+
+  #configure(resources: readonly ResourceConfig[]): void {
+    this.#resources = resources;
+    // The directory exists only if the host runs systemd (sd_booted(3)).
+    const hasUnits = resources.some(({ agent }) => agent.class === "systemd") &&
+      statOrNull("/run/systemd/system") !== null;
+    this.#listeners = hasUnits ? new ListenerScanner(resources, run) : null;
+    if (this.#facts === NOTHING_OBSERVED && !hasUnits && !resources.some((one) => one.compare)) {
+      return;
+    }
+    this.#listenerTask.runAfter(RECHECK);
+    this.#firewallTask.runAfter(INTERVAL);
+    this.#fileTask.runNow();
+  }
+
+  #update(changes: Partial<ObservedHost>): void {
+    this.#facts = { ...this.#facts, ...changes };
+    if (!this.#isClosed) this.report(this.#facts);
+  }
+
+  /** Scans run one after another, so that an older result never replaces a newer one. */
+  #scanListeners(isThorough: boolean): Promise<void> {
+    return this.#scan = this.#scan.then(async () => {
+      if (this.#isClosed) return;
+      this.#update({ listeners: await this.#listeners?.scan(isThorough, bootNow()) ?? ok([]) });
+    });
+  }
+
+  async #readFirewall(): Promise<Millis> {
+    const virtualIps = this.#resources.filter(({ agent }) => isIpAddressAgent(agent));
+    if (this.#listeners === null || virtualIps.length === 0) {
+      this.#update({ firewalls: NOTHING_OBSERVED.firewalls });
+      return Infinity;
+    }
+    const rules = await this.#firewall.read(bootNow());
+    if (!rules.ok) {
+      this.#update({ firewalls: rules });
+      return INTERVAL;
+    }
+    const interfaces = this.interfaces();
+    const known = new Map<string, ClientFirewall>();
+    const firewalls = new Map(virtualIps.flatMap((resource) => {
+      const { name, subnet } = placesOfVirtualIp(resource, this.self, interfaces)
+        .find(({ name }) => name !== null) ?? {};
+      if (!name || subnet === undefined) return [];
+      const firewall = getOrInsertComputed(
+        known,
+        `${name} ${subnet}`,
+        () => rules.value(name, subnet),
+      );
+      return [[resource.id, firewall] as const];
+    }));
+    this.#update({ firewalls: ok(firewalls) });
+    return INTERVAL;
+  }
+
+  async #hashFiles(isCancelled: () => boolean): Promise<Millis> {
+    const began = bootNow();
+    const hashed = await hashComparedFiles(this.#resources, runSlowly);
+    if (isCancelled()) return Infinity;
+    this.#update(hashed);
+    if (!this.#resources.some(({ compare }) => compare !== undefined)) return Infinity;
+    const pause = FILE_BACKOFF * millisBetween(began, bootNow());
+    return Math.min(MAX_FILE_PAUSE, Math.max(FILE_INTERVAL, pause));
+  }
+}

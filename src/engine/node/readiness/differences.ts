@@ -1,0 +1,50 @@
+/** Derives a node's differences from the observations of all nodes. The result has no digests. */
+import type { FirewallVerdict, NodeName, Observations } from "../../../model/mod.ts";
+import { type FileDifference, findFileDifferences } from "./file_comparison.ts";
+
+export interface ClosedPort extends Omit<FirewallVerdict, "closedIn"> {
+  /** The firewalld zone. */
+  readonly zone: string;
+  /** A node whose firewall admits the port. */
+  readonly openOn: NodeName;
+}
+
+/** Each list is absent if it is empty. */
+export interface NodeDifferences {
+  readonly closedPorts?: readonly ClosedPort[];
+  /** A difference between two nodes is listed under the later one. */
+  readonly differentFiles?: readonly FileDifference[];
+  /** Describes what the node could not compare. */
+  readonly notCompared?: readonly string[];
+}
+
+/** @param all the observations of the online nodes, in the order of the configuration. */
+export function differencesOf(
+  node: NodeName,
+  all: ReadonlyMap<NodeName, Observations>,
+): NodeDifferences {
+  const own = all.get(node);
+  if (own === undefined) return {};
+  const nodes = [...all];
+  const closedPorts = own.firewall.flatMap(({ closedIn: zone, resource, protocol, port }) => {
+    if (zone === null) return [];
+    const [openOn] = nodes.find(([, { firewall }]) =>
+      firewall.some((one) =>
+        one.closedIn === null && one.resource === resource && one.protocol === protocol &&
+        one.port === port
+      )
+    ) ?? [];
+    return openOn === undefined ? [] : [{ resource, protocol, port, zone, openOn }];
+  });
+  const earlier = nodes.slice(0, nodes.findIndex(([name]) => name === node));
+  const differentFiles = findFileDifferences(
+    node,
+    own.files,
+    earlier.map(([name, { files }]) => [name, files]),
+  );
+  return {
+    ...closedPorts.length > 0 && { closedPorts },
+    ...differentFiles.length > 0 && { differentFiles },
+    ...own.gaps.length > 0 && { notCompared: own.gaps },
+  };
+}

@@ -1,0 +1,162 @@
+/**
+ * Compares the files that resources list in `compare`.
+ *
+ * A digest for every file would not fit a serial link, and one digest for all could not name a
+ * file. A node therefore sorts the files into buckets and reports a digest for each bucket. It
+ * lists the files of a bucket only after that bucket has differed from a peer's for some time.
+ *
+ * The digests are keyed with the signing key, because the files may contain weak secrets. Nodes
+ * switch that key at different moments, so they compare only digests with the same basis.
+ */
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import { ConfigDigests } from "../../../config/mod.ts";
+import {
+  type ClusterKey,
+  type FileDigests,
+  type Instant,
+  type Millis,
+  millisBetween,
+  type NodeName,
+  type ResourceId,
+  truncateWithEllipsis,
+} from "../../../model/mod.ts";
+import type { ComparedFiles } from "./host_facts.ts";
+
+/** A shorter difference is a deployment in progress. Each node reads its files once a minute. */
+const LASTING: Millis = 180_000;
+const BUCKETS = 16;
+/** The room in one report for lists of files, in characters. */
+const LIST_BUDGET = 8192;
+const MAX_PATH_LENGTH = 300;
+
+type FileList = FileDigests["differing"][number]["files"];
+
+interface Summary extends Pick<FileDigests, "basis" | "buckets"> {
+  readonly list: (bucket: number) => NonNullable<FileList>;
+}
+
+export class FileComparison {
+  #key: ClusterKey | null = null;
+  #summaries = new WeakMap<ComparedFiles, Summary>();
+  /** The beginning of each present difference, by resource and bucket. */
+  #since = new Map<string, Instant>();
+
+  /** Returns this node's digests, and a gap for each resource that cannot be compared. */
+  update(
+    own: readonly ComparedFiles[],
+    peers: readonly FileDigests[],
+    key: ClusterKey,
+    now: Instant,
+  ): { readonly files: readonly FileDigests[]; readonly gaps: readonly string[] } {
+    if (key !== this.#key) [this.#key, this.#summaries] = [key, new WeakMap()];
+    const before = this.#since;
+    this.#since = new Map();
+    const hasLasted = (name: string): boolean => {
+      const since = before.get(name) ?? now;
+      this.#since.set(name, since);
+      return millisBetween(since, now) >= LASTING;
+    };
+    const gaps: string[] = [];
+    let room = LIST_BUDGET;
+    const files = own.map((compared): FileDigests => {
+      const { resource } = compared;
+      const { basis, buckets, list } = getOrInsertComputed(
+        this.#summaries,
+        compared,
+        () => summarize(compared, key),
+      );
+      const others = peers.filter((peer) => peer.resource === resource);
+      const comparable = others.filter((peer) => peer.basis === basis);
+      const isUncertain = comparable.length < others.length;
+      if (isUncertain && hasLasted(resource)) {
+        gaps.push(`the files of ${resource}: another node has a different key or file list`);
+      }
+      const differing = buckets.flatMap((digest, bucket) => {
+        const name = `${resource} ${bucket}`;
+        const differs = comparable.some((peer) => peer.buckets[bucket] !== digest) ||
+          (isUncertain && before.has(name));
+        if (!differs || !hasLasted(name)) return [];
+        const files = room > 0 ? list(bucket) : null;
+        room -= JSON.stringify(files).length;
+        return [{ bucket, files: room < 0 ? null : files }];
+      });
+      return { resource, basis, buckets, differing };
+    });
+    return { files, gaps };
+  }
+}
+
+function summarize({ selection, hashes }: ComparedFiles, key: ClusterKey): Summary {
+  const digests = new ConfigDigests([key]);
+  const digestOf = (text: string): string => digests.ofFiles(text).slice(0, 8);
+  const paths = Map.groupBy([...hashes.keys()].toSorted(), bucketOf);
+  const lineOf = (path: string): string => `${hashes.get(path)} ${path}\n`;
+  const lists = new Map<number, NonNullable<FileList>>();
+  return {
+    basis: digestOf(selection),
+    buckets: Array.from({ length: BUCKETS }, (_, bucket) => {
+      const members = paths.get(bucket);
+      return members === undefined ? "-" : digestOf(members.map(lineOf).join(""));
+    }),
+    list: (bucket) =>
+      getOrInsertComputed(lists, bucket, () =>
+        (paths.get(bucket) ?? []).map((path) => ({
+          path: truncateWithEllipsis(path, MAX_PATH_LENGTH),
+          digest: digestOf(lineOf(path)),
+        }))),
+  };
+}
+
+/** This function is part of the wire format, because all versions must agree on the buckets. */
+function bucketOf(path: string): number {
+  let hash = 0;
+  for (let at = 0; at < path.length; at += 1) hash = (hash * 31 + path.charCodeAt(at)) % 65_521;
+  return hash % BUCKETS;
+}
+
+/** A lasting difference between a node's file and that of the node `other`. */
+export interface FileDifference {
+  readonly resource: ResourceId;
+  /** Null if there are too many differences to name the file. */
+  readonly path: string | null;
+  readonly other: NodeName;
+  /** The node that lacks the file, or null if both have it. */
+  readonly missingOn: NodeName | null;
+}
+
+/** Compares a node's files with those of the first node in `others` that is comparable. */
+export function findFileDifferences(
+  node: NodeName,
+  own: readonly FileDigests[],
+  others: readonly (readonly [NodeName, readonly FileDigests[]])[],
+): readonly FileDifference[] {
+  return own.flatMap(({ resource, basis, buckets, differing }) => {
+    const found = differing.flatMap(({ bucket, files }): readonly FileDifference[] => {
+      for (const [other, all] of others) {
+        const theirs = all.find((one) => one.resource === resource && one.basis === basis);
+        const listed = theirs?.differing.find((one) => one.bucket === bucket)?.files;
+        if (listed === undefined) continue;
+        if (theirs?.buckets[bucket] === buckets[bucket]) return [];
+        if (files === null || listed === null) {
+          return [{ resource, path: null, other, missingOn: null }];
+        }
+        const [here, there] = [byPath(files), byPath(listed)];
+        return [...new Set([...here.keys(), ...there.keys()])]
+          .filter((path) => here.get(path) !== there.get(path))
+          .map((path) => {
+            const missingOn = !here.has(path) ? node : there.has(path) ? null : other;
+            return { resource, path, other, missingOn };
+          });
+      }
+      return [];
+    });
+    return [
+      ...found.filter(({ path }) => path !== null)
+        .toSorted((one, other) => `${one.path}` < `${other.path}` ? -1 : 1),
+      ...found.filter(({ path }) => path === null).slice(0, 1),
+    ];
+  });
+}
+
+const byPath = (files: NonNullable<FileList>): ReadonlyMap<string, string> =>
+  new Map(files.map(({ path, digest }) => [path, digest]));

@@ -1,0 +1,53 @@
+/** The facts that the daemon gathers for this node's observations. They never leave the node. */
+import { ok, type Result } from "../../../base/mod.ts";
+import type { ResourceId, ServicePort } from "../../../model/mod.ts";
+
+export interface Listener extends Pick<ServicePort, "protocol" | "address" | "port"> {
+  /** The resources that serve clients on the socket. */
+  readonly owners: readonly ResourceId[];
+  /** True if systemd holds the socket for a socket unit. */
+  readonly isActivated: boolean;
+  /** Describes the process, if it is known and belongs neither to a resource nor to hb. */
+  readonly occupant: string | null;
+  /** The resources whose start inherits or closes the socket. */
+  readonly yieldsTo: readonly ResourceId[];
+}
+
+/** The first and the last port. */
+export type PortRange = readonly [number, number];
+
+/** The ports of one protocol that clients can reach. */
+export interface AdmittedPorts {
+  readonly open: readonly PortRange[];
+  /** The ports that rules which hb cannot evaluate may admit. */
+  readonly uncertain: readonly PortRange[];
+}
+
+/** The firewall in front of a virtual IP. It is `off` if firewalld is not running. */
+export type ClientFirewall =
+  | "off"
+  | { readonly zone: string; readonly tcp: AdmittedPorts; readonly udp: AdmittedPorts };
+
+export interface ComparedFiles {
+  readonly resource: ResourceId;
+  /** The values of `compare` and `compare_exclude` that selected the files. */
+  readonly selection: string;
+  /** The unkeyed hash of each file, by its path. */
+  readonly hashes: ReadonlyMap<string, string>;
+}
+
+export interface ObservedHost {
+  readonly listeners: Result<readonly Listener[], string>;
+  /** The firewall of each virtual IP resource whose interface is known. */
+  readonly firewalls: Result<ReadonlyMap<ResourceId, ClientFirewall>, string>;
+  readonly files: readonly ComparedFiles[];
+  /** Describes the files that were skipped. */
+  readonly fileGaps: readonly string[];
+}
+
+export const NOTHING_OBSERVED: ObservedHost = {
+  listeners: ok([]),
+  firewalls: ok(new Map()),
+  files: [],
+  fileGaps: [],
+};

@@ -1,0 +1,241 @@
+/**
+ * Builds this node's observations from the facts of its host and the observations of its peers.
+ *
+ * Only an occupied port affects placement, through the node's readiness. A closed port and a
+ * different file are warnings, because a degraded service is better than none.
+ */
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import { ipAddressesAddedByResource } from "../../../config/mod.ts";
+import {
+  type ClusterConfig,
+  type ClusterKey,
+  type FirewallVerdict,
+  type Instant,
+  isStartedAndNotStopping,
+  type Millis,
+  millisBetween,
+  type NodeName,
+  type NodeReport,
+  type Observations,
+  type ResourceId,
+  type ServicePort,
+  truncateWithEllipsis,
+} from "../../../model/mod.ts";
+import type { PeerReportStore } from "../../coordinator/mod.ts";
+import type { Executor } from "../../executor/mod.ts";
+import type { Membership } from "../../membership/mod.ts";
+import { colocationClosureOf } from "../../scheduler/mod.ts";
+import { FileComparison } from "./file_comparison.ts";
+import { NOTHING_OBSERVED, type ObservedHost } from "./host_facts.ts";
+import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
+
+const MAX_PORTS = 64;
+const MAX_GAPS = 8;
+const MAX_GAP_LENGTH = 400;
+/** A service that has run this long without a port no longer needs its former ports. */
+const FORGET_AFTER: Millis = 60_000;
+
+const NO_OBSERVATIONS: Observations = { ports: [], firewall: [], files: [], gaps: [] };
+
+type Resources = NodeReport["resources"];
+
+interface Context {
+  readonly config: ClusterConfig;
+  readonly key: ClusterKey;
+  /** Returns the resources that must not run on this node. It is slow. */
+  readonly excluded: () => ReadonlySet<ResourceId>;
+}
+
+interface VirtualIp {
+  readonly id: ResourceId;
+  readonly addresses: readonly string[];
+}
+
+export class ObservationTracker {
+  #host: ObservedHost = NOTHING_OBSERVED;
+  #report: Observations | undefined;
+  #occupied: ReadonlyMap<ResourceId, string> = new Map();
+  /** The last known ports of each resource. They outlive the node that reported them. */
+  readonly #needed = new Map<ResourceId, { ports: readonly ServicePort[]; at: Instant }>();
+  /** The resources that have listened on this node since the daemon started. */
+  readonly #served = new Set<ResourceId>();
+  readonly #files = new FileComparison();
+  readonly #virtualIps = new Map<ResourceId, readonly VirtualIp[]>();
+  readonly #seen = new Map<NodeName, Observations | undefined>();
+  #config: ClusterConfig | null = null;
+  #key: ClusterKey | null = null;
+  #hasNews = false;
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly membership: Membership,
+    private readonly reports: PeerReportStore,
+    private readonly executor: Executor,
+  ) {}
+
+  /** Undefined until the node has observations. The object changes only with its content. */
+  get report(): Observations | undefined {
+    return this.#report;
+  }
+
+  /** Returns the observations of the online nodes, in the order of the configuration. */
+  online({ nodes }: ClusterConfig): ReadonlyMap<NodeName, Observations> {
+    return new Map(nodes.flatMap(({ name }) => {
+      const found = name === this.self ? this.#report : this.#peerReport(name)?.observations;
+      return found === undefined ? [] : [[name, found] as const];
+    }));
+  }
+
+  noteHost(host: ObservedHost): void {
+    this.#host = host;
+    this.#hasNews = true;
+  }
+
+  notePeer(report: NodeReport | null): void {
+    if (report === null || this.#seen.get(report.node) === report.observations) return;
+    this.#seen.set(report.node, report.observations);
+    this.#hasNews = true;
+  }
+
+  /**
+   * Updates the observations. Returns the reason for each resource whose port is occupied, or null
+   * if nothing was to be updated. It needs no timer, because the daemon repeats the host's facts.
+   */
+  settle(context: Context, now: Instant): ReadonlyMap<ResourceId, string> | null {
+    const { config, key } = context;
+    if (this.#host === NOTHING_OBSERVED) return null;
+    if (!this.#hasNews && config === this.#config && key === this.#key) return null;
+    if (config !== this.#config) this.#configure(config);
+    [this.#hasNews, this.#key] = [false, key];
+    let excluded: ReadonlySet<ResourceId> | undefined;
+    const mayRun = (id: ResourceId): boolean => !(excluded ??= context.excluded()).has(id);
+    const { resources } = this.executor.changesSince(0, now);
+    const peers = this.membership.names.filter((node) => node !== this.self)
+      .flatMap((node) => this.#peerReport(node) ?? []);
+    const { listeners, firewalls, files, fileGaps } = this.#host;
+    const ports = portsInUse(listeners.ok ? listeners.value : [], (id) => isStarted(resources, id));
+    for (const { resource } of ports) this.#served.add(resource);
+    this.#learnPorts(config, ports.slice(0, MAX_PORTS), resources, peers, now);
+    const firewall = this.#judgeFirewall(config)
+      .filter(({ resource, closedIn }) => closedIn === null || mayRun(resource));
+    const compared = this.#files.update(
+      files.filter(({ resource }) => mayRun(resource)),
+      peers.flatMap(({ observations }) => observations?.files ?? []),
+      key,
+      now,
+    );
+    const isTruncated = Math.max(ports.length, firewall.length) > MAX_PORTS;
+    this.#publish({
+      ports: ports.slice(0, MAX_PORTS),
+      firewall: firewall.slice(0, MAX_PORTS),
+      files: compared.files,
+      gaps: [
+        ...listeners.ok ? [] : [`the ports: ${listeners.problem}`],
+        ...firewalls.ok ? [] : [`the firewall: ${firewalls.problem}`],
+        ...isTruncated ? [`more than ${MAX_PORTS} ports`] : [],
+        ...fileGaps,
+        ...compared.gaps,
+      ],
+    });
+    return this.#occupied = this.#findOccupied(resources);
+  }
+
+  #peerReport(node: NodeName): NodeReport | null {
+    const peer = this.membership.peer(node);
+    return peer.kind === "alive" ? this.reports.current(node, peer.generation, 0) : null;
+  }
+
+  /** Forgets the ports of a resource that was removed or now runs another unit. */
+  #configure(config: ClusterConfig): void {
+    const agentIn = (one: ClusterConfig | null, id: ResourceId): string | undefined =>
+      JSON.stringify(one?.resources.find((resource) => resource.id === id)?.agent);
+    for (const id of this.#needed.keys()) {
+      if (agentIn(config, id) === agentIn(this.#config, id)) continue;
+      this.#needed.delete(id);
+      this.#served.delete(id);
+    }
+    this.#config = config;
+    this.#virtualIps.clear();
+  }
+
+  #learnPorts(
+    config: ClusterConfig,
+    own: readonly ServicePort[],
+    resources: Resources,
+    peers: readonly NodeReport[],
+    now: Instant,
+  ): void {
+    const all = [...own, ...peers.flatMap(({ observations }) => observations?.ports ?? [])];
+    const current = Map.groupBy(all, ({ resource }) => resource);
+    const states = [resources, ...peers.map((peer) => peer.resources)];
+    for (const { id } of config.resources) {
+      const ports = current.get(id);
+      const known = this.#needed.get(id);
+      if (ports !== undefined) this.#needed.set(id, { ports, at: now });
+      else if (known === undefined) continue;
+      else if (!states.some((state) => isStarted(state, id))) known.at = now;
+      else if (millisBetween(known.at, now) > FORGET_AFTER) this.#needed.delete(id);
+    }
+  }
+
+  /** Judges each port that clients reach through a virtual IP that accompanies its resource. */
+  #judgeFirewall(config: ClusterConfig): readonly FirewallVerdict[] {
+    const { firewalls } = this.#host;
+    if (!firewalls.ok || firewalls.value.size === 0) return [];
+    const verdicts = new Map<string, FirewallVerdict>();
+    for (const { id: resource } of config.resources) {
+      for (const { protocol, port, address } of this.#needed.get(resource)?.ports ?? []) {
+        if (verdicts.size > MAX_PORTS) break;
+        const inFront = getOrInsertComputed(
+          this.#virtualIps,
+          resource,
+          () => virtualIpsOf(resource, config),
+        ).filter(({ addresses }) => isWildcard(address) || addresses.includes(address))
+          .flatMap(({ id }) => firewalls.value.get(id) ?? []);
+        const closedIn = zoneThatCloses({ protocol, port }, inFront, this.#served.has(resource));
+        const name = `${resource} ${port}/${protocol}`;
+        if (closedIn === undefined || verdicts.get(name)?.closedIn === null) continue;
+        verdicts.set(name, { resource, protocol, port, closedIn });
+      }
+    }
+    return [...verdicts.values()];
+  }
+
+  /** An operation in progress neither raises the problem nor ends it, because it may still fail. */
+  #findOccupied(resources: Resources): ReadonlyMap<ResourceId, string> {
+    const { listeners } = this.#host;
+    return new Map([...this.#needed].flatMap(([id, { ports }]) => {
+      const { state, busy } = resources[id] ?? {};
+      const isIdle = state === "stopped" && busy !== "start" && busy !== "stop";
+      const counts = isIdle || (state !== "started" && this.#occupied.has(id));
+      const reason = counts && listeners.ok ? explainOccupiedPort(ports, listeners.value) : null;
+      return reason === null ? [] : [[id, truncateWithEllipsis(reason, MAX_GAP_LENGTH)] as const];
+    }));
+  }
+
+  #publish({ gaps, ...rest }: Observations): void {
+    const unlisted = gaps.length - MAX_GAPS;
+    const next = {
+      ...rest,
+      gaps: [
+        ...gaps.slice(0, MAX_GAPS).map((gap) => truncateWithEllipsis(gap, MAX_GAP_LENGTH)),
+        ...unlisted > 0 ? [`${unlisted} more items`] : [],
+      ],
+    };
+    const isSame = JSON.stringify(next) === JSON.stringify(this.#report ?? NO_OBSERVATIONS);
+    if (!isSame) this.#report = next;
+  }
+}
+
+function isStarted(resources: Resources, id: ResourceId): boolean {
+  const report = resources[id];
+  return report !== undefined && isStartedAndNotStopping(report);
+}
+
+function virtualIpsOf(resource: ResourceId, config: ClusterConfig): readonly VirtualIp[] {
+  const tied = colocationClosureOf(config, [resource]);
+  return config.resources.filter(({ id }) => tied.has(id)).map((one, index) => ({
+    id: one.id,
+    addresses: ipAddressesAddedByResource(one, index).map(({ address }) => address),
+  })).filter(({ addresses }) => addresses.length > 0);
+}

@@ -1,0 +1,62 @@
+/**
+ * Observations: facts about a host that matter only in comparison with the other nodes, namely its
+ * ports, its firewall and its files. The planner never reads them.
+ */
+import * as v from "valibot";
+import type { ResourceId } from "../names.ts";
+import {
+  brandedNameSchema,
+  type Infer,
+  LENGTH_LIMITED_NAME_SCHEMA,
+  LENGTH_LIMITED_TEXT_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+  wholeNumberSchemaUpTo,
+} from "../schema.ts";
+
+const RESOURCE_PORT = {
+  resource: brandedNameSchema<ResourceId>(),
+  protocol: v.picklist(["tcp", "udp"]),
+  port: wholeNumberSchemaUpTo(65_535),
+};
+
+const SERVICE_PORT = v.object({
+  ...RESOURCE_PORT,
+  address: LENGTH_LIMITED_NAME_SCHEMA,
+  /** True if a program outside the unit listens there too, so the unit can evidently share it. */
+  shared: v.boolean(),
+});
+/** A socket on which a running resource listens. */
+export interface ServicePort extends Infer<typeof SERVICE_PORT> {}
+
+const FIREWALL_VERDICT = v.object({
+  ...RESOURCE_PORT,
+  /** The firewalld zone that closes the port, or null if the port is open. */
+  closedIn: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
+});
+export interface FirewallVerdict extends Infer<typeof FIREWALL_VERDICT> {}
+
+const FILE_DIGESTS = v.object({
+  resource: brandedNameSchema<ResourceId>(),
+  /** Identifies the key and the selection of files. Digests are comparable only if it is equal. */
+  basis: LENGTH_LIMITED_NAME_SCHEMA,
+  /** One digest for each bucket. A file's path determines its bucket. */
+  buckets: v.array(LENGTH_LIMITED_NAME_SCHEMA),
+  /** The buckets with a lasting difference. `files` is null if the report has no room for them. */
+  differing: v.array(v.object({
+    bucket: WHOLE_NUMBER_SCHEMA,
+    files: v.nullable(
+      v.array(v.object({ path: LENGTH_LIMITED_TEXT_SCHEMA, digest: LENGTH_LIMITED_NAME_SCHEMA })),
+    ),
+  })),
+});
+export interface FileDigests extends Infer<typeof FILE_DIGESTS> {}
+
+export const OBSERVATIONS_SCHEMA = v.object({
+  ports: v.array(SERVICE_PORT),
+  /** A port is omitted if its state is unknown. */
+  firewall: v.array(FIREWALL_VERDICT),
+  files: v.array(FILE_DIGESTS),
+  /** Describes each limit or error that left the observations incomplete. */
+  gaps: v.array(LENGTH_LIMITED_TEXT_SCHEMA),
+});
+export interface Observations extends Infer<typeof OBSERVATIONS_SCHEMA> {}

@@ -1,0 +1,61 @@
+/** Warnings of a firewall or a file that differs between the nodes. */
+import { quoteShellArgument } from "../../../base/mod.ts";
+import {
+  buildFirewallCmdArgv,
+  firewallCmdPortArguments,
+  FIREWALLD_RULE_SET_NAMES,
+} from "../../../config/mod.ts";
+import type { NodeName } from "../../../model/mod.ts";
+import type {
+  ClosedPort,
+  ClusterStatusSnapshot,
+  FileDifference,
+} from "../../../engine/node/mod.ts";
+import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
+import { countWithNoun } from "../format.ts";
+
+/** The number of files that one warning names. */
+const LISTED = 5;
+
+export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly StatusWarning[] =>
+  nodes.flatMap(({ name, readiness }) => {
+    const { closedPorts = [], differentFiles = [], notCompared = [] } = readiness ?? {};
+    const byResource = Map.groupBy(differentFiles, ({ resource }) => resource);
+    return [
+      ...closedPorts.map((port) => mediumSeverityWarning(describeClosedPort(name, port))),
+      ...[...byResource].map(([resource, files]) =>
+        mediumSeverityWarning(describeFiles(name, resource, files))
+      ),
+      ...notCompared.map((gap) =>
+        lowSeverityWarning(`Comparison incomplete: ${name} cannot compare ${gap}`)
+      ),
+    ];
+  });
+
+function describeClosedPort(node: NodeName, closed: ClosedPort): string {
+  const { resource, protocol, port, zone, openOn } = closed;
+  const commands = FIREWALLD_RULE_SET_NAMES.map((scope) =>
+    buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", closed, protocol))
+      .map(quoteShellArgument).join(" ")
+  );
+  return `Firewall port closed: ${resource} listens on ${port}/${protocol}, which is open on ` +
+    `${openOn} but closed on ${node} (firewalld zone ${zone}), so clients cannot reach it on ` +
+    `${node}. Run on ${node}: ${commands.join(" && ")}`;
+}
+
+function describeFiles(node: NodeName, resource: string, files: readonly FileDifference[]): string {
+  const named = files.filter(({ path }) => path !== null);
+  const parts = named.slice(0, LISTED).map(({ path, other, missingOn }) =>
+    missingOn === null
+      ? `${path} differs between ${other} and ${node}`
+      : `${path} exists on ${missingOn === node ? other : node} but not on ${missingOn}`
+  );
+  const unnamed = files.find(({ path }) => path === null);
+  if (unnamed !== undefined) {
+    parts.push(`more files than hb can list differ between ${unnamed.other} and ${node}`);
+  } else if (named.length > LISTED) {
+    parts.push(`and ${countWithNoun(named.length - LISTED, "more file")}`);
+  }
+  return `Files differ: ${parts.join(", ")}. ${resource} may behave differently after a ` +
+    "failover. Copy the correct files, or add them to compare_exclude";
+}

@@ -1,0 +1,55 @@
+/** Tests the comparison of a standby with the active node, against real firewalld and nginx. */
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { findUnitPorts } from "../../../src/host/net/listeners.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME } from "../e2e/scenario.ts";
+import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
+
+const PORTS = `server { listen 8443; listen 8444; listen 127.0.0.1:8445; listen 9005; }\n`;
+
+hostScenario(
+  "a port that the standby's firewall closes is a warning, and an occupied port refuses a move",
+  {},
+  async (hosts) => {
+    const { n1, n2, probe } = hosts;
+    let output = "";
+    const status = (pattern: RegExp): Promise<RegExpExecArray> =>
+      until(
+        `the status matches ${pattern}`,
+        3 * EVENTUAL_TIMEOUT_MS,
+        async () => pattern.exec(output = (await n1.hb("status", "--nagios")).output),
+        () => output,
+        1000,
+      );
+
+    // 8444 is private on both nodes, 8445 is local, and a range admits 9005 on the standby.
+    await Promise.all([
+      n1.shell("firewall-cmd --add-port=8443/tcp --add-port=8445/tcp --add-port=9005/tcp"),
+      n2.shell("firewall-cmd --add-port=9000-9010/tcp"),
+      ...[n1, n2].map((host) => host.write("/etc/nginx/conf.d/ports.conf", PORTS)),
+    ]);
+    await n1.shell("systemctl reload nginx");
+    const [, remedy = ""] = await status(/8443\/tcp, .* closed on n2 .*? Run on n2: ([^;|]+)/);
+    assertNotMatch(output, /8444|8445|9005/);
+    const found = await findUnitPorts("nginx.service", async (argv) => {
+      const { code, output } = await n1.run(...argv);
+      return { status: code, output: output.trim() };
+    });
+    assert(found.ok);
+    assertEquals(found.value.map(({ port }) => port).toSorted(), [80, 8443, 8444, 9005]);
+    await n2.shell(remedy);
+
+    await n2.shell("systemd-run --unit=manual --property=Type=forking /usr/sbin/nginx");
+    const refused = await n1.hb("move", GROUP_NAME, "n2");
+    assert(refused.code !== 0, refused.output);
+    assertMatch(refused.output, /port 80\/tcp is in use by nginx \(PID \d+ in manual\.service\)/);
+    await status(/Node not ready: n2 .* port 80\/tcp/);
+
+    await n2.shell("systemctl stop manual");
+    assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
+    await awaitBothReportActive(hosts, "n2");
+    await until("n2 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
+    await status(/^CLUSTER OK/);
+    assertNotMatch(await n1.journal(), /Node not ready: n1/);
+  },
+);

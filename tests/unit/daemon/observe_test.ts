@@ -1,0 +1,286 @@
+/** Tests how the daemon gathers the facts about a host's sockets, firewall, files and IPv6. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { diffConfigs } from "../../../src/config/mod.ts";
+import { hashComparedFiles } from "../../../src/daemon/checks/observe/files.ts";
+import { readClientFirewall } from "../../../src/daemon/checks/observe/firewall.ts";
+import { FirewallWatch } from "../../../src/daemon/checks/observe/firewall_watch.ts";
+import { ListenerScanner } from "../../../src/daemon/checks/observe/listeners.ts";
+import { verifyVipInterfaces } from "../../../src/daemon/checks/readiness/verify.ts";
+import { zoneThatCloses } from "../../../src/engine/node/readiness/ports.ts";
+import type { FirewalldHostIo } from "../../../src/host/facts/firewalld.ts";
+import { findSocketHolders, readListeningSockets } from "../../../src/host/net/listeners.ts";
+import { runHostUtility } from "../../../src/host/process/run_tool.ts";
+import type { RunUtility } from "../../../src/host/system/utility.ts";
+import { asNodeName, type Instant } from "../../../src/model/mod.ts";
+import { clusterConfig } from "../../support/cluster_config.ts";
+
+const run: RunUtility = (argv, kept) => runHostUtility(argv, 60_000, kept);
+const at = (seconds: number): Instant => seconds * 1000 as Instant;
+const configOf = (resource: Readonly<Record<string, readonly string[]>>) =>
+  clusterConfig({ nodes: 2, alone: Object.keys(resource), resource });
+
+Deno.test("the kernel's tables give a listening socket and its process, but no connection", async () => {
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  using client = await Deno.connect({ hostname: "127.0.0.1", port: listener.addr.port });
+  const sockets = await readListeningSockets(run);
+  assert(sockets.ok);
+  const own = sockets.value.filter(({ protocol, address, port }) =>
+    protocol === "tcp" && address === "127.0.0.1" &&
+    [listener.addr.port, client.localAddr.port].includes(port)
+  );
+  assertEquals(own.map(({ port }) => port), [listener.addr.port]);
+  const holders = await findSocketHolders(own, run);
+  assert(holders.ok);
+  const self = Number(await Deno.readLink("/proc/self"));
+  assert(holders.value.get(own[0]!.inode)?.some(({ pid }) => pid === self));
+});
+
+Deno.test("sockets are assigned to resources, and their processes are looked up only after a change", async () => {
+  const sockets: [string, string, ...string[]][] = [
+    ["tcp", "00000000:0050", "7\t/system.slice/nginx.service\tnginx"],
+    ["udp", `${"0".repeat(32)}:01BB`, "7\t/system.slice/nginx.service/worker\tnginx"],
+    ["udp", "00000000:9C40", "7\t/system.slice/nginx.service\tnginx"],
+    ["tcp", "0100007F:0051", "7\t/system.slice/nginx.service\tnginx"],
+    ["tcp", "0900000A:0052", "8\t/user.slice/user-0.slice/session-1.scope\tnginx"],
+    ["tcp", "00000000:0053", "9\t/system.slice/hb.service\tnginx"],
+    ["tcp", "00000000:0054", "1\t/init.scope\tsystemd"],
+    ["tcp", "00000000:0055", "10\t/system.slice/sorry.service\tsorry"],
+    ["tcp", "00000000:0056"],
+  ];
+  let lookups = 0;
+  const fake: RunUtility = (argv) => {
+    const isLookup = argv.join().includes("-lname");
+    lookups += Number(isLookup);
+    const lines = argv[0] === "systemctl"
+      ? ["Id=nginx.service", "TriggeredBy=nginx.socket", "Conflicts=shutdown.target sorry.service"]
+      : isLookup
+      ? sockets.flatMap(([, , ...held], inode) => held.map((one) => `socket:[${inode}]\t${one}`))
+      : [
+        "32768\t60999",
+        ...sockets.map(([kind, local], inode) =>
+          `${kind}  0: ${local} 0:0 0A 0:0 0:0 0 0 0 ${inode} 1`
+        ),
+      ];
+    return Promise.resolve({ status: 0, output: lines.join("\n") });
+  };
+  const scanner = new ListenerScanner(configOf({ web: ['agent = "systemd:www"'] }).resources, fake);
+  const scan = async (isThorough: boolean): Promise<readonly string[]> => {
+    const found = await scanner.scan(isThorough, at(0));
+    assert(found.ok);
+    return found.value.map(({ address, port, protocol, owners, occupant, yieldsTo }) =>
+      `${address} ${port}/${protocol} [${owners}] ${occupant} [${yieldsTo}]`
+    );
+  };
+  assertEquals((await scan(true))[0], "0.0.0.0 80/tcp [] null []");
+  const expected = [
+    "0.0.0.0 80/tcp [web] null []",
+    ":: 443/udp [web] null []",
+    "127.0.0.1 81/tcp [] null []",
+    "10.0.0.9 82/tcp [] nginx (PID 8 in session-1.scope) []",
+    "0.0.0.0 83/tcp [] null []",
+    "0.0.0.0 84/tcp [] systemd (PID 1 in init.scope) [web]",
+    "0.0.0.0 85/tcp [] sorry (PID 10 in sorry.service) [web]",
+    "0.0.0.0 86/tcp [] null []",
+  ];
+  assertEquals([await scan(false), lookups], [expected, 1]);
+  sockets.push(["tcp", "00000000:0057", "7\t/system.slice/nginx.service\tnginx"]);
+  assertEquals([await scan(false), lookups], [expected, 1]);
+  assertEquals([(await scan(false)).at(-1), lookups], ["0.0.0.0 87/tcp [web] null []", 2]);
+});
+
+const SERVICES: Readonly<Record<string, string>> = {
+  https: '<port protocol="tcp" port="443"/>',
+  web: '<include service="web"/><include service="https"/>',
+  any: '<protocol value="tcp"/>',
+};
+
+function firewalld(
+  outputs: Readonly<Record<string, string>>,
+  calls: string[] = [],
+): FirewalldHostIo {
+  return {
+    runTool: (argv) => {
+      const last = argv.at(-1) ?? "";
+      calls.push(last);
+      const output = outputs[last] ?? { firewalld: "active", "--get-default-zone": "public" }[last];
+      return Promise.resolve({ status: output?.startsWith("error") ? 2 : 0, output: output ?? "" });
+    },
+    readFile: (path) => {
+      const xml = SERVICES[/(\w+)\.xml$/.exec(path)?.[1] ?? ""];
+      return Promise.resolve(xml === undefined ? refuse("missing") : ok(xml));
+    },
+  };
+}
+
+const rich = (rule: string): string => `public\n  rich rules: \n\trule family="ipv4" ${rule}`;
+const trusted = (source: string): string =>
+  `public\ntrusted (active)\n  target: ACCEPT\n  sources: ${source}`;
+const policy = (header: string): string => `${header}\n  egress-zones: HOST\n  services: https`;
+
+const RULES: readonly [string, string, Readonly<Record<string, string>>?][] = [
+  ["closed", "public\n  ports: 443/udp 80/tcp"],
+  ["open", "public\n  services: https"],
+  ["open", "public\n  services: web"],
+  ["open", "public\n  services: any"],
+  ["open", "public\n  ports: 400-500/tcp"],
+  ["open", "public\n  target: ACCEPT"],
+  ["open", "public\ndmz\n  interfaces: eth0\n  services: https"],
+  ["closed", "public\n  services: https\ndmz\n  interfaces: eth0"],
+  ["open", rich('source address="10.1.0.0/16" port port="443" protocol="tcp" accept')],
+  ["open", rich('service name="https" accept')],
+  ["closed", rich('port port="443" protocol="tcp" reject')],
+  ["closed", rich('protocol value="vrrp" accept')],
+  ["closed", rich('source address="10.0.0.2" accept')],
+  ["unknown", rich('source address="10.1.0.0/16" accept')],
+  ["unknown", rich('forward-port port="443" protocol="tcp" to-port="8443"')],
+  ["unknown", "public\n  forward-ports: \n\tport=443:proto=tcp:toport=8443:toaddr="],
+  ["closed", trusted("10.0.0.2")],
+  ["open", trusted("10.0.0.0/8")],
+  ["unknown", trusted("ipset:clients")],
+  ["unknown", "dmz"],
+  ["unknown", "public", { "--list-all-policies": policy("web (active)") }],
+  ["closed", "public", { "--list-all-policies": policy("web") }],
+  ["closed", "public", { "--list-all-policies": "error: unrecognized arguments" }],
+  ["unknown", "public", { "--get-all-rules": "ipv4 filter INPUT 0 -p tcp --dport 443 -j ACCEPT" }],
+  ["closed", "public", { "--get-all-rules": "ipv4 filter INPUT 0 -p tcp --dport 22 -j ACCEPT" }],
+];
+
+Deno.test("a port is closed only if no rule of firewalld can admit it", async () => {
+  for (const [expected, zones, more] of RULES) {
+    const rules = await readClientFirewall(firewalld({ "--list-all-zones": zones, ...more }));
+    assert(rules.ok);
+    const firewall = rules.value("eth0", "10.0.0.1/24");
+    const zone = zoneThatCloses({ protocol: "tcp", port: 443 }, [firewall], true);
+    const verdict = zone === null ? "open" : zone === undefined ? "unknown" : "closed";
+    assertEquals(verdict, expected, JSON.stringify([zones, more]));
+  }
+  assert(!(await readClientFirewall(firewalld({ "--list-all-zones": "error: D-Bus" }))).ok);
+});
+
+Deno.test("firewall-cmd runs again only after a change of the rules, and at a limited rate", async () => {
+  const calls: string[] = [];
+  let generation = 1;
+  const watch = new FirewallWatch(firewalld({}, calls), () => generation);
+  const reads = () => calls.filter((call) => call === "--list-all-zones").length;
+  for (let second = 0; second < 600; second += 10) await watch.read(at(second));
+  assertEquals(reads(), 1);
+  generation += 1;
+  await watch.read(at(600));
+  assertEquals(reads(), 2);
+  for (let second = 610; second < 4200; second += 10, generation += 1) await watch.read(at(second));
+  assert(reads() > 30 && reads() < 45, `${reads()} reads`);
+});
+
+Deno.test("firewall-cmd does not run without firewalld", async () => {
+  const calls: string[] = [];
+  const rules = await new FirewallWatch(firewalld({ firewalld: "inactive" }, calls), () => 1)
+    .read(at(0));
+  assertEquals([rules.ok && rules.value("eth0", ""), calls], ["off", ["firewalld"]]);
+});
+
+/** Runs `script` in a new directory, and hashes its subdirectory `etc`. `srv` is shared storage. */
+async function hashed(script: string, exclude: readonly string[] = []) {
+  const root = await Deno.realPath(await Deno.makeTempDir());
+  try {
+    const made = await run(["sh", "-ec", `cd ${root}; mkdir etc srv; cd etc; ${script}`], 4096);
+    assertEquals(made, { status: 0, output: "" });
+    const { resources } = configOf({
+      fs: ['agent = "ocf:heartbeat:Filesystem"', `params = { directory = "${root}/srv/" }`],
+      web: [
+        'agent = "systemd:nginx"',
+        `compare = ["${root}/etc/", "${root}/absent", "${root}/srv/data"]`,
+        `compare_exclude = ${JSON.stringify(exclude).replaceAll("ROOT", root)}`,
+      ],
+    });
+    const { files, fileGaps } = await hashComparedFiles(resources, run);
+    const hashes = files[0] &&
+      Object.fromEntries(
+        [...files[0].hashes].map(([path, hash]) => [path.replace(`${root}/etc/`, ""), hash]),
+      );
+    return { hashes, gaps: fileGaps.join().replaceAll(root, "") };
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
+}
+
+const ABC = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
+
+Deno.test("files are compared by content, and special files, loops and excluded files are skipped", async () => {
+  const result = await hashed(
+    `printf abc >../cert2.pem; ln -s ../cert2.pem cert.pem; printf abc >'a \\ b'
+    mkfifo fifo; ln -s /dev/zero zero; ln -s . loop; ln -s self self; ln -s gone dangling
+    mkdir local; touch local/a old.bak`,
+    ["*.bak", "ROOT/etc/local"],
+  );
+  assertEquals(result, { hashes: { "cert.pem": ABC, "a \\ b": ABC }, gaps: "" });
+});
+
+Deno.test("files on a file system of the cluster are skipped, also behind a symbolic link", async () => {
+  const links = "ln -s ../srv/data shared; ln -s ../srv/data/a a; printf abc >b";
+  const expected = { hashes: { b: ABC }, gaps: "" };
+  assertEquals(await hashed(`mkdir ../srv/data; touch ../srv/data/a; ${links}`), expected);
+  assertEquals(await hashed(links), expected);
+});
+
+Deno.test("each limit on the compared files is reported", async () => {
+  assertEquals(await hashed("seq 1001 | xargs touch"), {
+    hashes: undefined,
+    gaps: "the files of web: there are more than 1000 files and directories",
+  });
+  assertMatch((await hashed("seq 17 | xargs truncate -s 4M")).gaps, /exceed 64 MiB/);
+  assertEquals(await hashed("truncate -s 1T big"), {
+    hashes: { big: "1099511627776 bytes" },
+    gaps: "all files of web: /etc/big exceeds 4 MiB, so only its size is compared",
+  });
+  assertMatch((await hashed("mkdir -p 1/2/3/4/5/6/7/8/9")).gaps, /7\/8 is 8 levels deep/);
+  assertMatch((await hashed("touch 'a\nb'")).gaps, /unprintable name/);
+  assertMatch((await hashed(`touch "$(printf '\\377')"`)).gaps, /unprintable name/);
+});
+
+Deno.test("a hung mount and too many resources are reported, and equal lists are read once", async () => {
+  const { resources } = configOf(Object.fromEntries(
+    Array.from({ length: 40 }, (_, n) => [`r${n}`, ['agent = "systemd:a"', 'compare = ["/nfs"]']]),
+  ));
+  let calls = 0;
+  const { files, fileGaps } = await hashComparedFiles(resources, () => {
+    calls += 1;
+    return Promise.resolve({ status: 124, output: "timed out after 30 s" });
+  });
+  assertEquals([files, calls, fileGaps.length], [[], 1, 33]);
+  assertEquals(fileGaps.slice(0, 2), [
+    "the files of more than 32 resources",
+    "the files of r0: cannot list the files: timed out after 30 s",
+  ]);
+});
+
+Deno.test("a change of the compared files does not redefine the resource", () => {
+  const agent = 'agent = "systemd:nginx"';
+  const { redefined, atOnce } = diffConfigs(
+    configOf({ web: [agent] }),
+    configOf({ web: [agent, 'compare = ["/etc/nginx"]', 'compare_exclude = ["*.bak"]'] }),
+  );
+  assertEquals([redefined.size, atOnce], [0, ["resource web: compare, compare_exclude"]]);
+});
+
+Deno.test("disabled IPv6 makes a node unready only for an IPv6 virtual IP on that interface", () => {
+  const reason = (params: string, disabled: string, ...addresses: readonly string[]): string =>
+    verifyVipInterfaces(
+      configOf({ vip: ['agent = "hb:vip"', `params = { ${params} }`] }).resources,
+      asNodeName("n1"),
+      [
+        { name: "eth0", up: true, broadcast: true, addresses: ["192.0.2.1/24", ...addresses] },
+        { name: "eth1", up: true, broadcast: true, addresses: [] },
+      ],
+      (name) => name === disabled ? "enable it" : null,
+    ).map((finding) => finding.reason).join();
+  const [bySubnet, named] = [
+    'address = "fd00::9/64"',
+    'address = "fd00::9/64", interface = "eth0"',
+  ];
+  assertEquals(reason(named, "eth0"), "IPv6 is disabled on eth0; enable it");
+  assertEquals(reason(named, "eth1"), "");
+  assertMatch(reason(bySubnet, "eth0"), /subnet of fd00::9, and IPv6 is disabled on eth0/);
+  assertEquals(reason(bySubnet, "eth1", "fd00::1/64"), "");
+  assertEquals(reason('address = "192.0.2.9/24"', "eth0"), "");
+});

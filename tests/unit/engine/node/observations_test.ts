@@ -1,0 +1,343 @@
+/** Tests the comparison of ports, firewalls and files between the nodes of a simulated cluster. */
+import { assert, assertEquals, assertMatch, assertStrictEquals } from "@std/assert";
+import { ok, refuse } from "../../../../src/base/mod.ts";
+import {
+  type ClientFirewall,
+  type Listener,
+  NOTHING_OBSERVED,
+  type ObservedHost,
+  type PortRange,
+} from "../../../../src/engine/node/mod.ts";
+import {
+  FileComparison,
+  findFileDifferences,
+} from "../../../../src/engine/node/readiness/file_comparison.ts";
+import {
+  asNodeName,
+  asResourceId,
+  type ClusterKey,
+  type FileDigests,
+  type Instant,
+  type NodeName,
+} from "../../../../src/model/mod.ts";
+import { nagiosResultOf } from "../../../../src/views/status/mod.ts";
+import { warnOfDifferences } from "../../../../src/views/status/warnings/differences.ts";
+import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const n3 = asNodeName("n3");
+const [vip, nginx] = [asResourceId("vip"), asResourceId("nginx")];
+const HTTPS: Listener = {
+  protocol: "tcp",
+  address: "0.0.0.0",
+  port: 443,
+  owners: [nginx],
+  isActivated: false,
+  occupant: null,
+  yieldsTo: [],
+};
+const FOREIGN: Listener = { ...HTTPS, owners: [], occupant: "nginx (PID 7)" };
+
+class Cluster {
+  readonly rig: Rig;
+  readonly #facts = new Map<NodeName, ObservedHost>();
+
+  constructor(nodes = 2, more: readonly string[] = []) {
+    const resource = { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24" }'] };
+    this.rig = Rig.settled({ nodes, ...WEB, resource, more });
+    this.rig.readiness.enable();
+    this.rig.run(1000);
+  }
+
+  observe(node: NodeName, changes: Partial<ObservedHost>): this {
+    const facts = { ...this.#facts.get(node) ?? NOTHING_OBSERVED, ...changes };
+    this.#facts.set(node, facts);
+    this.rig.sendInput(node, { kind: "hostObserved", facts });
+    this.rig.run(100);
+    return this;
+  }
+
+  listen(node: NodeName, ...listeners: readonly Listener[]): this {
+    return this.observe(node, { listeners: ok(listeners) });
+  }
+
+  filter(node: NodeName, firewall: ClientFirewall): this {
+    return this.observe(node, { firewalls: ok(new Map([[vip, firewall]])) });
+  }
+
+  store(node: NodeName, files: Readonly<Record<string, string>>): this {
+    const hashes = new Map(Object.entries(files));
+    return this.observe(node, { files: [{ resource: nginx, selection: "/etc", hashes }] });
+  }
+
+  /** Repeats the facts, as the daemons do. */
+  wait(seconds: number): this {
+    for (let left = seconds; left > 0; left -= 10) {
+      this.rig.run(10_000);
+      for (const node of this.#facts.keys()) this.observe(node, {});
+    }
+    return this;
+  }
+
+  snapshot(node: NodeName = n1) {
+    return this.rig.daemons.get(node)!.node.snapshot(this.rig.now);
+  }
+
+  warnings(node: NodeName = n1): string {
+    return warnOfDifferences(this.snapshot(node)).map(({ text }) => text).join("\n");
+  }
+
+  unready(node: NodeName = n2): string {
+    const { readiness } = this.snapshot(node).nodes.find(({ name }) => name === node)!;
+    return readiness!.failed.map(({ reason }) => reason).join();
+  }
+}
+
+const zone = (
+  open: readonly PortRange[],
+  uncertain: readonly PortRange[] = [],
+): ClientFirewall => ({
+  zone: "public",
+  tcp: { open, uncertain },
+  udp: { open: [], uncertain: [] },
+});
+const [OPEN, CLOSED, ACCEPT] = [zone([[443, 443]]), zone([[80, 80]]), zone([[0, 65_535]])];
+
+Deno.test("a port that only the standby's firewall closes is a warning until it is opened, and causes no plan", () => {
+  const cluster = new Cluster();
+  const plans = () => cluster.rig.names.map((name) => cluster.rig.daemons.get(name)!.node.lastPlan);
+  const before = plans();
+  cluster.listen(n1, HTTPS, { ...HTTPS, address: "::" }).filter(n1, OPEN).filter(n2, CLOSED);
+  for (const node of [n1, n2]) {
+    assertEquals(
+      cluster.warnings(node),
+      "Firewall port closed: nginx listens on 443/tcp, which is open on n1 but closed on n2 " +
+        "(firewalld zone public), so clients cannot reach it on n2. Run on n2: firewall-cmd " +
+        "--zone=public --add-port=443/tcp && firewall-cmd --permanent --zone=public " +
+        "--add-port=443/tcp",
+    );
+  }
+  assertEquals(nagiosResultOf(statusDocumentOf(cluster.snapshot())).code, 1);
+  assertEquals(cluster.unready(), "");
+  assertEquals(cluster.filter(n2, OPEN).warnings(), "");
+  assert(before.some((plan) => plan !== null));
+  plans().forEach((plan, at) => assertStrictEquals(plan, before[at]));
+});
+
+Deno.test("a closed port allows a move, and the warning stays after it", () => {
+  const cluster = new Cluster().listen(n1, HTTPS).filter(n1, ACCEPT).filter(n2, CLOSED);
+  assertEquals(cluster.rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);
+  cluster.rig.run(3000);
+  assertEquals(cluster.rig.runsOn(n2), ["vip", "nginx"]);
+  assertMatch(cluster.listen(n1).warnings(), /closed on n2/);
+  assertMatch(cluster.listen(n2, HTTPS).wait(70).warnings(), /closed on n2/);
+});
+
+const FIREWALLS: readonly [string, Listener, ClientFirewall, ClientFirewall, string | null][] = [
+  ["closed on both nodes", HTTPS, CLOSED, CLOSED, null],
+  ["open in a range on the standby", HTTPS, OPEN, zone([[400, 500]]), null],
+  ["possibly open on the standby", HTTPS, OPEN, zone([], [[443, 443]]), null],
+  ["possibly open on the active node", HTTPS, zone([], [[443, 443]]), CLOSED, null],
+  ["without firewalld on the standby", HTTPS, OPEN, "off", null],
+  ["without firewalld on the active node", HTTPS, "off", CLOSED, "n2"],
+  ["private, and the standby accepts everything", HTTPS, CLOSED, ACCEPT, null],
+  ["private, and the standby has no firewalld", HTTPS, CLOSED, "off", null],
+  ["opened only on the standby", HTTPS, CLOSED, OPEN, "n1"],
+  ["of the other protocol", { ...HTTPS, protocol: "udp" }, OPEN, CLOSED, null],
+  ["bound to the virtual IP", { ...HTTPS, address: "10.0.0.9" }, OPEN, CLOSED, "n2"],
+  ["bound to the node's address", { ...HTTPS, address: "10.0.0.1" }, OPEN, CLOSED, null],
+  ["of another program", FOREIGN, OPEN, CLOSED, null],
+];
+for (const [name, listener, active, standby, closedOn] of FIREWALLS) {
+  Deno.test(`a port ${name} causes ${closedOn === null ? "no" : "a"} firewall warning`, () => {
+    const cluster = new Cluster().listen(n1, listener).filter(n1, active).filter(n2, standby);
+    assertEquals(/closed on (n\d)/.exec(cluster.warnings())?.[1] ?? null, closedOn);
+  });
+}
+
+Deno.test("a firewall that cannot be read is a notice, not a closed port", () => {
+  const cluster = new Cluster().listen(n1, HTTPS).filter(n1, OPEN).filter(n2, CLOSED)
+    .observe(n2, { firewalls: refuse("timed out") });
+  assertEquals(
+    cluster.warnings(),
+    "Comparison incomplete: n2 cannot compare the firewall: timed out",
+  );
+  assertEquals(nagiosResultOf(statusDocumentOf(cluster.snapshot())).code, 0);
+});
+
+Deno.test("a node from which the resource is banned may differ", () => {
+  const ban = '[[location]]\nresource = "web"\nnode = "n2"\nscore = "-INFINITY"';
+  const cluster = new Cluster(2, [ban]).listen(n1, HTTPS).filter(n1, OPEN).filter(n2, CLOSED);
+  assertEquals(cluster.store(n1, { "/etc/a": "1" }).store(n2, {}).wait(200).warnings(), "");
+});
+
+Deno.test("an occupied port makes the standby unready and refuses a move, until the port is free", () => {
+  const cluster = new Cluster().listen(n1, HTTPS).listen(n2, FOREIGN);
+  const { rig } = cluster;
+  const move = (): string | null => {
+    rig.steps.length = 0;
+    const request = { kind: "move", unit: web, to: n2 } as const;
+    rig.sendInput(n1, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
+    rig.run(5000);
+    return rig.effects(n1, "reply")[0]!.problem;
+  };
+  assertEquals(rig.reports(n2).filter(({ kind }) => kind === "readiness").length, 1);
+  assertMatch(
+    move() ?? "",
+    /n2 is not ready to run nginx: port 443\/tcp is in use by nginx \(PID 7/,
+  );
+  assertEquals(cluster.listen(n2).unready(), "");
+  assertEquals(move(), null);
+  assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
+});
+
+const OCCUPANTS: readonly [string, readonly Listener[], Listener, boolean][] = [
+  ["one address of a wildcard", [HTTPS], { ...FOREIGN, address: "127.0.0.1" }, true],
+  ["the wildcard of an address", [{ ...HTTPS, address: "10.0.0.9" }], FOREIGN, true],
+  [
+    "another address",
+    [{ ...HTTPS, address: "10.0.0.9" }],
+    { ...FOREIGN, address: "10.0.0.2" },
+    false,
+  ],
+  ["another protocol", [HTTPS], { ...FOREIGN, protocol: "udp" }, false],
+  ["another port", [HTTPS], { ...FOREIGN, port: 80 }, false],
+  ["another address family", [HTTPS], { ...FOREIGN, address: "::" }, false],
+  ["the resource's own unit", [HTTPS], HTTPS, false],
+  ["a socket that the start inherits", [HTTPS], { ...FOREIGN, yieldsTo: [nginx] }, false],
+  ["a port that the active node shares too", [HTTPS, FOREIGN], FOREIGN, false],
+  ["a port that systemd passes to the service", [{ ...HTTPS, isActivated: true }], FOREIGN, false],
+];
+for (const [name, active, standby, isOccupied] of OCCUPANTS) {
+  Deno.test(`a listener on the standby ${isOccupied ? "occupies" : "does not occupy"} the port: ${name}`, () => {
+    const cluster = new Cluster().listen(n1, ...active).listen(n2, standby);
+    assertEquals([cluster.unready(n1), cluster.unready(n2) !== ""], ["", isOccupied]);
+  });
+}
+
+Deno.test("a failover avoids the standby whose port is occupied", () => {
+  for (const [occupied, free] of [[n2, n3], [n3, n2]] as const) {
+    const { rig } = new Cluster(3).listen(n1, HTTPS).listen(occupied, FOREIGN);
+    rig.crash(n1);
+    for (let second = 0; second < 8; second += 1) {
+      rig.sendInput(occupied, {
+        kind: "hostObserved",
+        facts: { ...NOTHING_OBSERVED, listeners: ok([FOREIGN]) },
+      });
+      rig.run(1000);
+    }
+    assertEquals([rig.runsOn(occupied), rig.runsOn(free)], [[], ["vip", "nginx"]]);
+  }
+});
+
+Deno.test("a port is no longer needed after the service has given it up", () => {
+  const cluster = new Cluster().listen(n1, HTTPS).listen(n2, FOREIGN);
+  assertEquals(cluster.listen(n1, { ...HTTPS, port: 8443 }).unready(), "");
+  assertMatch(cluster.listen(n1, HTTPS).listen(n1).unready(), /443/);
+  assertEquals(cluster.wait(70).unready(), "");
+});
+
+Deno.test("only a lasting difference between files is a warning, which names them but shows no digest", () => {
+  const files = { "/etc/same": "1", "/etc/edited": "2", "/etc/old": "3" };
+  const cluster = new Cluster().store(n1, files).store(n2, { ...files, "/etc/edited": "4" });
+  assertEquals(cluster.wait(150).warnings(), "");
+  assertEquals(cluster.store(n2, files).wait(60).warnings(), "");
+  cluster.store(n2, { "/etc/same": "1", "/etc/edited": "4", "/etc/new": "5" });
+  assertEquals(cluster.wait(150).warnings(), "");
+  assertEquals(
+    cluster.wait(50).warnings(n2),
+    "Files differ: /etc/edited differs between n1 and n2, /etc/new exists on n2 but not on n1, " +
+      "/etc/old exists on n1 but not on n2. nginx may behave differently after a failover. Copy " +
+      "the correct files, or add them to compare_exclude",
+  );
+  assertEquals(cluster.unready(), "");
+  const digests = cluster.rig.messagesSentBy(n2).flatMap((message) =>
+    message.kind === "report" ? message.report.observations?.files ?? [] : []
+  ).flatMap(({ basis, buckets, differing }) => [
+    basis,
+    ...buckets.filter((digest) => digest !== "-"),
+    ...differing.flatMap(({ files }) => files!.map(({ digest }) => digest)),
+  ]);
+  const status = JSON.stringify([
+    statusDocumentOf(cluster.snapshot()),
+    cluster.rig.daemons.get(n1)!.node.clusterState(cluster.rig.now),
+  ]);
+  assert(digests.length > 0);
+  assertEquals(digests.filter((digest) => status.includes(digest)), []);
+  assertEquals(cluster.store(n2, files).warnings(), "");
+});
+
+Deno.test("unchanged observations are not sent again", () => {
+  const cluster = new Cluster().listen(n1, HTTPS).store(n1, { "/etc/a": "1" });
+  const { rig } = cluster;
+  rig.steps.length = 0;
+  cluster.wait(20);
+  assertEquals(rig.effects(n1, "send").filter(({ messageKind }) => messageKind === "report"), []);
+  rig.readiness.breakOn(n1, "nginx");
+  rig.readiness.enable();
+  rig.run(1000);
+  const reports = rig.messagesSentBy(n1)
+    .flatMap((message) => message.kind === "report" ? [message.report] : []);
+  assert(reports.length > 0 && reports.every(({ observations }) => observations === undefined));
+  assertMatch(cluster.listen(n2, FOREIGN).unready(), /443/);
+});
+
+Deno.test("the report limits the number of ports, and the status shows that", () => {
+  const many = Array.from({ length: 500 }, (_, at) => ({ ...HTTPS, port: 1000 + at }));
+  const cluster = new Cluster().listen(n1, ...many);
+  assertEquals(cluster.warnings(n2), "Comparison incomplete: n1 cannot compare more than 64 ports");
+});
+
+const keyOf = (byte: number): ClusterKey => ({
+  id: `${byte}`,
+  secret: new Uint8Array(32).fill(byte),
+});
+
+/** Two nodes that exchange their digests directly. */
+function pairWith(...contents: readonly Readonly<Record<string, string>>[]) {
+  const nodes = contents.map((content) => ({
+    comparison: new FileComparison(),
+    own: [{ resource: nginx, selection: "", hashes: new Map(Object.entries(content)) }],
+  }));
+  const sent: (readonly FileDigests[])[] = [[], []];
+  return (minute: number, ...keys: readonly ClusterKey[]) => {
+    const gaps = [0, 1, 0, 1].map((at) => {
+      const { comparison, own } = nodes[at]!;
+      const result = comparison.update(own, sent[1 - at]!, keys[at]!, minute * 60_000 as Instant);
+      sent[at] = result.files;
+      return result.gaps;
+    }).slice(2).flat();
+    return { gaps, sent, found: findFileDifferences(n2, sent[1]!, [[n1, sent[0]!]]) };
+  };
+}
+
+Deno.test("a key rotation changes the digests, but neither causes nor postpones a warning", () => {
+  const [old, next] = [keyOf(1), keyOf(2)];
+  const [same, different] = [pairWith({ a: "1" }, { a: "1" }), pairWith({ a: "1" }, { a: "2" })];
+  const before = same(0, old, old).sent[0]![0]!.buckets.join();
+  assertEquals([same(1, next, old).found, same(2, next, old).gaps], [[], []]);
+  const stuck = same(10, next, old);
+  assertEquals(stuck.found, []);
+  assertMatch(stuck.gaps[0] ?? "", /different key/);
+  const after = same(11, next, next);
+  assertEquals([after.found, after.gaps], [[], []]);
+  assert(after.sent[0]![0]!.buckets.join() !== before);
+  different(0, old, old);
+  different(2, next, old);
+  assertEquals(different(3, next, next).found.map(({ path }) => path), ["a"]);
+});
+
+Deno.test("the report names one different file among a thousand, and stays small if all differ", () => {
+  const key = keyOf(1);
+  const tree = (hash: string) =>
+    Object.fromEntries(
+      Array.from({ length: 1000 }, (_, at) => [`/etc/nginx/conf.d/site-${at}.conf`, hash]),
+    );
+  const one = pairWith(tree("1"), { ...tree("1"), "/etc/nginx/conf.d/site-77.conf": "2" });
+  const all = pairWith(tree("1"), tree("2"));
+  for (const pair of [one, all]) assert(JSON.stringify(pair(0, key, key).sent[0]).length < 300);
+  assertEquals(one(3, key, key).found.map(({ path }) => path), ["/etc/nginx/conf.d/site-77.conf"]);
+  const { sent, found } = all(3, key, key);
+  assert(JSON.stringify(sent[0]).length < 9500);
+  assert(found[0]?.path !== null && found.at(-1)?.path === null);
+});
