@@ -36,6 +36,7 @@ import {
   unreachableNodeNames,
   warnOfQuorumOverride,
 } from "./quorum_override.ts";
+import { warnOfDifferences } from "./differences.ts";
 import { standbyReadinessWarnings } from "./readiness.ts";
 import { warnOfChangedHostName } from "./host_name.ts";
 import { warnOfUnloadedConfigOrBinary } from "./rejected_files.ts";
@@ -88,6 +89,7 @@ export function statusWarningsOf(document: StatusDocument): readonly Condition[]
     ...warnOfVersionMismatch(snapshot),
     ...warnOfLinks(snapshot),
     ...standbyReadinessWarnings(snapshot),
+    ...warnOfDifferences(snapshot),
     ...warnOfLockedFormerPgsqlPrimaries(snapshot),
     ...failoverReadinessWarnings(document),
     ...warnOfCrashingPrograms(document),
