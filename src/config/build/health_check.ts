@@ -10,8 +10,9 @@ export function buildHealthCheck(
 ): HealthCheck {
   const interval = draft.interval ?? monitors[0]?.interval ?? DEFAULT_MONITOR_INTERVAL;
   const headers = Object.keys(draft.headers ?? {}).length === 0 ? null : draft.headers;
+  const insecure = draft.insecure || null;
   return {
-    ...toConfigFieldsOmittingUnset(HEALTH_CHECK_SCHEMA, { ...draft, headers }),
+    ...toConfigFieldsOmittingUnset(HEALTH_CHECK_SCHEMA, { ...draft, headers, insecure }),
     interval,
     timeout: draft.timeout ?? Math.min(5000, Math.max(1000, interval)),
     rise: draft.rise,

@@ -21,6 +21,7 @@ import {
   webhookUrlReader,
 } from "./integration_values.ts";
 import {
+  tomlBooleanReader,
   tomlChoiceReader,
   tomlDurationReader,
   tomlIntegerReader,
@@ -106,6 +107,12 @@ export const HEALTH_CHECK_SCHEMA = {
     "The PEM file with the CA certificate that verifies an HTTPS server.",
     "the system's trusted CAs",
   ),
+  insecure: optionalKey(
+    tomlBooleanReader,
+    null,
+    "Accepts any certificate of an HTTPS server, as `curl --insecure` does.",
+    "false",
+  ),
   role: optionalKey(
     tomlChoiceReader(["promoted", "unpromoted"]),
     null,
@@ -171,15 +178,20 @@ function* conflicts(
   const [kind, second] = (["http", "tcp", "command"] as const).filter((key) => check[key] !== null);
   if (kind === undefined) return yield ["http", `it needs http, tcp or command, e.g. ${EXAMPLE}`];
   if (second !== undefined) return yield [second, `it has both ${kind} and ${second}; remove one`];
-  for (const key of ["status", "body", "host", "headers", "ca_file", "user"] as const) {
+  for (const key of ["status", "body", "host", "headers", "ca_file", "insecure", "user"] as const) {
     const owner = key === "user" ? "command" : "http";
     if (check[key] && kind !== owner) yield [key, `${key} applies only to ${owner}; remove it`];
   }
   for (const key of ["status", "command"] as const) {
     if (check[key]?.length === 0) yield [key, `${key} must not be an empty list`];
   }
-  if (check.ca_file && /^http:/i.test(check.http ?? "")) {
-    yield ["ca_file", "ca_file needs a URL that begins with https://"];
+  for (const key of ["ca_file", "insecure"] as const) {
+    if (check[key] && /^http:/i.test(check.http ?? "")) {
+      yield [key, `${key} needs a URL that begins with https://`];
+    }
+  }
+  if (check.ca_file && check.insecure) {
+    yield ["insecure", "it has both ca_file and insecure; remove one"];
   }
   if (/^(?!\/).*[\s/]/.test(check.command?.[0] ?? "")) {
     yield [

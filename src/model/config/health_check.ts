@@ -24,6 +24,8 @@ export const HEALTH_CHECK_SCHEMA = v.object({
   host: v.optional(v.string()),
   headers: v.optional(nameKeyedRecordSchema(v.string())),
   caFile: v.optional(v.string()),
+  /** Accepts any certificate. Absent if false, so that older versions compute the same digest. */
+  insecure: v.optional(v.boolean()),
   /** Limits the check to one role of a promotable clone. */
   role: v.optional(v.picklist(["promoted", "unpromoted"])),
   interval: SAVED_STATE_FIELD_SCHEMAS.duration,

@@ -23,6 +23,8 @@ Deno.test(
           (await runHealthCheckOnce({ http, caFile, timeout: 200 })).cause === "timeout"
         );
       }
+      const insecure = { http: `https://${tcp}`, insecure: true, timeout: 200 };
+      await eventually(async () => (await runHealthCheckOnce(insecure)).cause === "timeout");
       const controller = new AbortController();
       const pending = runHealthCheckOnce({ http: `http://${tcp}`, timeout: 3_600_000 }, controller);
       controller.abort();
@@ -35,18 +37,20 @@ Deno.test(
   NEEDS_OPENSSL,
   () =>
     withCertificate(async ({ certificate: caFile }) => {
-      using listener = Deno.listen(LOOPBACK);
-      const controller = new AbortController();
-      const http = `https://127.0.0.1:${listener.addr.port}/`;
-      const result = runHealthCheckOnce({ http, caFile, timeout }, controller);
-      using connection = await listener.accept();
-      const buffer = new Uint8Array(65_536);
-      await connection.read(buffer);
-      controller.abort();
-      await result;
-      const readToEnd = async (): Promise<string> =>
-        await connection.read(buffer) === null ? "closed" : readToEnd();
-      assertEquals(await awaitWithTimeout(timeout, readToEnd()), "closed");
+      for (const trust of [{ caFile }, { insecure: true }]) {
+        using listener = Deno.listen(LOOPBACK);
+        const controller = new AbortController();
+        const http = `https://127.0.0.1:${listener.addr.port}/`;
+        const result = runHealthCheckOnce({ http, ...trust, timeout }, controller);
+        using connection = await listener.accept();
+        const buffer = new Uint8Array(65_536);
+        await connection.read(buffer);
+        controller.abort();
+        await result;
+        const readToEnd = async (): Promise<string> =>
+          await connection.read(buffer) === null ? "closed" : readToEnd();
+        assertEquals(await awaitWithTimeout(timeout, readToEnd()), "closed");
+      }
     }),
 );
 
@@ -102,6 +106,46 @@ Deno.test(
     }
   },
 );
+
+Deno.test(
+  "an insecure HTTPS check accepts an untrusted certificate, and still judges the response",
+  NEEDS_OPENSSL,
+  () =>
+    withCertificate(async ({ cert, key }) => {
+      const respond = ({ url, headers }: Request): Response =>
+        new Response(`${"x".repeat(40_000)} ${headers.get("user-agent")}.`, {
+          status: url.endsWith("/down") ? 502 : 200,
+        });
+      await using server = Deno.serve({ ...LOOPBACK, cert, key, onListen() {} }, respond);
+      await using plain = Deno.serve({ ...LOOPBACK, onListen() {} }, respond);
+      const http = `https://127.0.0.1:${server.addr.port}/`;
+      const check = { http, host: "shop.example", body: " hb.", insecure: true, timeout };
+      const cases = [
+        [{}, null],
+        [{ insecure: false }, "tls"],
+        [{ body: "absent" }, "body"],
+        [{ http: `${http}down` }, "status"],
+        [{ http: `https://127.0.0.1:${plain.addr.port}/` }, "tls"],
+      ] as const;
+      const results = await Promise.all(
+        cases.map(([change]) => runHealthCheckOnce({ ...check, ...change })),
+      );
+      assertEquals(results.map(({ cause }) => cause), cases.map(([, cause]) => cause));
+    }, ["basicConstraints=CA:TRUE"]),
+);
+
+Deno.test("an insecure HTTPS check sends its host name as SNI", NEEDS_OPENSSL, async () => {
+  using listener = Deno.listen(LOOPBACK);
+  const http = `https://127.0.0.1:${listener.addr.port}/`;
+  const result = runHealthCheckOnce({ http, host: "shop.example", insecure: true, timeout });
+  {
+    using connection = await listener.accept();
+    const hello = new Uint8Array(65_536);
+    await connection.read(hello);
+    assertMatch(new TextDecoder().decode(hello), /shop\.example/);
+  }
+  assertEquals((await result).cause, "tls");
+});
 
 namespaceTest(
   "if a health check targets a virtual IP that this node does not have, the check tests the local service instead",

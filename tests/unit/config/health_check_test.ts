@@ -55,6 +55,14 @@ Deno.test("`fall = 2` turns off the wait for a responding server, but keeps the 
   assertEquals(digestOfResourceDefinition(usual!), digestOfResourceDefinition(strict!));
 });
 
+Deno.test("`insecure = false` gives the same check as a file without the key", () => {
+  const [absent, off, on] = ["", ", insecure = false", ", insecure = true"].map((key) =>
+    parse(`check = { http = "https://192.0.2.9/"${key} }`).config!.resources[0]!.check
+  );
+  assertEquals(off, absent);
+  assertEquals(on, { ...absent!, insecure: true });
+});
+
 Deno.test("an invalid health check is rejected with its source position, and the message contains no secret", () => {
   const cases: readonly [string, RegExp][] = [
     ['"http://a/"', /must be a table/],
@@ -62,6 +70,9 @@ Deno.test("an invalid health check is rejected with its source position, and the
     ['{ http = "http://a/", tcp = "a:1" }', /both http and tcp/],
     ['{ http = "http://me:hunter2@a/" }', /must not contain a user name/],
     ['{ http = "http://a/", ca_file = "/ca" }', /https/],
+    ['{ http = "http://a/", insecure = true }', /insecure needs a URL that begins with https/],
+    ['{ http = "https://a/", insecure = true, ca_file = "/ca" }', /both ca_file and insecure/],
+    ['{ tcp = "a:1", insecure = true }', /insecure applies only to http/],
     ['{ tcp = "a:65536" }', /HOST:PORT/],
     ['{ tcp = "a:1", user = "me" }', /user applies only to command/],
     ['{ tcp = "a:1", role = "promoted" }', /not in a promotable clone/],

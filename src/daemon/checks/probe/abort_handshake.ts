@@ -9,8 +9,10 @@ import { listSocketsOfThisProcess, readSocketOption } from "../../../host/net/so
 const SO_PEERNAME = 28;
 const SHUT_RDWR = 2;
 
+export type ConnectionEnds = Pick<Deno.TcpConn, "localAddr" | "remoteAddr">;
+
 /** Finds the connection's socket by its local and remote ports, and shuts it down. */
-export function abortTlsHandshake({ localAddr, remoteAddr }: Deno.Conn<Deno.NetAddr>): void {
+export function abortTlsHandshake({ localAddr, remoteAddr }: ConnectionEnds): void {
   const [socket, another] = listSocketsOfThisProcess().filter(({ fd, address }) =>
     portOf(new DataView(address.buffer)) === localAddr.port &&
     portOf(readSocketOption(fd, SO_PEERNAME, 4)) === remoteAddr.port

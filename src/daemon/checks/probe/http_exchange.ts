@@ -12,12 +12,18 @@ const MAX_LISTED = 3;
 /** The maximum size of a response, including headers and chunk framing. */
 const MAX_BYTES = 64 * 1024;
 
+export interface CheckConnection {
+  read(buffer: Uint8Array<ArrayBuffer>): Promise<number | null>;
+  write(data: Uint8Array<ArrayBuffer>): Promise<number>;
+  close(): void;
+}
+
 /**
  * Sends the GET request, and reads only as much of the response as is needed to pass or fail the
  * check. Throws if the response is not valid HTTP.
  */
 export async function performHttpHealthCheck(
-  connection: Deno.Conn,
+  connection: CheckConnection,
   url: URL,
   check: SingleHealthCheckRunSettings,
 ): Promise<HealthCheckResult> {
@@ -61,7 +67,7 @@ export async function performHttpHealthCheck(
  * 9.3.7). nginx rejects the request, but without waiting for a backend.
  */
 export async function pingHttpServer(
-  connection: Deno.Conn,
+  connection: CheckConnection,
   url: URL,
   check: SingleHealthCheckRunSettings,
 ): Promise<HealthCheckResult> {
@@ -70,7 +76,7 @@ export async function pingHttpServer(
   return { verdict: "passed", cause: null, detail: "the server responds" };
 }
 
-async function send(connection: Deno.Conn, text: string): Promise<void> {
+async function send(connection: CheckConnection, text: string): Promise<void> {
   let unsent = Buffer.from(text);
   while (unsent.length > 0) unsent = unsent.subarray(await connection.write(unsent));
 }

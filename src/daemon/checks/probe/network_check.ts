@@ -15,9 +15,9 @@ import { SingleFlight } from "../../../host/system/shared_calls.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { clearTimeout, setTimeout } from "../../../host/system/timers.ts";
 import { CA_BUNDLES } from "../../../host/net/ca_bundles.ts";
-import { abortTlsHandshake } from "./abort_handshake.ts";
+import { abortTlsHandshake, type ConnectionEnds } from "./abort_handshake.ts";
 import type { HttpsCheckEndpoint } from "./certificate_cache.ts";
-import { performHttpHealthCheck, pingHttpServer } from "./http_exchange.ts";
+import { type CheckConnection, performHttpHealthCheck, pingHttpServer } from "./http_exchange.ts";
 import { resolveHostnameToAddresses } from "./resolve.ts";
 import { describeTlsProblem } from "./tls_problem.ts";
 
@@ -68,7 +68,9 @@ export async function runTcpOrHttpHealthCheck(
 
 class Attempt {
   #phase: "dns" | "setup" | "connect" | "tls" | "protocol" = "dns";
-  #connection: Deno.Conn<Deno.NetAddr> | null = null;
+  #connection: CheckConnection | null = null;
+  /** The addresses of the connection on which a TLS handshake has begun. */
+  #handshake: ConnectionEnds | null = null;
   #closed = false;
   readonly #connecting = new AbortController();
 
@@ -99,13 +101,11 @@ class Attempt {
     const addresses = await resolveHostnameToAddresses(endpoint.host);
     const url = check.http === undefined ? null : new URL(check.http);
     this.#phase = "setup";
-    const caCerts = url?.protocol === "https:"
-      ? await caReads.run(check.caFile ?? "", () => readAuthorities(check.caFile))
-      : null;
+    const startTls = url?.protocol === "https:" ? await tlsClientFor(check) : null;
     this.#phase = "connect";
     const tcp = this.#own(await this.#connect(addresses));
     if (url === null) return { verdict: "passed", cause: null, detail: "connected" };
-    const connection = caCerts === null ? tcp : await this.#startTls(tcp, caCerts);
+    const connection = startTls === null ? tcp : await this.#startTls(tcp, startTls);
     this.#phase = "protocol";
     return await this.request(connection, url, check);
   }
@@ -124,18 +124,19 @@ class Attempt {
     throw errors.find((error) => error instanceof Deno.errors.ConnectionRefused) ?? errors[0];
   }
 
-  async #startTls(tcp: Deno.TcpConn, caCerts: string[]): Promise<Deno.TlsConn> {
+  async #startTls(tcp: Deno.TcpConn, startTls: TlsClient): Promise<CheckConnection> {
     const hostname = this.check.host ?? this.endpoint.host;
-    const { hostname: address, port } = tcp.remoteAddr;
+    const { localAddr, remoteAddr } = tcp;
     this.#phase = "setup";
-    const tls = this.#own(await Deno.startTls(tcp, { hostname, caCerts }));
+    const tls = this.#own(await startTls(tcp, hostname));
     this.#phase = "tls";
+    this.#handshake = { localAddr, remoteAddr };
     await tls.handshake();
-    this.onHandshake({ address, port, name: hostname });
+    this.onHandshake({ address: remoteAddr.hostname, port: remoteAddr.port, name: hostname });
     return tls;
   }
 
-  #own<Connection extends Deno.Conn<Deno.NetAddr>>(connection: Connection): Connection {
+  #own<Connection extends CheckConnection>(connection: Connection): Connection {
     this.#connection = connection;
     if (this.#closed) throw new Error("the attempt has ended");
     return connection;
@@ -143,7 +144,8 @@ class Attempt {
 
   close(): void {
     if (!this.#closed && this.#connection === null) this.#connecting.abort();
-    if (this.#phase === "tls" && this.#connection !== null) abortTlsHandshake(this.#connection);
+    if (this.#phase === "tls" && this.#handshake !== null) abortTlsHandshake(this.#handshake);
+    this.#handshake = null;
     this.#closed = true;
     try {
       this.#connection?.close();
@@ -187,6 +189,22 @@ class Attempt {
         return { verdict: "failed", cause, detail };
     }
   }
+}
+
+type TlsClient = (
+  tcp: Deno.TcpConn,
+  hostname: string,
+) => Promise<CheckConnection & { handshake(): Promise<unknown> }>;
+
+async function tlsClientFor(
+  { insecure, caFile }: SingleHealthCheckRunSettings,
+): Promise<TlsClient> {
+  if (insecure) {
+    const { UnverifiedTls } = await import("./unverified_tls.ts");
+    return (tcp, hostname) => Promise.resolve(new UnverifiedTls(tcp, hostname));
+  }
+  const caCerts = await caReads.run(caFile ?? "", () => readAuthorities(caFile));
+  return (tcp, hostname) => Deno.startTls(tcp, { hostname, caCerts });
 }
 
 async function readAuthorities(caFile: string | undefined): Promise<string[]> {
