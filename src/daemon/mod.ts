@@ -64,3 +64,7 @@ export {
   explainMissingDrbdHandlerTools,
   readDrbdOptions,
 } from "./checks/readiness/drbd_handlers.ts";
+export {
+  isPrivateRunDirSetupFailure,
+  PRIVATE_RUN_DIR_WRAPPER_ARGV,
+} from "./checks/readiness/private_run.ts";

@@ -2,14 +2,11 @@
 import { parseConfig } from "../../config/mod.ts";
 import { type HealthCheck, healthCheckEndpoint, linkInterfaceOnNode } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import { parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
 import { type RootShellHost, sh } from "./host.ts";
-import type { HostInspectionResult } from "./inventory.ts";
-import type { SetupPlan } from "./procedure.ts";
-import { isWitnessHost } from "./provision.ts";
+import type { SetupStep } from "./procedure.ts";
+import type { ReadinessKeys } from "./readiness_keys.ts";
 import { checkOfUrl, type SetupCommandOptions } from "./request.ts";
-import { planOpeningVipFirewallPorts } from "./services.ts";
 import { fetchClusterSnapshotViaHost } from "./verify.ts";
 
 /** The inputs from which `hb setup` generated a cluster.toml. */
@@ -17,6 +14,7 @@ export interface EarlierAttempt {
   readonly request: SetupCommandOptions;
   readonly members: readonly InitialConfigNode[];
   readonly pingNode: string | null;
+  readonly readiness: ReadinessKeys;
 }
 
 /** Returns null unless `text` is exactly what `hb setup` writes, so that no edit is ever lost. */
@@ -43,8 +41,13 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
     prefix: Number(prefix),
   }));
   const pingNode = /^\[\[ping\]\]\naddress = "(.*)"$/m.exec(text)?.[1] ?? null;
-  return generateInitialConfig(request, members, pingNode) === text
-    ? { request, members, pingNode }
+  const readiness: ReadinessKeys = {
+    preflight: service?.preflight ?? [],
+    compare: service?.compare ?? [],
+    compareExclude: service?.compareExclude ?? [],
+  };
+  return generateInitialConfig(request, members, pingNode, readiness) === text
+    ? { request, members, pingNode, readiness }
     : null;
 }
 
@@ -53,7 +56,7 @@ function requestedCheckOf(check: HealthCheck | undefined): SetupCommandOptions["
   if (check === undefined || port === undefined) return null;
   return check.http === undefined
     ? { kind: "tcp", port }
-    : checkOfUrl(new URL(check.http), check.host);
+    : checkOfUrl(new URL(check.http), check.host, check.insecure ?? false);
 }
 
 /** True if the service has started, and its check passes on every node that runs it. */
@@ -68,24 +71,15 @@ export async function isServiceHealthy(observer: RootShellHost): Promise<boolean
   });
 }
 
-/** Returns the steps that replace the health check of the running cluster with that of `text`. */
-export async function planCheckCorrection(
-  all: readonly HostInspectionResult[],
-  text: string,
-): Promise<SetupPlan["phases"]> {
-  const config = parseConfigOrAbort(text);
-  const { host } = all[0] as HostInspectionResult;
+/** Returns the step that replaces the health check of the running cluster with that of `text`. */
+export function planCheckCorrection(host: RootShellHost, text: string): SetupStep {
   const file = `${DEFAULT_CONFIG_PATH}.setup`;
-  const ports = await runAllAndAggregateSetupErrors(
-    all.filter((one) => !isWitnessHost(one.host, config)),
-    (one) => planOpeningVipFirewallPorts(one, config),
-  );
-  return [ports.flat(), [{
+  return {
     where: "cluster",
     what: "replace the health check, and clear the failures of the earlier attempt",
     run: async () => {
       await host.write(file, text, "600");
       await host.run(sh`trap 'rm -f ${file}' EXIT; hb apply ${file} >&2; hb cleanup --no-wait`);
     },
-  }]];
+  };
 }

@@ -1,6 +1,7 @@
 /** The cluster.toml that `hb setup` writes. */
 import { formatTomlValue, type NodeLinkAddress } from "../../config/mod.ts";
 import { isCheapToRestart } from "../check/known_services.ts";
+import type { ReadinessKeys } from "./readiness_keys.ts";
 import type { RequestedCheck, SetupCommandOptions } from "./request.ts";
 
 export interface InitialConfigNode extends NodeLinkAddress {
@@ -19,6 +20,7 @@ export function generateInitialConfig(
   request: SetupCommandOptions,
   members: readonly InitialConfigNode[],
   pingNode: string | null,
+  readiness: ReadinessKeys,
 ): string {
   const { name, vip, prefix, service, stateless } = request;
   const [first] = members as readonly [InitialConfigNode];
@@ -74,9 +76,7 @@ export function generateInitialConfig(
       `name = ${formatTomlValue(resource)}`,
       `agent = ${formatTomlValue(`systemd:${service}`)}`,
       ...stateless ? ["stateless = true # runs on every node; only the virtual IP moves"] : [],
-      ...service === "nginx"
-        ? ['preflight = ["nginx", "-t"] # finds a broken nginx.conf on a standby']
-        : [],
+      ...readinessLines(service, readiness),
       ...checkLines(request),
     ],
     "",
@@ -89,6 +89,21 @@ export function generateInitialConfig(
  */
 const deadtimeFor = ({ service, stateless }: SetupCommandOptions): string =>
   stateless || service === null || isCheapToRestart(service) ? "2800ms" : "10s";
+
+function readinessLines(
+  service: string,
+  { preflight, compare, compareExclude }: ReadinessKeys,
+): readonly string[] {
+  const line = (key: string, value: readonly string[], comment: string): readonly string[] =>
+    value.length === 0 ? [] : [`${key} = ${formatTomlValue(value)} # ${comment}`];
+  // `readEarlierAttempt` must recognize the line that earlier releases wrote for nginx.
+  const tested = service === "nginx" ? "nginx.conf" : "configuration";
+  return [
+    ...line("preflight", preflight, `finds a broken ${tested} on a standby`),
+    ...line("compare", compare, "warns if these files differ between nodes"),
+    ...line("compare_exclude", compareExclude, "each host generates its own"),
+  ];
+}
 
 const endpointOf = (vip: string, port: number): string =>
   `${vip.includes(":") ? `[${vip}]` : vip}:${port}`;
@@ -111,6 +126,7 @@ function checkLines({ vip, check, stateless }: SetupCommandOptions): readonly st
     ...check.kind === "tcp" ? [`tcp = ${formatTomlValue(endpoint)}`, 'interval = "1s"'] : [
       `http = ${formatTomlValue(urlOfCheck(vip, check))}`,
       ...check.page?.host === undefined ? [] : [`host = ${formatTomlValue(check.page.host)}`],
+      ...check.insecure ? ["insecure = true # accepts any certificate"] : [],
       `status = ${formatTomlValue(HEALTHY)}`,
       'interval = "500ms"',
       "# If this page can be slower, check a faster URL or raise the timeout.",

@@ -15,6 +15,7 @@ import {
   inspectSetupHost,
 } from "./inventory.ts";
 import { abortIfVirtualIpsInUse, findHostAddressInSameSubnet } from "./network.ts";
+import { announcePorts, planPorts, printPorts } from "./ports.ts";
 import { pollUntilNoProblem, type SetupPlan, type SetupStep } from "./procedure.ts";
 import {
   groupStepsIntoPhases,
@@ -60,11 +61,21 @@ export async function planSetupFromClusterToml(
       .flat();
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io, supplied);
   const files = { text, config, keys };
+  const nodes = all.filter(({ host }) => !isWitnessHost(host, config));
+  const ports = await planPorts(nodes, config);
   if (!starts) {
+    printPorts(ports, io);
+    if (ports.hasFirewall && ports.stopped.length > 0) {
+      io.printError(
+        `Warning: you must open the ports of ${ports.stopped.join(", ")} in firewalld, unless a ` +
+          "health check names them on a virtual IP. They are unknown until the service runs",
+      );
+    }
     const stopped = all.filter(({ isRunning }) => !isRunning);
     return {
       phases: [
         copies,
+        ports.steps,
         (await runAllAndAggregateSetupErrors(stopped, (one) => planHbInstallation(one, files)))
           .flat(),
       ],
@@ -72,16 +83,25 @@ export async function planSetupFromClusterToml(
         io.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
     };
   }
-  const nodes = all.filter(({ host }) => !isWitnessHost(host, config));
   if (!all.some(({ isRunning }) => isRunning)) await requireFreeAddresses(nodes, config);
   const provisions = await runAllAndAggregateSetupErrors(
     all,
     (one) => planHostProvisioning(one, files),
   );
-  await warnOfClosedPorts(nodes, config, io);
+  const phases = [copies, ports.steps, ...groupStepsIntoPhases(provisions)];
+  const isConfirmed = phases.flat().length > 0;
+  const finishPorts = announcePorts(ports, () => planPorts(nodes, config), isConfirmed, io);
   return {
-    phases: [copies, ...groupStepsIntoPhases(provisions)],
-    finish: (timeout) => verify(nodes, config, timeout, io),
+    phases,
+    finish: async (timeout) => {
+      await verify(nodes, config, timeout, io);
+      await finishPorts();
+      io.print([
+        `The cluster ${config.name} is running.`,
+        "",
+        ...splitBrainProtectionLines(guaranteesOf(config)),
+      ]);
+    },
   };
 }
 
@@ -192,27 +212,6 @@ async function requireFreeAddresses(
   );
 }
 
-async function warnOfClosedPorts(
-  nodes: readonly HostInspectionResult[],
-  config: ClusterConfig,
-  io: CliIo,
-): Promise<void> {
-  const vips = configuredVirtualIps(config);
-  const unknown = config.resources.filter((resource) =>
-    resource.agent.class === "systemd" && healthCheckEndpointOnVirtualIp(resource, vips) === null
-  );
-  if (unknown.length === 0) return;
-  const firewalls = await runAllAndAggregateSetupErrors(
-    nodes,
-    ({ host }) => host.unit("firewalld"),
-  );
-  if (!firewalls.some(({ isActive }) => isActive)) return;
-  io.printError(
-    `Warning: you must open the ports of ${unknown.map(({ id }) => id).join(", ")} in firewalld, ` +
-      "because no health check names a port on a virtual IP",
-  );
-}
-
 async function verify(
   nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
@@ -258,9 +257,4 @@ async function verify(
       );
     }
   }
-  io.print([
-    `The cluster ${config.name} is running.`,
-    "",
-    ...splitBrainProtectionLines(guaranteesOf(config)),
-  ]);
 }

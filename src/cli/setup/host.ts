@@ -39,6 +39,16 @@ export class RootShellHost {
     return status === 0;
   }
 
+  /** Runs a utility as the daemon runs it locally, so that both can use the same code. */
+  readonly runUtility = async (
+    argv: readonly string[],
+  ): Promise<{ readonly status: number; readonly output: string }> => {
+    const { status, stdout, stderr } = await this.shell.run(
+      `timeout 20 ${argv.map(quoteShellArgument).join(" ")} 2>&1`,
+    );
+    return { status, output: (stdout + stderr).trim() };
+  };
+
   /** Reads a file on the host. Returns null if the file is missing or empty. */
   async read(path: string): Promise<string | null> {
     return await this.run(sh`if [ -e ${path} ]; then cat ${path}; fi`) || null;

@@ -55,12 +55,17 @@ export async function collectHostInventory(host: RootShellHost): Promise<HostIns
   const text = await host.read(DEFAULT_CONFIG_PATH);
   return {
     host,
-    addresses: parseAddresses(await host.run("ip -o address show up scope global")),
+    addresses: await readAddresses(host),
     configText: text === exampleConfigFile(DEFAULT_CONFIG_PATH).text ? null : text,
     hasState: await host.succeeds(sh`test -e ${STATE_DIRECTORY}/state.json`),
     isRunning: (await host.unit("hb")).isActive,
   };
 }
+
+export const readAddresses = async (
+  host: RootShellHost,
+): Promise<readonly InspectedHostAddress[]> =>
+  parseAddresses(await host.run("ip -o address show up scope global"));
 
 /** Parses the output of `ip -o address`, and sorts static addresses first. */
 const parseAddresses = (listing: string): readonly InspectedHostAddress[] =>

@@ -7,7 +7,7 @@ import type { HostInspectionResult, InspectedHostAddress } from "./inventory.ts"
 
 /** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
 export const findHostAddressInSameSubnet = (
-  { addresses }: HostInspectionResult,
+  { addresses }: Pick<HostInspectionResult, "addresses">,
   other: string,
 ): InspectedHostAddress | undefined =>
   addresses.find(({ address, prefix }) => {

@@ -23,13 +23,14 @@ import {
   runAllAndAggregateSetupErrors,
   unwrapOrAbortSetup,
 } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { RootShellHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
   DELETE_HB_STATE_SCRIPT,
   type HostInspectionResult,
   type InspectedHostAddress,
   inspectSetupHost,
+  readAddresses,
 } from "./inventory.ts";
 import {
   type ClusterStatusConfigAndKeys,
@@ -43,6 +44,7 @@ import {
   requireAddressInSubnet,
   sourceAddressForPeer,
 } from "./network.ts";
+import { planPorts, printPorts } from "./ports.ts";
 import {
   runSetupProcedure,
   SETUP_PROCEDURE_OPTIONS,
@@ -126,6 +128,7 @@ async function planAddition(
     config,
     keys: cluster.keys,
   });
+  const ports = witness ? [] : await planPortsOfNewNode(inventory, config, cluster.snapshot, io);
   const places = ends.flatMap((end) => end ? [`${end.address} on ${end.interface}`] : []);
   const what = `add ${witness ? "witness" : "node"} ${host.name} (${places.join(", ")})`;
   const commit = listed ? [] : [prepareConfigCommitStep(what, cluster, text, given, io)];
@@ -140,7 +143,7 @@ async function planAddition(
   warnOfManualFencing();
   const joining = startsFirst(config, cluster.snapshot) ? [start, commit] : [commit, start];
   return {
-    phases: [reset, prepare, release, ...joining],
+    phases: [reset, ports, prepare, release, ...joining],
     finish: async (timeout) => {
       await awaitNodesJoined(
         [host.name],
@@ -157,6 +160,38 @@ async function planAddition(
       warnOfRestrictions(host.name, await fetchSnapshotFromLocalDaemon(given, io), io);
     },
   };
+}
+
+/**
+ * Returns the steps that open the services' ports on the new node. The local node serves as the
+ * model, because the command has no shell on the other nodes.
+ */
+async function planPortsOfNewNode(
+  added: HostInspectionResult,
+  config: ClusterConfig,
+  { node: local, nodes }: ClusterStatusSnapshot,
+  io: CliIo,
+): Promise<readonly SetupStep[]> {
+  const { name } = added.host;
+  if (!(await added.host.unit("firewalld")).isActive) return [];
+  const shell = unwrapOrAbortSetup(await io.openRootShell(null));
+  try {
+    const host = new RootShellHost(local, shell);
+    const isModel = nodes.some((node) => node.name === local && !node.witness) && local !== name;
+    const models = isModel ? [{ host, addresses: await readAddresses(host) }] : [];
+    const plan = await planPorts([...models, added], config);
+    printPorts(plan, io);
+    if (plan.stopped.length > 0) {
+      io.printError(
+        `Warning: unknown ports: ${plan.stopped.join(", ")} runs neither here nor on ${name}, so ` +
+          "hb opens only the ports of health checks. To open the ports that the active node " +
+          "admits, repeat the command there",
+      );
+    }
+    return plan.steps.filter(({ where }) => where === name);
+  } finally {
+    await shell.close();
+  }
 }
 
 /**

@@ -9,6 +9,12 @@ export const canConnectOverTcp = (
   { host, port }: HealthCheckEndpoint,
 ): Promise<boolean> => client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
 
+export interface HttpProbeResult {
+  readonly passed: boolean;
+  readonly result: string;
+  readonly redirectsToHttps: boolean;
+}
+
 /**
  * Sends the request of an HTTP health check from the host `client` to `target`. Returns null for
  * HTTPS and other kinds of check.
@@ -17,15 +23,16 @@ export async function probeHttp(
   client: RootShellHost,
   target: HealthCheckEndpoint,
   check: HealthCheck,
-): Promise<{ readonly passed: boolean; readonly result: string } | null> {
+): Promise<HttpProbeResult | null> {
   if (!check.http?.startsWith("http:")) return null;
   const { pathname, search, host } = new URL(check.http);
   const headers = Object.entries({
     Host: check.host ?? host,
+    "User-Agent": "hb",
     Connection: "close",
     ...check.headers,
   });
-  const exchange = `${CONNECT} && cat >&3 && head -c 12 <&3`;
+  const exchange = `${CONNECT} && cat >&3 && sed -un '1{/^HTTP/!q};/^.$/q;p;100q' <&3`;
   const response = await client.run(
     sh`timeout 10 bash -c ${exchange} ${target.host} ${target.port} || true`,
     [`GET ${pathname}${search} HTTP/1.1`, ...headers.map((pair) => pair.join(": ")), "\r\n"].join(
@@ -36,5 +43,6 @@ export async function probeHttp(
   return {
     passed: check.status?.includes(status) ?? (status >= 200 && status < 400),
     result: Number.isNaN(status) ? "no HTTP response" : `status ${status}`,
+    redirectsToHttps: /^location: *https:/im.test(response),
   };
 }

@@ -14,11 +14,7 @@ import { type RootShellHost, sh } from "./host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import type { SetupPlan, SetupStep } from "./procedure.ts";
-import {
-  planDisablingSystemdUnits,
-  planOpeningVipFirewallPorts,
-  planShorterStops,
-} from "./services.ts";
+import { planDisablingSystemdUnits, planShorterStops } from "./services.ts";
 
 export interface ClusterConfigAndKeys {
   readonly text: string;
@@ -104,7 +100,6 @@ export async function planHbInstallation(
         await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
-    ...isWitnessHost(host, config) ? [] : await planOpeningVipFirewallPorts(inventory, config),
     ...await planShorterStops(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];

@@ -1,13 +1,6 @@
-/** Checks the services that a configuration needs on a host, and opens their ports. */
-import {
-  buildFirewallCmdArgv,
-  firewallCmdPortArguments,
-  firewallRuleSetsBlockingPort,
-  firewallZonesForClientTraffic,
-  ipAddressesAddedByResource,
-} from "../../config/mod.ts";
-import { readFirewalldRulesLazily, type ShellScriptResult } from "../../host/mod.ts";
-import { formatSpellingSuggestion, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
+/** Checks the services that a configuration needs on a host. */
+import { ipAddressesAddedByResource } from "../../config/mod.ts";
+import { formatSpellingSuggestion, quoteShellArgument } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheckEndpoint,
@@ -19,8 +12,8 @@ import { KNOWN_SERVICES } from "../check/known_services.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
-import type { HostInspectionResult } from "./inventory.ts";
-import { findHostAddressInSameSubnet, listeningAddressesOnPort } from "./network.ts";
+import { describeUnitPorts } from "./listeners.ts";
+import { listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { SetupStep } from "./procedure.ts";
 
@@ -135,7 +128,10 @@ async function checkRestart(
       `timeout 20 ${preflight.map(quoteShellArgument).join(" ")}`,
     );
     if (status !== 0) {
-      host.fail(`${id} would not start again: ${preflight[0]} failed: ${stderr.trim()}`);
+      host.fail(
+        `${id} would not start again: ${preflight[0]} failed: ${stderr.trim()}\n` +
+          "If the test is wrong, stop the service on all nodes and repeat the command",
+      );
     }
   }
   if (check === undefined || endpoint === null) return;
@@ -162,66 +158,16 @@ async function checkPort(
     covering.includes(one)
   );
   if (listens === unit.isActive) return;
-  host.fail(
-    listens
-      ? `another program uses port ${port}/tcp, which ${unit.name} needs`
-      : `${unit.name} is running but would not accept connections to ${vip} port ${port}. Correct the port, or make the service listen on all addresses`,
-  );
-}
-
-/**
- * Returns the steps that open the services' TCP ports in firewalld. The heartbeat ports are opened
- * by `hb install`.
- */
-export async function planOpeningVipFirewallPorts(
-  inventory: HostInspectionResult,
-  config: ClusterConfig,
-): Promise<readonly SetupStep[]> {
-  const { host } = inventory;
-  const vips = configuredVirtualIps(config);
-  const endpoints = config.resources.flatMap((resource) =>
-    healthCheckEndpointOnVirtualIp(resource, vips) ?? []
-  );
-  const firewall = endpoints.length === 0 ? null : await firewallOf(host);
-  if (firewall === null) return [];
-  if (!firewall.ok) return host.fail(`cannot read the firewall: ${firewall.problem}`);
-  const ports = endpoints.flatMap(({ host: vip, port }) => {
-    const own = findHostAddressInSameSubnet(inventory, vip);
-    const zones = own
-      ? firewallZonesForClientTraffic(firewall.value, own.interface, `${vip}/${own.prefix}`)
-      : [];
-    return zones.map((zone) => ({ zone, port }));
-  });
-  const steps = ports.flatMap(({ zone, port }): readonly SetupStep[] => {
-    const commands = firewallRuleSetsBlockingPort(firewall.value, { zone, port }).map((scope) =>
-      buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, "tcp")).map(
-        quoteShellArgument,
-      ).join(" ")
+  if (listens) {
+    host.fail(
+      `another program uses port ${port}/tcp, which ${unit.name} needs. If it is the service's ` +
+        "socket unit, stop and disable that unit",
     );
-    const what = `open ${port}/tcp in firewalld zone ${zone}`;
-    return commands.length === 0
-      ? []
-      : [{ where: host.name, what, run: () => host.run(commands.join("; ")) }];
-  });
-  return [...new Map(steps.map((step) => [step.what, step])).values()];
-}
-
-/**
- * Reads the host's firewalld configuration. It caches the service definition files, because many
- * zones list the same services.
- */
-function firewallOf({ shell }: RootShellHost): ReturnType<typeof readFirewalldRulesLazily> {
-  const files = new Map<string, Promise<ShellScriptResult>>();
-  return readFirewalldRulesLazily({
-    runTool: async (argv) => {
-      const { status, stdout, stderr } = await shell.run(argv.map(quoteShellArgument).join(" "));
-      return { status, output: (status === 0 ? stdout : stderr).trim() };
-    },
-    readFile: async (path) => {
-      const reading = files.get(path) ?? shell.run(sh`cat ${path}`);
-      files.set(path, reading);
-      const { status, stdout, stderr } = await reading;
-      return status === 0 ? ok(stdout) : refuse(stderr);
-    },
-  }, "tcp");
+  }
+  const others = await describeUnitPorts(host, unit.name);
+  host.fail(
+    `${unit.name} is running but would not accept connections to ${vip} port ${port}` +
+      `${others && `; it listens on ${others}`}. Correct the port, or make the service listen on ` +
+      "all addresses",
+  );
 }

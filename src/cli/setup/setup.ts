@@ -11,6 +11,7 @@ import { serviceKindOf } from "../check/known_services.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
+import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";
 import { isServiceHealthy, planCheckCorrection, readEarlierAttempt } from "./earlier_attempt.ts";
 import {
   abortSetup,
@@ -28,6 +29,7 @@ import {
   type HostInspectionResult,
   inspectSetupHost,
 } from "./inventory.ts";
+import { describeUnitPorts } from "./listeners.ts";
 import {
   abortIfVirtualIpsInUse,
   dynamicAddressWarnings,
@@ -35,17 +37,20 @@ import {
   requireAddressInSubnet,
   sourceAddressForPeer,
 } from "./network.ts";
+import { announcePorts, planPorts } from "./ports.ts";
 import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./procedure.ts";
 import {
   groupStepsIntoPhases,
   planHostProvisioning,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
+import { chooseReadinessKeys, NO_READINESS_KEYS } from "./readiness_keys.ts";
 import {
   DEFAULT_NAMES,
   type MissingPortOptionError,
   parseSetupRequest,
   type SetupCommandOptions,
+  type SetupRequest,
 } from "./request.ts";
 import { getLoadedSystemdUnitOrFail, resourceOfVirtualIp } from "./services.ts";
 import {
@@ -67,14 +72,24 @@ export const setupCommand: Command = {
     "tests the service through the virtual IP. The service must already be installed.\n\n" +
     "The service runs on one node at a time. With --stateless it runs on every node and only\n" +
     "the virtual IP moves, which suits a proxy or a web server that stores no data.\n\n" +
+    "hb opens the ports of --port and --url. It opens another port of the service only if that\n" +
+    "port is already open on one node, and lists the ports that stay closed.\n\n" +
     "--config deploys an existing file instead, with the keys file in its directory if there is\n" +
     "one. List one HOST for each node of the file, including witnesses.\n\n" +
     "The command never overwrites an existing cluster. Repeat it to resume after a failure,\n" +
-    "if necessary with another --port, --check or --url.",
+    "if necessary with another --port, --check, --url or --insecure.",
   examples: [
     {
       args: "node1 node2 --vip 192.168.1.100 --service nginx --stateless",
       purpose: "Cluster nginx",
+    },
+    {
+      args: "a b --vip 10.0.0.9 --service nginx --url https://example.org/ --insecure",
+      purpose: "Check HTTPS with a self-signed certificate",
+    },
+    {
+      args: "a b --vip 10.0.0.9 --service named --port 53 --port 53/udp",
+      purpose: "Open two ports",
     },
     {
       args: "a b --witness c --vip 10.0.0.9 --service postfix --port 25",
@@ -103,7 +118,8 @@ export const setupCommand: Command = {
       name: "port",
       value: "PORT",
       many: true,
-      help: "The service's TCP port, to open and check (default for http: 80)",
+      help:
+        "A port to open, as in 53 or 53/udp; hb checks the first TCP port (default for http: 80)",
     },
     {
       name: "check",
@@ -116,6 +132,7 @@ export const setupCommand: Command = {
       many: true,
       help: "The HTTP or HTTPS page to check; hb requests it from the virtual IP",
     },
+    { name: "insecure", help: "Check HTTPS, and accept any certificate (default port: 443)" },
     { name: "witness", value: "HOST", many: true, help: "An additional host that only votes" },
     {
       name: "name",
@@ -172,7 +189,17 @@ function rejectRequest(
 }
 
 function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Promise<ExitCode> {
-  const conflict = ["vip", "service", "stateless", "port", "check", "url", "witness", "name"].find((
+  const conflict = [
+    "vip",
+    "service",
+    "stateless",
+    "port",
+    "check",
+    "url",
+    "insecure",
+    "witness",
+    "name",
+  ].find((
     name,
   ) => given.values.has(name) || given.flags.has(name));
   if (conflict !== undefined) {
@@ -192,7 +219,7 @@ function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Prom
 }
 
 async function planSetup(
-  typed: SetupCommandOptions,
+  typed: SetupRequest,
   isNamed: boolean,
   hosts: readonly RootShellHost[],
   witness: RootShellHost | undefined,
@@ -230,8 +257,22 @@ async function planSetup(
       "",
     ]);
   }
+  const nodes = all.filter(({ host }) => host !== witness);
+  const resources = requestedResources(request, config) ?? [];
+  if (existing === null && resources[1] !== undefined) {
+    await adviseOnCheck(nodes, request.vip, resources[1], io);
+  }
+  const planCurrentPorts = () => planPorts(nodes, config, typed.ports);
+  const ports = await planCurrentPorts();
+  const phases = [
+    ports.steps,
+    ...isLive
+      ? [[planCheckCorrection(hosts[0] as RootShellHost, text)]]
+      : groupStepsIntoPhases(provisions),
+  ];
+  const finishPorts = announcePorts(ports, planCurrentPorts, phases.flat().length > 0, io);
   return {
-    phases: isLive ? await planCheckCorrection(all, text) : groupStepsIntoPhases(provisions),
+    phases,
     finish: async (timeout) => {
       await awaitNodesJoined(
         hosts.map(({ name }) => name),
@@ -241,16 +282,22 @@ async function planSetup(
       );
       await awaitServiceRespondingOnVip(
         request.vip,
-        requestedResources(request, config) ?? [],
+        resources,
         hosts,
         timeout,
         io,
-      ).catch((error) => {
-        if (!(error instanceof SetupAbortedError) || request.check === null) throw error;
-        abortSetup(
-          `${error.message}\nIf the check is wrong, repeat the command with --port or --url`,
-        );
+      ).catch(async (error) => {
+        if (!(error instanceof SetupAbortedError) || !request.check || !service) throw error;
+        abortSetup([
+          error.message,
+          ...await describeListeners(nodes, service),
+          "If the check is wrong, repeat the command with --port, --url or --insecure",
+        ].join("\n"));
       });
+      await finishPorts();
+      const weakness = resources[1] &&
+        await findWeakCheck(hosts[0] as RootShellHost, request.vip, resources[1]);
+      if (weakness) io.printError(adviceAfterSetup(weakness));
       const promises = guaranteesOf(config);
       const needsVote = hosts.length === 2 &&
         promises.some(({ fault, atMostOne }) => fault === "cut" && !atMostOne);
@@ -273,6 +320,37 @@ async function planSetup(
   };
 }
 
+/** Tests the service on loopback, because no node has the virtual IP yet. */
+async function adviseOnCheck(
+  nodes: readonly HostInspectionResult[],
+  vip: string,
+  service: ResourceConfig,
+  io: CliIo,
+): Promise<void> {
+  const loopback = vip.includes(":") ? "::1" : "127.0.0.1";
+  const found = await runAllAndAggregateSetupErrors(
+    nodes,
+    async ({ host }) =>
+      service.check?.tcp !== undefined || (await host.unit(service.agent.type)).isActive
+        ? await findWeakCheck(host, loopback, service)
+        : null,
+  );
+  const weakness = found.find((one) => one !== null);
+  if (weakness !== undefined) io.printError(adviceBeforeSetup(weakness));
+}
+
+/** Also runs after a host has failed, so it omits the hosts that it cannot query. */
+async function describeListeners(
+  nodes: readonly HostInspectionResult[],
+  service: string,
+): Promise<readonly string[]> {
+  const results = await Promise.allSettled(nodes.map(async ({ host }) => {
+    const ports = await describeUnitPorts(host, service);
+    return ports === "" ? [] : [`On ${host.name}, ${service} listens on ${ports}`];
+  }));
+  return results.flatMap((one) => one.status === "fulfilled" ? one.value : []);
+}
+
 /**
  * Finds the configured resources for the virtual IP and the service that were given to `hb setup`.
  * Returns null if either is missing from the configuration.
@@ -285,7 +363,8 @@ function requestedResources(
     agent.class === "systemd" && agent.type === service &&
     (!stateless || statelessResourcesOf(config).has(id)) &&
     (check?.page === undefined ||
-      (actual?.http === urlOfCheck(vip, check) && actual.host === check.page.host)) &&
+      (actual?.http === urlOfCheck(vip, check) && actual.host === check.page.host &&
+        actual.insecure === check.insecure)) &&
     (check === null ||
       (actual?.[check.kind] !== undefined && healthCheckEndpoint(actual)?.port === check.port));
   const found = [
@@ -334,9 +413,14 @@ async function correctedConfig(
   const [text, earlier] = [texts[0], attempts[0]];
   if (text === undefined || !earlier) return null;
   if (!attempts.every((one) => one && hasSameNodes(one.members, all, witness))) return null;
-  const { members, pingNode, request: { prefix } } = earlier;
+  const { members, pingNode, readiness, request: { prefix } } = earlier;
   const generate = (options: SetupCommandOptions): string =>
-    generateInitialConfig({ ...options, prefix: options.prefix ?? prefix }, members, pingNode);
+    generateInitialConfig(
+      { ...options, prefix: options.prefix ?? prefix },
+      members,
+      pingNode,
+      readiness,
+    );
   if (texts.length === 1 && generate(request) === text) return null;
   if (all.every(({ isRunning, hasState }) => !isRunning && !hasState)) {
     return await discoverConfig(request, all, witness, io);
@@ -400,9 +484,13 @@ async function discoverConfig(
     io.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
   }
   if (request.service !== null && request.check === null) {
-    io.printError(
-      `Warning: ${request.service} has no health check, and you must open its ports`,
-    );
+    io.printError(`Warning: ${request.service} has no health check`);
   }
-  return generateInitialConfig(request, members, pingNode.ok ? pingNode.value : null);
+  const readiness = request.service === null ? NO_READINESS_KEYS : await chooseReadinessKeys(
+    all.map(({ host }) => host).filter((host) => host !== witness),
+    request.service,
+    request.stateless,
+    (text) => io.printError(`Warning: ${text}`),
+  );
+  return generateInitialConfig(request, members, pingNode.ok ? pingNode.value : null, readiness);
 }

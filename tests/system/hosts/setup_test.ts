@@ -191,3 +191,46 @@ bareHostScenario(
   },
   3,
 );
+
+bareHostScenario(
+  "hb setup --insecure copies an open port of a stopped HTTPS site, and the site moves if it freezes",
+  async (lab) => {
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    const page = async (port: number) =>
+      (await lab.runOnClient(`curl -sk --noproxy '*' -m 2 https://${SERVICE_ADDRESS}:${port}/`))
+        .output;
+    await enableSsh(lab.hosts);
+    await Promise.all(lab.hosts.map(async (host) => {
+      await host.write(
+        "/etc/nginx/sites-available/default",
+        `server { listen 443 ssl; listen 8443 ssl; listen 9443 ssl; listen 127.0.0.1:81;
+        ssl_certificate /etc/site.crt; ssl_certificate_key /etc/site.key;
+        return 200 "$hostname"; }`,
+      );
+      await host.shell(`set -e
+      update-rc.d -f nginx remove; update-rc.d nginx defaults; systemctl stop nginx
+      openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=site \\
+        -keyout /etc/site.key -out /etc/site.crt`);
+    }));
+    await n2.shell("firewall-cmd --add-port=8443/tcp");
+    await n1.copy(HB[0], "/opt/hb", 0o755);
+    await expectExit(
+      hb(n1, `setup n1 n2 ${WEB} --insecure --yes`),
+      0,
+      /preflight = \["nginx", "-t"\]/,
+      /compare = \["\/etc\/nginx"\]/,
+      /files differ between the nodes: \/etc\/site\.crt\. /,
+      /nginx listens on 443\/tcp, 8443\/tcp, 9443\/tcp\n/,
+      /9443\/tcp, which firewalld blocks on n1, n2/,
+    );
+    await until("a node serves", EVENTUAL_TIMEOUT_MS, async () => /^n\d$/.test(await page(8443)));
+    const [active, standby] = await page(443) === "n1" ? [n1, n2] : [n2, n1];
+    await active.shell("systemctl kill --signal=STOP nginx");
+    await until(
+      `${standby.name} serves`,
+      EVENTUAL_TIMEOUT_MS,
+      async () => await page(8443) === standby.name,
+    );
+    assertEquals([await page(443), await page(9443)], [standby.name, ""]);
+  },
+);

@@ -9,6 +9,10 @@ import type { RootShell } from "../../../src/host/mod.ts";
  */
 export type ShellReplies = Readonly<Record<string, string | number | ((input: string) => void)>>;
 
+/** A unit's ExecStart, as `systemctl show` prints it. */
+export const execStart = (line: string): string =>
+  `ExecStart={ path=${line.split(" ")[0]} ; argv[]=${line} ; ignore_errors=no ; pid=0 }\n`;
+
 const bareHost = (number: string): ShellReplies => ({
   "uname -s": "",
   "uname -n": `node${number}.example.com\n`,
@@ -18,6 +22,11 @@ const bareHost = (number: string): ShellReplies => ({
     `2: eth${number}    inet6 fd00::${number}/64 scope global \n`,
   "then cat": "",
   "state.json": 1,
+  "EnvironmentFiles nginx": execStart("/usr/sbin/nginx -g daemon on; master_process on;"),
+  "hb-preflight": 0,
+  "grep -R": "",
+  "find -L": "",
+  "ip_local_port_range": "32768 60999",
   "systemctl show": "LoadState=loaded\nActiveState=inactive\n",
   "is-active firewalld": 3,
   "route show": "",
@@ -49,3 +58,35 @@ export function fakeShell(number: string, overrides: ShellReplies): RootShell {
     close: () => Promise.resolve(),
   };
 }
+
+/** The replies of a running firewalld whose only zone has these lines. */
+export const firewalld = (zone: string, permanent: string = zone): ShellReplies => ({
+  "is-active firewalld": 0,
+  "-- firewalld": "ActiveState=active",
+  "--permanent --list-all-zones": `public\n  ${permanent}\n`,
+  "--list-all-zones": `public\n  ${zone}\n`,
+  "--get-default-zone": "public",
+});
+
+/** A line of /proc/net/tcp or /proc/net/udp, after the protocol's name. */
+const socket = (protocol: string, address: string, port: number, inode: number): string =>
+  `${protocol} 0: ${address}:${port.toString(16)} 00000000:0000 0A 0:0 0:0 0 0 0 ${inode}`;
+
+/** A running dns.service whose clients can reach 53/tcp, 53/udp and 853/tcp. */
+export const DNS_SERVICE: ShellReplies = {
+  "Id,ConsistsOf": "Id=dns.service",
+  "-- dns": "LoadState=loaded\nActiveState=active",
+  "--tcp": "LISTEN 0 32 *:53 *:*",
+  "ip_local_port_range": [
+    "32768 60999",
+    socket("udp", "0101A8C0", 53, 1),
+    socket("udp", "00000000", 41234, 1),
+    socket("tcp", "00000000", 853, 1),
+    socket("tcp", "00000000", 53, 1),
+    socket("tcp", "0101A8C0", 53, 1),
+    socket("tcp", "0100007F", 953, 1),
+    socket("tcp", "00000000", 22, 2),
+  ].join("\n"),
+  "socket:*": "socket:[1]\t70\t/system.slice/dns.service\tdns\n" +
+    "socket:[2]\t7\t/system.slice/ssh.service\tsshd",
+};

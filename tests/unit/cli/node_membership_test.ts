@@ -9,7 +9,7 @@ import { asNodeName, asResourceId, type NodeName } from "../../../src/model/mod.
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { wipeSavedState } from "../../sim/faults/identity_faults.ts";
-import { fakeShell, type ShellReplies } from "./fake_shell.ts";
+import { DNS_SERVICE, fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
 import { activeOn, engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
@@ -165,6 +165,35 @@ Deno.test("hb node add deletes a former member's saved state, but refuses a host
     "cat /etc/hb/cluster.toml": configTextOf(rig.config).replaceAll("n1", "other"),
   });
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
+});
+
+Deno.test("hb node add opens the service's ports that the local node admits", async () => {
+  const rig = Rig.settled({
+    nodes: 2,
+    groups: ["web: vip dns"],
+    resource: {
+      vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
+      dns: ['agent = "systemd:dns"'],
+    },
+  });
+  const plan = (state: string): Promise<string> =>
+    hb(rig, n1, "node add n3 --dry-run", {
+      readFile: () => Promise.resolve(ok(KEYS)),
+      openRootShell: (name) =>
+        Promise.resolve(ok(fakeShell(
+          "0",
+          name === null
+            ? {
+              ...newHost(rig, n1),
+              ...DNS_SERVICE,
+              ...firewalld("ports: 53/udp 22/tcp", ""),
+              "-- dns": `Id=dns.service\nActiveState=${state}`,
+            }
+            : { "uname -n": name, ...newHost(rig, n3), ...firewalld("") },
+        ))),
+    });
+  assertEquals((await plan("active")).match(/n\d: open \S+/g), ["n3: open 53/udp"]);
+  assertMatch(await plan("inactive"), /^\[0\].*dns runs neither here nor on n3/s);
 });
 
 Deno.test("if hb node remove leaves only one node, it warns that failover is impossible", async () => {

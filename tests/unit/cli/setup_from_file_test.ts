@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { fakeShell, type ShellReplies } from "./fake_shell.ts";
+import { fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
 import { fakeIo } from "./fake_io.ts";
 
 const CONFIG = `[cluster]
@@ -63,9 +63,8 @@ Deno.test("hb setup --config --dry-run accepts nodes in different subnets and pr
   await expect(0, line, "node2.example.com: enable and start hb");
   await expect(0, line, "There is no new/keys", {}, { "new/cluster.toml": CONFIG });
   await expect(0, line, "copy the unused", { "cat /etc/hb/cluster.toml": EDITED });
-  await expect(0, line, "you must open the ports of nginx", {
-    "-- firewalld": "ActiveState=active",
-  });
+  await expect(0, line, "hb will then open it on the others", firewalld(""));
+  await expect(0, `${line} --no-start`, "you must open the ports of nginx", firewalld(""));
 });
 
 Deno.test("hb setup --no-start writes cluster.toml and the keys file while an old cluster is running, and starts nothing", async () => {

@@ -10,6 +10,7 @@ import {
   generateInitialConfig,
   type InitialConfigNode,
 } from "../../../src/cli/setup/first_config.ts";
+import { NO_READINESS_KEYS } from "../../../src/cli/setup/readiness_keys.ts";
 import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
@@ -97,6 +98,15 @@ Deno.test("hb setup generates resources, health checks and interface names that 
       `${WEB} --url https://shop.example/up?a=1`,
       'http = "https://192.168.1.100/up?a=1"\n  host = "shop.example"',
     ],
+    [`${WEB} --port 443`, "passes even if nginx is frozen"],
+    [WEB, "port 80 only redirects to HTTPS", {
+      ...RUNNING,
+      "/dev/tcp": "HTTP/1.1 301 Moved\r\nLocation: https://shop.example/\r\n",
+    }],
+    [`${WEB} --insecure`, 'http = "https://192.168.1.100/"\n  insecure = true'],
+    [`${WEB} --port 80 --port 8443 --insecure`, 'http = "https://192.168.1.100:8443/"'],
+    [`${WEB} --url https://shop.example/ --insecure`, 'host = "shop.example"\n  insecure = true'],
+    [`${VIP} --service named --port 53/udp --port 53/tcp`, 'tcp = "192.168.1.100:53"'],
     [`${WEB} --url http://192.168.1.100:81/up`, 'http = "http://192.168.1.100:81/up"\n  status'],
     [`${VIP} --service postgresql@15-main.service --port 5432`, '"systemd:postgresql@15-main"'],
     [`${VIP} --service web --check http`, 'members = ["vip", "web-service"]'],
@@ -137,6 +147,7 @@ Deno.test("the timers that hb setup writes for nginx detect a fault within 3 s, 
         { ...request, stateless, check: { kind, port: 80 } },
         nodes,
         "192.168.1.254",
+        NO_READINESS_KEYS,
       );
       const written = assess(text);
       const builtIn = assess(text.replaceAll(/^(keepalive|deadtime) = .*/gm, ""));
@@ -221,7 +232,13 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     [`${WEB} --url shop.example/up`, "HTTP or HTTPS URL"],
     [`${WEB} --url http://192.168.1.1/`, "a host name or the virtual IP"],
     [`${WEB} --url http://me:secret@shop.example/`, "user or password"],
-    [`${WEB} --url http://shop.example/ --port 81`, "replaces --check and --port"],
+    [`${WEB} --url http://shop.example/ --check tcp`, "replaces --check"],
+    [`${WEB} --url http://shop.example/ --insecure`, "requires an HTTPS URL"],
+    [`${WEB} --check tcp --insecure`, "omit --check tcp"],
+    [`${VIP} --insecure`, "require --service"],
+    ["setup node1 node2 --config a.toml --insecure", "cannot be used with --config"],
+    [`${WEB} --port 53/sctp`, "53/udp"],
+    [`${VIP} --service named --port 53/udp`, "specify the TCP port"],
     [`${WEB} --port 65536`, "from 1 to 65535"],
     [`${WEB} --service httpd`, "only once"],
   ] as const;
@@ -236,7 +253,14 @@ const generatedBy = async (line: string): Promise<string> =>
 Deno.test("hb setup replaces the unedited file of an attempt that never started hb", async () => {
   const repeat = (text: string, more: ShellReplies = {}) =>
     hb(`${WEB} --port 443 --dry-run`, { "cat /etc/hb/cluster.toml": text, ...more });
-  for (const line of [WEB, VIP, `${WEB} --stateless --url https://shop.example/up`]) {
+  for (
+    const line of [
+      WEB,
+      VIP,
+      `${WEB} --insecure`,
+      `${WEB} --stateless --url https://shop.example/up`,
+    ]
+  ) {
     const { status, output } = await repeat(await generatedBy(line));
     assertEquals(status, 0, output);
     assertStringIncludes(output, "node2.example.com: write /etc/hb/cluster.toml");
@@ -271,6 +295,10 @@ Deno.test("hb setup corrects the check of a running cluster only if its service 
   for (const part of ["replace the health check", '"192.168.1.100:443"', 'name = "web"']) {
     assertStringIncludes(output, part);
   }
+  const verified = await generatedBy(`${WEB} --url https://a.example/`);
+  const insecure = "--url https://a.example/ --insecure";
+  assertStringIncludes(await repeat(insecure, status(), verified), "replace the health check");
+  assertStringIncludes(await repeat(insecure, healthy, verified), "existing cluster found");
   assertStringIncludes(await repeat("--port 443", healthy), "existing cluster found");
   assertStringIncludes(await repeat("--url http://a.example/", healthy), "existing cluster found");
   assertStringIncludes(await repeat("--port 443 --stateless", status()), "existing cluster found");

@@ -1,0 +1,35 @@
+/** Tells the administrator if the health check of `hb setup` does not test an HTTPS site. */
+import { healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
+import { isCheapToRestart } from "../check/known_services.ts";
+import type { RootShellHost } from "./host.ts";
+import { probeHttp } from "./probes.ts";
+import { isUsualTlsPort } from "./request.ts";
+
+/**
+ * Returns why the service's check misses a fault of its HTTPS site, or null.
+ * @param address where `client` reaches the service now.
+ */
+export async function findWeakCheck(
+  client: RootShellHost,
+  address: string,
+  { agent, check }: ResourceConfig,
+): Promise<string | null> {
+  const port = check && healthCheckEndpoint(check)?.port;
+  if (check === undefined || port === undefined) return null;
+  if (check.tcp !== undefined) {
+    return isCheapToRestart(agent.type) && isUsualTlsPort(port)
+      ? `the TCP check of port ${port} passes even if ${agent.type} is frozen`
+      : null;
+  }
+  return (await probeHttp(client, { host: address, port }, check))?.redirectsToHttps
+    ? `port ${port} only redirects to HTTPS, so the check passes even if the site fails`
+    : null;
+}
+
+export const adviceBeforeSetup = (weakness: string): string =>
+  `Warning: weak health check: ${weakness}. To check the site, use --url https://NAME/, or ` +
+  "--port 443 --insecure to accept any certificate";
+
+export const adviceAfterSetup = (weakness: string): string =>
+  `Warning: weak health check: ${weakness}. To check the site, run hb config edit and give the ` +
+  'check an https:// URL in http, with host = "NAME" or insecure = true';

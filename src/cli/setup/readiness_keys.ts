@@ -1,0 +1,199 @@
+/** Chooses `preflight` and `compare` for a known service, from its unit and files on the nodes. */
+import { quoteShellArgument } from "../../base/mod.ts";
+import { hashFilesLazily } from "../../host/mod.ts";
+import { isPrivateRunDirSetupFailure, PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../daemon/mod.ts";
+import { type KnownProgram, knownProgramsOf } from "../check/known_services.ts";
+import { runAllAndAggregateSetupErrors } from "./failure.ts";
+import type { RootShellHost } from "./host.ts";
+import { readStartCommand } from "./start_command.ts";
+
+/** The keys by which a standby verifies that it is ready. An empty list omits its key. */
+export interface ReadinessKeys {
+  readonly preflight: readonly string[];
+  readonly compare: readonly string[];
+  readonly compareExclude: readonly string[];
+}
+
+export const NO_READINESS_KEYS: ReadinessKeys = { preflight: [], compare: [], compareExclude: [] };
+
+type Warn = (text: string) => void;
+
+const COMMAND_NOT_FOUND = 127;
+const MAX_NAMED_FILES = 10;
+
+const shellWords = (words: readonly string[]): string => words.map(quoteShellArgument).join(" ");
+const namesOf = (some: readonly { readonly host: RootShellHost }[]): string =>
+  some.map(({ host }) => host.name).join(", ");
+const isWithin = (path: string, root: string): boolean =>
+  path === root || path.startsWith(`${root}/`);
+
+export async function chooseReadinessKeys(
+  hosts: readonly RootShellHost[],
+  service: string,
+  stateless: boolean,
+  warn: Warn,
+): Promise<ReadinessKeys> {
+  const programs = knownProgramsOf(service);
+  if (programs.length === 0) return NO_READINESS_KEYS;
+  const found = await runAllAndAggregateSetupErrors(
+    hosts,
+    async (host) => configurationOf(programs, await readStartCommand(host, service)),
+  );
+  const [first] = found;
+  if (!first || found.some((one) => one?.test.join("\0") !== first.test.join("\0"))) {
+    const why = found.includes(null)
+      ? "starts a program that hb does not know"
+      : "names different configuration files on different nodes";
+    warn(`no preflight and no compare for ${service}, because its unit ${why}`);
+    return NO_READINESS_KEYS;
+  }
+  const isUsable = await tryPreflight(hosts, service, stateless, first.test, warn);
+  const compare = await agreeingPaths(hosts, first, warn);
+  return {
+    preflight: isUsable ? first.test : [],
+    compare,
+    compareExclude: compare.length === 0 ? [] : first.perHost,
+  };
+}
+
+interface Configuration {
+  readonly test: readonly string[];
+  readonly paths: readonly string[];
+  readonly perHost: readonly string[];
+}
+
+/** Returns the test and the files of a unit's start command, or null for an unknown program. */
+function configurationOf(
+  programs: readonly KnownProgram[],
+  [path = "", ...words]: readonly string[],
+): Configuration | null {
+  const known = programs.find((one) => path.endsWith(one.path));
+  if (known === undefined) return null;
+  const [options, named] = [known.options ?? [], known.fileOptions].map((names) =>
+    optionsAmong(words, names)
+  ) as [readonly GivenOption[], readonly GivenOption[]];
+  const files = named.map(({ value }) => value).filter((file) => file.startsWith("/"));
+  const own = files.filter((file) => !known.files.some((root) => isWithin(file, root)));
+  return {
+    test: [
+      known.tester ?? path.replace(/^(\/usr)?\/s?bin\//, ""),
+      ...known.test,
+      ...options.flatMap(({ words }) => words),
+      ...named.flatMap(({ words, value }) => known.tester === undefined ? words : [value]),
+    ],
+    paths: own.length > 0 && own.length === files.length ? own : [...known.files, ...own],
+    perHost: known.perHost ?? [],
+  };
+}
+
+interface GivenOption {
+  readonly words: readonly string[];
+  readonly value: string;
+}
+
+/** Finds the options in the forms `-f FILE`, `-fFILE`, `--file FILE` and `--file=FILE`. */
+const optionsAmong = (words: readonly string[], names: readonly string[]): readonly GivenOption[] =>
+  words.flatMap((word, at) =>
+    names.flatMap((name): readonly GivenOption[] => {
+      const next = words[at + 1] ?? "-";
+      if (word === name) return next.startsWith("-") ? [] : [{ words: [word, next], value: next }];
+      const prefix = name.startsWith("--") ? `${name}=` : name;
+      return word.startsWith(prefix) ? [{ words: [word], value: word.slice(prefix.length) }] : [];
+    })
+  );
+
+/**
+ * Runs the test as the daemon will, and returns true if it should become the preflight. A test that
+ * fails on every node may itself be wrong, and would then refuse every move.
+ */
+async function tryPreflight(
+  hosts: readonly RootShellHost[],
+  service: string,
+  stateless: boolean,
+  test: readonly string[],
+  warn: Warn,
+): Promise<boolean> {
+  const results = await runAllAndAggregateSetupErrors(hosts, async (host) => {
+    const { status, stderr } = await host.shell.run(
+      `timeout 20 ${shellWords([...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...test])}`,
+    );
+    return { host, status, stderr, isActive: (await host.unit(service)).isActive };
+  });
+  // No node has the virtual IP yet. The daemon does not count such a failure to bind either.
+  const failed = results.filter(({ status, stderr }) =>
+    status !== 0 && !/Cannot assign requested address/i.test(stderr)
+  );
+  const [first] = failed;
+  if (first === undefined) return true;
+  const output = first.stderr.trim().split("\n").slice(-3).join("; ") ||
+    `exit status ${first.status}`;
+  const failure = `${shellWords(test)} fails on ${namesOf(failed)}: ${output}`;
+  if (failed.every(({ stderr }) => isPrivateRunDirSetupFailure(stderr))) {
+    warn(`the preflight ${shellWords(test)} is untested on ${namesOf(failed)}: ${output}`);
+    return true;
+  }
+  // With the preflight, the set-up refuses to stop a running service that may not start again.
+  const protectsService = !stateless &&
+    failed.some(({ isActive, status }) => isActive && status !== COMMAND_NOT_FOUND);
+  if (failed.length < results.length || protectsService) {
+    warn(`the preflight ${failure}`);
+    return true;
+  }
+  warn(`no preflight for ${service}, because ${failure}. Add one later with hb config edit`);
+  return false;
+}
+
+/** Returns the configuration paths and certificates that have the same content on all nodes. */
+async function agreeingPaths(
+  hosts: readonly RootShellHost[],
+  { paths: roots, perHost }: Configuration,
+  warn: Warn,
+): Promise<readonly string[]> {
+  const certificates = await runAllAndAggregateSetupErrors(
+    hosts,
+    (host) => certificatesNamedIn(host, roots),
+  );
+  const paths = [...new Set([...roots, ...certificates.flat()])].filter((path, _, all) =>
+    !all.some((root) => root !== path && isWithin(path, root))
+  );
+  const listings = await runAllAndAggregateSetupErrors(hosts, async (host) => {
+    const found = await hashFilesLazily({ paths, exclude: perHost, mounts: [] }, host.runUtility);
+    if (found.ok) return found.value.hashes;
+    warn(
+      `no compare, because hb cannot read ${paths.join(", ")} on ${host.name}: ${found.problem}`,
+    );
+    return null;
+  });
+  if (listings.includes(null)) return [];
+  const files = [...new Set(listings.flatMap((one) => [...one?.keys() ?? []]))].sort();
+  const different = files.filter((file) => new Set(listings.map((one) => one?.get(file))).size > 1);
+  const containing = (some: readonly string[]): readonly string[] =>
+    paths.filter((path) => some.some((file) => isWithin(file, path)));
+  const omitted = containing(different);
+  if (omitted.length > 0) {
+    const more = different.length - MAX_NAMED_FILES;
+    warn(
+      `files differ between the nodes: ${different.slice(0, MAX_NAMED_FILES).join(", ")}` +
+        `${more > 0 ? ` and ${more} more` : ""}. The service may behave differently after a ` +
+        `move, and compare omits ${omitted.join(", ")}`,
+    );
+  }
+  return containing(files).filter((path) => !omitted.includes(path));
+}
+
+/** The directives of nginx, httpd, lighttpd and HAProxy that name a certificate. */
+const CERTIFICATE_DIRECTIVE =
+  /(?:^|[\s;{])(?:ssl_certificate|SSLCertificate(?:Chain)?File|ssl\.pemfile\s*=|crt)\s+["']?(\/[^\s;"'$]+)(?=[\s;"']|$)/gm;
+
+async function certificatesNamedIn(
+  host: RootShellHost,
+  roots: readonly string[],
+): Promise<readonly string[]> {
+  const lines = await host.run(
+    `timeout 20 grep -RhsI -D skip -E 'ertificate|pemfile|crt' ${shellWords(roots)} || true`,
+  );
+  return [...lines.replaceAll(/#.*/g, "").matchAll(CERTIFICATE_DIRECTIVE)]
+    .map(([, path = ""]) => path.replace(/\/+$/, ""))
+    // Debian's unused example files name a certificate that each host generates.
+    .filter((path) => !path.includes("snakeoil"));
+}

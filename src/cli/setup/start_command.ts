@@ -1,0 +1,35 @@
+/** Reads the command with which systemd starts a unit, whether or not the unit runs. */
+import { type RootShellHost, sh } from "./host.ts";
+
+const unquote = (text: string): string => text.replace(/^(["'])(.*)\1$/, "$2");
+const wordsOf = (text: string): readonly string[] =>
+  (text.match(/"[^"]*"|'[^']*'|\S+/g) ?? []).map(unquote);
+
+/**
+ * Returns the program and its arguments, with variables expanded as in systemd.service(5). The list
+ * is empty if the unit has no ExecStart. systemctl does not quote an argument that contains a space,
+ * so such an argument is split.
+ */
+export async function readStartCommand(
+  host: RootShellHost,
+  unit: string,
+): Promise<readonly string[]> {
+  const text = await host.run(sh`systemctl show -p ExecStart,Environment,EnvironmentFiles ${unit}`);
+  const [, path, argv = ""] =
+    /^ExecStart=\{ path=(.*?) ; argv\[\]=(.*?) ; ignore_errors=/m.exec(text) ?? [];
+  if (path === undefined) return [];
+  const assignments = [...wordsOf(/^Environment=(.*)$/m.exec(text)?.[1] ?? "")];
+  for (const [, file = ""] of text.matchAll(/^EnvironmentFiles=(.*) \(ignore_errors=\w+\)$/gm)) {
+    assignments.push(...(await host.read(file) ?? "").replaceAll("\\\n", "").split("\n"));
+  }
+  const variables = new Map(assignments.flatMap((line) => {
+    const [, name, value = ""] = /^\s*(\w+)\s*=(.*)$/.exec(line) ?? [];
+    return name === undefined ? [] : [[name, unquote(value.trim())] as const];
+  }));
+  const valueOf = (name: string): string => variables.get(name) ?? "";
+  const expand = (word: string): readonly string[] =>
+    /^\$\w+$/.test(word)
+      ? wordsOf(valueOf(word.slice(1)))
+      : [word.replaceAll(/\$\{(\w+)\}/g, (_, name) => valueOf(name))];
+  return [path, ...argv.split(" ").slice(1).flatMap(expand)];
+}

@@ -1,0 +1,144 @@
+/** Tests what `hb setup` derives from a service's unit: its ports, its preflight and its files. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { ok } from "../../../src/base/mod.ts";
+import { main } from "../../../src/cli/mod.ts";
+import { fakeIo } from "./fake_io.ts";
+import { DNS_SERVICE, execStart, fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
+
+async function plan(
+  options: string,
+  node1: ShellReplies,
+  node2: ShellReplies = node1,
+  status = 0,
+): Promise<string> {
+  const io = fakeIo({
+    changes: {
+      openRootShell: (destination) => {
+        const number = destination?.at(-1) ?? "";
+        return Promise.resolve(ok(fakeShell(number, number === "2" ? node2 : node1)));
+      },
+    },
+  });
+  const line = `setup node1 node2 --vip 192.168.1.100 --dry-run --service ${options}`;
+  const actual = await main(line.split(" "), io);
+  const output = [...io.printed, ...io.complaints].join("\n").replaceAll(".example.com", "");
+  assertEquals(actual, status, output);
+  return output;
+}
+
+const opened = (output: string): readonly string[] =>
+  [...output.matchAll(/^ +(node\d): open (\S+)/gm)].map(([, node, port]) => `${node} ${port}`);
+
+Deno.test("hb setup lists the reachable ports of the unit, and opens only the requested ones", async () => {
+  const output = await plan("dns --port 53", { ...DNS_SERVICE, ...firewalld("") }, firewalld(""));
+  assertStringIncludes(output, "dns listens on 53/tcp, 53/udp, 853/tcp\n");
+  assertEquals(opened(output), ["node1 53/tcp", "node2 53/tcp"]);
+  assertStringIncludes(
+    output,
+    "53/udp, which firewalld blocks on node1, node2. If clients need it, run on node1, node2: " +
+      "firewall-cmd --zone=public --add-port=53/udp && firewall-cmd --permanent --zone=public",
+  );
+  const both = await plan("dns --port 53/udp --check none", { ...DNS_SERVICE, ...firewalld("") });
+  assertEquals(opened(both), ["node1 53/udp", "node2 53/udp"]);
+  assert(!both.includes("53/udp, which"), both);
+});
+
+Deno.test("hb setup copies a port of the service only from a node that admits all its clients", async () => {
+  const rich = 'rich rules:\n\trule source address="10.0.0.1" port port="53" protocol="udp" accept';
+  const cases: readonly (readonly [ShellReplies, ShellReplies, readonly string[], string])[] = [
+    [firewalld("ports: 53/udp 22/tcp"), firewalld(""), ["node2 53/udp"], "as on node1"],
+    [firewalld(""), firewalld("ports: 50-60/udp"), ["node1 53/udp"], "as on node2"],
+    [firewalld("ports: 53/udp", ""), firewalld("ports: 53/udp"), ["node1 53/udp"], "runtime"],
+    [firewalld(rich), firewalld(""), [], "open for some clients on node1"],
+    [firewalld("ports: 53/udp"), firewalld(rich), [], "853/tcp, which"],
+    [{}, firewalld(""), [], "53/udp, which firewalld blocks on node2."],
+  ];
+  for (const [node1, node2, expected, text] of cases) {
+    const output = await plan("dns --check none", { ...DNS_SERVICE, ...node1 }, node2);
+    assertEquals(opened(output), expected, output);
+    assertStringIncludes(output, text);
+  }
+});
+
+Deno.test("hb setup reports that it cannot find the ports, and continues", async () => {
+  const output = await plan("dns --port 53", { ...DNS_SERVICE, "socket:*": 1 });
+  assertStringIncludes(output, "cannot find the ports of dns on node1");
+  assert(!output.includes("No process"), output);
+});
+
+Deno.test("hb setup announces that it compares the ports of a stopped service later", async () => {
+  const output = await plan("dns --port 53", firewalld(""));
+  assertStringIncludes(output, "unknown until the service runs. If one of them is open on one");
+});
+
+const unit = (line: string, more = ""): ShellReplies => ({
+  EnvironmentFiles: execStart(line) + more,
+});
+const valueOf = (key: string, output: string): string | undefined =>
+  JSON.parse(new RegExp(`^ +${key} = (\\[.*\\]) #`, "m").exec(output)?.[1] ?? "null")?.join(" ");
+
+Deno.test("the preflight of a known service tests the files that its unit names", async () => {
+  const cases: readonly (readonly [string, ShellReplies, string | undefined])[] = [
+    ["nginx", {}, "nginx -t"],
+    ["nginx", unit("/opt/sbin/nginx -c /opt/a.conf"), "/opt/sbin/nginx -t -c /opt/a.conf"],
+    ["nginx", unit("/usr/bin/podman run nginx"), undefined],
+    ["haproxy", {
+      ...unit(
+        "/usr/sbin/haproxy -Ws -f $CONFIG -f ${CFGDIR} -p $PIDFILE $OPTIONS",
+        'Environment=CONFIG=/etc/old.cfg CFGDIR=/etc/haproxy/conf.d "PIDFILE=/run/a b"\n' +
+          "EnvironmentFiles=/etc/sysconfig/haproxy (ignore_errors=yes)\n",
+      ),
+      "cat /etc/sysconfig": '#CONFIG=/no\nCONFIG="/etc/new.cfg"\nOPTIONS="-S /run/s -f /x.cfg"\n',
+    }, "haproxy -c -f /etc/new.cfg -f /etc/haproxy/conf.d -f /x.cfg"],
+    ["httpd", unit("/usr/sbin/httpd $OPTIONS -DFOREGROUND"), "httpd -t -DFOREGROUND"],
+    ["apache2", unit("/usr/sbin/apachectl start"), "apachectl -t"],
+    ["apache2@b", unit("/usr/sbin/apachectl start"), undefined],
+    ["lighttpd", unit("/usr/sbin/lighttpd -D -f /etc/l.conf"), "lighttpd -tt -f /etc/l.conf"],
+    ["caddy", unit("/usr/bin/caddy run --environ --config /C"), "caddy adapt --config /C"],
+    ["named", unit("/usr/sbin/named -u named -c /etc/n.conf"), "named-checkconf /etc/n.conf"],
+    ["unbound", unit("/usr/sbin/unbound -d -p"), "unbound-checkconf"],
+    ["dnsmasq", unit("/usr/sbin/dnsmasq -k --conf-file=/d"), "dnsmasq --test --conf-file=/d"],
+    ["app", unit("/usr/sbin/nginx"), undefined],
+  ];
+  for (const [service, replies, expected] of cases) {
+    assertEquals(valueOf("preflight", await plan(`${service} --port 80`, replies)), expected);
+  }
+});
+
+Deno.test("hb setup reports a syntax test that fails, and omits it if it passes nowhere", async () => {
+  const broken: ShellReplies = { "nginx -t": 1 };
+  const running = { ...broken, "-- nginx": "LoadState=loaded\nActiveState=active" };
+  const cases = [
+    ["nginx", {}, broken, 0, "nginx -t", "the preflight nginx -t fails on node2"],
+    ["nginx", broken, broken, 0, undefined, "no preflight for nginx, because nginx -t fails"],
+    ["nginx", running, broken, 1, undefined, "would not start again"],
+    ["nginx --stateless", running, broken, 0, undefined, "no preflight for nginx"],
+    ["nginx", {}, unit("/usr/sbin/nginx -c /a"), 0, undefined, "different configuration files"],
+  ] as const;
+  for (const [service, node1, node2, status, preflight, text] of cases) {
+    const output = await plan(`${service} --check none`, node1, node2, status);
+    assertEquals(valueOf("preflight", output), preflight);
+    assertStringIncludes(output, text);
+  }
+});
+
+Deno.test("hb setup lists a service's files and certificates only if they agree", async () => {
+  const files = (digests: Readonly<Record<string, string>>): ShellReplies => ({
+    "grep -R": "ssl_certificate /etc/pki/a.crt; # ssl_certificate /old;\nssl_certificate /x/$name;",
+    "find -L": Object.keys(digests).map((file) => `f 1 1 ${file}\n`).join(""),
+    sha256sum: Object.entries(digests).map(([file, digit]) => `${digit.repeat(64)}  ${file}\n`)
+      .join(""),
+  });
+  const usual = { "/etc/nginx/nginx.conf": "1", "/etc/pki/a.crt": "2" };
+  const cases = [
+    [files(usual), "/etc/nginx /etc/pki/a.crt", undefined],
+    [files({ ...usual, "/etc/pki/a.crt": "3" }), "/etc/nginx", "/etc/pki/a.crt"],
+    [files({ ...usual, "/etc/nginx/b.conf": "3" }), "/etc/pki/a.crt", "/etc/nginx/b.conf"],
+    [{ "find -L": 1 }, undefined, undefined],
+  ] as const;
+  for (const [node2, compare, different] of cases) {
+    const output = await plan("nginx", files(usual), node2);
+    assertEquals(valueOf("compare", output), compare);
+    assertEquals(/differ between the nodes: (\S+)\. /.exec(output)?.[1], different);
+  }
+});
