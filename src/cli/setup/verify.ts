@@ -89,6 +89,12 @@ export async function awaitServiceRespondingOnVip(
       const down = resources.find((one) =>
         nodesOf(one).length === 0 || instancesOf(one).some(({ busy }) => busy === "start")
       );
+      const awaited = down &&
+        instancesOf(down).find(({ busy, check }) => busy === "start" && check);
+      if (awaited?.check !== undefined) {
+        return `the start on ${awaited.node} waits for the health check ${awaited.check.name}: ` +
+          `${awaited.check.detail}. Correct the service or the check`;
+      }
       if (down !== undefined) {
         return `${down.id} is not running. On ${observer.name}, run hb status for the cause. ` +
           "Correct the service or its health check (hb config edit), then run hb cleanup";
