@@ -37,6 +37,7 @@ export const SLOW: readonly string[] = [
   "sim/long/planted_test.ts",
   "system/conformance/fuzz_test.ts",
   "system/conformance/pcs_test.ts",
+  "system/conformance/prometheus_test.ts",
   "system/e2e/build_test.ts",
   "system/e2e/chaos_test.ts",
   "system/e2e/demo_test.ts",

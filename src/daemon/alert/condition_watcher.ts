@@ -28,6 +28,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
@@ -84,11 +85,16 @@ export class ConditionWatcher {
   #lastProblem: string | null = null;
 
   constructor(private readonly directory: string, private readonly host: ConditionWatcherHost) {
-    const saved = read(`${directory}/${FILE}`);
+    const saved = read(`${directory}/${FILE}`) ?? this.#startAfresh();
     this.#tracker = new ConditionTracker(host.now(), saved.open);
     this.#leftOver = saved.unsent;
     this.#targets = saved.targets;
     this.#saved = JSON.stringify(saved);
+  }
+
+  #startAfresh(): Saved {
+    this.#warn(`Cannot read ${FILE}: conditions that still exist are reported again`);
+    return NOTHING;
   }
 
   start(): void {
@@ -184,12 +190,13 @@ export class ConditionWatcher {
   }
 }
 
-/** A missing or invalid file counts as empty, so the conditions that still exist begin again. */
-function read(path: string): Saved {
+/** Returns null if the file exists but is unusable. */
+function read(path: string): Saved | null {
+  if (statOrNull(path) === null) return NOTHING;
   const text = readTextSync(path, MAX_MIB);
   try {
-    return text.ok ? v.parse(SAVED, JSON.parse(text.value)) : NOTHING;
+    return text.ok ? v.parse(SAVED, JSON.parse(text.value)) : null;
   } catch {
-    return NOTHING;
+    return null;
   }
 }

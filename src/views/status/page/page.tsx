@@ -242,8 +242,8 @@ function Warnings({ screen: { document } }: { screen: StatusRenderInput }) {
     <section id="warnings">
       <h2>Warnings</h2>
       <ul class="rows">
-        {warnings.map(({ severity, text }) => (
-          <li class={severity}>
+        {warnings.map(({ code, severity, text }) => (
+          <li class={severity} title={`Condition ${code}`}>
             <StatusIcon tone={SEVERITY_ICON_KINDS[severity]} /> <span>{withCommands(text)}</span>
           </li>
         ))}

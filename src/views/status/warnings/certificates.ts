@@ -1,4 +1,4 @@
-/** Warns before the certificate of an HTTPS health check expires and fails the check. */
+/** Warns before the certificate of an HTTPS health check expires. */
 import {
   type CertificateValidity,
   type Condition,
@@ -30,7 +30,7 @@ export const warnOfExpiringCertificates = (
           "certificate_expiring",
           `Certificate expires soon: ${name} of ${resource} on ${node} has ${
             formatElapsedTime(Math.max(0, certificate.notAfter - madeAt))
-          } left, and then fails its health check. Renew it on every node and reload the service`,
+          } left, and clients then reject it. Renew it on every node and reload the service`,
           { node, resource },
         ),
       ]

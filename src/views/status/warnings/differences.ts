@@ -5,29 +5,37 @@ import {
   firewallCmdPortArguments,
   FIREWALLD_RULE_SET_NAMES,
 } from "../../../config/mod.ts";
-import type { NodeName } from "../../../model/mod.ts";
+import { type Condition, conditionOf, type NodeName } from "../../../model/mod.ts";
 import type {
   ClosedPort,
   ClusterStatusSnapshot,
   FileDifference,
 } from "../../../engine/node/mod.ts";
-import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { countWithNoun } from "../format.ts";
 
 /** The number of files that one warning names. */
 const LISTED = 5;
 
-export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly StatusWarning[] =>
+export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Condition[] =>
   nodes.flatMap(({ name, readiness }) => {
     const { closedPorts = [], differentFiles = [], notCompared = [] } = readiness ?? {};
     const byResource = Map.groupBy(differentFiles, ({ resource }) => resource);
     return [
-      ...closedPorts.map((port) => mediumSeverityWarning(describeClosedPort(name, port))),
+      ...closedPorts.map((port) =>
+        conditionOf("port_closed", describeClosedPort(name, port), {
+          node: name,
+          resource: port.resource,
+        })
+      ),
       ...[...byResource].map(([resource, files]) =>
-        mediumSeverityWarning(describeFiles(name, resource, files))
+        conditionOf("files_differ", describeFiles(name, resource, files), { node: name, resource })
       ),
       ...notCompared.map((gap) =>
-        lowSeverityWarning(`Comparison incomplete: ${name} cannot compare ${gap}`)
+        conditionOf(
+          "comparison_incomplete",
+          `Comparison incomplete: ${name} cannot compare ${gap}`,
+          { node: name },
+        )
       ),
     ];
   });
