@@ -119,7 +119,7 @@ export const setupCommand: Command = {
       value: "PORT",
       many: true,
       help:
-        "A port to open, as in 53 or 53/udp; hb checks the first TCP port (default for http: 80)",
+        "A port to open, as in 53/udp; hb checks the first TCP port (http default: 80)",
     },
     {
       name: "check",
