@@ -118,8 +118,7 @@ export const setupCommand: Command = {
       name: "port",
       value: "PORT",
       many: true,
-      help:
-        "A port to open, as in 53/udp; hb checks the first TCP port (http default: 80)",
+      help: "A port to open, as in 53/udp; hb checks the first TCP port (http default: 80)",
     },
     {
       name: "check",

@@ -263,7 +263,7 @@ Deno.test("a change of the compared files does not redefine the resource", () =>
   assertEquals([redefined.size, atOnce], [0, ["resource web: compare, compare_exclude"]]);
 });
 
-Deno.test("disabled IPv6 makes a node unready only for an IPv6 virtual IP on that interface", () => {
+Deno.test("disabled IPv6 or a missing subnet makes a node unready only for an IPv6 virtual IP on that interface", () => {
   const reason = (params: string, disabled: string, ...addresses: readonly string[]): string =>
     verifyVipInterfaces(
       configOf({ vip: ['agent = "hb:vip"', `params = { ${params} }`] }).resources,
@@ -282,5 +282,10 @@ Deno.test("disabled IPv6 makes a node unready only for an IPv6 virtual IP on tha
   assertEquals(reason(named, "eth1"), "");
   assertMatch(reason(bySubnet, "eth0"), /subnet of fd00::9, and IPv6 is disabled on eth0/);
   assertEquals(reason(bySubnet, "eth1", "fd00::1/64"), "");
+  assertMatch(
+    reason(bySubnet, "", "fe80::1/64"),
+    /no interface on this host is in the subnet of fd00::9/,
+  );
+  assertEquals(reason(named, "", "fe80::1/64"), "");
   assertEquals(reason('address = "192.0.2.9/24"', "eth0"), "");
 });

@@ -1,6 +1,6 @@
-/** Verifies that the interface of an IPv6 virtual IP accepts IPv6 addresses. */
+/** Verifies that an IPv6 virtual IP has an interface, and that it accepts IPv6 addresses. */
 import type { InterfaceFacts } from "../../../config/mod.ts";
-import type { NodeName, ResourceConfig } from "../../../model/mod.ts";
+import { isVirtualIp, type NodeName, type ResourceConfig } from "../../../model/mod.ts";
 import { statOrNull } from "../../../host/file/stat.ts";
 import { readTextSync } from "../../../host/file/text_file.ts";
 import { placesOfVirtualIp } from "../observe/vip_places.ts";
@@ -20,7 +20,7 @@ export const probeIpv6: Ipv6Probe = (name) => {
   return isAbsent ? "check the kernel option ipv6.disable and the interface's MTU" : null;
 };
 
-export function explainDisabledIpv6(
+export function explainMissingIpv6(
   resource: ResourceConfig,
   node: NodeName,
   interfaces: readonly InterfaceFacts[],
@@ -38,6 +38,9 @@ export function explainDisabledIpv6(
       if (remedy === null) continue;
       const lead = name === null ? `no interface is in the subnet of ${address}, and ` : "";
       return `${lead}IPv6 is disabled on ${suspect.name}; ${remedy}`;
+    }
+    if (name === null && isVirtualIp(resource.agent)) {
+      return `no interface on this host is in the subnet of ${address}; add interface = "…" to params`;
     }
   }
   return null;

@@ -27,7 +27,7 @@ import {
   readDrbdOptions,
 } from "./drbd_handlers.ts";
 import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
-import { explainDisabledIpv6, type Ipv6Probe, probeIpv6 } from "./ipv6.ts";
+import { explainMissingIpv6, type Ipv6Probe, probeIpv6 } from "./ipv6.ts";
 import { runPreflightCommand } from "./preflight.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 
@@ -123,7 +123,7 @@ export function verifyVipInterfaces(
   return resources.flatMap((resource): readonly ResourceReadinessProblem[] => {
     const vip = asBuiltIn(resource);
     if (explainMissingVipInterface(vip, node, up) === null) {
-      const reason = explainDisabledIpv6(resource, node, interfaces, probe);
+      const reason = explainMissingIpv6(resource, node, interfaces, probe);
       return reason === null ? [] : [{ kind: "interface", resource: resource.id, reason }];
     }
     const reason = explainOnlyHostAddress(resource, interfaces) ??
