@@ -12,8 +12,10 @@ import {
   isTwoNodeCluster,
   type LinkConfig,
   linkInterfaceOnNode,
+  type Millis,
 } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { waitUntilClusterIsIdle } from "../control/await_idle.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
@@ -151,6 +153,7 @@ async function planAddition(
         timeout,
         io,
       );
+      await awaitFirstActions(host.name, timeout, given, io);
       io.print([
         `${host.name} is a member of the cluster ${config.name}.`,
         "",
@@ -217,6 +220,25 @@ function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): b
  * Warns if the added node is in standby or maintenance mode. These settings are stored by node
  * name, so a replacement host inherits them.
  */
+/** Until the node has probed its resources and started its instances, a move to it would fail. */
+async function awaitFirstActions(
+  name: string,
+  timeout: Millis,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<void> {
+  const isProbing = ({ units }: ClusterStatusSnapshot): boolean =>
+    units.flatMap(({ resources }) => resources).some(({ on, maintenance }) =>
+      !maintenance && on.some(({ node, state }) => node === name && state === "unknown")
+    );
+  const end = io.now() + timeout;
+  while (io.now() < end && isProbing(await fetchSnapshotFromLocalDaemon(given, io))) {
+    await io.pause(200);
+  }
+  const problem = await waitUntilClusterIsIdle(Math.max(0, end - io.now()), undefined, given, io);
+  if (problem !== null) io.printError(`Warning: ${problem}`);
+}
+
 function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, io: CliIo): void {
   const node = nodes.find((one) => one.name === name);
   if (node?.standby) io.printError(`Warning: ${name} is in standby. Run: hb online ${name}`);

@@ -127,6 +127,16 @@ for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] 
   });
 }
 
+Deno.test("a stateless group can move to a slow node as soon as hb node add has returned", async () => {
+  const resource = { nginx: ['agent = "ocf:heartbeat:Dummy"', "stateless = true"] };
+  const rig = Rig.settled({ ...WEB, nodes: 3, resource });
+  await expect(rig, "node remove n3 --yes", DONE, member(rig, n3));
+  rig.host(n3).duration = ({ resource }) => resource.id === "nginx" ? 5000 : 10;
+  await expect(rig, "node add n3 --yes", /^\[0\](?!.*Warning: the)/s, newHost(rig, n3));
+  await expect(rig, "move web n3", DONE);
+  assertEquals(activeOn(rig, "vip"), [n3]);
+});
+
 Deno.test("in a cluster with fencing, hb node add configures a fence device for the new node before it starts hb there", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2, more: FENCING, cluster: ["wait_for_all = false"] });
   await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
