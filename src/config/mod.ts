@@ -115,6 +115,7 @@ export {
 } from "./toml/toml_text.ts";
 export {
   configuredVipInterface,
+  parseDrainTime,
   parseGarpRefresh,
   parseIpv6PreferredLifetime,
   splitSpaceSeparatedParam,

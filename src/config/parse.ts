@@ -26,7 +26,7 @@ import { warnOfRiskySettings } from "./check/risks.ts";
 import { warnOfUnsafeClusterConfig } from "./check/safety.ts";
 import { checkTargetRoles, checkUtilizationFitsNodes } from "./check/settings.ts";
 import { checkTomlTableCountLimits } from "./check/sizes.ts";
-import { checkStateless } from "./check/stateless.ts";
+import { checkDrain, checkStateless } from "./check/stateless.ts";
 import { checkResourceTags, checkResourceTemplates } from "./check/templates.ts";
 import {
   checkGroupMembers,
@@ -50,6 +50,7 @@ const CHECKS: readonly ConfigValidationRule[] = [
   checkGroupMembers,
   validateCloneTables,
   checkStateless,
+  checkDrain,
   checkResourceTemplates,
   checkResourceTags,
   checkPreferredNodes,

@@ -78,6 +78,7 @@ export const CONDITIONS = {
   vip_unreachable: critical("partition", "Check the node's network"),
   vip_not_routed: warning("partition", "Restore the node's default route"),
   stray_resource: warning("partition", "Stop or disable the copy that hb does not control"),
+  draining: notice("partition", "Wait until the connections have ended"),
   resource_warning: warning("partition", "Fix the cause on the node"),
   resource_state_unknown: warning(
     "partition",

@@ -1,5 +1,6 @@
 /** Events for administrators. `views/status` formats them, and the daemon adds the timestamp. */
 import type { ServiceUnreachableFromStandby } from "./state/external_check.ts";
+import type { DrainEnd } from "./drain.ts";
 import type { FenceAction, FenceAttempt } from "./fencing.ts";
 import type {
   FenceDeviceName,
@@ -127,6 +128,8 @@ interface Events {
     detail: string;
   };
   adopted: { resource: ResourceId };
+  /** A drain has ended on this node, with `connections` still open. */
+  drained: { resource: ResourceId; end: DrainEnd; connections: number; took: Millis };
   /** A systemd unit was restarted outside of hb. `timeout` is the resource's start timeout. */
   unitRestarted: { resource: ResourceId; timeout: Millis };
   failures: { resource: ResourceId; count: number; threshold: number };

@@ -1,5 +1,8 @@
-/** Rejects `stateless = true` on a resource that cannot, or must not, run on every node. */
-import { INFINITY, isIpAddressAgent, isStorageAgent } from "../../model/mod.ts";
+/**
+ * Rejects `stateless = true` on a resource that cannot, or must not, run on every node, and `drain`
+ * without such a resource.
+ */
+import { INFINITY, isIpAddressAgent, isStorageAgent, mayDrain } from "../../model/mod.ts";
 import type { ConfigNameIndex } from "../build/directory.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { statelessCloneName } from "../build/stateless.ts";
@@ -18,6 +21,32 @@ export const checkStateless: ConfigValidationRule = (checking) => {
     const path = ["resource", index, "stateless"];
     if (reason === null) warnOfEarlierMember(checking, name, path);
     else checking.error(path, `Cannot make ${name} stateless: ${reason}`);
+  }
+};
+
+/** Draining keeps clients on the old node, which is harmless only for a stateless service. */
+export const checkDrain: ConfigValidationRule = (checking) => {
+  const { directory } = checking;
+  for (const { index, value } of definedEntriesWithIndex(directory.resources)) {
+    const { name, agent, params = {} } = value;
+    const drain = params["drain"] ?? "off";
+    if (name === undefined || agent === undefined || !mayDrain({ agent, params: { drain } })) {
+      continue;
+    }
+    const services = directory.membersOf(directory.groupOf(name)?.name ?? "").filter((member) => {
+      const agent = directory.resource(member)?.agent;
+      return agent !== undefined && !isIpAddressAgent(agent);
+    });
+    const other = services.find((member) => !directory.resource(member)?.stateless);
+    if (services.length > 0 && other === undefined) continue;
+    checking.error(
+      ["resource", index, "params", "drain"],
+      `Cannot drain ${name}: ${
+        other === undefined
+          ? "it needs a service with stateless = true in its group"
+          : `${other}, in the same group, is not stateless`
+      }`,
+    );
   }
 };
 

@@ -88,6 +88,17 @@ export const VIP_PARAMS = {
       "reconnect immediately. Default: true.",
     explain: (text) => text === "true" || text === "false" ? null : "it must be true or false",
   },
+  drain: {
+    help: "The time for which open TCP connections may finish on the old node after a planned " +
+      'move, up to "10m", or "off". It needs nft and a stateless service in the same group. ' +
+      'Default: "off".',
+    explain: (text, { routes, source }) =>
+      parseDrainTime(text) === null
+        ? 'it must be "off" or a duration from "1s" to "10m"'
+        : text !== "off" && (routes !== undefined || source === "true")
+        ? "the old node would need the routes too; remove drain, or routes and source"
+        : null,
+  },
   label: {
     help: 'An address label for tools such as ifconfig: "web" appears as eth0:web. IPv4 only.',
     explain: (text, { interface: name = "", interfaces = "" }) => {
@@ -146,6 +157,13 @@ export function parseGarpRefresh(text = "60s"): Millis | null {
   if (text === "off") return Infinity;
   const interval = parseDurationMillis(text);
   return interval !== null && interval >= 1000 && interval <= 86_400_000 ? interval : null;
+}
+
+/** Returns 0 for "off", and null for an invalid value. A drain must fit into hb.service's stop. */
+export function parseDrainTime(text = "off"): Millis | null {
+  if (text === "off") return 0;
+  const time = parseDurationMillis(text);
+  return time !== null && time >= 1000 && time <= 600_000 ? time : null;
 }
 
 /**

@@ -71,7 +71,8 @@ export function createNodeParts(init: NodeEngineOptions) {
       shutDownCleanly: lease === null,
     },
   );
-  const shutdown = new ShutdownStallDetector(executor, leadership, reports);
+  const attributes = new TransientAttributes(self, generation, reports, kept, now);
+  const shutdown = new ShutdownStallDetector(executor, leadership, reports, attributes);
   const wall = new WallClock();
   wall.note(init.wall, now);
   const watched = { self, membership, reports, leadership };
@@ -80,7 +81,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     self,
     absentNodes: new AbsentNodes(membership, reports, leadership),
     addressHold: new AddressHold(membership, entries),
-    attributes: new TransientAttributes(self, generation, reports, kept, now),
+    attributes,
     change,
     codec,
     entries,

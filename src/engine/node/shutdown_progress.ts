@@ -6,19 +6,21 @@
  * demoted if it is already demoted.
  *
  * The DC does not notify the node of a skipped stop, so the node checks for progress in the nodes'
- * reports. The shutdown has stalled if neither a related operation nor fencing has run for a while.
+ * reports. The shutdown has stalled if no related operation, fencing or drain has run for a while.
  */
 import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import type { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
+  isDraining,
   type Millis,
   millisBetween,
   type ResourceId,
   type ResourceReport,
 } from "../../model/mod.ts";
 import { resourcesLinkedByConstraints } from "../scheduler/mod.ts";
+import type { TransientAttributes } from "./settings/attributes.ts";
 
 /**
  * The minimum time without progress before a shutdown counts as stalled. The usual limit is twice
@@ -40,6 +42,7 @@ export class ShutdownStallDetector {
     private readonly executor: Executor,
     private readonly leadership: Leadership,
     private readonly reports: PeerReportStore,
+    private readonly attributes: Pick<TransientAttributes, "own">,
   ) {}
 
   /**
@@ -63,12 +66,13 @@ export class ShutdownStallDetector {
     return millisBetween(this.#lastProgressAt, now) > Math.max(MIN_STALL_TIME, 2 * config.deadtime);
   }
 
-  #isBusy({ nodes }: ClusterConfig, now: Instant): boolean {
+  #isBusy({ nodes, resources }: ClusterConfig, now: Instant): boolean {
     const hasOperation = (resources: Readonly<Record<ResourceId, ResourceReport>>): boolean =>
       Object.entries(resources).some(([id, { busy }]) =>
         busy !== null && this.#related.has(resourceIdWithoutInstanceNumber(id as ResourceId))
       );
     return this.leadership.pendingFences.some(({ problem }) => problem === null) ||
+      isDraining(resources, this.attributes.own) ||
       hasOperation(this.executor.changesSince(0, now).resources) ||
       nodes.some(({ name }) => hasOperation(this.reports.of(name)?.resources ?? {}));
   }

@@ -146,7 +146,8 @@ export function takeSnapshot(
     units: buildUnitViews({
       config,
       units: sources.units,
-      overrides: overrides,
+      overrides,
+      nodes,
       resources,
       left: new Map(config.nodes.map(({ name }) => [name, leftRunning(name, sources, now)])),
       blocked: blockedUnits(sources),

@@ -67,6 +67,7 @@ Deno.test("hb agent meta lists the parameters of hb:vip within 80 columns", asyn
     "preferred_lft",
     "conflict",
     "reset_connections",
+    "drain",
     "label",
     "source",
   ]);

@@ -413,6 +413,8 @@ export interface ResourceView extends DesiredState {
   readonly overlaps?: true;
   /** The addresses of a virtual IP. Absent for other resources, and in older versions. */
   readonly addresses?: readonly string[];
+  /** The nodes on which connections are finishing. Present only for a virtual IP with `drain`. */
+  readonly draining?: readonly { readonly node: NodeName; readonly connections: number }[];
   readonly on: readonly ResourceStatusOnNode[];
 }
 

@@ -11,8 +11,10 @@ import { redactAgentArguments, virtualIpsOf } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   createStoppedDependencyLookup,
+  drainOf,
   effectiveMetaAttributes,
   isUnitFullyActiveOnNode,
+  mayDrain,
   membersAllowedToOverlapInMove,
   type NodeName,
   type ResourceConfig,
@@ -26,12 +28,19 @@ import {
 } from "../../../model/mod.ts";
 import type { PlacementDecision } from "../../scheduler/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
-import type { CloneView, ResourceStatusOnNode, ResourceView, UnitView } from "./snapshot.ts";
+import type {
+  CloneView,
+  NodeView,
+  ResourceStatusOnNode,
+  ResourceView,
+  UnitView,
+} from "./snapshot.ts";
 
 export interface UnitViewSources {
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
   readonly overrides: RuntimeResourceOverrides;
+  readonly nodes: readonly Pick<NodeView, "name" | "attributes">[];
   /** The resources that each node reports. */
   readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
   /** The resources that each node left running at its shutdown. */
@@ -68,6 +77,12 @@ export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
     lacks: disabledDependencyOf(unit.name),
   }));
 }
+
+const drainsOn = (id: ResourceId, { nodes }: UnitViewSources): ResourceView["draining"] =>
+  nodes.flatMap(({ name: node, attributes }) => {
+    const drain = drainOf(id, attributes.transient);
+    return drain === null ? [] : { node, connections: drain.connections };
+  });
 
 /**
  * The IDs under which a resource runs. A globally unique clone has a separate ID for each instance.
@@ -109,6 +124,7 @@ function viewUnit(
         ...viewResource(id, member, desired, sources),
         ...overlaps,
         ...addresses.length === 0 ? {} : { addresses },
+        ...mayDrain(member) ? { draining: drainsOn(id, sources) } : {},
       }));
     }),
     scores: placement?.candidates.map(({ node, total, parts }) => ({

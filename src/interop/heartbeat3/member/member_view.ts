@@ -88,6 +88,7 @@ export function clusterSnapshotInHeartbeat3Mode(
       name === self ? viewSelf(sources) : viewPartner(sources, now)
     ),
     units: buildUnitViews({
+      nodes: [],
       config,
       units: lines.map(({ unit }) => unit),
       overrides: NO_RUNTIME_RESOURCE_OVERRIDES,

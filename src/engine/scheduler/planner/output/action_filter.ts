@@ -9,6 +9,7 @@
  * - A healthy resource is not stopped while a resource that it depends on is being probed.
  * - If a resource's location rules use a health check, it does not move before the check has a
  *   result.
+ * - A stateless service is not stopped while connections to it are draining.
  * - A stopped resource is not promoted.
  * - No start violates a mandatory colocation or anti-colocation.
  */
@@ -31,6 +32,7 @@ import {
   prerequisitesOf,
 } from "../../transition_plan.ts";
 import type { ConcurrentNodeLimit } from "../input/configured_input.ts";
+import { planDrains } from "../rules/drains.ts";
 import { type FencingRequirements, uncleanNodeBlockReason } from "../rules/fencing.ts";
 import type { LiveClusterSchedulerInput } from "../input/scheduler_input.ts";
 import { blockedByPendingOperation, blockedByUnknownResourceState } from "../rules/obstacles.ts";
@@ -69,15 +71,16 @@ export interface StartBlockedByColocation {
  * Removes the planned actions that are unsafe or premature, and all actions that depend on them.
  */
 export function removeUnsafePlannedActions(
-  actions: readonly PlannedAction[],
+  planned: readonly PlannedAction[],
   stalled: PlanExtractedFromActionGraph["stalled"],
   { limitOf, fencing }: Pick<LiveClusterSchedulerInput, "limitOf" | "fencing">,
   input: ScheduleInput,
 ): SafeActionsAndBlockedUnits {
+  const { marked: actions, held } = planDrains(planned, input);
   const byId = new Map(actions.map((action) => [action.id, action]));
   const unitOf = unitsByResourceId(input);
   const awaitedProbe = createBlockingProbeLookup(input);
-  const refused: PlannedActionId[] = [];
+  const refused: PlannedActionId[] = [...held];
   const blocked: BlockedUnit[] = [];
   for (const action of actions) {
     const reason = stalled.get(action.id);

@@ -1,0 +1,46 @@
+/**
+ * Draining: after a planned move of a virtual IP, its open TCP connections finish on the old node.
+ *
+ * The nodes coordinate through two transient attributes. The old node sets `drain-VIP` while it has
+ * connections, and the new node lists in `forward-VIP` the nodes to which it hands their segments.
+ */
+import type { ResourceConfig } from "./config/resource_config.ts";
+import { isVirtualIp } from "./config/agent_ref.ts";
+import type { ResourceId } from "./names.ts";
+
+/** The DC puts this key into the `meta` of a stop that may drain. */
+export const DRAIN_MARK = "drain";
+
+export const mayDrain = ({ agent, params }: Pick<ResourceConfig, "agent" | "params">): boolean =>
+  (params["drain"] ?? "off") !== "off" && isVirtualIp(agent);
+
+export const drainAttributeName = (vip: ResourceId): string => `drain-${vip}`;
+export const forwardAttributeName = (vip: ResourceId): string => `forward-${vip}`;
+
+export interface Drain {
+  readonly connections: number;
+  /** The old node's own addresses on the virtual IP's network. */
+  readonly hops: readonly string[];
+}
+
+export const formatDrain = ({ connections, hops }: Drain): string =>
+  [connections, ...hops].join(" ");
+
+/** Returns the drain that a node's attributes announce, or null. */
+export function drainOf(
+  vip: ResourceId,
+  attributes: Readonly<Record<string, string>>,
+): Drain | null {
+  const [count = "", ...hops] = attributes[drainAttributeName(vip)]?.split(" ") ?? [];
+  return /^\d+$/.test(count) ? { connections: Number(count), hops } : null;
+}
+
+export const isDraining = (
+  resources: readonly ResourceConfig[],
+  attributes: Readonly<Record<string, string>>,
+): boolean => resources.some((one) => mayDrain(one) && drainOf(one.id, attributes) !== null);
+
+/** Why a drain ended. `expired` and `failed` cut the remaining connections. */
+export type DrainEnd =
+  | { readonly kind: "finished" | "returned" | "expired" }
+  | { readonly kind: "failed"; readonly why: string };
