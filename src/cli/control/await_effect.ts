@@ -7,6 +7,7 @@ import { ok, type Result } from "../../base/mod.ts";
 import { type Millis, type NodeName, nodesLackingFeature } from "../../model/mod.ts";
 import type { ResourceView } from "../../engine/node/mod.ts";
 import {
+  describeDrainEnd,
   describeMissingQuorum,
   describePossibleSplitBrain,
   nodesWithUnknownResourceState,
@@ -50,6 +51,9 @@ const POLL: Millis = 50;
  */
 const FAST_PATH: Millis = 250;
 
+/** The interval between two progress lines of a drain. */
+const PROGRESS_INTERVAL: Millis = 5000;
+
 /** The progress of a request, as derived from the cluster status. */
 export type ControlRequestProgress =
   /**
@@ -57,8 +61,11 @@ export type ControlRequestProgress =
    * further notes from `more`.
    */
   | { readonly kind: "done"; readonly text: string; readonly more?: readonly string[] }
-  /** The request is still in progress. `what` describes what it is waiting for. */
-  | { readonly kind: "waiting"; readonly what: string }
+  /**
+   * The request is still in progress. `what` describes what it is waiting for. A drain has its own
+   * time limit, and the command prints its progress.
+   */
+  | { readonly kind: "waiting"; readonly what: string; readonly isDrain?: true }
   | { readonly kind: "failed"; readonly text: string };
 
 export const WAITING_FOR_REQUEST_PROPAGATION: ControlRequestProgress = {
@@ -237,6 +244,7 @@ async function awaitEffect(
   io: CliIo,
 ): Promise<ExitCode> {
   let watch: ResourceActionsIdleDetector | undefined;
+  let [drainedFor, nextLineAt] = [0, 1000];
   for (;;) {
     const document = await fetchDaemonStatus(given, io);
     if (!document.ok) return printCommandFailure(document.problem, io);
@@ -252,6 +260,7 @@ async function awaitEffect(
     if (progress.kind === "done") {
       const text = `${progress.text} after ${formatDurationAsMsOrSeconds(passed)}`;
       io.print([text, ...progress.more ?? []].join("; "));
+      for (const cut of cutDrainsSince(passed, document.value)) io.printError(`Warning: ${cut}`);
       const failing = describeFirstHealthCheckInState("failing", affects, document.value);
       if (failing !== null) io.printError(`Warning: ${failing}`);
       return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
@@ -260,14 +269,24 @@ async function awaitEffect(
       io.printError(`Cannot ${order.what}: ${progress.text}`);
       return ExitCode.couldNot;
     }
-    if (passed >= bound) {
+    if (progress.isDrain) {
+      // Only an explicit timeout includes the drain.
+      if (!given.values.has("timeout")) drainedFor = passed;
+      if (passed >= nextLineAt) {
+        io.printError(`Draining: ${progress.what}`);
+        nextLineAt = passed + PROGRESS_INTERVAL;
+      }
+      watch = undefined;
+    }
+    if (passed - drainedFor >= bound) {
       io.printError([
         `Cannot ${order.what} within ${formatDurationAsMsOrSeconds(bound)}: ${progress.what}`,
         "The request remains in effect; check its progress with hb status",
       ]);
       return ExitCode.couldNot;
     }
-    if (affects.length > 0 && pendingCheck === null && passed >= FAST_PATH) {
+    const mayBeIdle = !progress.isDrain && pendingCheck === null && affects.length > 0;
+    if (mayBeIdle && passed >= FAST_PATH) {
       watch ??= new (await import("./pending_work.ts")).ResourceActionsIdleDetector(
         affects,
         io.now(),
@@ -280,6 +299,15 @@ async function awaitEffect(
     await io.pause(POLL);
   }
 }
+
+/** Describes the drains on this node that have cut connections within the last `time`. */
+const cutDrainsSince = (time: Millis, { events, madeAt }: StatusDocument): readonly string[] =>
+  events.flatMap(({ wall, event }) =>
+    event.kind === "drained" && madeAt - wall <= time &&
+      (event.end.kind === "failed" || event.end.kind === "expired")
+      ? describeDrainEnd(event)
+      : []
+  );
 
 async function isIdle(
   watch: ResourceActionsIdleDetector,

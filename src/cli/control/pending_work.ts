@@ -9,6 +9,8 @@ import {
   resourcesLinkedByConstraints,
 } from "../../engine/scheduler/mod.ts";
 import {
+  describeDrain,
+  drainsOf,
   nodesWithAnyResourceActive,
   promotedNodesOf,
   type StatusDocument,
@@ -35,11 +37,16 @@ export function describeFirstPendingOperation(
   { document, state }: StatusAndPlannerInput,
   related?: ReadonlySet<string>,
 ): string | null {
-  const { units } = document.snapshot;
+  const { units, nodes } = document.snapshot;
   const matters = (name: string): boolean => related?.has(stripInstanceSuffix(name)) ?? true;
   const resources = units.flatMap((unit) => unit.resources).filter(({ id }) => matters(id));
   const [operation] = describeOperationsInProgress(resources, document);
   if (operation !== undefined) return operation;
+  // A node that is not online stops its service after the drain.
+  const drain = drainsOf(document.snapshot).find(({ node, resource }) =>
+    matters(resource) && nodes.some(({ name, standing }) => name === node && standing !== "online")
+  );
+  if (drain !== undefined) return `a drain (${describeDrain(drain)})`;
   if (state === null) return "a plan";
   const { actions, fences, blocked } = computePlan(initialScheduleInput(state));
   // A temporarily blocked resource, group or clone counts as pending work until `hb status` shows

@@ -5,8 +5,11 @@ import type { NodeName, UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
+  describeDrain,
   describeMissingQuorum,
+  drainsOf,
   firstActiveNodeOf,
+  isNodeUp,
   nodesWithAnyResourceActive,
   promotedNodesOf,
   unmanagedLabelOf,
@@ -36,7 +39,8 @@ export const standbyCommand: Command = {
   details:
     "NODE defaults to this node. A standby node remains a cluster member and keeps its quorum\n" +
     "vote. Standby persists across restarts until you run hb online or the --for period\n" +
-    "expires.",
+    "expires. The command waits until the node's open connections have drained, unless you add\n" +
+    "--no-wait.",
   examples: [
     { args: "", purpose: "Put this node in standby" },
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
@@ -110,6 +114,10 @@ function judgeStandby(
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view?.standby !== true) return WAITING_FOR_REQUEST_PROPAGATION;
+  const drains = drainsOf(snapshot).filter((drain) => drain.node === node);
+  if (drains.length > 0) {
+    return { kind: "waiting", what: drains.map(describeDrain).join(", "), isDrain: true };
+  }
   const here = unitsOn(node, document);
   const alone = here.filter((unit) => isLeftAlone(unit, node, document));
   const left = here.filter((unit) => !alone.includes(unit));
@@ -138,11 +146,13 @@ function judgeStandby(
       : describeNewResourceLocation(unit, holder)
   );
   const staying = alone.map(({ name }) => `${name} stays on ${node} because it is not managed`);
-  return {
-    kind: "done",
-    text: `${node} is in standby`,
-    more: [...more, ...staying, ...unknown?.kind === "waiting" ? [unknown.what] : []],
-  };
+  const remarks = [...staying, ...unknown?.kind === "waiting" ? [unknown.what] : []];
+  const mayDrain = snapshot.units.some(({ resources }) => resources.some((one) => one.draining));
+  // With another node down, a reboot could cost the quorum.
+  if (mayDrain && remarks.length === 0 && snapshot.nodes.every(isNodeUp)) {
+    remarks.push(`${node} can be rebooted`);
+  }
+  return { kind: "done", text: `${node} is in standby`, more: [...more, ...remarks] };
 }
 
 const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>

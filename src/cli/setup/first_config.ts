@@ -69,7 +69,13 @@ export function generateInitialConfig(
     "[[resource]]",
     'name = "vip"',
     'agent = "hb:vip"',
-    `params = ${formatTomlValue({ address: `${vip}/${prefix ?? first.prefix}` })}`,
+    ...stateless ? ["# After a planned move, open connections have the drain time to finish."] : [],
+    `params = ${
+      formatTomlValue({
+        address: `${vip}/${prefix ?? first.prefix}`,
+        ...stateless ? { drain: "60s" } : {},
+      })
+    }`,
     ...service === null ? [] : [
       "",
       "[[resource]]",

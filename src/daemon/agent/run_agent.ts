@@ -41,6 +41,7 @@ import { killProcessTreeById, newProcessTreeId } from "../../host/process/kill.t
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
 import { SystemdUnitAdoptionPolicy } from "./start_sequence.ts";
 import { querySystemd, UnitRestarts } from "./unit_restarts.ts";
+import type { Drainer } from "../vip/drainer.ts";
 import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
@@ -72,6 +73,7 @@ export class AgentRunner {
     private readonly finished: (id: number, outcome: RawAgentRunResult, took: Millis) => void,
     died: (id: ResourceId) => void = () => {},
     private readonly log: (message: AgentLogMessage) => void = () => {},
+    private readonly drainer?: Drainer,
   ) {
     this.#leftovers = new OrphanedAgentProcessTracker(host.stateDir);
     this.#services = new ServiceExitWatcher(died);
@@ -120,15 +122,22 @@ export class AgentRunner {
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
-    if (isVirtualIp(operation.resource.agent)) {
-      queueVipAddressChanges(operation, signal, this.host.node);
-    }
     // A built-in agent has no processes to track.
-    const outcome = isInProcessAgent(operation.resource.agent)
+    const outcome = isVirtualIp(operation.resource.agent)
+      ? await this.#runVip(operation, signal)
+      : isInProcessAgent(operation.resource.agent)
       ? await this.#runQueued(operation, { signal })
       : await this.#runAlone(operation, signal);
     for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
     return await this.#restarts.annotate(operation, outcome, signal);
+  }
+
+  #runVip(operation: ResourceAgentOperation, signal: AbortSignal): Promise<RawAgentRunResult> {
+    const run = (isDraining: boolean): Promise<RawAgentRunResult> => {
+      queueVipAddressChanges(operation, signal, this.host.node, isDraining);
+      return this.#runQueued(operation, { signal });
+    };
+    return this.drainer?.around(operation, run) ?? run(false);
   }
 
   /**

@@ -27,6 +27,7 @@ import {
   addEventRoutes,
   createControlApp,
   createStatusHttpApp,
+  isNodeUp,
   RECHECK_FAILOVER_STATUS_URL_PATH,
   renderStatusPageUpdate,
   type StatusDocument,
@@ -81,6 +82,7 @@ import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { OpenedStateDirectory, StateDirectoryWriter } from "../state/state.ts";
 import { StatusHttpServer } from "../http/status_endpoint.ts";
 import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
+import { Drainer } from "../vip/drainer.ts";
 import { missingVipRestorer } from "../vip/vip.ts";
 import { newHostNameIfRenamed } from "./node_name.ts";
 import { EarlyHeartbeatDataWriter } from "./restart_hint_writer.ts";
@@ -96,6 +98,7 @@ export class Daemon {
   readonly #driver: Driver;
   readonly #catalog: AgentTraitsCache;
   readonly #runner: AgentRunner;
+  readonly #drainer: Drainer;
   readonly #links: LinkManager;
   readonly #services: DaemonBackgroundServices;
   readonly #notifier: NotifyScriptDispatcher;
@@ -215,12 +218,21 @@ export class Daemon {
       (agents) => this.#driver.turn({ kind: "agents", agents }),
       (warning) => this.#logger.warning(warning),
     );
+    this.#drainer = new Drainer(self, () => this.#config, {
+      peers: () =>
+        this.#driver.snapshot().nodes.filter((node) => node.name !== self && isNodeUp(node))
+          .map(({ name, attributes }) => ({ name, attributes: attributes.transient })),
+      setAttribute: (name, value) => this.#services.setAttribute(name, value),
+      report: (event) => this.#report(event),
+      log: (text) => this.#logger.warning(text),
+    });
     this.#runner = new AgentRunner(
       buildAgentExecutionEnvironment(config.name, self, paths),
       (operation, outcome, took) =>
         this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
       (resource) => this.#driver.post({ kind: "processEnded", resource }),
       ({ level, text }) => this.#logger[level](text),
+      this.#drainer,
     );
     const fencer = new FenceOperationRunner(
       buildFenceAgentPathsAndNames(config.name, self),
@@ -345,6 +357,7 @@ export class Daemon {
     handleUncaughtErrors((text) => this.#logger.warning(text), (error) => this.#crash(error));
     this.#store.saveAccepted(this.files.text);
     this.#driver.start();
+    this.#drainer.start();
     workQueue.beforeSlice = () => this.#driver.wakeIfDue();
     const reset = detectWatchdogResetOncePerBoot(this.paths.runtime);
     if (reset !== null) this.#report(reset);
@@ -548,6 +561,7 @@ export class Daemon {
       this.#catalog.close(),
       this.#store.close(code !== "again"),
       awaitPendingDiskWrites([this.#history.idle(), this.#conditions.idle()]),
+      this.#drainer.close(),
       this.#services.leave(),
     ]);
     this.#links.close();

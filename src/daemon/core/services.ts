@@ -66,7 +66,7 @@ export class DaemonBackgroundServices {
     private readonly self: NodeName,
     private config: ClusterConfig,
     turn: (input: EngineInput) => void,
-    post: (input: EngineInput) => void,
+    private readonly post: (input: EngineInput) => void,
     private readonly log: (level: "info" | "warning" | "error", text: string) => void,
     runtime: string,
   ) {
@@ -115,13 +115,18 @@ export class DaemonBackgroundServices {
       onSwitch: (resource, isOn) =>
         post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
       onConnectivity: (resource, connectivity) => {
-        for (const write of vipConnectivityAttributeUpdates(resource, connectivity)) {
-          const request = { kind: "attribute", node: self, scope: "reboot", ...write } as const;
-          post({ kind: "request", id: 0, request, wall: wallNow() });
+        for (const { name, value } of vipConnectivityAttributeUpdates(resource, connectivity)) {
+          this.setAttribute(name, value);
         }
       },
       onProblem: logProblem,
     }, runtime);
+  }
+
+  /** Sets or deletes a transient attribute of this node. */
+  setAttribute(name: string, value: string | null): void {
+    const request = { kind: "attribute", node: this.self, scope: "reboot", name, value } as const;
+    this.post({ kind: "request", id: 0, request, wall: wallNow() });
   }
 
   /**

@@ -79,8 +79,8 @@ export class VipAddressChangeBatch {
 
   /**
    * Queues the removal of a resource's addresses.
-   * @param isUrgent true if another node may be about to take over. An urgent removal does not
-   * first reset connections or remove routes.
+   * @param isUrgent true if another node may be about to take over, or if the connections are
+   * draining. An urgent removal does not first reset connections or remove routes.
    */
   remove(
     resource: ResourceId,

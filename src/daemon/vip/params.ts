@@ -21,7 +21,7 @@ import type {
   NetworkInterface,
   NetworkInterfaces,
 } from "../../host/net/interfaces.ts";
-import { formatIpv4, formatIpv6, isSameIpAddress } from "../../host/net/ip.ts";
+import { formatIp, isSameIpAddress } from "../../host/net/ip.ts";
 import type { FfiByteBuffer } from "../../host/system/libc.ts";
 
 export type VipParams = Ipv4Vip | Ipv6Vip;
@@ -177,8 +177,7 @@ export function buildVipInterfaceAddress(
 }
 
 /** Formats the virtual IP without its prefix length. */
-export const formatVipAddress = (params: VipParams): string =>
-  params.version === 4 ? formatIpv4(params.address) : formatIpv6(params.address);
+export const formatVipAddress = ({ address }: VipParams): string => formatIp(address);
 
 /** Explains why `findVipInterface` found no interface. */
 export function explainMissingInterface(params: VipParams): string {

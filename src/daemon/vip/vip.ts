@@ -138,12 +138,13 @@ export function queueVipAddressChanges(
   { action, resource, isLocal }: ResourceAgentOperation,
   signal: AbortSignal,
   node: NodeName,
+  isDraining = false,
 ): void {
   if (action !== "start" && action !== "stop") return;
   const vips = readVipParams(resource.params, node);
   if (!vips.ok) return;
   if (action === "start") batch.add(resource.id, vips.value, signal);
-  else batch.remove(resource.id, vips.value, signal, isLocal);
+  else batch.remove(resource.id, vips.value, signal, isLocal || isDraining);
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Resets the TCP connections of local addresses, as `ss --kill` does (sock_diag(7)).
+ * Lists and resets the TCP connections of local addresses, as `ss --kill` does (sock_diag(7)).
  *
  * A client that waits on an idle connection sends nothing, so it never learns that the address has
  * moved. The kernel can send the reset only while the host still has the address.
@@ -7,7 +7,7 @@
 import { type Millis, millisBetween } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
 import { AF_INET, AF_INET6, type FfiByteBuffer } from "../system/libc.ts";
-import { ipAddressBytes } from "./ip.ts";
+import { formatIp, ipAddressBytes } from "./ip.ts";
 import {
   buildNetlinkBody,
   dumpNetlinkObjectsUpTo,
@@ -16,7 +16,7 @@ import {
   sendNetlinkChangesWithoutAck,
   sendNetlinkChangeWithAck,
 } from "./netlink.ts";
-import type { IpAddress } from "../../base/mod.ts";
+import { type IpAddress, ipv4FromBytes, ok, refuse, type Result } from "../../base/mod.ts";
 
 const SOCK_DIAG_BY_FAMILY = 20;
 const SOCK_DESTROY = 21;
@@ -30,6 +30,11 @@ const SIZE_OF_SOCKET_ID = 48;
  */
 const STATES = 1 << 1 | 1 << 3 | 1 << 4 | 1 << 8;
 
+/** In LAST_ACK and CLOSING, a socket may still have data to send. */
+const UNFINISHED_STATES = STATES | 1 << 9 | 1 << 11;
+/** The most connections that one list has for each address family. */
+const MAX_LISTED = 5000;
+
 /**
  * The number of connections that are listed and reset in one batch. It is small, so that few
  * clients have time to reconnect before the virtual IP is removed.
@@ -39,6 +44,32 @@ const CONNECTIONS_PER_PASS = 500;
  * The time limit for resetting connections, which blocks the main thread and so delays heartbeats.
  */
 const TIME_LIMIT: Millis = 100;
+
+export interface TcpPeer {
+  readonly address: string;
+  readonly port: number;
+  readonly localPort: number;
+}
+
+/** Lists the remote ends of the unfinished TCP connections of a local address. */
+export function listTcpPeers(local: IpAddress): Result<readonly TcpPeer[], string> {
+  const peers: TcpPeer[] = [];
+  for (const family of typeof local === "number" ? [AF_INET, AF_INET6] : [AF_INET6]) {
+    const query = buildNetlinkBody(request(family, [], UNFINISHED_STATES), [
+      [INET_DIAG_REQ_BYTECODE, sourceFilter([local])],
+    ]);
+    const found = dumpNetlinkObjectsUpTo(MAX_LISTED, SOCK_DIAG_BY_FAMILY, query, NETLINK_SOCK_DIAG);
+    if (!found.ok) return refuse(`the kernel cannot list them: ${found.problem.text}`);
+    // Source: struct inet_diag_msg. An IPv6 socket has an IPv4 peer in its last four bytes.
+    for (const { body } of found.value) {
+      const bytes = Uint8Array.from({ length: 16 }, (_, at) => body.getUint8(24 + at));
+      const ipv4 = ipv4FromBytes(bytes.subarray(family === AF_INET ? 0 : 12));
+      const address = formatIp(typeof local === "number" ? ipv4 : bytes);
+      peers.push({ address, port: body.getUint16(6), localPort: body.getUint16(4) });
+    }
+  }
+  return ok(peers);
+}
 
 /**
  * Resets the TCP connections of these local addresses. Returns null on success, or the reason why
@@ -90,9 +121,9 @@ function destroy(family: number, sockets: readonly NetlinkMessage[]): string | n
 }
 
 /** Builds a struct inet_diag_req_v2. */
-function request(family: number, socketId: ArrayLike<number> = []): FfiByteBuffer {
+function request(family: number, socketId: ArrayLike<number> = [], states = STATES): FfiByteBuffer {
   const bytes = new Uint8Array(8 + SIZE_OF_SOCKET_ID);
-  bytes.set([family, IPPROTO_TCP, 0, 0, STATES, STATES >> 8]);
+  bytes.set([family, IPPROTO_TCP, 0, 0, states, states >> 8]);
   bytes.set(socketId, 8);
   return bytes;
 }

@@ -37,6 +37,10 @@ export interface InterfaceAddress<Ip extends IpAddress = number> {
   readonly isSecondary?: boolean;
   /** The preferred lifetime in seconds with which the address is added. Default: Infinity. */
   readonly preferredLifetime?: number;
+  /** The time in seconds after which the kernel removes an added address. Default: never. */
+  readonly validLifetime?: number;
+  /** Present on an address that the kernel will remove unless it is renewed. */
+  readonly expires?: true;
 }
 
 /** Network interfaces by name. */
@@ -64,6 +68,7 @@ const INFINITY_LIFE_TIME = 0xffffffff;
 const IFA_F_SECONDARY = 1;
 const IFA_F_NODAD = 2;
 const IFA_F_DADFAILED = 8;
+const IFA_F_PERMANENT = 0x80;
 
 /** The sizes of struct ifinfomsg and struct ifaddrmsg (rtnetlink(7)). */
 export const SIZE_OF_IFINFOMSG = 16;
@@ -117,6 +122,7 @@ export function decodeAddressMessage({ body }: NetlinkMessage): AddressEntry | n
       label: readText(attributes.get(IFA_LABEL)),
       refused: (flags & IFA_F_DADFAILED) !== 0,
       isSecondary: isIpv4 && (flags & IFA_F_SECONDARY) !== 0,
+      ...(flags & IFA_F_PERMANENT) === 0 ? { expires: true } as const : {},
     },
   };
 }
@@ -141,7 +147,8 @@ export function encodeAddressMessage(
   if (broadcast !== null) attributes.push([IFA_BROADCAST, ipv4Bytes(broadcast)]);
   if (label !== null) attributes.push([IFA_LABEL, cString(label)]);
   if (preferredLifetime !== Infinity) {
-    const lifetimes = Uint32Array.of(preferredLifetime, INFINITY_LIFE_TIME, 0, 0);
+    const { validLifetime = INFINITY_LIFE_TIME } = wanted;
+    const lifetimes = Uint32Array.of(preferredLifetime, validLifetime, 0, 0);
     attributes.push([IFA_CACHEINFO, new Uint8Array(lifetimes.buffer)]);
   }
   return buildNetlinkBody(header, attributes);

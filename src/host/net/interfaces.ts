@@ -10,7 +10,7 @@ import {
   RTM_DELADDR,
   RTM_NEWADDR,
 } from "./interface_messages.ts";
-import { NLM_F_CREATE, NLM_F_EXCL, sendNetlinkChangeWithAck } from "./netlink.ts";
+import { NLM_F_CREATE, NLM_F_EXCL, NLM_F_REPLACE, sendNetlinkChangeWithAck } from "./netlink.ts";
 import { withPromoteSecondariesSysctl } from "./promote_secondaries.ts";
 
 export type { InterfaceAddress, NetworkInterface, NetworkInterfaces };
@@ -22,16 +22,17 @@ export const readNetworkInterfaces = (): Result<NetworkInterfaces, SystemError> 
   interfaceCache.read();
 
 /**
- * Adds an address, and fails with EEXIST if it is already present. IPv6 duplicate address detection
- * is skipped, because it would take a second or two.
+ * Adds an address, and fails with EEXIST if it is already present, unless `replaces` is set. IPv6
+ * duplicate address detection is skipped, because it would take a second or two.
  */
 export function addAddressToInterface(
   index: number,
   address: InterfaceAddress<IpAddress>,
+  { replaces = false } = {},
 ): Result<null, SystemError> {
   const added = sendNetlinkChangeWithAck(
     RTM_NEWADDR,
-    NLM_F_CREATE | NLM_F_EXCL,
+    NLM_F_CREATE | (replaces ? NLM_F_REPLACE : NLM_F_EXCL),
     encodeAddressMessage(index, address),
   );
   if (typeof address.address !== "number") interfaceCache.refreshIpv6(index, address.address);

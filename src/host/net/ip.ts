@@ -26,6 +26,9 @@ export function formatIpv6(address: FfiByteBuffer): string {
   return new TextDecoder().decode(text).replace(/\0.*$/s, "");
 }
 
+export const formatIp = (address: IpAddress): string =>
+  typeof address === "number" ? formatIpv4(address) : formatIpv6(address);
+
 /** A struct sockaddr_in (ip(7)) or sockaddr_in6 (ipv6(7)). */
 export type SocketAddress = FfiByteBuffer;
 

@@ -88,6 +88,7 @@ export {
   countResourceInstances,
   firstActiveNodeOf,
   isInLocalClusterPartition,
+  isNodeUp,
   nodesWithAnyResourceActive,
   possiblyActiveNodesOf,
   promotedNodesOf,
@@ -110,6 +111,7 @@ export {
   formatWallTime,
   joinWithAnd,
 } from "./format.ts";
+export { describeDrain, describeDrainEnd, drainsOf } from "./warnings/drains.ts";
 export { describeStrayResource } from "./warnings/strays.ts";
 export { hasMixedVersions } from "./warnings/versions.ts";
 export {

@@ -2,6 +2,7 @@
 import { getOwnProperty } from "../../../base/mod.ts";
 import { formatBlockedTakeoverWarning, formatMillis, formatScore } from "../../../model/mod.ts";
 import type { Event } from "../../../engine/node/mod.ts";
+import { describeDrainEnd } from "../warnings/drains.ts";
 import { describeUnreachableService } from "../warnings/external_checks.ts";
 import { countWithNoun, formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { HEALTH_CHECK_STATE_PHRASES } from "../warnings/health_checks.ts";
@@ -266,6 +267,7 @@ const SENTENCES: Sentences = {
     ),
   unitRestarted: ({ resource }) =>
     info(`Unit restarted outside of hb: ${resource}, for example by systemctl restart`),
+  drained: (event) => (event.end.kind === "failed" ? warning : info)(describeDrainEnd(event)),
   adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
   failures: ({ resource, count, threshold }) =>
     warning(

@@ -36,6 +36,7 @@ import {
   unreachableNodeNames,
   warnOfQuorumOverride,
 } from "./quorum_override.ts";
+import { warnOfDrains } from "./drains.ts";
 import { warnOfDifferences } from "./differences.ts";
 import { standbyReadinessWarnings } from "./readiness.ts";
 import { warnOfChangedHostName } from "./host_name.ts";
@@ -95,6 +96,7 @@ export function statusWarningsOf(document: StatusDocument): readonly Condition[]
     ...warnOfCrashingPrograms(document),
     ...warnOfInactiveUnits(document),
     ...warnOfBans(snapshot),
+    ...warnOfDrains(snapshot),
     ...overrideNotices(snapshot),
   ];
   const seen = new Set<string>();

@@ -1,0 +1,130 @@
+/** The host's side of draining: addresses, connections and `nft`. */
+import {
+  haveSameNetworkPrefix,
+  type IpAddress,
+  ok,
+  parseIp,
+  refuse,
+  type Result,
+} from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import { listTcpPeers, resetTcpConnections, type TcpPeer } from "../../host/net/connections.ts";
+import {
+  addAddressToInterface,
+  type InterfaceAddress,
+  type NetworkInterface,
+  readNetworkInterfaces,
+  removeAddressFromInterface,
+} from "../../host/net/interfaces.ts";
+import { formatIp } from "../../host/net/ip.ts";
+import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
+import { runProgram } from "../../host/process/program.ts";
+import type { DrainRule } from "./drain_rules.ts";
+import { findVipInterface, matchingInterfaceAddresses, type VipParams } from "./params.ts";
+
+/** The kernel removes a parked address after this time, unless the daemon renews it. */
+const LIFETIME_SECONDS = 5;
+const NFT_TIMEOUT: Millis = 2000;
+const RT_SCOPE_HOST = 254;
+
+/** Returns null on success, or the problem. */
+export async function runNft(script: string): Promise<string | null> {
+  const outcome = await runProgram(
+    { programs: ["/usr/sbin/nft", "/sbin/nft"], args: ["-f", "-"], env: CHILD_PROCESS_BASE_ENV },
+    { timeout: NFT_TIMEOUT, input: script },
+  );
+  if (outcome.kind === "notSpawned") return `nft cannot run (${outcome.why}); install nftables`;
+  if (outcome.kind === "timedOut") return "nft timed out";
+  return outcome.status === 0 ? null : `nft failed: ${outcome.output.trim().split("\n")[0]}`;
+}
+
+export function interfaceOf(vip: VipParams): NetworkInterface | undefined {
+  const interfaces = readNetworkInterfaces();
+  return interfaces.ok ? findVipInterface(vip, interfaces.value) : undefined;
+}
+
+export function isAssigned(vip: VipParams): boolean {
+  const place = interfaceOf(vip);
+  return place !== undefined && matchingInterfaceAddresses(place, vip.address).length > 0;
+}
+
+const addressesLike = (
+  { version }: VipParams,
+  place: NetworkInterface,
+): readonly InterfaceAddress<IpAddress>[] => version === 4 ? place.addresses : place.ipv6Addresses;
+
+/** Finds the host's own address at which the new node can reach it, or the obstacle to a drain. */
+export function drainRuleFor(
+  vip: VipParams,
+  virtualIps: ReadonlySet<string>,
+): Result<DrainRule, string> {
+  const [address, place] = [formatIp(vip.address), interfaceOf(vip)];
+  if (!place?.mac) return refuse(`${address} is not on an Ethernet interface`);
+  if (parkedEntries(vip).some(({ expires }) => !expires)) return refuse(`lo has ${address} too`);
+  const own = addressesLike(vip, place).map(({ address }) => formatIp(address))
+    .filter((one) => !virtualIps.has(one));
+  const hop = own.find((one) => one.startsWith("fe80:")) ?? own[0];
+  return hop === undefined
+    ? refuse(`${place.name} has no IPv${vip.version} address of its own`)
+    : ok({ address, hop });
+}
+
+/** Returns the first of a peer's addresses that is on the virtual IP's link, in canonical form. */
+export function neighbourAmong(hops: readonly string[], vip: VipParams): string | undefined {
+  const place = interfaceOf(vip);
+  const own = place?.mac ? addressesLike(vip, place) : [];
+  const found = hops.flatMap((hop) => parseIp(hop) ?? []).find((hop) =>
+    typeof hop === typeof vip.address &&
+    own.some(({ address, prefix }) => haveSameNetworkPrefix(hop, address, prefix))
+  );
+  return found === undefined ? undefined : formatIp(found);
+}
+
+/** Lists the clients of the address. The host's own health checks are none. */
+export function clientsOf(vip: VipParams): Result<readonly TcpPeer[], string> {
+  const peers = listTcpPeers(vip.address);
+  const own = formatIp(vip.address);
+  return peers.ok ? ok(peers.value.filter(({ address }) => address !== own)) : peers;
+}
+
+function loopback(): NetworkInterface | undefined {
+  const interfaces = readNetworkInterfaces();
+  return interfaces.ok ? interfaces.value.get("lo") : undefined;
+}
+
+function parkedEntries(vip: VipParams): readonly InterfaceAddress<IpAddress>[] {
+  const lo = loopback();
+  return lo === undefined ? [] : matchingInterfaceAddresses(lo, vip.address);
+}
+
+/** Adds the address to `lo`, or renews it there. Its sockets then survive the stop. */
+export function park({ address, version }: VipParams): string | null {
+  const lo = loopback();
+  if (lo === undefined) return "cannot find the interface lo";
+  const added = addAddressToInterface(lo.index, {
+    address,
+    prefix: version === 4 ? 32 : 128,
+    broadcast: null,
+    label: null,
+    refused: false,
+    // The scope and the preferred lifetime keep it from becoming a source address.
+    scope: version === 4 ? RT_SCOPE_HOST : 0,
+    preferredLifetime: 0,
+    validLifetime: LIFETIME_SECONDS,
+  }, { replaces: true });
+  return added.ok ? null : `cannot add ${formatIp(address)} to lo: ${added.problem.text}`;
+}
+
+/**
+ * Removes a parked address. Its connections are reset, unless the virtual IP has returned. Returns
+ * the reason if that fails.
+ */
+export function unpark(vip: VipParams): string | null {
+  const [lo, entries] = [loopback(), parkedEntries(vip).filter(({ expires }) => expires)];
+  if (lo === undefined || entries.length === 0) return null;
+  const resets = vip.resetsConnections && !isAssigned(vip);
+  const problem = resets ? resetTcpConnections([vip.address]) : null;
+  // An entry that cannot be removed expires before the rules do.
+  for (const entry of entries) removeAddressFromInterface(lo, entry);
+  return problem;
+}

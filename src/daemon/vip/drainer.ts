@@ -1,0 +1,284 @@
+/**
+ * Lets the open TCP connections of a virtual IP finish on the old node after a planned move.
+ *
+ * The old node parks the address on `lo`, so that its sockets keep working. Its rules hide the
+ * address from ARP and refuse new connections, so the virtual IP counts as stopped. The new node
+ * forwards each segment of a connection that it does not know to every node that is draining.
+ *
+ * Invariants:
+ * - A parked address has rules, unless the virtual IP is starting on this node.
+ * - Addresses and rules expire unless the daemon renews them, so a crash leaves no effect.
+ * - Only a marked stop, or a start during a drain, waits for `nft`.
+ */
+import { parseDrainTime } from "../../config/mod.ts";
+import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
+import {
+  type ClusterConfig,
+  DRAIN_MARK,
+  drainAttributeName,
+  type DrainEnd,
+  drainOf,
+  type Event,
+  formatDrain,
+  forwardAttributeName,
+  type Instant,
+  instantAfter,
+  mayDrain,
+  type Millis,
+  millisBetween,
+  type NodeName,
+  type ResourceConfig,
+  type ResourceId,
+} from "../../model/mod.ts";
+import type { TcpPeer } from "../../host/net/connections.ts";
+import { formatIp } from "../../host/net/ip.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { addressesOfVipResources } from "../checks/readiness/verify.ts";
+import * as host from "./drain_host.ts";
+import { type DrainRule, drainScript, type ForwardRule } from "./drain_rules.ts";
+import { readVipParams, type VipParams } from "./params.ts";
+
+const TICK: Millis = 500;
+/** How long the old node waits for a peer to forward, and the new node for a drain to be announced. */
+const GRACE: Millis = 5000;
+/** The longest wait of a start for the rules. */
+const START_WAIT: Millis = 500;
+
+const NO_RULES = drainScript([], []);
+
+export interface DrainPeer {
+  readonly name: NodeName;
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
+export interface DrainerHost {
+  /** The other nodes that are online. */
+  readonly peers: () => readonly DrainPeer[];
+  readonly setAttribute: (name: string, value: string | null) => void;
+  readonly report: (event: Event) => void;
+  readonly log: (text: string) => void;
+}
+
+/** A virtual IP that is draining on this node. */
+interface Leaving {
+  readonly vips: readonly VipParams[];
+  readonly rules: readonly DrainRule[];
+  readonly began: Instant;
+  readonly deadline: Instant;
+  forwardedAt: Instant;
+  connections: number;
+}
+
+/** A virtual IP that has just started on this node, or for which this node forwards. */
+interface Arrived {
+  readonly vips: readonly VipParams[];
+  readonly began: Instant;
+  /** The connections that each address had when the forwarding began. */
+  own: readonly (readonly TcpPeer[])[] | null;
+}
+
+export class Drainer {
+  readonly #leaving = new Map<ResourceId, Leaving>();
+  readonly #arrived = new Map<ResourceId, Arrived>();
+  #hasRules = false;
+  #queue: Promise<unknown> = Promise.resolve();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #lastProblem: string | null = null;
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly config: () => ClusterConfig,
+    private readonly daemon: DrainerHost,
+  ) {}
+
+  /** Removes what an earlier daemon has left. */
+  start(): void {
+    for (const resource of this.config().resources.filter(mayDrain)) {
+      this.#vipsOf(resource).forEach(host.unpark);
+      this.daemon.setAttribute(drainAttributeName(resource.id), null);
+      this.daemon.setAttribute(forwardAttributeName(resource.id), null);
+      this.#hasRules = true;
+    }
+    void this.#sync();
+  }
+
+  /** Resolves when the rules are gone. */
+  async close(): Promise<void> {
+    for (const id of this.#leaving.keys()) this.#end(id, { kind: "failed", why: "hb is stopping" });
+    this.#arrived.clear();
+    await this.#sync();
+  }
+
+  /**
+   * Wraps an operation of a virtual IP.
+   * @param run runs the operation. Its argument is true if a stop must keep the connections.
+   */
+  async around<Outcome>(
+    operation: ResourceAgentOperation,
+    run: (isDraining: boolean) => Promise<Outcome>,
+  ): Promise<Outcome> {
+    const { action, resource, meta } = operation;
+    if (action === "start") return await this.#start(resource, () => run(false));
+    if (action !== "stop") return await run(false);
+    if (this.#arrived.delete(resource.id)) {
+      this.daemon.setAttribute(forwardAttributeName(resource.id), null);
+    }
+    const isDraining = DRAIN_MARK in meta && mayDrain(resource) && await this.#begin(resource);
+    const outcome = await run(isDraining);
+    if (this.#leaving.get(resource.id)?.vips.some(host.isAssigned)) {
+      this.#end(resource.id, { kind: "failed", why: "the virtual IP did not stop" });
+    }
+    void this.#sync();
+    return outcome;
+  }
+
+  /** Returns true if the addresses are parked. */
+  async #begin(resource: ResourceConfig): Promise<boolean> {
+    const { id, params } = resource;
+    const [vips, began] = [this.#vipsOf(resource), bootNow()];
+    if (this.#leaving.has(id) || !vips.every(host.isAssigned)) return false;
+    const virtualIps = addressesOfVipResources([...this.config().resources, resource]);
+    const found = vips.map((vip) => host.drainRuleFor(vip, virtualIps));
+    const rules = found.flatMap((one) => one.ok ? one.value : []);
+    const deadline = instantAfter(began, parseDrainTime(params["drain"]) ?? 0);
+    const drain = { vips, rules, began, deadline, forwardedAt: began, connections: 0 };
+    this.#leaving.set(id, drain);
+    this.#count(id, drain);
+    const obstacle = found.find((one) => !one.ok)?.problem;
+    if (obstacle === undefined) await this.#sync();
+    else this.#end(id, { kind: "failed", why: obstacle });
+    return this.#leaving.has(id);
+  }
+
+  async #start<Outcome>(resource: ResourceConfig, run: () => Promise<Outcome>): Promise<Outcome> {
+    const { id } = resource;
+    const returned = this.#leaving.get(id);
+    if (returned === undefined && !mayDrain(resource)) return await run();
+    // The addresses stay parked until the start has assigned them, so the connections survive.
+    this.#leaving.delete(id);
+    this.#arrived.set(id, { vips: this.#vipsOf(resource), began: bootNow(), own: null });
+    const isDrained = this.daemon.peers().some(({ attributes }) => drainOf(id, attributes));
+    const synced = this.#sync();
+    if (isDrained || returned !== undefined) await awaitWithTimeout(START_WAIT, synced);
+    const outcome = await run();
+    if (returned !== undefined) this.#release(id, returned, { kind: "returned" });
+    return outcome;
+  }
+
+  /** Brings the kernel and the attributes up to date. The calls run one at a time. */
+  #sync(): Promise<unknown> {
+    const isIdle = (): boolean => this.#leaving.size + this.#arrived.size === 0 && !this.#hasRules;
+    if (isIdle()) return this.#queue;
+    return this.#queue = this.#queue.then(async () => {
+      clearTimeout(this.#timer);
+      await this.#apply();
+      if (!isIdle()) this.#timer = setTimeout(() => void this.#sync(), TICK);
+    });
+  }
+
+  async #apply(): Promise<void> {
+    const peers = this.daemon.peers();
+    const leaving = [...this.#leaving];
+    const forwards = [...this.#arrived].map(([id, one]) => this.#forwarding(id, one, peers));
+    const script = drainScript(
+      leaving.flatMap(([, { rules }]) => rules),
+      forwards.flatMap(({ rules }) => rules),
+    );
+    const problem = script === NO_RULES && !this.#hasRules ? null : await host.runNft(script);
+    this.#hasRules = script !== NO_RULES;
+    for (const { id, nodes } of forwards) {
+      const isForwarding = problem === null && nodes.length > 0 && this.#arrived.has(id);
+      this.daemon.setAttribute(forwardAttributeName(id), isForwarding ? nodes.join(" ") : null);
+    }
+    if (problem !== null) this.#warn(problem);
+    for (const [id, drain] of leaving) {
+      if (this.#leaving.get(id) !== drain) continue;
+      const why = problem ?? drain.vips.map(host.park).find(Boolean) ?? this.#count(id, drain);
+      const end: DrainEnd | null = why ? { kind: "failed", why } : this.#endOf(id, drain, peers);
+      if (end !== null) this.#end(id, end);
+    }
+  }
+
+  /** Returns the rules for the peers that are draining this virtual IP, and those peers. */
+  #forwarding(
+    id: ResourceId,
+    arrived: Arrived,
+    peers: readonly DrainPeer[],
+  ): { id: ResourceId; nodes: readonly NodeName[]; rules: readonly ForwardRule[] } {
+    const { vips, began } = arrived;
+    const draining = peers.flatMap(({ name, attributes }) => {
+      const drain = drainOf(id, attributes);
+      if (drain === null) return [];
+      const hops = vips.flatMap((vip) => host.neighbourAmong(drain.hops, vip) ?? []);
+      if (hops.length === vips.length) return [{ name, hops }];
+      this.#warn(`${name} is not on this node's network`);
+      return [];
+    });
+    if (draining.length === 0) {
+      arrived.own = null;
+      if (millisBetween(began, bootNow()) > GRACE) this.#arrived.delete(id);
+      return { id, nodes: [], rules: [] };
+    }
+    const own = arrived.own ??= vips.map(host.clientsOf).map((one) => one.ok ? one.value : []);
+    const rules = vips.map((vip, index): ForwardRule => ({
+      address: formatIp(vip.address),
+      hops: draining.flatMap(({ hops }) => hops[index] ?? []),
+      device: host.interfaceOf(vip)?.index ?? 0,
+      own: own[index] ?? [],
+    }));
+    return { id, nodes: draining.map(({ name }) => name), rules };
+  }
+
+  /** Counts and announces the connections. Returns the problem, if any. */
+  #count(id: ResourceId, drain: Leaving): string | null {
+    let connections = 0;
+    for (const clients of drain.vips.map(host.clientsOf)) {
+      if (!clients.ok) return clients.problem;
+      connections += clients.value.length;
+    }
+    drain.connections = connections;
+    const hops = [...new Set(drain.rules.map(({ hop }) => hop))];
+    this.daemon.setAttribute(drainAttributeName(id), formatDrain({ connections, hops }));
+    return null;
+  }
+
+  #endOf(id: ResourceId, drain: Leaving, peers: readonly DrainPeer[]): DrainEnd | null {
+    const now = bootNow();
+    if (drain.connections === 0) return { kind: "finished" };
+    if (now >= drain.deadline) return { kind: "expired" };
+    const forwards = ({ attributes }: DrainPeer): boolean =>
+      attributes[forwardAttributeName(id)]?.split(" ").includes(this.self) ?? false;
+    if (peers.some(forwards)) drain.forwardedAt = now;
+    return millisBetween(drain.forwardedAt, now) > GRACE
+      ? { kind: "failed", why: "no other node forwards them; see the active node's log" }
+      : null;
+  }
+
+  #end(id: ResourceId, end: DrainEnd): void {
+    const drain = this.#leaving.get(id);
+    this.#leaving.delete(id);
+    if (drain !== undefined) this.#release(id, drain, end);
+  }
+
+  #release(resource: ResourceId, { vips, connections, began }: Leaving, end: DrainEnd): void {
+    const problem = vips.map(host.unpark).find(Boolean);
+    if (problem) {
+      this.daemon.log(`Connections not reset: idle clients of ${resource} may hang: ${problem}`);
+    }
+    const took = Math.round(millisBetween(began, bootNow()));
+    this.daemon.report({ kind: "drained", resource, end, connections, took });
+    this.daemon.setAttribute(drainAttributeName(resource), null);
+  }
+
+  #vipsOf({ params }: ResourceConfig): readonly VipParams[] {
+    const vips = readVipParams(params, this.self);
+    return vips.ok ? vips.value : [];
+  }
+
+  #warn(problem: string): void {
+    if (problem !== this.#lastProblem) this.daemon.log(`Draining unavailable: ${problem}`);
+    this.#lastProblem = problem;
+  }
+}

@@ -1,0 +1,243 @@
+/** Tests draining with idle connections, which only a reply proves to be alive. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
+import { type DemoLab, labClusterToml, type LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import { eventually } from "../../support/eventually.ts";
+import {
+  awaitAllReportActive,
+  EVENTUAL_TIMEOUT_MS,
+  GROUP_NAME,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
+
+const ADDRESSES = [SERVICE_ADDRESS, "fd00::200"];
+const needs = { python3: "python3", nft: "nftables" };
+
+/** Answers each byte with the node's name. */
+const SERVER = `import socket, threading
+def serve(one):
+  try:
+    while one.recv(1): one.send(socket.gethostname().encode())
+  except OSError: pass
+  one.close()
+listener = socket.create_server(("", 7), family=socket.AF_INET6, dualstack_ipv6=True)
+while True: threading.Thread(target=serve, args=[listener.accept()[0]]).start()`;
+
+/** Reads "ask NAME" or "close NAME". A name stands for one connection to each address. */
+const CLIENT = `import socket, sys
+held = {}
+def ask(one):
+  try: one.send(b"?"); return one.recv(9).decode() or "closed"
+  except ConnectionError: return "reset"
+  except OSError: return "silent"
+for line in sys.stdin:
+  verb, name = line.split()
+  if name not in held: held[name] = [socket.create_connection((to, 7), 20) for to in sys.argv[1:]]
+  replies = {ask(one) if verb == "ask" else str(one.close()) for one in held[name]}
+  print(*sorted(replies), flush=True)`;
+
+function openClient(lab: DemoLab) {
+  const [program = "", ...args] = lab.client.enter(["python3", "-c", CLIENT, ...ADDRESSES]);
+  const child = new Deno.Command(program, { args, stdin: "piped", stdout: "piped" }).spawn();
+  const [input, output] = [child.stdin.getWriter(), child.stdout.getReader()];
+  const send = async (line: string) => {
+    await input.write(new TextEncoder().encode(`${line}\n`));
+    return new TextDecoder().decode((await output.read()).value).trim();
+  };
+  return lab.attach({
+    ask: (name: string) => send(`ask ${name}`),
+    close: (name: string) => send(`close ${name}`),
+    async end() {
+      await input.close().catch(() => {});
+      await output.cancel();
+      await child.status;
+    },
+  });
+}
+
+async function startCluster(lab: DemoLab, drain: string) {
+  const base = labClusterToml({
+    nodes: lab.names,
+    directory: lab.directory,
+    deadtime: "4s",
+    initdead: "1m",
+    groups: [],
+  });
+  await lab.configure(`${base}
+[[group]]
+name = "${GROUP_NAME}"
+prefer = ["n1"]
+members = ["vip", "service"]
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = ["${SERVICE_ADDRESS}/24", "fd00::200/64"], interface = "eth0", drain = "${drain}" }
+[[resource]]
+name = "service"
+agent = "lsb:${lab.service}"
+stateless = true
+`);
+  await runLabCommand(lab.client.enter("ip address add fd00::100/64 dev eth0 nodad".split(" ")));
+  for (const [index, node] of lab.nodes.entries()) {
+    await node.shell(`ip address add fd00::${index + 1}/64 dev eth0 nodad
+      python3 -c '${SERVER}' >/dev/null 2>&1 &
+      until ss -Hlnt | grep -q ':7 '; do sleep 0.05; done`);
+    node.start();
+  }
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+  await eventually(async () => (await lab.node(1).hb("status", "--nagios")).code === 0);
+  return openClient(lab);
+}
+
+async function hb(node: LabNode, ...args: string[]): Promise<string> {
+  const { code, output } = await node.hb(...args);
+  assertEquals(code, 0, output);
+  return output;
+}
+
+const LEFTOVERS = "ip -o address show dev lo | grep 200; nft list tables; true";
+
+const awaitClean = (...nodes: readonly LabNode[]) =>
+  Promise.all(nodes.map((node) =>
+    eventually(
+      async () => (await node.shell(LEFTOVERS)).trim() === "",
+      `${node.name} has no rule or address left`,
+      () => node.shell(LEFTOVERS),
+    )
+  ));
+
+/** Makes every host resolve its neighbors again, and returns the MAC that the client then learns. */
+async function resolveAgain(lab: DemoLab, traffic: () => Promise<unknown>): Promise<string[]> {
+  const onClient = (script: string) => runLabCommand(lab.client.enter(["sh", "-c", script]));
+  await onClient("ip neighbour flush all");
+  for (const node of lab.nodes) await node.shell("ip neighbour flush all");
+  await traffic();
+  const { output } = await onClient(ADDRESSES.map((one) => `ip neighbour show ${one}`).join(";"));
+  return [...new Set(output.match(/(?<=lladdr )\S+/g))];
+}
+
+const macOf = async (node: LabNode) =>
+  /link\/ether (\S+)/.exec(await node.shell("ip link show eth0"))?.[1];
+
+scenario("open connections survive moves over three nodes, and only one node accepts new ones", {
+  nodes: 3,
+  needs,
+}, async (lab) => {
+  const client = await startCluster(lab, "5m");
+  const [n1, n2, n3] = [lab.node(1), lab.node(2), lab.node(3)];
+  assertEquals(await client.ask("first"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  assertEquals([await client.ask("first"), await client.ask("second")], ["n1", "n2"]);
+  assertMatch(await hb(n3, "status"), /Draining: n1 is finishing 2 connections to vip/);
+  assertEquals(await resolveAgain(lab, () => client.ask("first")), [await macOf(n2)]);
+
+  // A client with an outdated ARP entry gets no connection from the old node.
+  const stale = await runLabCommand(lab.client.enter([
+    "sh",
+    "-c",
+    `ip neighbour replace ${SERVICE_ADDRESS} lladdr ${await macOf(n1)} dev eth0 nud permanent
+    python3 -c 'import socket; socket.create_connection(("${SERVICE_ADDRESS}", 7), 0.5)'
+    ip neighbour delete ${SERVICE_ADDRESS} dev eth0`,
+  ]));
+  assertMatch(stale.output, /timed out/);
+
+  // The rules come back after a reload of the firewall that removes all tables.
+  await n1.shell("nft flush ruleset");
+  await eventually(async () => /arp hb_drain/.test(await n1.shell("nft list tables")));
+
+  await hb(n1, "move", GROUP_NAME, "n3");
+  const all = async () => [await client.ask("first"), await client.ask("second")];
+  assertEquals([...await all(), await client.ask("third")], ["n1", "n2", "n3"]);
+  await hb(n1, "move", GROUP_NAME, "n1");
+  assertEquals([...await all(), await client.ask("third")], ["n1", "n2", "n3"]);
+  assertEquals(await resolveAgain(lab, all), [await macOf(n1)]);
+
+  await client.close("second");
+  await client.close("third");
+  await awaitClean(n1, n2, n3);
+  assertEquals(await client.ask("first"), "n1");
+});
+
+scenario("a standby or a shutdown keeps the service running until the connections end", {
+  needs,
+}, async (lab) => {
+  const client = await startCluster(lab, "5m");
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const runs = (node: LabNode) => node.processes("nginx").length > 0;
+  assertEquals(await client.ask("first"), "n1");
+  const standby = hb(n1, "standby");
+  await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
+  const waited = await n2.hb("standby", "n1", "--timeout", "2s");
+  assertMatch(waited.output, /Draining: n1 is finishing 2 connections[^]*Cannot set n1 to standby/);
+  assertEquals([await client.ask("first"), runs(n1)], ["n1", true]);
+  await client.close("first");
+  assertMatch(await standby, /n1 is in standby .* n1 can be rebooted/);
+  assert(!runs(n1));
+  await hb(n1, "online");
+  await eventually(async () => (await n1.hb("status", "--nagios")).code === 0 && runs(n1));
+
+  assertEquals(await client.ask("second"), "n2");
+  const stopped = n2.stop();
+  await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+  assertEquals([await client.ask("second"), runs(n2)], ["n2", true]);
+  await client.close("second");
+  assertEquals(await stopped, 0);
+  assertEquals((await n2.shell(LEFTOVERS)).trim(), "");
+  await awaitClean(n1);
+});
+
+scenario("connections are reset after the drain time, after a failure, and without nft", {
+  needs,
+}, async (lab) => {
+  const client = await startCluster(lab, "2s");
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const log = (node: LabNode) => Deno.readTextFileSync(node.logFile);
+  assertEquals(await client.ask("idle"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  await awaitClean(n1, n2);
+  assertMatch(log(n1), /Draining timed out: hb cut 2 connections to vip/);
+  assertEquals(await client.ask("idle"), "reset");
+
+  assertEquals(await client.ask("failed"), "n2");
+  n2.killService();
+  await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+  assertEquals(await client.ask("failed"), "reset");
+  assert(!log(n2).includes("Draining"), log(n2));
+  await hb(n1, "cleanup");
+  await eventually(async () => (await n1.hb("status", "--nagios")).code === 0);
+
+  assertEquals(await client.ask("plain"), "n1");
+  await n1.shell("mount --bind /dev/null $(readlink -f /usr/sbin/nft)");
+  assertMatch(
+    await hb(n1, "move", GROUP_NAME, "n2"),
+    /Warning: Draining failed: hb cut 2 connections to vip because nft cannot run/,
+  );
+  assertEquals([await client.ask("plain"), await client.ask("new")], ["reset", "n2"]);
+});
+
+scenario("a crash during a drain leaves nothing behind, and does not delay the failover", {
+  needs,
+}, async (lab) => {
+  const client = await startCluster(lab, "5m");
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  assertEquals(await client.ask("first"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  await n2.crash();
+  await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+  assertEquals(await client.ask("second"), "n1");
+  await awaitClean(n1);
+
+  await n2.powerOn();
+  await eventually(async () => (await n1.hb("status", "--nagios")).code === 0);
+  await hb(n1, "move", GROUP_NAME, "n2");
+  assertMatch(await n1.shell(LEFTOVERS), /10\.77\.0\.200[^]*hb_drain/);
+  await n1.killDaemon();
+  await eventually(
+    async () => !(await n1.shell("ip address; nft list ruleset")).match(/inet6? \S*200|expires/),
+    "the address and the rules expire",
+  );
+  await awaitClean(n2);
+  n1.start();
+  await awaitClean(n1);
+});
