@@ -7,10 +7,12 @@ import {
   DemoLab,
   DemoLabError,
   explainWhyHostCannotRunDemo,
+  findProgram,
   type HbExecutableArgv,
   labClusterToml,
   type LabHttpPoller,
   labNow,
+  openSlowRequest,
   runLabChildProgram,
   sleepMillis,
   until,
@@ -119,6 +121,7 @@ interface Measured {
 async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<void> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const measured: Measured[] = [];
+  const hasNft = findProgram("nft") !== null;
 
   screen.step(
     "Create the nodes",
@@ -127,7 +130,14 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
   await lab.configure(labClusterToml({
     nodes: lab.names,
     directory: lab.directory,
-    groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+    groups: [{
+      name: UNIT,
+      address: ADDRESS,
+      drain: hasNft ? "30s" : "off",
+      agent: `lsb:${lab.service}`,
+      more: "stateless = true",
+      prefer: ["n1"],
+    }],
   }));
   screen.result(
     `ready after ${seconds(labNow() - began)}; web server: ${
@@ -135,7 +145,7 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
     }`,
   );
 
-  screen.step("Start hb on both nodes", "both nodes use the same cluster.toml; n1 is preferred");
+  screen.step("Start hb on both nodes", "both run the web server; the virtual IP prefers n1");
   const probe = lab.probe(ADDRESS);
   const started = labNow();
   n1.start();
@@ -158,7 +168,7 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
     }),
   );
 
-  screen.step("n1 rejoins the cluster", "the resources stay on n2 (no automatic failback)");
+  screen.step("n1 rejoins the cluster", "the virtual IP stays on n2 (no automatic failback)");
   measured.push(
     await watch(screen, probe, "return of the crashed node", async () => {
       await n1.powerOn();
@@ -168,18 +178,23 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
 
   screen.step(
     "Planned move",
-    "hb stops the resources on n2 and starts them on n1 without waiting for deadtime",
+    hasNft
+      ? "new connections go to n1, and a request that is open finishes on n2"
+      : "the virtual IP moves to n1; with nftables installed, open connections would finish on n2",
   );
+  const finish = await openSlowRequest(lab, ADDRESS);
   measured.push(
     await watch(screen, probe, "planned move", async () => {
-      const { output } = await n2.hb("standby", "n2");
-      screen.command("hb standby n2", output);
-      await n1.sees(UNIT, "n1", STEP_TIMEOUT);
+      const standby = n2.hb("standby", "n2");
+      await until("n1 responds", STEP_TIMEOUT, () => probe.last?.from === "n1");
+      const from = await finish();
+      screen.command("hb standby n2", (await standby).output);
+      screen.result(`the open request ${from === null ? "was cut" : `finished on ${from}`}`);
     }),
   );
   await n2.hb("online", "n2");
 
-  screen.step("The web server crashes", "kill -9 on n1; the monitor runs every 500 ms");
+  screen.step("The web server crashes", "kill -9 on n1; the virtual IP moves to n2's server");
   measured.push(
     await watch(screen, probe, "crash of the web server", async () => {
       const died = labNow();

@@ -35,10 +35,16 @@ async function demo(home: string, prepare: string): Promise<LabCommandResult> {
   ]);
 }
 
-function assertCompleted(home: string, { code, output }: LabCommandResult, server: string): void {
+function assertCompleted(
+  home: string,
+  { code, output }: LabCommandResult,
+  server: string,
+  request: string,
+): void {
   assertEquals(code, 0, output);
   assertStringIncludes(output, `web server: ${server}`);
-  assertEquals(output.match(/(?<=active node: )\w+/g), ["n2", "n2", "n1", "n1"], output);
+  assertEquals(output.match(/(?<=active node: )\w+/g), ["n2", "n2", "n1", "n2"], output);
+  assertStringIncludes(output, `the open request ${request}`);
   assertEquals([...Deno.readDirSync(`${home}/tmp`)], []);
 }
 
@@ -48,20 +54,25 @@ Deno.test(
   () =>
     withCheckout(async (home) => {
       const hide = NGINX === null ? "" : `mount --bind /dev/null ${NGINX}`;
-      assertCompleted(home, await demo(home, hide), "built-in");
+      assertCompleted(home, await demo(home, hide), "built-in", "finished on n2");
     }),
 );
 
-Deno.test("the demo runs with an nginx that lacks -e and cannot write to its default directories", {
-  ignore: ignore || NGINX === null,
-}, () =>
-  withCheckout(async (home) => {
-    const wrapper =
-      `#!/bin/sh\nfor word; do [ "$word" != -e ] || exit 1; done\nexec ${NGINX} "$@"\n`;
-    await Deno.writeTextFile(`${home}/nginx`, wrapper, { mode: 0o755 });
-    const prepare = "mv nginx bin; mount -t tmpfs -o ro tmpfs /var/lib";
-    assertCompleted(home, await demo(home, prepare), "nginx");
-  }));
+Deno.test(
+  "the demo runs without nft, and with an nginx that lacks -e and cannot write to its default directories",
+  {
+    ignore: ignore || NGINX === null,
+  },
+  () =>
+    withCheckout(async (home) => {
+      const wrapper =
+        `#!/bin/sh\nfor word; do [ "$word" != -e ] || exit 1; done\nexec ${NGINX} "$@"\n`;
+      await Deno.writeTextFile(`${home}/nginx`, wrapper, { mode: 0o755 });
+      const prepare =
+        "mv nginx bin; mount -t tmpfs -o ro tmpfs /var/lib; mount --bind /dev/null /usr/sbin/nft";
+      assertCompleted(home, await demo(home, prepare), "nginx", "was cut");
+    }),
+);
 
 Deno.test(
   "without user namespaces, the demo prints a sudo command that runs it",

@@ -12,6 +12,7 @@ export interface LabResourceGroupOptions {
    * default, hb only warns.
    */
   readonly conflict?: "refuse";
+  readonly drain?: string;
   /**
    * The agent of the group's service, e.g. `lsb:nginx`. If absent, the group has only the virtual
    * IP.
@@ -76,9 +77,14 @@ function linkTable(
 }
 
 function groupTables(
-  { name, address, conflict, agent, more, prefer }: LabResourceGroupOptions,
+  { name, address, conflict, drain, agent, more, prefer }: LabResourceGroupOptions,
 ): readonly string[] {
-  const params = { address: `${address}/24`, interface: "eth0", ...(conflict && { conflict }) };
+  const params = {
+    address: `${address}/24`,
+    interface: "eth0",
+    ...(conflict && { conflict }),
+    ...(drain && { drain }),
+  };
   const given = Object.entries(params).map(([key, value]) => `${key} = "${value}"`).join(", ");
   const members = [`${name}-vip`, ...(agent === undefined ? [] : [`${name}-service`])];
   const quoted = (names: readonly string[]) => names.map((one) => `"${one}"`).join(", ");

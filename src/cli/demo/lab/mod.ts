@@ -35,6 +35,7 @@ export { LabNode } from "./lab_node.ts";
 export { explainWhyHostCannotRunDemo } from "./namespace.ts";
 export type { HbExecutableArgv } from "./child_process.ts";
 export { runLabChildProgram } from "./child_programs.ts";
+export { openSlowRequest } from "./slow_request.ts";
 export { type HttpPollSample, LabHttpPoller } from "./probe.ts";
 export { PortForwarder } from "./relay.ts";
 export { labNow, sleepMillis, until } from "./until.ts";
