@@ -4,6 +4,7 @@
  * - `side-by-side [ROUNDS]` also runs the other cluster managers.
  * - `overload [MINUTES]` tries short deadtimes on a busy host.
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
+ * - `moves [MOVES]` counts the connections that planned work cuts, beside keepalived.
  * - `baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * - `systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * - `routed [ROUNDS]` compares a routed network with one subnet.
@@ -31,6 +32,7 @@ import {
 } from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
 import { measureOverload } from "./overload.ts";
+import { comparePlannedMoves } from "./planned_moves.ts";
 import { compareRoutedWithSingleSubnet } from "./routed.ts";
 import { compareSideBySide } from "./side_by_side.ts";
 import { measureSpawnDelay } from "./starting.ts";
@@ -55,6 +57,10 @@ if (problem !== null) {
 const [first, second, third = BOOTED_ROUNDS] = Deno.args;
 if (first === "incidents") {
   await compareIncidents(HB, Deno.args.slice(1));
+  Deno.exit(0);
+}
+if (first === "moves" && Number(second ?? 20) >= 1) {
+  await comparePlannedMoves(HB, Number(second ?? 20));
   Deno.exit(0);
 }
 if (first === "baseline" && second !== undefined && Number(third) >= 1) {

@@ -1,0 +1,98 @@
+/**
+ * The helper process of `transfers.ts`. It runs on the lab's client, as both the backend of the web
+ * site and its users. It starts the users when it reads a line.
+ */
+import { createHash } from "node:crypto";
+import { printJsonLineForParent } from "../../../src/cli/demo/lab/child_process.ts";
+import { labNow, sleepMillis } from "../../../src/cli/demo/lab/until.ts";
+
+/** A transfer has this many chunks, and lasts about four seconds. */
+const CHUNKS = 80;
+const PAUSE = 50;
+const CHUNK_BYTES = { download: 16 * 1024, upload: 256 * 1024 };
+const TIMEOUT = 20_000;
+
+const chunk = (index: number, bytes: number) => new Uint8Array(bytes).fill(index);
+
+function slowBody(bytes: number): ReadableStream<Uint8Array> {
+  return ReadableStream.from(async function* () {
+    for (let index = 0; index < CHUNKS; index++) {
+      yield chunk(index, bytes);
+      await sleepMillis(PAUSE);
+    }
+  }());
+}
+
+async function digestOf(body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<string> {
+  const hash = createHash("md5");
+  for await (const part of body) hash.update(part);
+  return hash.digest("hex");
+}
+
+const expected = (bytes: number) =>
+  digestOf(Array.from({ length: CHUNKS }, (_, index) => chunk(index, bytes)));
+const DIGESTS = {
+  download: await expected(CHUNK_BYTES.download),
+  upload: await expected(CHUNK_BYTES.upload),
+};
+
+async function backend(request: Request): Promise<Response> {
+  if (request.method === "PUT") return new Response(await digestOf(request.body ?? []));
+  if (request.headers.get("upgrade") !== "websocket") {
+    return new Response(slowBody(CHUNK_BYTES.download));
+  }
+  const node = request.headers.get("x-node") ?? "";
+  const { socket, response } = Deno.upgradeWebSocket(request);
+  socket.onmessage = () => socket.send(node);
+  return response;
+}
+
+function nodeIfIntact(response: Response, digest: string, wanted: string): string {
+  if (!response.ok || digest !== wanted) throw new Error(`status ${response.status}, wrong data`);
+  return response.headers.get("x-node") ?? "";
+}
+
+/** Each kind of user makes one transfer, and returns the node that served it. */
+const USERS: Record<string, (site: string, signal: AbortSignal) => Promise<string>> = {
+  async request(site, signal) {
+    const response = await fetch(`http://${site}/`, { signal });
+    const node = (await response.text()).trim();
+    return nodeIfIntact(response, node, response.headers.get("x-node") ?? "");
+  },
+  async download(site, signal) {
+    const response = await fetch(`http://${site}/app`, { signal });
+    return nodeIfIntact(response, await digestOf(response.body ?? []), DIGESTS.download);
+  },
+  async upload(site, signal) {
+    const body = slowBody(CHUNK_BYTES.upload);
+    const response = await fetch(`http://${site}/app`, { method: "PUT", body, signal });
+    return nodeIfIntact(response, await response.text(), DIGESTS.upload);
+  },
+  websocket: (site, signal) =>
+    new Promise((resolve, reject) => {
+      const socket = new WebSocket(`ws://${site}/app`);
+      let left = CHUNKS;
+      socket.onopen = () => socket.send("?");
+      socket.onclose = signal.onabort = () => reject(new Error("the WebSocket was cut"));
+      socket.onmessage = ({ data }) => {
+        if (--left > 0) return setTimeout(() => socket.readyState === 1 && socket.send("?"), PAUSE);
+        resolve(data);
+        socket.close();
+      };
+    }),
+};
+
+async function use(kind: string, site: string): Promise<never> {
+  while (true) {
+    const began = labNow();
+    const result = await USERS[kind]!(site, AbortSignal.timeout(TIMEOUT))
+      .then((node) => ({ node }), (error) => ({ problem: String(error) }));
+    printJsonLineForParent({ kind, site, began, ...result });
+    await sleepMillis(20);
+  }
+}
+
+const [hostname = "", ...sites] = Deno.args;
+Deno.serve({ hostname, port: 8080, onListen() {}, onError: () => new Response(null) }, backend);
+await Deno.stdin.read(new Uint8Array(1));
+for (const site of sites) for (const kind of Object.keys(USERS)) void use(kind, site);
