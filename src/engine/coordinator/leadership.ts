@@ -189,7 +189,7 @@ export class Leadership {
     if (this.coordinating === null) return;
     const { node, generation } = this.coordinating.epoch;
     const isOwn = node === this.self && generation === this.generation;
-    assert(isOwn, "a node coordinates in epochs of its present life only");
+    assert(isOwn, "a DC's epoch belongs to its current generation");
     assert(this.accepted === this.coordinating.epoch, "a node that coordinates accepts its epoch");
     assert(this.coordinator === this.self, "a node that coordinates follows itself");
     assert(phase !== "releasing", "a node that releases all resources coordinates nothing");

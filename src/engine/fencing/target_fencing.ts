@@ -163,7 +163,7 @@ export class NodeFencingProcedure {
     const { generation, devices, by, levels, level } = round;
     const isStorageOnly = levels[level]?.proving.every(({ device }) => device.unfencing);
     const action = isStorageOnly ? "off" : round.action;
-    assert(generation !== null, "a node is fenced in the life that was known at the first call");
+    assert(generation !== null, "the target's generation is known from the first call");
     assert(devices.length === levels[level]?.proving.length, "each device of a level confirms it");
     this.#results.push(
       action === "on"
