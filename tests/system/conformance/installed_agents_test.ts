@@ -42,7 +42,7 @@ function sourceOf(path: string): string {
  * second lists agents.
  */
 function documentedCalls(): readonly AgentCall[] {
-  const table = sectionText(readPage("docs/operate/resources.md"), "### Unsupported calls");
+  const table = sectionText(readPage("docs/reference/agent-tools.md"), "## Unsupported calls");
   const codeIn = (cell = ""): string[] => cell.split("`").filter((_, index) => index % 2 === 1);
   return table.split("\n").map((row) => row.split("|")).flatMap(([, calls, agents]) =>
     codeIn(calls).flatMap((one) =>

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
+import { codeBlocks, readPage } from "../../contracts/docs/markdown.ts";
 import { watchService } from "../e2e/continuity.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -90,9 +90,7 @@ bareHostScenario(
 
     console.log("the manual's backup is restored on wiped hosts");
     const [backup = "", restore = ""] = codeBlocks(
-      withLabNamesAndAddresses(
-        sectionText(readPage("docs/operate/operations.md"), "## Backup and restore"),
-      ),
+      withLabNamesAndAddresses(readPage("docs/operate/backup.md")),
       "sh",
     );
     await expectExit(sh(workstation, backup), 0);

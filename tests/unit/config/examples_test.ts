@@ -143,8 +143,8 @@ for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
   });
 }
 
-Deno.test("docs/operate/resources.md lists every example", () => {
-  const page = Deno.readTextFileSync(new URL("../docs/operate/resources.md", folder));
+Deno.test("docs/reference/examples.md lists every example", () => {
+  const page = Deno.readTextFileSync(new URL("../docs/reference/examples.md", folder));
   const listed = [...page.matchAll(/^\| `([\w-]+\.toml)`/gm)].map(([, name]) => name);
   assertEquals(listed.toSorted(), examples.toSorted());
 });
