@@ -182,8 +182,8 @@ function preferLastActiveNode(
 }
 
 /**
- * The location score that `hb move` gives the target node. It exceeds the sum of all configured
- * preferences. It is less than INFINITY, so that other scores can still break a tie between nodes.
+ * The location score that `hb move` gives the target node. It exceeds any ordinary preference.
+ * It is less than INFINITY, so that other scores can still break a tie between nodes.
  */
 const MOVE_SCORE: Score = INFINITY / 2;
 
