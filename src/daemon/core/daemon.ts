@@ -220,7 +220,7 @@ export class Daemon {
     );
     this.#drainer = new Drainer(self, () => this.#config, {
       peers: () =>
-        this.#driver.snapshot().nodes.filter((node) => node.name !== self && isNodeUp(node))
+        this.#driver.snapshotOfStep().nodes.filter((node) => node.name !== self && isNodeUp(node))
           .map(({ name, attributes }) => ({ name, attributes: attributes.transient })),
       setAttribute: (name, value) => this.#services.setAttribute(name, value),
       report: (event) => this.#report(event),

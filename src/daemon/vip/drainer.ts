@@ -84,6 +84,7 @@ export class Drainer {
   readonly #arrived = new Map<ResourceId, Arrived>();
   #hasRules = false;
   #queue: Promise<unknown> = Promise.resolve();
+  #isQueued = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #lastProblem: string | null = null;
 
@@ -167,11 +168,13 @@ export class Drainer {
     return outcome;
   }
 
-  /** Brings the kernel and the attributes up to date. The calls run one at a time. */
+  /** Brings the kernel and the attributes up to date. Calls that wait for their turn share one. */
   #sync(): Promise<unknown> {
     const isIdle = (): boolean => this.#leaving.size + this.#arrived.size === 0 && !this.#hasRules;
-    if (isIdle()) return this.#queue;
+    if (isIdle() || this.#isQueued) return this.#queue;
+    this.#isQueued = true;
     return this.#queue = this.#queue.then(async () => {
+      this.#isQueued = false;
       clearTimeout(this.#timer);
       await this.#apply();
       if (!isIdle()) this.#timer = setTimeout(() => void this.#sync(), TICK);

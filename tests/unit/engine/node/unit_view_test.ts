@@ -33,6 +33,7 @@ function activeNodesFor(
     ] as const
   );
   const [unit] = buildUnitViews({
+    nodes: [],
     config,
     units: unitsOf(config),
     overrides: NO_RUNTIME_RESOURCE_OVERRIDES,
@@ -54,6 +55,7 @@ Deno.test("the status lists the addresses of each kind of virtual IP, and of no 
   };
   const config = clusterConfig({ nodes: 2, alone: Object.keys(resource), resource });
   const units = buildUnitViews({
+    nodes: [],
     config,
     units: unitsOf(config),
     overrides: NO_RUNTIME_RESOURCE_OVERRIDES,

@@ -353,6 +353,15 @@ const TABLE: EventDescriptionCases = {
       "is unchanged",
     ],
   ],
+  drained: [[
+    { resource: vip, end: { kind: "finished" }, connections: 0, took: 4000 },
+    "info",
+    "Draining finished: all connections to vip ended within 4s",
+  ], [
+    { resource: vip, end: { kind: "failed", why: "nft timed out" }, connections: 1, took: 2000 },
+    "warning",
+    "Draining failed: hb cut 1 connection to vip because nft timed out",
+  ]],
   unitRestarted: [[
     { resource: vip, timeout: 110_000 },
     "info",
