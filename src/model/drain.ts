@@ -19,20 +19,24 @@ export const forwardAttributeName = (vip: ResourceId): string => `forward-${vip}
 
 export interface Drain {
   readonly connections: number;
+  /** True until the new node forwards. The old node still accepts connections meanwhile. */
+  readonly isOpen: boolean;
   /** The old node's own addresses on the virtual IP's network. */
   readonly hops: readonly string[];
 }
 
-export const formatDrain = ({ connections, hops }: Drain): string =>
-  [connections, ...hops].join(" ");
+export const formatDrain = ({ connections, isOpen, hops }: Drain): string =>
+  [connections, isOpen ? "open" : "closed", ...hops].join(" ");
 
 /** Returns the drain that a node's attributes announce, or null. */
 export function drainOf(
   vip: ResourceId,
   attributes: Readonly<Record<string, string>>,
 ): Drain | null {
-  const [count = "", ...hops] = attributes[drainAttributeName(vip)]?.split(" ") ?? [];
-  return /^\d+$/.test(count) ? { connections: Number(count), hops } : null;
+  const [count = "", state, ...hops] = attributes[drainAttributeName(vip)]?.split(" ") ?? [];
+  return /^\d+$/.test(count)
+    ? { connections: Number(count), isOpen: state === "open", hops }
+    : null;
 }
 
 export const isDraining = (

@@ -222,6 +222,7 @@ export class Daemon {
       peers: () =>
         this.#driver.snapshotOfStep().nodes.filter((node) => node.name !== self && isNodeUp(node))
           .map(({ name, attributes }) => ({ name, attributes: attributes.transient })),
+      isReleasing: () => this.#driver.snapshotOfStep().phase === "releasing",
       setAttribute: (name, value) => this.#services.setAttribute(name, value),
       report: (event) => this.#report(event),
       log: (text) => this.#logger.warning(text),

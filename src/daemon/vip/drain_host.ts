@@ -57,7 +57,7 @@ const addressesLike = (
 export function drainRuleFor(
   vip: VipParams,
   virtualIps: ReadonlySet<string>,
-): Result<DrainRule, string> {
+): Result<Omit<DrainRule, "isOpen">, string> {
   const [address, place] = [formatIp(vip.address), interfaceOf(vip)];
   if (!place?.mac) return refuse(`${address} is not on an Ethernet interface`);
   if (parkedEntries(vip).some(({ expires }) => !expires)) return refuse(`lo has ${address} too`);

@@ -17,6 +17,8 @@ type Family = (typeof FAMILIES)[number];
 export interface DrainRule {
   readonly address: string;
   readonly hop: string;
+  /** True while the node accepts new connections. */
+  readonly isOpen: boolean;
 }
 
 /** A virtual IP that has come to this node from the nodes with the addresses `hops`. */
@@ -64,8 +66,7 @@ function ipChains(
   const prerouting = [
     `${ip} daddr != @live accept`,
     "iif lo accept",
-    // The old node accepts no new connection or flow.
-    ...drains.flatMap(({ address }) => [
+    ...drains.filter(({ isOpen }) => !isOpen).flatMap(({ address }) => [
       `${ip} daddr ${address} tcp flags & syn == syn drop`,
       `${ip} daddr ${address} meta l4proto != { tcp, icmp, ipv6-icmp } drop`,
     ]),

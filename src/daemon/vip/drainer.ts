@@ -2,13 +2,18 @@
  * Lets the open TCP connections of a virtual IP finish on the old node after a planned move.
  *
  * The old node parks the address on `lo`, so that its sockets keep working. Its rules hide the
- * address from ARP and refuse new connections, so the virtual IP counts as stopped. The new node
- * forwards each segment of a connection that it does not know to every node that is draining.
+ * address from ARP, so the virtual IP counts as stopped. The new node forwards each segment of a
+ * connection that it does not know to every node that is draining.
+ *
+ * A drain is open until the new node forwards: the old node still accepts new connections. To drop
+ * them from the beginning would fail clients while both nodes run `nft`, for most of a second on
+ * busy hosts.
  *
  * Invariants:
  * - A parked address has rules, unless the virtual IP is starting on this node.
  * - Addresses and rules expire unless the daemon renews them, so a crash leaves no effect.
- * - Only a marked stop, or a start during a drain, waits for `nft`.
+ * - Only a marked stop, or a start during an open drain, waits for `nft`. A failover never does.
+ * - A loss of quorum ends that wait.
  */
 import { parseDrainTime } from "../../config/mod.ts";
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
@@ -43,8 +48,8 @@ import { readVipParams, type VipParams } from "./params.ts";
 const TICK: Millis = 500;
 /** How long the old node waits for a peer to forward, and the new node for a drain to be announced. */
 const GRACE: Millis = 5000;
-/** The longest wait of a start for the rules. */
-const START_WAIT: Millis = 500;
+/** How often a wait for the rules or for the new node checks the cluster. */
+const POLL: Millis = 20;
 
 const NO_RULES = drainScript([], []);
 
@@ -56,6 +61,8 @@ export interface DrainPeer {
 export interface DrainerHost {
   /** The other nodes that are online. */
   readonly peers: () => readonly DrainPeer[];
+  /** True while this node must stop its resources before a peer takes over. */
+  readonly isReleasing: () => boolean;
   readonly setAttribute: (name: string, value: string | null) => void;
   readonly report: (event: Event) => void;
   readonly log: (text: string) => void;
@@ -64,9 +71,10 @@ export interface DrainerHost {
 /** A virtual IP that is draining on this node. */
 interface Leaving {
   readonly vips: readonly VipParams[];
-  readonly rules: readonly DrainRule[];
+  readonly rules: readonly Omit<DrainRule, "isOpen">[];
   readonly began: Instant;
   readonly deadline: Instant;
+  isOpen: boolean;
   forwardedAt: Instant;
   connections: number;
 }
@@ -144,13 +152,30 @@ export class Drainer {
     const found = vips.map((vip) => host.drainRuleFor(vip, virtualIps));
     const rules = found.flatMap((one) => one.ok ? one.value : []);
     const deadline = instantAfter(began, parseDrainTime(params["drain"]) ?? 0);
-    const drain = { vips, rules, began, deadline, forwardedAt: began, connections: 0 };
+    const drain = {
+      vips,
+      rules,
+      began,
+      deadline,
+      isOpen: true,
+      forwardedAt: began,
+      connections: 0,
+    };
     this.#leaving.set(id, drain);
     this.#count(id, drain);
     const obstacle = found.find((one) => !one.ok)?.problem;
-    if (obstacle === undefined) await this.#sync();
-    else this.#end(id, { kind: "failed", why: obstacle });
+    const why = obstacle ?? (await this.#awaitRules() ? null : "this node has lost quorum");
+    if (why !== null) this.#end(id, { kind: "failed", why });
     return this.#leaving.has(id);
+  }
+
+  /** Returns false if it gave up, because no operation may delay the stop after a loss of quorum. */
+  async #awaitRules(): Promise<boolean> {
+    const synced = this.#sync().then(() => true);
+    while (await awaitWithTimeout(POLL, synced) === null) {
+      if (this.daemon.isReleasing()) return false;
+    }
+    return true;
   }
 
   async #start<Outcome>(resource: ResourceConfig, run: () => Promise<Outcome>): Promise<Outcome> {
@@ -160,9 +185,9 @@ export class Drainer {
     // The addresses stay parked until the start has assigned them, so the connections survive.
     this.#leaving.delete(id);
     this.#arrived.set(id, { vips: this.#vipsOf(resource), began: bootNow(), own: null });
-    const isDrained = this.daemon.peers().some(({ attributes }) => drainOf(id, attributes));
-    const synced = this.#sync();
-    if (isDrained || returned !== undefined) await awaitWithTimeout(START_WAIT, synced);
+    if (this.daemon.peers().some(({ attributes }) => drainOf(id, attributes)?.isOpen)) {
+      await this.#awaitRules();
+    } else void this.#sync();
     const outcome = await run();
     if (returned !== undefined) this.#release(id, returned, { kind: "returned" });
     return outcome;
@@ -177,16 +202,33 @@ export class Drainer {
       this.#isQueued = false;
       clearTimeout(this.#timer);
       await this.#apply();
-      if (!isIdle()) this.#timer = setTimeout(() => void this.#sync(), TICK);
+      if (!isIdle()) this.#schedule(instantAfter(bootNow(), TICK));
     });
+  }
+
+  /** Syncs at `due`, or as soon as an open drain can close. */
+  #schedule(due: Instant): void {
+    const open = [...this.#leaving].filter(([, { isOpen }]) => isOpen);
+    const left = millisBetween(bootNow(), due);
+    if (left <= 0 || open.some(([id]) => this.#isForwarded(id))) return void this.#sync();
+    this.#timer = setTimeout(() => this.#schedule(due), open.length > 0 ? POLL : left);
+  }
+
+  #isForwarded(id: ResourceId): boolean {
+    return this.daemon.peers().some(({ attributes }) =>
+      attributes[forwardAttributeName(id)]?.split(" ").includes(this.self)
+    );
   }
 
   async #apply(): Promise<void> {
     const peers = this.daemon.peers();
     const leaving = [...this.#leaving];
+    for (const [id, drain] of leaving) {
+      if (this.#isForwarded(id)) [drain.isOpen, drain.forwardedAt] = [false, bootNow()];
+    }
     const forwards = [...this.#arrived].map(([id, one]) => this.#forwarding(id, one, peers));
     const script = drainScript(
-      leaving.flatMap(([, { rules }]) => rules),
+      leaving.flatMap(([, { rules, isOpen }]) => rules.map((rule) => ({ ...rule, isOpen }))),
       forwards.flatMap(({ rules }) => rules),
     );
     const problem = script === NO_RULES && !this.#hasRules ? null : await host.runNft(script);
@@ -199,7 +241,7 @@ export class Drainer {
     for (const [id, drain] of leaving) {
       if (this.#leaving.get(id) !== drain) continue;
       const why = problem ?? drain.vips.map(host.park).find(Boolean) ?? this.#count(id, drain);
-      const end: DrainEnd | null = why ? { kind: "failed", why } : this.#endOf(id, drain, peers);
+      const end: DrainEnd | null = why ? { kind: "failed", why } : endOf(drain, bootNow());
       if (end !== null) this.#end(id, end);
     }
   }
@@ -243,20 +285,8 @@ export class Drainer {
     }
     drain.connections = connections;
     const hops = [...new Set(drain.rules.map(({ hop }) => hop))];
-    this.daemon.setAttribute(drainAttributeName(id), formatDrain({ connections, hops }));
+    this.daemon.setAttribute(drainAttributeName(id), formatDrain({ ...drain, hops }));
     return null;
-  }
-
-  #endOf(id: ResourceId, drain: Leaving, peers: readonly DrainPeer[]): DrainEnd | null {
-    const now = bootNow();
-    if (drain.connections === 0) return { kind: "finished" };
-    if (now >= drain.deadline) return { kind: "expired" };
-    const forwards = ({ attributes }: DrainPeer): boolean =>
-      attributes[forwardAttributeName(id)]?.split(" ").includes(this.self) ?? false;
-    if (peers.some(forwards)) drain.forwardedAt = now;
-    return millisBetween(drain.forwardedAt, now) > GRACE
-      ? { kind: "failed", why: "no other node forwards them; see the active node's log" }
-      : null;
   }
 
   #end(id: ResourceId, end: DrainEnd): void {
@@ -284,4 +314,16 @@ export class Drainer {
     if (problem !== this.#lastProblem) this.daemon.log(`Draining unavailable: ${problem}`);
     this.#lastProblem = problem;
   }
+}
+
+function endOf(
+  { connections, isOpen, deadline, forwardedAt }: Leaving,
+  now: Instant,
+): DrainEnd | null {
+  const isAbandoned = millisBetween(forwardedAt, now) > GRACE;
+  if (connections === 0 && (!isOpen || isAbandoned || now >= deadline)) return { kind: "finished" };
+  if (now >= deadline) return { kind: "expired" };
+  return isAbandoned
+    ? { kind: "failed", why: "no other node forwards them; see the active node's log" }
+    : null;
 }

@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type DemoLab, labClusterToml, type LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 import { eventually } from "../../support/eventually.ts";
 import {
   awaitAllReportActive,
@@ -56,11 +57,11 @@ function openClient(lab: DemoLab) {
   });
 }
 
-async function startCluster(lab: DemoLab, drain: string) {
+async function startCluster(lab: DemoLab, drain: string, deadtime = "4s") {
   const base = labClusterToml({
     nodes: lab.names,
     directory: lab.directory,
-    deadtime: "4s",
+    deadtime,
     initdead: "1m",
     groups: [],
   });
@@ -133,6 +134,7 @@ scenario("open connections survive moves over three nodes, and only one node acc
   assertEquals(await resolveAgain(lab, () => client.ask("first")), [await macOf(n2)]);
 
   // A client with an outdated ARP entry gets no connection from the old node.
+  await eventually(async () => /drain-vip.*closed/.test(await hb(n3, "status", "-A")));
   const stale = await runLabCommand(lab.client.enter([
     "sh",
     "-c",
@@ -240,4 +242,22 @@ scenario("a crash during a drain leaves nothing behind, and does not delay the f
   await awaitClean(n2);
   n1.start();
   await awaitClean(n1);
+});
+
+scenario("a node that loses quorum removes the virtual IP in time, even if nft hangs", {
+  nodes: 3,
+  needs,
+}, async (lab) => {
+  const monitor = monitorAddresses(lab);
+  await startCluster(lab, "5m", "1500ms");
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  await n1.shell(`printf '#!/bin/sh\\ntouch /run/hangs; exec sleep 60' >/run/nft
+    chmod +x /run/nft; mount --bind /run/nft $(readlink -f /usr/sbin/nft)`);
+  const cut = n1.shell("until [ -e /run/hangs ]; do sleep 0.01; done").then(() =>
+    n1.disconnectSilently()
+  );
+  await hb(n2, "move", GROUP_NAME, "n2", "--no-wait");
+  await cut;
+  await eventually(() => /^n[23]$/.test(monitor.nodesWith(SERVICE_ADDRESS).join()));
+  assertEquals(monitor.overlaps(SERVICE_ADDRESS), []);
 });

@@ -45,7 +45,7 @@ class DrainRig extends ServiceRig {
   /** Runs a planned stop of the virtual IP on n1, which still has connections afterwards. */
   drain(): readonly string[] {
     const early = this.during(150);
-    this.announce("3 10.0.0.1");
+    this.announce("3 closed 10.0.0.1");
     return [...early, ...this.during(MINUTE)];
   }
 }
