@@ -2,11 +2,15 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
+import { openSsl } from "../../../src/daemon/checks/probe/unverified_tls.ts";
 import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
 import { NEEDS_OPENSSL, withCertificate } from "./certificate.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 import { LOOPBACK, timeout } from "../../unit/daemon/run_check_rig.ts";
+
+// Like libc, OpenSSL is never unloaded, which the first test to load it would report as a leak.
+if (!NEEDS_OPENSSL.ignore) openSsl();
 
 Deno.test(
   "a frozen server passes a TCP check and fails HTTP and HTTPS checks",

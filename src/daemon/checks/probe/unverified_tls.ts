@@ -46,6 +46,9 @@ interface OpenSsl {
 
 let loaded: OpenSsl | null = null;
 
+/** The library stays loaded for the life of the process. */
+export const openSsl = (): OpenSsl => loaded ??= loadOpenSsl();
+
 function loadOpenSsl(): OpenSsl {
   for (const name of LIBRARIES) {
     let api: OpenSsl["api"];
@@ -72,7 +75,7 @@ export class UnverifiedTls {
 
   /** @param hostname sent as SNI, unless it is an IP address. */
   constructor(private readonly tcp: Deno.TcpConn, hostname: string) {
-    const { api, context } = loaded ??= loadOpenSsl();
+    const { api, context } = openSsl();
     const ssl = allocated(api.SSL_new(context));
     [this.#api, this.#ssl] = [api, ssl];
     try {
