@@ -11,6 +11,7 @@ import {
   type HbExecutableArgv,
   labClusterToml,
   type LabHttpPoller,
+  type LabNode,
   labNow,
   openSlowRequest,
   runLabChildProgram,
@@ -121,7 +122,8 @@ interface Measured {
 async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<void> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const measured: Measured[] = [];
-  const hasNft = findProgram("nft") !== null;
+  // In a user namespace, the kernel refuses a rule that changes packets.
+  const canDrain = Deno.uid() === 0 && findProgram("nft") !== null;
 
   screen.step(
     "Create the nodes",
@@ -133,7 +135,7 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
     groups: [{
       name: UNIT,
       address: ADDRESS,
-      drain: hasNft ? "30s" : "off",
+      drain: canDrain ? "30s" : "off",
       agent: `lsb:${lab.service}`,
       more: "stateless = true",
       prefer: ["n1"],
@@ -157,6 +159,7 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
     () => n1.diagnostics(),
   );
   await n2.sees(UNIT, "n1", STEP_TIMEOUT);
+  await awaitWebServers(n2);
   screen.result(`serving ${seconds((probe.answers[0]?.at ?? 0) - started)} after the start`);
   screen.command("hb status -1", (await n2.hb("status", "-1")).output);
 
@@ -176,11 +179,13 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
     }),
   );
 
+  await awaitWebServers(n1);
+
   screen.step(
     "Planned move",
-    hasNft
+    canDrain
       ? "new connections go to n1, and a request that is open finishes on n2"
-      : "the virtual IP moves to n1; with nftables installed, open connections would finish on n2",
+      : "the virtual IP moves to n1; as root with nftables, open connections would finish on n2",
   );
   const finish = await openSlowRequest(lab, ADDRESS);
   measured.push(
@@ -193,6 +198,7 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
     }),
   );
   await n2.hb("online", "n2");
+  await awaitWebServers(n1);
 
   screen.step("The web server crashes", "kill -9 on n1; the virtual IP moves to n2's server");
   measured.push(
@@ -207,6 +213,12 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
   );
   screen.command("hb status -1f", (await n2.hb("status", "-1f")).output);
   summarise(screen, measured);
+}
+
+async function awaitWebServers(node: LabNode): Promise<void> {
+  const runs = async (): Promise<boolean> =>
+    (await node.status())?.snapshot.units.some(({ holders }) => holders.length === 2) ?? false;
+  await until("both nodes run the web server", STEP_TIMEOUT, runs, () => node.diagnostics());
 }
 
 /**

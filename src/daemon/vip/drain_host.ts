@@ -23,8 +23,9 @@ import type { DrainRule } from "./drain_rules.ts";
 import { findVipInterface, matchingInterfaceAddresses, type VipParams } from "./params.ts";
 
 /** The kernel removes a parked address after this time, unless the daemon renews it. */
-const LIFETIME_SECONDS = 5;
-const NFT_TIMEOUT: Millis = 2000;
+const LIFETIME_SECONDS = 8;
+/** `nft` can take over a second on a busy host. */
+const NFT_TIMEOUT: Millis = 4000;
 const RT_SCOPE_HOST = 254;
 
 /** Returns null on success, or the problem. */

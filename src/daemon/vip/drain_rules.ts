@@ -7,7 +7,7 @@
 import type { TcpPeer } from "../../host/net/connections.ts";
 
 /** How long the rules work without a renewal. They must outlast the address on `lo`. */
-const LIFETIME_SECONDS = 10;
+const LIFETIME_SECONDS = 15;
 
 const TABLE = "hb_drain";
 const FAMILIES = ["ip", "ip6", "arp"] as const;

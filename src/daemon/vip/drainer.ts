@@ -47,7 +47,7 @@ import { readVipParams, type VipParams } from "./params.ts";
 
 const TICK: Millis = 500;
 /** How long the old node waits for a peer to forward, and the new node for a drain to be announced. */
-const GRACE: Millis = 5000;
+const GRACE: Millis = 8000;
 /** How often a wait for the rules or for the new node checks the cluster. */
 const POLL: Millis = 20;
 

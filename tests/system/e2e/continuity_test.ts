@@ -1,5 +1,6 @@
 /** Interrupts a service in ways that the other tests rely on `watchService` to detect. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { watchInstance, watchService } from "./continuity.ts";
 import { PATIENT, scenarioServedByN1, SERVICE_ADDRESS } from "./scenario.ts";
@@ -33,6 +34,8 @@ scenarioServedByN1(
       await n2.disconnectSilently();
       await n2.shell(address("add"));
       await awaitActive("n1,n2");
+      // The monitor counts an overlap only if several of its polls see the address.
+      await sleepMillis(300);
       await n2.shell(address("del"));
       await awaitActive("n1");
     });

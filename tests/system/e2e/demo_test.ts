@@ -7,6 +7,7 @@ import {
   runLabCommand,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { withCheckout } from "./checkout.ts";
+import { HB, SKIP_REASON } from "./scenario.ts";
 
 const AS_NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups";
 const NGINX = findProgram("nginx");
@@ -39,12 +40,11 @@ function assertCompleted(
   home: string,
   { code, output }: LabCommandResult,
   server: string,
-  request: string,
 ): void {
   assertEquals(code, 0, output);
   assertStringIncludes(output, `web server: ${server}`);
   assertEquals(output.match(/(?<=active node: )\w+/g), ["n2", "n2", "n1", "n2"], output);
-  assertStringIncludes(output, `the open request ${request}`);
+  assertStringIncludes(output, "the open request was cut");
   assertEquals([...Deno.readDirSync(`${home}/tmp`)], []);
 }
 
@@ -54,12 +54,12 @@ Deno.test(
   () =>
     withCheckout(async (home) => {
       const hide = NGINX === null ? "" : `mount --bind /dev/null ${NGINX}`;
-      assertCompleted(home, await demo(home, hide), "built-in", "finished on n2");
+      assertCompleted(home, await demo(home, hide), "built-in");
     }),
 );
 
 Deno.test(
-  "the demo runs without nft, and with an nginx that lacks -e and cannot write to its default directories",
+  "the demo runs with an nginx that lacks -e and cannot write to its default directories",
   {
     ignore: ignore || NGINX === null,
   },
@@ -68,9 +68,8 @@ Deno.test(
       const wrapper =
         `#!/bin/sh\nfor word; do [ "$word" != -e ] || exit 1; done\nexec ${NGINX} "$@"\n`;
       await Deno.writeTextFile(`${home}/nginx`, wrapper, { mode: 0o755 });
-      const prepare =
-        "mv nginx bin; mount -t tmpfs -o ro tmpfs /var/lib; mount --bind /dev/null /usr/sbin/nft";
-      assertCompleted(home, await demo(home, prepare), "nginx", "was cut");
+      const prepare = "mv nginx bin; mount -t tmpfs -o ro tmpfs /var/lib";
+      assertCompleted(home, await demo(home, prepare), "nginx");
     }),
 );
 
@@ -86,3 +85,11 @@ Deno.test(
       assertStringIncludes(await runOrThrow(["sh", "-c", `${command} --help`]), "Usage: hb demo");
     }),
 );
+
+Deno.test("as root, the demo drains a request that is open during the planned move", {
+  ignore: SKIP_REASON !== null || Deno.uid() !== 0 || findProgram("nft") === null,
+}, async () => {
+  const { code, output } = await runLabCommand(["env", "NO_COLOR=1", ...HB, "demo"]);
+  assertEquals(code, 0, output);
+  assertStringIncludes(output, "the open request finished on n2");
+});

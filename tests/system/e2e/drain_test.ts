@@ -26,7 +26,7 @@ listener = socket.create_server(("", 7), family=socket.AF_INET6, dualstack_ipv6=
 while True: threading.Thread(target=serve, args=[listener.accept()[0]]).start()`;
 
 /** Reads "ask NAME" or "close NAME". A name stands for one connection to each address. */
-const CLIENT = `import socket, sys
+const CLIENT = `import os, socket, sys
 held = {}
 def ask(one):
   try: one.send(b"?"); return one.recv(9).decode() or "closed"
@@ -36,7 +36,7 @@ for line in sys.stdin:
   verb, name = line.split()
   if name not in held: held[name] = [socket.create_connection((to, 7), 20) for to in sys.argv[1:]]
   replies = {ask(one) if verb == "ask" else str(one.close()) for one in held[name]}
-  print(*sorted(replies), flush=True)`;
+  os.write(1, " ".join(sorted(replies)).encode())`;
 
 function openClient(lab: DemoLab) {
   const [program = "", ...args] = lab.client.enter(["python3", "-c", CLIENT, ...ADDRESSES]);
