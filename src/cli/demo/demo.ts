@@ -26,8 +26,8 @@ import { ExitCode } from "../exit_code.ts";
 
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";
-/** The timeout of each step of the demo. */
-const STEP_TIMEOUT = 30_000;
+/** The timeout of each step. From source, the first start also compiles hb on both nodes. */
+const STEP_TIMEOUT = 60_000;
 /**
  * The pause before and after each failure or move, in milliseconds. It lets the demo's timeline
  * show which node was responding before and after.
