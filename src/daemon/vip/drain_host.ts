@@ -98,6 +98,8 @@ function parkedEntries(vip: VipParams): readonly InterfaceAddress<IpAddress>[] {
   return lo === undefined ? [] : matchingInterfaceAddresses(lo, vip.address);
 }
 
+export const isParked = (vip: VipParams): boolean => parkedEntries(vip).some((one) => one.expires);
+
 /** Adds the address to `lo`, or renews it there. Its sockets then survive the stop. */
 export function park({ address, version }: VipParams): string | null {
   const lo = loopback();

@@ -105,7 +105,13 @@ export class Drainer {
   /** Removes what an earlier daemon has left. */
   start(): void {
     for (const resource of this.config().resources.filter(mayDrain)) {
-      this.#vipsOf(resource).forEach(host.unpark);
+      const parked = this.#vipsOf(resource).filter(host.isParked);
+      parked.forEach(host.unpark);
+      if (parked.length > 0) {
+        this.daemon.log(
+          `Draining failed: the daemon's restart cut the connections to ${resource.id}`,
+        );
+      }
       this.daemon.setAttribute(drainAttributeName(resource.id), null);
       this.daemon.setAttribute(forwardAttributeName(resource.id), null);
       this.#hasRules = true;

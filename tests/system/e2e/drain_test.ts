@@ -244,6 +244,20 @@ scenario("a crash during a drain leaves nothing behind, and does not delay the f
   await awaitClean(n1);
 });
 
+scenario("a daemon that restarts during a drain resets the connections, and logs that", {
+  needs,
+}, async (lab) => {
+  const client = await startCluster(lab, "5m");
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  assertEquals(await client.ask("first"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  await n1.killDaemon();
+  n1.start();
+  await awaitClean(n1, n2);
+  assertMatch(Deno.readTextFileSync(n1.logFile), /Draining failed: the daemon's restart cut/);
+  assertEquals(await client.ask("first"), "reset");
+});
+
 scenario("a node that loses quorum removes the virtual IP in time, even if nft hangs", {
   nodes: 3,
   needs,
