@@ -62,12 +62,14 @@ export const nodeStatesHidingSplitBrainLosers = (
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
     if (hidden.length === 0 || node.resources === null) return node;
-    const resources = { ...node.resources };
+    const [resources, ordered] = [{ ...node.resources }, { ...node.ordered }];
     for (const { id } of hidden.flatMap(({ members }) => members)) {
+      // A pending start would count as a second copy, and restart the one that is kept.
+      delete ordered[id];
       const report = resources[id];
       if (report !== undefined) resources[id] = resourceReportMarkedStopped(report);
     }
-    return { ...node, resources };
+    return { ...node, resources, ordered };
   });
 
 /**
