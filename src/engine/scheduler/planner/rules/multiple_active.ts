@@ -17,7 +17,7 @@ import {
   isVirtualIp,
   membersAllowedToOverlapInMove,
   type NodeName,
-  type ResourceReport,
+  type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
 import {
@@ -61,23 +61,28 @@ export const nodeStatesHidingSplitBrainLosers = (
 ): readonly ClusterNodeState[] =>
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
-    if (hidden.length === 0 || node.resources === null) return node;
-    const [resources, ordered] = [{ ...node.resources }, { ...node.ordered }];
-    for (const { id } of hidden.flatMap(({ members }) => members)) {
-      // A pending start would count as a second copy, and restart the one that is kept.
-      delete ordered[id];
-      const report = resources[id];
-      if (report !== undefined) resources[id] = resourceReportMarkedStopped(report);
-    }
-    return { ...node, resources, ordered };
+    return withResourcesAsStopped(
+      node,
+      hidden.flatMap(({ members }) => members.map(({ id }) => id)),
+    );
   });
 
-/**
- * Returns a copy of the resource's report with the state "stopped". A report with the state
- * "unknown" is returned unchanged.
- */
-export const resourceReportMarkedStopped = (report: ResourceReport): ResourceReport =>
-  report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
+/** Shows resources as stopped on the node. A report with the state "unknown" stays unchanged. */
+export function withResourcesAsStopped(
+  node: ClusterNodeState,
+  ids: readonly ResourceId[],
+): ClusterNodeState {
+  if (ids.length === 0 || node.resources === null) return node;
+  const [resources, ordered] = [{ ...node.resources }, { ...node.ordered }];
+  for (const id of ids) {
+    // A pending start would count as a second copy, and restart the one that is kept.
+    delete ordered[id];
+    const report = resources[id];
+    if (report === undefined || report.state === "unknown") continue;
+    resources[id] = { ...report, state: "stopped", busy: null };
+  }
+  return { ...node, resources, ordered };
+}
 
 /**
  * True if `node` must stop its copy of the resource or group, because the DC chose another node to

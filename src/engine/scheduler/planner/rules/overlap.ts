@@ -17,7 +17,7 @@ import {
   type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
-import { resourceReportMarkedStopped } from "./multiple_active.ts";
+import { withResourcesAsStopped } from "./multiple_active.ts";
 import { reloadOrRestartNeededFor } from "../input/reported_facts.ts";
 import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import {
@@ -120,18 +120,8 @@ export function withExtraInstancesAsStopped(
   copies: readonly ExtraInstanceDuringMove[],
 ): ScheduleInput {
   if (copies.length === 0) return input;
-  const nodes = input.nodes.map((node): ClusterNodeState => {
-    const hidden = new Set(copies.flatMap((copy) => copy.node === node ? copy.resource : []));
-    if (hidden.size === 0 || node.resources === null) return node;
-    const resources = Object.entries(node.resources).map((
-      [id, report],
-    ) => [id, hidden.has(id as ResourceId) ? resourceReportMarkedStopped(report) : report]);
-    const ordered = Object.entries(node.ordered).filter(([id]) => !hidden.has(id as ResourceId));
-    return {
-      ...node,
-      resources: Object.fromEntries(resources),
-      ordered: Object.fromEntries(ordered),
-    };
-  });
+  const nodes = input.nodes.map((node) =>
+    withResourcesAsStopped(node, copies.flatMap((copy) => copy.node === node ? copy.resource : []))
+  );
   return { ...input, nodes };
 }
