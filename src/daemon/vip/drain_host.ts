@@ -20,7 +20,12 @@ import { formatIp } from "../../host/net/ip.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 import { runProgram } from "../../host/process/program.ts";
 import type { DrainRule } from "./drain_rules.ts";
-import { findVipInterface, matchingInterfaceAddresses, type VipParams } from "./params.ts";
+import {
+  findVipInterface,
+  matchingInterfaceAddresses,
+  sameFamily,
+  type VipParams,
+} from "./params.ts";
 
 /** The kernel removes a parked address after this time, unless the daemon renews it. */
 const LIFETIME_SECONDS = 8;
@@ -49,11 +54,6 @@ export function isAssigned(vip: VipParams): boolean {
   return place !== undefined && matchingInterfaceAddresses(place, vip.address).length > 0;
 }
 
-const addressesLike = (
-  { version }: VipParams,
-  place: NetworkInterface,
-): readonly InterfaceAddress<IpAddress>[] => version === 4 ? place.addresses : place.ipv6Addresses;
-
 /** Finds the host's own address at which the new node can reach it, or the obstacle to a drain. */
 export function drainRuleFor(
   vip: VipParams,
@@ -62,7 +62,7 @@ export function drainRuleFor(
   const [address, place] = [formatIp(vip.address), interfaceOf(vip)];
   if (!place?.mac) return refuse(`${address} is not on an Ethernet interface`);
   if (parkedEntries(vip).some(({ expires }) => !expires)) return refuse(`lo has ${address} too`);
-  const own = addressesLike(vip, place).map(({ address }) => formatIp(address))
+  const own = sameFamily(place, vip.address).map(({ address }) => formatIp(address))
     .filter((one) => !virtualIps.has(one));
   const hop = own.find((one) => one.startsWith("fe80:")) ?? own[0];
   return hop === undefined
@@ -73,7 +73,7 @@ export function drainRuleFor(
 /** Returns the first of a peer's addresses that is on the virtual IP's link, in canonical form. */
 export function neighbourAmong(hops: readonly string[], vip: VipParams): string | undefined {
   const place = interfaceOf(vip);
-  const own = place?.mac ? addressesLike(vip, place) : [];
+  const own = place?.mac ? sameFamily(place, vip.address) : [];
   const found = hops.flatMap((hop) => parseIp(hop) ?? []).find((hop) =>
     typeof hop === typeof vip.address &&
     own.some(({ address, prefix }) => haveSameNetworkPrefix(hop, address, prefix))

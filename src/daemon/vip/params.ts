@@ -220,7 +220,7 @@ export function matchingInterfaceAddresses(
   return held;
 }
 
-const sameFamily = (
+export const sameFamily = (
   place: NetworkInterface,
   address: IpAddress,
 ): readonly InterfaceAddress<IpAddress>[] =>
