@@ -216,10 +216,6 @@ function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): b
   return needsNewVote || isFencingEnabled(config.fencing);
 }
 
-/**
- * Warns if the added node is in standby or maintenance mode. These settings are stored by node
- * name, so a replacement host inherits them.
- */
 /** Until the node has probed its resources and started its instances, a move to it would fail. */
 async function awaitFirstActions(
   name: string,
@@ -239,6 +235,10 @@ async function awaitFirstActions(
   if (problem !== null) io.printError(`Warning: ${problem}`);
 }
 
+/**
+ * Warns if the added node is in standby or maintenance mode. These settings are stored by node
+ * name, so a replacement host inherits them.
+ */
 function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, io: CliIo): void {
   const node = nodes.find((one) => one.name === name);
   if (node?.standby) io.printError(`Warning: ${name} is in standby. Run: hb online ${name}`);
