@@ -11,6 +11,11 @@ import {
   type ConfigValidationRule,
   definedEntriesWithIndex,
 } from "./checking.ts";
+import {
+  colocationPairsOf,
+  type ColocationResourceReference,
+  MandatoryColocationGraph,
+} from "./colocated_units.ts";
 
 export const checkStateless: ConfigValidationRule = (checking) => {
   for (const { index, value } of definedEntriesWithIndex(checking.directory.resources)) {
@@ -26,31 +31,42 @@ export const checkStateless: ConfigValidationRule = (checking) => {
 
 /** Draining keeps clients on the old node, which is harmless only for a stateless service. */
 export const checkDrain: ConfigValidationRule = (checking) => {
-  const { directory } = checking;
-  for (const { index, value } of definedEntriesWithIndex(directory.resources)) {
+  for (const { index, value } of definedEntriesWithIndex(checking.directory.resources)) {
     const { name, agent, params = {} } = value;
     const drain = params["drain"] ?? "off";
     if (name === undefined || agent === undefined || !mayDrain({ agent, params: { drain } })) {
       continue;
     }
-    const services = directory.membersOf(directory.groupOf(name)?.name ?? "").filter((member) => {
-      const agent = directory.resource(member)?.agent;
-      return agent !== undefined && !isIpAddressAgent(agent);
-    });
-    const other = services.find((member) => !directory.resource(member)?.stateless);
-    if (services.length > 0 && other === undefined) continue;
-    checking.error(
-      ["resource", index, "params", "drain"],
-      `Cannot drain ${name}: ${
-        other === undefined
-          ? "it needs a service with stateless = true in its group"
-          : `${other}, in the same group, is not stateless`
-      }`,
-    );
+    const reason = explainDrain(checking, name);
+    if (reason === null) continue;
+    checking.error(["resource", index, "params", "drain"], `Cannot drain ${name}: ${reason}`);
   }
 };
 
 type Explain = (checking: ConfigValidationContext, name: string) => string | null;
+
+const explainDrain: Explain = (checking, name) => {
+  const { directory } = checking;
+  const isService = (member: string): boolean => {
+    const agent = directory.resource(member)?.agent;
+    return agent !== undefined && !isIpAddressAgent(agent);
+  };
+  const hasState = (member: string): boolean =>
+    isService(member) && !directory.resource(member)?.stateless;
+  const members = directory.membersOf(directory.groupOf(name)?.name ?? "");
+  if (!members.some(isService)) return "it needs a service with stateless = true in its group";
+  const member = members.find(hasState);
+  if (member !== undefined) return `${member}, in the same group, is not stateless`;
+  // A clone runs on every node, so only its promoted role moves with the virtual IP.
+  const moves = ({ name, unit, role }: ColocationResourceReference): boolean =>
+    role === "promoted" ||
+    (directory.kindOf(unit) !== "clone" && !directory.resource(name)?.stateless);
+  const ties = colocationPairsOf(checking)
+    .filter(({ together, one, other }) => together && moves(one) && moves(other));
+  const tied = new MandatoryColocationGraph(ties).of(directory.unitOf(name))
+    .find((unit) => directory.primitivesOf(unit).some(hasState));
+  return tied === undefined ? null : `${tied}, which is colocated with it, is not stateless`;
+};
 
 const explainResource: Explain = ({ directory }, name) => {
   const { agent, overlap } = directory.resource(name) ?? {};

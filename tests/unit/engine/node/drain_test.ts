@@ -107,4 +107,22 @@ Deno.test("drain is refused beside a service with state, and with routes", () =>
   assertMatch(errorOf(shape("")), /Cannot drain vip: nginx, in the same group, is not stateless/);
   assertMatch(errorOf({ ...shape(), groups: ["web: vip"] }), /needs a service with stateless/);
   assertMatch(errorOf(shape(undefined, ", source = true")), /remove drain, or routes and source/);
+  const colocated = (resource: string, other: string, score: string): ClusterShape => ({
+    ...shape(),
+    more: [
+      ...["[[resource]]", 'name = "db"', 'agent = "ocf:pacemaker:Stateful"'],
+      ...["[[clone]]", 'name = "data"', 'of = "db"', "promotable = true"],
+      ...["[[resource]]", 'name = "fs"', 'agent = "ocf:heartbeat:Dummy"'],
+      ...["[[resource]]", 'name = "ping"', 'agent = "ocf:heartbeat:Dummy"'],
+      ...["[[clone]]", 'name = "pings"', 'of = "ping"'],
+      ...["[[colocation]]", `resource = "${resource}"`, `with = "${other}"`, `score = ${score}`],
+      ...other === "data" ? ['with_role = "promoted"'] : [],
+    ],
+  });
+  assertMatch(errorOf(colocated("web", "data", '"INFINITY"')), /data, .*colocat.*not stateless/);
+  assertMatch(errorOf(colocated("web", "fs", '"INFINITY"')), /fs, .*colocat.*not stateless/);
+  assertMatch(errorOf(colocated("fs", "web", '"INFINITY"')), /fs, .*colocat.*not stateless/);
+  assertEquals(errorOf(colocated("web", "fs", '"-INFINITY"')), "accepted");
+  assertEquals(errorOf(colocated("web", "fs", "10")), "accepted");
+  assertEquals(errorOf(colocated("web", "pings", '"INFINITY"')), "accepted");
 });
