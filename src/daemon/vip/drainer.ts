@@ -106,7 +106,7 @@ export class Drainer {
   start(): void {
     for (const resource of this.config().resources.filter(mayDrain)) {
       const parked = this.#vipsOf(resource).filter(host.isParked);
-      parked.forEach(host.unpark);
+      this.#unpark(resource.id, parked);
       if (parked.length > 0) {
         this.daemon.log(
           `Draining failed: the daemon's restart cut the connections to ${resource.id}`,
@@ -272,7 +272,12 @@ export class Drainer {
       if (millisBetween(began, bootNow()) > GRACE) this.#arrived.delete(id);
       return { id, nodes: [], rules: [] };
     }
-    const own = arrived.own ??= vips.map(host.clientsOf).map((one) => one.ok ? one.value : []);
+    const own = arrived.own ??= vips.map(host.clientsOf).map((clients) => {
+      if (!clients.ok) {
+        this.#warn(`connections to ${id} on this node may be cut: ${clients.problem}`);
+      }
+      return clients.ok ? clients.value : [];
+    });
     const rules = vips.map((vip, index): ForwardRule => ({
       address: formatIp(vip.address),
       hops: draining.flatMap(({ hops }) => hops[index] ?? []),
@@ -302,13 +307,17 @@ export class Drainer {
   }
 
   #release(resource: ResourceId, { vips, connections, began }: Leaving, end: DrainEnd): void {
-    const problem = vips.map(host.unpark).find(Boolean);
-    if (problem) {
-      this.daemon.log(`Connections not reset: idle clients of ${resource} may hang: ${problem}`);
-    }
+    this.#unpark(resource, vips);
     const took = Math.round(millisBetween(began, bootNow()));
     this.daemon.report({ kind: "drained", resource, end, connections, took });
     this.daemon.setAttribute(drainAttributeName(resource), null);
+  }
+
+  #unpark(id: ResourceId, vips: readonly VipParams[]): void {
+    const problem = vips.map(host.unpark).find(Boolean);
+    if (problem) {
+      this.daemon.log(`Connections not reset: idle clients of ${id} may hang: ${problem}`);
+    }
   }
 
   #vipsOf({ params }: ResourceConfig): readonly VipParams[] {
