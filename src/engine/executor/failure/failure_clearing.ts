@@ -81,12 +81,12 @@ export class ResourceFailureClearer {
   }
 
   /**
-   * Clears a resource's failed probe or start, because the cause of the failure is gone. For
+   * Clears a failed probe, start or health check, because the cause of the failure may be gone. For
    * example, hb has verified that this host can start the resource again.
    */
   noteReady(record: ExecutorResourceState): void {
     const action = record.lastFailure?.action;
-    const isExplained = action === "probe" || action === "start";
+    const isExplained = action === "probe" || action === "start" || record.hasFailedCheck;
     if (isExplained && mayRetryStoppedResource(record)) this.cleanUp(record, "verified");
   }
 

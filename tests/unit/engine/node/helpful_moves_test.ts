@@ -144,3 +144,16 @@ Deno.test("after an old check failure, the standby is unverified and still takes
   fail(rig, [n2], 1500, SILENT);
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 });
+
+Deno.test("a failing service returns as soon as readiness shows that its former node was repaired", () => {
+  const rig = single();
+  rig.readiness.enable();
+  assertEquals(fail(rig, rig.names, MINUTE).slice(0, 4), FULL_MOVE);
+  const repair = rig.readiness.breakOn(n1, "nginx");
+  rig.readiness.enable();
+  assertEquals(fail(rig, rig.names, 10_000), []);
+  repair();
+  rig.readiness.enable();
+  fail(rig, [n2], 10_000);
+  assertEquals(rig.nodesRunning("nginx"), [n1]);
+});
