@@ -76,4 +76,5 @@ export {
   conditionOf,
   CONDITIONS,
   SEVERITIES,
+  type Severity,
 } from "./condition.ts";

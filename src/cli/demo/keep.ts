@@ -1,6 +1,6 @@
 /** `hb demo --keep`: leaves the cluster running so that the user can explore it. */
-import { quoteShellArgument } from "../../base/mod.ts";
-import { type DemoLab, type LabNode, PortForwarder, shellCommand } from "./lab/mod.ts";
+import { quoteShellArgument, shellCommand } from "../../base/mod.ts";
+import { type DemoLab, type LabNode, PortForwarder } from "./lab/mod.ts";
 import { boldText, type DemoScreen, dimText } from "./screen.ts";
 
 /**

@@ -3,7 +3,7 @@
  * at boot.
  */
 import { parseConfig } from "../../config/mod.ts";
-import { quoteShellArgument } from "../../base/mod.ts";
+import { shellCommand } from "../../base/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 
@@ -28,6 +28,6 @@ export async function printServicesDisabledAtBoot(io: CliIo): Promise<void> {
   io.print([
     `Managed units stay disabled: nothing starts ${disabled.join(", ")} on this host now.`,
     "To run them without hb, make sure that no other node runs them, then run:",
-    `  systemctl enable --now ${disabled.map(quoteShellArgument).join(" ")}`,
+    `  systemctl enable --now ${shellCommand(disabled)}`,
   ]);
 }

@@ -1,6 +1,6 @@
 /** A host that hb administers through a root shell. */
 import type { RootShell, ShellScriptStdin } from "../../host/mod.ts";
-import { quoteShellArgument } from "../../base/mod.ts";
+import { quoteShellArgument, shellCommand } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { abortSetup } from "./failure.ts";
 
@@ -44,7 +44,7 @@ export class RootShellHost {
     argv: readonly string[],
   ): Promise<{ readonly status: number; readonly output: string }> => {
     const { status, stdout, stderr } = await this.shell.run(
-      `timeout 20 ${argv.map(quoteShellArgument).join(" ")} 2>&1`,
+      `timeout 20 ${shellCommand(argv)} 2>&1`,
     );
     return { status, output: (stdout + stderr).trim() };
   };

@@ -14,7 +14,7 @@ import {
   firewallZonesForClientTraffic,
 } from "../../config/mod.ts";
 import { readFirewalldRulesLazily, type ShellScriptResult } from "../../host/mod.ts";
-import { getOrInsertComputed, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
+import { getOrInsertComputed, ok, refuse, shellCommand } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
@@ -187,8 +187,9 @@ function accessTo({ node, rules }: Firewall, vip: string, { port, protocol }: Se
   const commands = zones.map((zone) => ({
     zone,
     command: firewallRuleSetsBlockingPort(complete, { zone, port }).map((scope) =>
-      buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, protocol))
-        .map(quoteShellArgument).join(" ")
+      shellCommand(
+        buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, protocol)),
+      )
     ).join(" && "),
   })).filter(({ command }) => command !== "");
   return {
@@ -226,7 +227,7 @@ async function readFirewall(node: ServiceNode): Promise<Firewall | null> {
   const read = async (protocol: FirewallProtocol, edit: (listing: string) => string) => {
     const rules = await readFirewalldRulesLazily({
       runTool: async (argv) => {
-        const { status, stdout, stderr } = await run(argv.map(quoteShellArgument).join(" "));
+        const { status, stdout, stderr } = await run(shellCommand(argv));
         return { status, output: (status === 0 ? edit(stdout) : stderr).trim() };
       },
       readFile: async (path) => {

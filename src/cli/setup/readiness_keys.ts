@@ -1,5 +1,5 @@
 /** Chooses `preflight` and `compare` for a known service, from its unit and files on the nodes. */
-import { quoteShellArgument } from "../../base/mod.ts";
+import { shellCommand } from "../../base/mod.ts";
 import { hashFilesLazily } from "../../host/mod.ts";
 import { isPrivateRunDirSetupFailure, PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../daemon/mod.ts";
 import { type KnownProgram, knownProgramsOf } from "../check/known_services.ts";
@@ -21,7 +21,6 @@ type Warn = (text: string) => void;
 const COMMAND_NOT_FOUND = 127;
 const MAX_NAMED_FILES = 10;
 
-const shellWords = (words: readonly string[]): string => words.map(quoteShellArgument).join(" ");
 const namesOf = (some: readonly { readonly host: RootShellHost }[]): string =>
   some.map(({ host }) => host.name).join(", ");
 const isWithin = (path: string, root: string): boolean =>
@@ -115,7 +114,7 @@ async function tryPreflight(
 ): Promise<boolean> {
   const results = await runAllAndAggregateSetupErrors(hosts, async (host) => {
     const { status, stderr } = await host.shell.run(
-      `timeout 20 ${shellWords([...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...test])}`,
+      `timeout 20 ${shellCommand([...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...test])}`,
     );
     return { host, status, stderr, isActive: (await host.unit(service)).isActive };
   });
@@ -127,9 +126,9 @@ async function tryPreflight(
   if (first === undefined) return true;
   const output = first.stderr.trim().split("\n").slice(-3).join("; ") ||
     `exit status ${first.status}`;
-  const failure = `${shellWords(test)} fails on ${namesOf(failed)}: ${output}`;
+  const failure = `${shellCommand(test)} fails on ${namesOf(failed)}: ${output}`;
   if (failed.every(({ stderr }) => isPrivateRunDirSetupFailure(stderr))) {
-    warn(`the preflight ${shellWords(test)} is untested on ${namesOf(failed)}: ${output}`);
+    warn(`the preflight ${shellCommand(test)} is untested on ${namesOf(failed)}: ${output}`);
     return true;
   }
   // With the preflight, the set-up refuses to stop a running service that may not start again.
@@ -190,7 +189,7 @@ async function certificatesNamedIn(
   roots: readonly string[],
 ): Promise<readonly string[]> {
   const lines = await host.run(
-    `timeout 20 grep -RhsI -D skip -E 'ertificate|pemfile|crt' ${shellWords(roots)} || true`,
+    `timeout 20 grep -RhsI -D skip -E 'ertificate|pemfile|crt' ${shellCommand(roots)} || true`,
   );
   return [...lines.replaceAll(/#.*/g, "").matchAll(CERTIFICATE_DIRECTIVE)]
     .map(([, path = ""]) => path.replace(/\/+$/, ""))

@@ -1,6 +1,6 @@
 /** Checks the services that a configuration needs on a host. */
 import { ipAddressesAddedByResource } from "../../config/mod.ts";
-import { formatSpellingSuggestion, quoteShellArgument } from "../../base/mod.ts";
+import { formatSpellingSuggestion, shellCommand } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheckEndpoint,
@@ -100,7 +100,7 @@ export async function planShorterStops(
   host: RootShellHost,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
-  const run = (argv: readonly string[]) => host.run(argv.map(quoteShellArgument).join(" "));
+  const run = (argv: readonly string[]) => host.run(shellCommand(argv));
   return (await findSlowStoppingServices(config, host.name, run)).map(({ unit, wait, remedy }) => {
     const path = `/etc/systemd/system/${unit}.d/hb-stop.conf`;
     return {
@@ -125,7 +125,7 @@ async function checkRestart(
 ): Promise<void> {
   if (preflight !== undefined) {
     const { status, stderr } = await host.shell.run(
-      `timeout 20 ${preflight.map(quoteShellArgument).join(" ")}`,
+      `timeout 20 ${shellCommand(preflight)}`,
     );
     if (status !== 0) {
       host.fail(

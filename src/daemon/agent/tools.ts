@@ -13,7 +13,7 @@
 import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
-import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
+import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
 import { SYSTEMCTL_WRAPPER } from "./systemctl_wrapper.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
@@ -160,7 +160,7 @@ export async function verifyCrmAttributeIsRunnable(directory: string): Promise<s
 }
 
 const inShell = (): string =>
-  `#!/bin/sh\nexec ${ownCommand().map(quoteShellArgument).join(" ")} tool "\${0##*/}" "$@"\n`;
+  `#!/bin/sh\nexec ${shellCommand(ownCommand())} tool "\${0##*/}" "$@"\n`;
 
 /** Returns the Perl client script. `http/tool_endpoint.ts` describes its protocol. */
 const inPerl = (socket: string): string =>

@@ -110,6 +110,11 @@ export class PeerReportStore {
       : null;
   }
 
+  /** Like `currentOf`, but the report may be older than the peer's latest heartbeat. */
+  latestOf(node: NodeName, peer: Peer): NodeReport | null {
+    return peer.kind === "alive" ? this.current(node, peer.generation, 0) : null;
+  }
+
   /** The runtime settings that the node had on its disk when it sent its report. */
   savedSettingsOf(node: NodeName): RuntimeSettingsByKey {
     const unsaved = this.of(node)?.unsaved;

@@ -5,6 +5,7 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { canonicalIpv6, type FirewallProtocol } from "../../config/mod.ts";
+import { parseSystemdUnitProperties, unitListOf } from "../../engine/executor/mod.ts";
 import type { RunUtility } from "../system/utility.ts";
 
 export interface ListeningSocket {
@@ -121,11 +122,9 @@ export async function readUnitFamilies(
     return refuse(`systemctl show failed: ${output.split("\n").at(-1)}`);
   }
   return ok(paragraphs.map((text) => {
-    // systemctl quotes a name that contains a backslash.
+    const unit = parseSystemdUnitProperties(text);
     const list = (...names: readonly string[]): readonly string[] =>
-      names.flatMap((name) => new RegExp(`^${name}=(.*)$`, "m").exec(text)?.[1]?.split(" ") ?? [])
-        .filter((unit) => unit !== "")
-        .map((unit) => unit.startsWith('"') ? unit.slice(1, -1).replaceAll("\\\\", "\\") : unit);
+      names.flatMap((name) => unitListOf(unit, name));
     return {
       members: list("Id", "ConsistsOf", "Triggers"),
       conflicts: list("Conflicts", "ConflictedBy"),

@@ -1,6 +1,6 @@
-/** The status document that every view renders, and the type of the warnings derived from it. */
+/** The status document that every view renders. */
 import type { Guarantee } from "../../config/mod.ts";
-import type { Condition, Millis, NodeName, WallTime } from "../../model/mod.ts";
+import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, Event } from "../../engine/node/mod.ts";
 import type { ActiveNodeHistory } from "./events/activity.ts";
 import type { FailoverReadinessView } from "../../engine/failover/mod.ts";
@@ -92,6 +92,3 @@ export interface RecordedEvent {
    */
   readonly units?: readonly string[];
 }
-
-/** A condition, as every status view lists it under its warnings. */
-export type StatusWarning = Condition;

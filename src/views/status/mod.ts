@@ -67,7 +67,6 @@ export type {
   RecordedEvent,
   RejectedReloadFileKind,
   StatusDocument,
-  StatusWarning,
   SupervisedProgramStatus,
 } from "./document.ts";
 export { type NagiosResult, nagiosResultForMissingStatus, nagiosResultOf } from "./text/nagios.ts";

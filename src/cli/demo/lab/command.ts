@@ -2,7 +2,6 @@
  * Runs short-lived commands for the lab, the test cluster that `hb demo` and the tests use. Also
  * defines the lab's error type.
  */
-import { quoteShellArgument } from "../../../base/mod.ts";
 
 /** An error in setting up or operating the lab. Only the demo and the tests catch it. */
 export class DemoLabError extends Error {
@@ -14,9 +13,6 @@ export interface LabCommandResult {
   /** Standard output and standard error, in this order. */
   readonly output: string;
 }
-
-export const shellCommand = (argv: readonly string[]): string =>
-  argv.map(quoteShellArgument).join(" ");
 
 /**
  * Runs `argv` with `input` as its standard input and waits for it. The exit code is 127 if it

@@ -23,13 +23,7 @@ export {
   labClusterToml,
   type LabResourceGroupOptions,
 } from "./cluster_file.ts";
-export {
-  DemoLabError,
-  findProgram,
-  type LabCommandResult,
-  runLabCommand,
-  shellCommand,
-} from "./command.ts";
+export { DemoLabError, findProgram, type LabCommandResult, runLabCommand } from "./command.ts";
 export { DemoLab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
 export { explainWhyHostCannotRunDemo } from "./namespace.ts";

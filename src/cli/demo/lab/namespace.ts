@@ -2,7 +2,8 @@
  * A set of Linux network, mount and UTS namespaces. An idle shell process runs in them to keep them
  * alive. Root creates them directly; an unprivileged user creates them inside a user namespace.
  */
-import { DemoLabError, runLabCommand, shellCommand } from "./command.ts";
+import { shellCommand } from "../../../base/mod.ts";
+import { DemoLabError, runLabCommand } from "./command.ts";
 
 export class LinuxNamespaceSet {
   /** The link target of `/proc/PID/ns/net`, which identifies the processes in this namespace. */

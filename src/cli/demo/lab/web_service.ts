@@ -2,8 +2,8 @@
  * The web server of the lab's nodes, which responds with its node's name and has an LSB init
  * script. It is nginx if that is installed, and otherwise a server built into hb.
  */
-import { quoteShellArgument } from "../../../base/mod.ts";
-import { findProgram, runLabCommand, shellCommand } from "./command.ts";
+import { quoteShellArgument, shellCommand } from "../../../base/mod.ts";
+import { findProgram, runLabCommand } from "./command.ts";
 import { readChildProcessArguments, withInheritableRealTimePriority } from "./child_process.ts";
 
 export interface LabWebService {

@@ -142,7 +142,7 @@ export class ObservationTracker {
 
   #peerReport(node: NodeName): NodeReport | null {
     const peer = this.membership.peer(node);
-    return peer.kind === "alive" ? this.reports.current(node, peer.generation, 0) : null;
+    return this.reports.latestOf(node, peer);
   }
 
   /** Forgets the ports of a resource that was removed or now runs another unit. */

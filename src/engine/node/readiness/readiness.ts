@@ -75,10 +75,7 @@ export class ResourceReadinessTracker {
    */
   of(node: NodeName): StandbyReadinessReport | undefined {
     if (node === this.self) return this.#report;
-    const peer = this.membership.peer(node);
-    return peer.kind === "alive"
-      ? this.reports.current(node, peer.generation, 0)?.readiness
-      : undefined;
+    return this.reports.latestOf(node, this.membership.peer(node))?.readiness;
   }
 
   schedule(): void {

@@ -4,7 +4,7 @@
  */
 import type { CrmMonRowSeverity } from "../../crm_mon/mod.ts";
 import type { StatusHeadline } from "../headline.ts";
-import type { StatusWarning } from "../document.ts";
+import type { Severity } from "../../../model/mod.ts";
 
 export type StatusIconKind = CrmMonRowSeverity | "note";
 
@@ -45,7 +45,7 @@ export const HEADLINE_ICON_KINDS: Readonly<Record<StatusHeadline["state"], Statu
   critical: "bad",
 };
 
-export const SEVERITY_ICON_KINDS: Readonly<Record<StatusWarning["severity"], StatusIconKind>> = {
+export const SEVERITY_ICON_KINDS: Readonly<Record<Severity, StatusIconKind>> = {
   critical: "bad",
   warning: "moving",
   notice: "note",

@@ -1,7 +1,8 @@
 /** The output line and exit status for Nagios. */
 import { escapeUnprintable } from "../../../base/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
-import type { StatusDocument, StatusWarning } from "../document.ts";
+import type { Severity } from "../../../model/mod.ts";
+import type { StatusDocument } from "../document.ts";
 import { countResourceInstances, firstActiveNodeOf, isNodeUp } from "../queries.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { countWithNoun } from "../format.ts";
@@ -19,7 +20,7 @@ export function nagiosResultOf(
 ): NagiosResult {
   const { snapshot } = document;
   const warnings = statusWarningsOf(document);
-  const textsOf = (wanted: StatusWarning["severity"]) =>
+  const textsOf = (wanted: Severity) =>
     warnings.filter(({ severity }) => severity === wanted).map(({ text }) => text);
   const critical = textsOf("critical");
   const lesser = textsOf("warning");

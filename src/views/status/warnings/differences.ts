@@ -1,5 +1,5 @@
 /** Warnings of a firewall or a file that differs between the nodes. */
-import { quoteShellArgument } from "../../../base/mod.ts";
+import { shellCommand } from "../../../base/mod.ts";
 import {
   buildFirewallCmdArgv,
   firewallCmdPortArguments,
@@ -43,8 +43,7 @@ export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Co
 function describeClosedPort(node: NodeName, closed: ClosedPort): string {
   const { resource, protocol, port, zone, openOn } = closed;
   const commands = FIREWALLD_RULE_SET_NAMES.map((scope) =>
-    buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", closed, protocol))
-      .map(quoteShellArgument).join(" ")
+    shellCommand(buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", closed, protocol)))
   );
   return `Firewall port closed: ${resource} listens on ${port}/${protocol}, which is open on ` +
     `${openOn} but closed on ${node} (firewalld zone ${zone}), so clients cannot reach it on ` +

@@ -12,7 +12,6 @@ import {
   nagiosResultOf,
   renderStatusPageHtml,
   type StatusDocument,
-  type StatusWarning,
   statusWarningsOf,
 } from "../../../../src/views/status/mod.ts";
 import {
@@ -46,7 +45,7 @@ const waiting = { ...FENCING, devices: [], history: [], pending: [] };
 
 const critical = (document: StatusDocument): readonly string[] => texts(document, "critical");
 
-const texts = (document: StatusDocument, wanted: StatusWarning["severity"]): readonly string[] =>
+const texts = (document: StatusDocument, wanted: string): readonly string[] =>
   statusWarningsOf(document).filter(({ severity }) => severity === wanted).map(({ text }) => text);
 
 Deno.test("the critical warning for an unclean node shows why it must be fenced, the last fencing error and hb fence confirm", () => {
