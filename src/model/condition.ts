@@ -55,6 +55,7 @@ export const CONDITIONS = {
   one_way_connectivity: warning("node", "Check the peer's network and firewall"),
   takeover_held: warning("node", "Check the peer's daemon, network and firewall"),
   node_isolated: warning("node", "Check the node's network and firewall"),
+  peer_needed_after_reboot: notice("node", "Bring the peer online before you reboot this node"),
   link_down: warning("node", "Repair the link to restore redundancy"),
   connectivity_lost: warning("partition", "Check the node's network connection"),
   ping_node_unreachable: warning("partition", "Check the ping node and the route to it"),

@@ -39,7 +39,7 @@ import type { BlockedUnit } from "../wire/mod.ts";
 import { buildQuorumOverrideView, type OverrideParts } from "./requests/accept_override.ts";
 import { type ConfirmationParts, isOwnSettingUnsavedByQuorum } from "./requests/confirmation.ts";
 import { describeBlockedUnits } from "./messaging/own_state.ts";
-import { twoNodeNoTakeoverWarnings } from "./snapshot/pair_warnings.ts";
+import { lastNodeNotices, twoNodeNoTakeoverWarnings } from "./snapshot/pair_warnings.ts";
 import type { ObservationTracker } from "./readiness/observations.ts";
 import { buildStartReadinessStatus } from "./readiness/view.ts";
 import type {
@@ -167,7 +167,8 @@ export function takeSnapshot(
       ...clusterPropertiesInRuntimeSettings(sources.settings),
     },
     conditions,
-    warnings: conditions.map(({ text }) => text),
+    // Older commands show each of these texts as a warning.
+    warnings: conditions.filter(({ severity }) => severity !== "notice").map(({ text }) => text),
     counters: {
       received: sources.inbox.received,
       sent: sources.outbox.datagrams,
@@ -480,8 +481,7 @@ function conditionsOf(
 ): readonly Condition[] {
   const isMissing = membership.names.some((name) => membership.peer(name).kind !== "alive");
   const saveProblems = membership.names.flatMap((node) => {
-    const peer = membership.peer(node);
-    const problem = peer.kind === "alive" && reports.current(node, peer.generation, 0)?.saveProblem;
+    const problem = reports.latestOf(node, membership.peer(node))?.saveProblem;
     return problem
       ? conditionOf("state_not_saved", `Cannot save the state on ${node}: ${problem}`, { node })
       : [];
@@ -507,6 +507,7 @@ function conditionsOf(
     ...rejections.map((text) => conditionOf("packets_rejected", text, { node: self })),
     ...leadership.missing.warnings(),
     ...twoNodeNoTakeoverWarnings(self, membership),
+    ...lastNodeNotices(self, membership, config),
     ...hold === null
       ? []
       : [conditionOf("takeover_held", formatBlockedTakeoverWarning(hold), { node: hold.node })],

@@ -1,12 +1,39 @@
-/** Explains in the status why a node of a two-node cluster does not take over. */
+/** Explains in the status why a node of a two-node cluster does not, or would not, take over. */
 import { lastHeartbeatOfAlivePeer, type Membership } from "../../membership/mod.ts";
-import { type Condition, conditionOf, type NodeName } from "../../../model/mod.ts";
+import {
+  type ClusterConfig,
+  type Condition,
+  conditionOf,
+  isFencingEnabled,
+  type NodeName,
+} from "../../../model/mod.ts";
 
 export const twoNodeNoTakeoverWarnings = (
   self: NodeName,
   membership: Membership,
 ): readonly Condition[] =>
   membership.names.flatMap((peer) => warningAbout(peer, self, membership) ?? []);
+
+/** The last of two nodes forgets at its reboot that its peer is off (`node_entries.ts`). */
+export function lastNodeNotices(
+  self: NodeName,
+  membership: Membership,
+  { waitForAll, fencing }: ClusterConfig,
+): readonly Condition[] {
+  const [peer, another] = membership.names;
+  const needsPeer = waitForAll || (isFencingEnabled(fencing) && fencing.startup);
+  if (!needsPeer || peer === undefined || another !== undefined) return [];
+  if (membership.peer(peer).kind === "alive" || membership.waitsFor.length > 0) return [];
+  return [
+    conditionOf(
+      "peer_needed_after_reboot",
+      `Peer needed after a reboot: if ${self} reboots while ${peer} is offline, it starts no ` +
+        `resource until ${peer} ${waitForAll ? "returns" : "returns or is fenced"}. If ${peer} ` +
+        `stays powered off, run after the reboot: hb fence confirm ${peer}`,
+      { node: self },
+    ),
+  ];
+}
 
 function warningAbout(peer: NodeName, self: NodeName, membership: Membership): Condition | null {
   const { isolation, takeoverHold } = membership;

@@ -67,3 +67,28 @@ Deno.test("with wait_for_all, the last surviving node keeps its quorum and resou
   assertEquals(running(rig), [N2]);
   assertEquals(rig.daemons.get(N2)?.node.snapshot(rig.now).quorum.held, true);
 });
+
+Deno.test("the last of two nodes has a notice exactly if it would need its peer after a reboot", () => {
+  const FENCING = ['[[fence]]\nname = "power"\nagent = "fence_first"\nmonitor = "off"'];
+  const shapes = [
+    { nodes: 2 },
+    { nodes: 2, cluster: ["wait_for_all = true"] },
+    { nodes: 2, more: FENCING },
+  ];
+  for (const shape of shapes) {
+    const rig = Rig.settled({ ...WEB, ...shape });
+    const hasNotice = () =>
+      rig.daemons.get(N1)!.node.snapshot(rig.now).conditions!
+        .some(({ code }) => code === "peer_needed_after_reboot");
+    assert(!hasNotice());
+    rig.sendInput(N2, { kind: "leave" });
+    rig.run(10_000);
+    const predicted = hasNotice();
+    assertEquals(rig.daemons.get(N1)!.node.snapshot(rig.now).warnings, []);
+    rig.crashPermanently(N2);
+    rig.crash(N1);
+    rig.start(N1);
+    rig.run(60_000);
+    assertEquals([predicted, hasNotice()], [running(rig).length === 0, false]);
+  }
+});
