@@ -138,17 +138,14 @@ const isError = ({ severity }: ConfigProblem): boolean => severity === "error";
 const errorsOf = (problems: readonly ConfigProblem[], file: string): readonly string[] =>
   problems.filter(isError).map((problem) => formatConfigProblem({ ...problem, file }));
 
-/**
- * Checks whether this host would accept `text` as its cluster.toml in a reload. Returns the errors,
- * or null if there are none.
- */
-export async function validateConfigTextForReload(
+/** Checks `text` as a reload would check cluster.toml, and reads the keys file. */
+export async function loadConfigText(
   text: string,
   { config: path, node }: Pick<DaemonOptions, "config" | "node">,
-): Promise<string | null> {
+): Promise<Result<LoadedConfigAndKeys, string>> {
   // The line numbers are those of `text`, so the errors must not name the installed file.
   const files = await clusterFilesOf(text, null, path, node, "reload", "new cluster.toml");
-  return files.ok ? null : files.problem.join("; ");
+  return files.ok ? files : refuse(files.problem.join("; "));
 }
 
 /**

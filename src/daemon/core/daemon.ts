@@ -38,7 +38,7 @@ import { ExternalCheckScheduler } from "../checks/external/monitor.ts";
 import { handleUncaughtErrors } from "../../host/system/own_process.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
-import { type LoadedConfigAndKeys, validateConfigTextForReload } from "./cluster_files.ts";
+import type { LoadedConfigAndKeys } from "./cluster_files.ts";
 import { type ControlServer, openControlSocket } from "../http/control_server.ts";
 import {
   absolutePath,
@@ -245,7 +245,7 @@ export class Daemon {
     this.#reloader = new ConfigReloader(options, paths.runtime, {
       logger: () => this.#logger,
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
-      load: (files) => this.#load(files),
+      load: (files, isFile) => this.#load(files, isFile),
     });
     this.#unloadedFile = new ConfigFileDriftWatcher(options.config, () => this.files.text);
     const engine = createClusterEngine({
@@ -280,7 +280,8 @@ export class Daemon {
       config: (effect) => this.#applyConfigEffect(effect),
       file: (task) =>
         runConfigFileTask(task, options.config, {
-          validate: (text) => validateConfigTextForReload(text, options),
+          validate: (text) => this.#reloader.validate(text),
+          activate: (text) => this.#reloader.activate(text),
           reload: () => this.#reloader.apply(),
         }),
       revision: (revision, text) => this.#history.record(revision, text),
@@ -456,6 +457,9 @@ export class Daemon {
       if (why === null) Deno.exit(0);
       this.#logger.warning(`Restart requires moving resources off this node first: ${why}`);
     }
+    const { conditions = [] } = this.#driver.snapshot();
+    const risk = conditions.find(({ code }) => code === "peer_needed_after_reboot");
+    if (risk !== undefined) this.#logger.warning(risk.text);
     this.#driver.turn({ kind: "leave" });
   }
 
@@ -487,17 +491,19 @@ export class Daemon {
     return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
   }
 
-  async #load(files: LoadedConfigAndKeys): Promise<string | null> {
+  async #load(files: LoadedConfigAndKeys, isFile: boolean): Promise<string | null> {
     const { config, text, keys, warnings } = files;
     this.#texts.note(config, text);
     const agents = await this.#askAgents(config);
     for (const warning of warnings) this.#logger.warning(warning);
     this.#refusal = null;
-    this.#driver.turn({ kind: "reconfigure", config, keys, agents, text });
+    this.#driver.turn({ kind: "reconfigure", config, keys, agents, text: isFile ? text : null });
     if (this.#refusal !== null) return this.#refusal;
-    this.files = files;
-    this.#store.saveAccepted(text);
-    this.#restartHint.note(this.#config, this.files);
+    if (isFile) {
+      this.files = files;
+      this.#store.saveAccepted(text);
+      this.#restartHint.note(this.#config, this.files);
+    }
     await this.#configured;
     return null;
   }

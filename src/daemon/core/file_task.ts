@@ -5,11 +5,13 @@ import { testRunHealthChecks } from "../checks/probe/try_checks.ts";
 import { TwoPhaseFileReplacement } from "../../host/file/staged_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
-/** Validates and reloads cluster.toml. Both methods return null on success, or else the problem. */
+/** Validates and reloads cluster.toml. All methods return null on success, or else the problem. */
 export interface ConfigLoader {
   /** Checks whether this host could use the text as its cluster.toml. */
   validate(text: string): Promise<string | null>;
   reload(): Promise<string | null>;
+  /** Uses the text in place of the loaded file. */
+  activate(text: string): Promise<string | null>;
 }
 
 export async function runConfigFileTask(
@@ -21,6 +23,7 @@ export async function runConfigFileTask(
     await new TwoPhaseFileReplacement(path).discard();
     return { problem: null, found: null };
   }
+  if (task.action === "activate") return { problem: await loader.activate(task.text), found: null };
   const before = await readText(path);
   if (!before.ok) return { problem: `cannot read ${path}: ${before.problem}`, found: null };
   const found = hashOfConfigText(before.value);
@@ -46,7 +49,7 @@ const manualEdit = (path: string): string =>
   "for all nodes with: hb apply FILE --force";
 
 async function write(
-  task: Exclude<ConfigFileStageOrInstallTask, { action: "discard" }>,
+  task: Exclude<ConfigFileStageOrInstallTask, { action: "discard" | "activate" }>,
   path: string,
   before: string,
   loader: ConfigLoader,

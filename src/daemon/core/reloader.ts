@@ -8,7 +8,7 @@ import { formatAbbreviatedList, type RejectedReloadFileKind } from "../../views/
 import type { Logger } from "../log/log.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { notifySystemd } from "../log/systemd.ts";
-import { type LoadedConfigAndKeys, readConfigAndKeys } from "./cluster_files.ts";
+import { loadConfigText, type LoadedConfigAndKeys, readConfigAndKeys } from "./cluster_files.ts";
 import type { DaemonOptions } from "./paths.ts";
 import { SystemdReloadResponder } from "./reload_requests.ts";
 
@@ -22,8 +22,9 @@ export interface ReloadableDaemon {
   /**
    * Passes the validated configuration and keys to the engine. Returns null on success, or the
    * reason why the engine refused them.
+   * @param isFile false if the text does not come from cluster.toml.
    */
-  load(files: LoadedConfigAndKeys): Promise<string | null>;
+  load(files: LoadedConfigAndKeys, isFile: boolean): Promise<string | null>;
 }
 
 export class ConfigReloader {
@@ -31,6 +32,8 @@ export class ConfigReloader {
   readonly #rejected = new Set<RejectedReloadFileKind>();
   #queue: Promise<unknown> = Promise.resolve();
   #loaded: ClusterConfig | null = null;
+  /** Why the latest `activate` failed. The engine repeats it, but the log must not. */
+  #notActivated: string | null = null;
 
   constructor(
     private readonly options: DaemonOptions,
@@ -73,6 +76,26 @@ export class ConfigReloader {
    */
   apply(): Promise<string | null> {
     return this.#enqueue(() => this.#run({ mayUpgrade: false }));
+  }
+
+  /** Checks whether this host could use `text` as its cluster.toml. */
+  async validate(text: string): Promise<string | null> {
+    const files = await loadConfigText(text, this.options);
+    return files.ok ? null : files.problem;
+  }
+
+  /** Activates `text` and leaves cluster.toml as it is. */
+  activate(text: string): Promise<string | null> {
+    return this.#enqueue(async () => {
+      const files = await loadConfigText(text, this.options);
+      const problem = files.ok
+        ? await workQueue.run("change", () => this.target.load(files.value, false))
+        : files.problem;
+      if (problem !== null && problem !== this.#notActivated) {
+        this.target.logger().warning(`Configuration not activated: ${problem}`);
+      }
+      return this.#notActivated = problem;
+    });
   }
 
   /**
@@ -125,7 +148,7 @@ export class ConfigReloader {
     // Parsing a large file is slow. Apply the configuration in a separate task, so that a heartbeat
     // can be sent between parsing and applying.
     if (files.ok) {
-      const problem = await workQueue.run("change", () => this.target.load(files.value));
+      const problem = await workQueue.run("change", () => this.target.load(files.value, true));
       if (problem === null) this.#loaded = files.value.config;
       return problem;
     }

@@ -39,6 +39,8 @@ export type ConfigFileStageOrInstallTask =
    * with `backup` as the suffix of its name.
    */
   | { readonly action: "install"; readonly backup: string } & FileChange
+  /** Validates `text` and activates it without reading or writing cluster.toml. */
+  | { readonly action: "activate"; readonly text: string }
   /** Removes the temporary copy of cluster.toml that the action "stage" wrote. */
   | { readonly action: "discard" };
 
@@ -64,7 +66,8 @@ export type ReconfigurationEngineInput =
     readonly config: ClusterConfig;
     readonly keys: ClusterKeys;
     readonly agents: AgentTraitsMap;
-    readonly text: string;
+    /** The text of cluster.toml. Null after the task "activate", which loads no file. */
+    readonly text: string | null;
   }
   /**
    * The daemon's response to the engine's request (kind `file`) to stage, install or discard a new

@@ -1,6 +1,10 @@
 /**
  * Writes the cluster's committed version of cluster.toml (a revision) to this node's disk. It
  * overwrites the local file only if that file matches a known earlier version.
+ *
+ * If the installation fails, the revision is activated without the file, as a *stand-in*. A full
+ * disk or a manual edit would otherwise disable a standby. The revision stays due, so the attempts
+ * and the warning continue, and a restart does not mistake the old file for a new edit.
  */
 import { hashOfConfigText } from "../../config/mod.ts";
 import {
@@ -30,6 +34,10 @@ export class ConfigRevisionInstaller {
     readonly discarded: SavedConfigRevision["discarded"];
   } | null = null;
   #failure: { readonly id: string; readonly why: string; readonly retryAt: Instant } | null = null;
+  /** The ID of the revision that is active in place of the loaded file. */
+  #standIn: string | null = null;
+  /** The ID of the revision in the latest "activate" task. Null if it had the loaded file. */
+  #activating: string | null = null;
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
@@ -51,11 +59,18 @@ export class ConfigRevisionInstaller {
     return this.#failure !== null && this.#failure.id === this.due?.id ? this.#failure.why : null;
   }
 
-  /**
-   * Checks whether `text`, a cluster.toml that was just loaded, is the version that the cluster has
-   * committed. If so, records that version as installed and returns true.
-   */
-  recognize(text: string): boolean {
+  /** Records that the daemon has loaded cluster.toml, or with null, the text of an "activate" task. */
+  noteLoaded(text: string | null, now: Instant): void {
+    if (text === null) return void (this.#standIn = this.#activating);
+    if (this.#standIn !== null && this.#failure !== null) {
+      this.#failure = { ...this.#failure, retryAt: now };
+    }
+    this.#standIn = null;
+    if (!this.#recognize(text)) this.loaded.reload(text, now);
+  }
+
+  /** If `text` is the committed revision, records it as installed and returns true. */
+  #recognize(text: string): boolean {
     const head = this.loaded.missing;
     if (this.#running?.text === text) {
       const { entry, discarded } = this.#running;
@@ -75,7 +90,8 @@ export class ConfigRevisionInstaller {
     this.#passReloaded();
     this.#report(now);
     const entry = this.due;
-    if (entry === null || (this.#failure?.id === entry.id && now < this.#failure.retryAt)) return;
+    if (entry === null) return this.#endStandIn();
+    if (this.#failure?.id === entry.id && now < this.#failure.retryAt) return;
     const content = decryptRevisionContent(entry, this.replica.parts.change.keys);
     if (content.ok) this.#install(entry, content.value);
     else this.#fail(entry, content.problem, now);
@@ -89,7 +105,7 @@ export class ConfigRevisionInstaller {
   #passReloaded(): void {
     const { missing, text, saved: { staged } } = this.loaded;
     if (missing === null || !this.replica.contentOf(missing)?.fromDisk) return;
-    if (!this.recognize(text) && staged?.id === missing.id) this.loaded.pass(missing);
+    if (!this.#recognize(text) && staged?.id === missing.id) this.loaded.pass(missing);
   }
 
   /**
@@ -125,8 +141,22 @@ export class ConfigRevisionInstaller {
     this.tasks.start({ action: "install", text, replaces, backup }, ({ problem }, now) => {
       const isLoaded = this.#running === null;
       this.#running = null;
-      if (!isLoaded) this.#fail(entry, problem ?? "cluster.toml changed during the reload", now);
+      if (isLoaded) return;
+      this.#fail(entry, problem ?? "cluster.toml changed during the reload", now);
+      if (this.#standIn !== entry.id) this.#activate(entry.id, text);
     });
+  }
+
+  #activate(id: string | null, text: string): void {
+    this.#activating = id;
+    this.tasks.start({ action: "activate", text }, () => {});
+  }
+
+  /** Returns to the loaded file, because the revision is no longer due. */
+  #endStandIn(): void {
+    if (this.#standIn === null) return;
+    this.#standIn = null;
+    this.#activate(null, this.loaded.text);
   }
 
   #fail(

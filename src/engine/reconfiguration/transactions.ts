@@ -240,8 +240,8 @@ export class ConfigTransactions {
     }
   }
 
-  noteLoaded(text: string, now: Instant): void {
-    if (!this.#installer.recognize(text)) this.#loaded.reload(text, now);
+  noteLoaded(text: string | null, now: Instant): void {
+    this.#installer.noteLoaded(text, now);
   }
 
   finishTask(result: ConfigFileTaskResult, now: Instant): void {

@@ -453,9 +453,13 @@ export class SimulatedCluster {
     const isNew = !this.#isNode(name);
     this.host(name).file = file;
     if (isNew) return this.start(name);
+    if (this.#isNode(name)) this.reconfigure(name, file, configTextOf(file));
+  }
+
+  reconfigure(name: NodeName, config: ClusterConfig, text: string | null): void {
     const daemon = this.daemons.get(name);
-    if (daemon === undefined || !this.#isNode(name)) return;
-    const read = { config: file, keys: TEST_KEYS, agents: new Map(), text: configTextOf(file) };
+    if (daemon === undefined) return;
+    const read = { config, keys: TEST_KEYS, agents: new Map(), text };
     this.deliver(name, daemon, { kind: "reconfigure", ...read });
   }
 

@@ -59,7 +59,7 @@ const WRITE: Millis = 10;
 
 /**
  * Executes a `file` effect as the daemon does: writes a new cluster.toml to a temporary file,
- * installs that file, or discards it.
+ * installs that file, discards it, or activates a text without writing it.
  */
 export function executeFileEffect(
   cluster: SimulatedCluster,
@@ -80,14 +80,21 @@ export function executeFileEffect(
       host.hasStagedFile = false;
       return answer(null);
     }
-    if (task.replaces?.includes(found) === false) return answer("cluster.toml has a manual edit");
+    if (task.action !== "activate" && task.replaces?.includes(found) === false) {
+      return answer("cluster.toml has a manual edit");
+    }
     const file = cluster.files.find((one) => configTextOf(one) === task.text) ??
       parseConfig(task.text, "given").config;
     if (file === null || !hasNode(file, cluster.nodeNameOf(name))) {
       return answer(`${name} is not in it`);
     }
-    if (host.isConfigReadOnly) return answer("Read-only file system");
+    if (host.rejectsConfig) return answer("the interface does not exist");
     TEXTS.set(file, task.text);
+    if (task.action === "activate") {
+      cluster.reconfigure(name, file, null);
+      return answer(null);
+    }
+    if (host.isConfigReadOnly) return answer("Read-only file system");
     host.hasStagedFile = task.action === "stage";
     if (task.action === "stage") return answer(null);
     cluster.admin.onInstall(name, task.text, task.backup);

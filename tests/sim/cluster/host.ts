@@ -125,6 +125,8 @@ export class SimulatedHost {
   /** The installed version of hb. If null, `releaseOf` chooses one at each start of the daemon. */
   release: HbReleaseInfo | null = null;
   isConfigReadOnly = false;
+  /** True if a new cluster.toml fails the validation here, as if it named a missing interface. */
+  rejectsConfig = false;
   hasStagedFile = false;
   readonly runtime: Runtime = { lease: null, saved: null };
   /** The active agent faults, by action and resource, such as `stop r1`. */

@@ -22,7 +22,6 @@ export type Obstacle =
   | "failed stop"
   | "on_fail"
   | "limit of the record"
-  | "revision cannot be installed"
   | "unprobed new name"
   | "ban or standby"
   | "agent fails"

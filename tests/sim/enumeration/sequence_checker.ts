@@ -427,15 +427,10 @@ export class SequenceChecker {
     // Do not expect the database on a node of a two-node cluster that ran alone and missed a
     // change. That change may have ended the node's ban or standby mode.
     if (this.#hasRunUninformed && this.#uninformed.has(node)) return "limit of the record";
-    const cannotInstall = site.isFull(node) &&
-      [admin.contents, ...admin.inDoubt].some((each) =>
-        site.fileOn(node) !== configForVariant(each)
-      );
     if (admin.isPausedOn(node)) return "maintenance";
     if ((["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }))) {
       return "ban or standby";
     }
-    if (cannotInstall) return "revision cannot be installed";
     if (site.defects.isBroken(node)) return "agent fails";
     // A flaw excuses only that the service does not move here. It must still run somewhere.
     if (site.serving.length > 0 && site.defects.failsCheck(node)) return "check fails";

@@ -3,10 +3,7 @@
  * warning.
  */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import {
-  readConfigAndKeys,
-  validateConfigTextForReload,
-} from "../../../src/daemon/core/cluster_files.ts";
+import { loadConfigText, readConfigAndKeys } from "../../../src/daemon/core/cluster_files.ts";
 
 const CONFIG = `
 [cluster]
@@ -62,7 +59,8 @@ inDirectory(
 
 Deno.test("an error in a proposed configuration is not attributed to the installed file", async () => {
   const options = { config: "/etc/hb/cluster.toml", node: "n1" };
-  const errors = await validateConfigTextForReload(CONFIG.replace("KEYS", "/no/keys"), options);
+  const files = await loadConfigText(CONFIG.replace("KEYS", "/no/keys"), options);
+  const errors = files.ok ? null : files.problem;
   assertMatch(errors ?? "", /; new cluster\.toml:11:\d+: error: Cannot use link bcast:nosuch0/);
   assertNotMatch(errors ?? "", /\/etc\/hb\/cluster\.toml:\d/);
 });

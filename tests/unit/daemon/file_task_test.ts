@@ -6,7 +6,8 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfConfigText } from "../../../src/config/mod.ts";
 import { runConfigFileTask } from "../../../src/daemon/core/file_task.ts";
 
-const LOADER = { validate: () => Promise.resolve(null), reload: () => Promise.resolve(null) };
+const succeed = () => Promise.resolve(null);
+const LOADER = { validate: succeed, reload: succeed, activate: succeed };
 const STAGE = { action: "stage", text: "new", replaces: [hashOfConfigText("old")] } as const;
 const INSTALL = { ...STAGE, action: "install", backup: ".old" } as const;
 

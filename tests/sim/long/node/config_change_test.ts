@@ -374,13 +374,13 @@ Deno.test("if a node missed a change of the quorum settings, its status shows an
   rig.run(10_000);
   assert(cluster.isActiveOn(file, activeNode, stays!));
   rig.host(away!).file = cluster.config;
-  rig.host(away!).isConfigReadOnly = true;
+  rig.host(away!).rejectsConfig = true;
   rig.start(away!);
   rig.run(10_000);
   const { config, nodes } = rig.daemons.get(away!)!.node.snapshot(rig.now);
   assertEquals(config, { outdated: true, next: null, keyless: [] });
   assertEquals(nodes.filter(({ sameTerms }) => sameTerms === false).length, 2);
-  rig.host(away!).isConfigReadOnly = false;
+  rig.host(away!).rejectsConfig = false;
   rig.run(10_000);
   assert(cluster.isActiveOn(rig.host(away!).file!, away!));
   const after = rig.daemons.get(away!)!.node.snapshot(rig.now);

@@ -21,12 +21,12 @@ function commit(rig: RecordRig, text: string): void {
 
 /**
  * Returns a cluster in which n1 has an outdated configuration. The resource was disabled while n1
- * was offline. n1 cannot install that change, because its cluster.toml is read-only.
+ * was offline. That revision fails the validation on n1.
  */
 function withOutdatedN1(nodes: number): RecordRig {
   const rig = RecordRig.of({ nodes });
   rig.shutDown(n1);
-  rig.host(n1).isConfigReadOnly = true;
+  rig.host(n1).rejectsConfig = true;
   const disabled = configOf({
     nodes,
     resource: { postgres: ['agent = "ocf:heartbeat:Dummy"', 'target_role = "stopped"'] },
@@ -76,7 +76,7 @@ Deno.test("if a node cannot install the latest cluster.toml, it starts no resour
   rig.settle();
   assertEquals(rig.active, []);
   assertStringIncludes(rig.snapshot(n1).units[0]?.blocked ?? "", "cannot install");
-  rig.host(n1).isConfigReadOnly = false;
+  rig.host(n1).rejectsConfig = false;
   rig.settle();
   const { units: [db] } = rig.snapshot(n1);
   assertEquals([db?.blocked, db?.resources[0]?.targetRole], [null, "stopped"]);

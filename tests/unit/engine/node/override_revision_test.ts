@@ -112,7 +112,7 @@ Deno.test("a proxy that missed a change of deadtime keeps its resources through 
 
 Deno.test("a proxy that cannot install the returning majority's deadtime gives up its resources", () => {
   const rig = overridden(SLOWER);
-  rig.host(n1).isConfigReadOnly = true;
+  rig.host(n1).rejectsConfig = true;
   rig.startAll(n2, n3);
   assertEquals([rig.runsOn(n1), rig.active.length], [[], 1]);
 });
