@@ -194,7 +194,7 @@ export const ALERT_SCHEMA = {
     'The events to send. "node" covers nodes that join or leave. "fencing" covers fencing ' +
       'results. "resource" covers resource operations, except probes and successful monitors. ' +
       '"condition" covers the beginning and the end of each warning in hb status, such as a split ' +
-      "brain or a loss of quorum. All nodes must be newer than hb 0.3.0 before you add it.",
+      "brain or a loss of quorum. All nodes must run hb 0.4.0 or later before you add it.",
   ),
   timeout: optionalKey(tomlDurationReader("1s", "10m"), 30_000, "The timeout for each delivery."),
 };
