@@ -83,7 +83,9 @@ export function executeFileEffect(
     if (task.action !== "activate" && task.replaces?.includes(found) === false) {
       return answer("cluster.toml has a manual edit");
     }
-    const file = cluster.files.find((one) => configTextOf(one) === task.text) ??
+    const file = [host.file, ...cluster.files].find((one) =>
+      one && configTextOf(one) === task.text
+    ) ??
       parseConfig(task.text, "given").config;
     if (file === null || !hasNode(file, cluster.nodeNameOf(name))) {
       return answer(`${name} is not in it`);

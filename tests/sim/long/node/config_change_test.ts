@@ -260,31 +260,35 @@ for (const other of [{ ...ARBITER, key: "/hb/two" }, null]) {
   });
 }
 
-Deno.test("if a node missed a change of the quorum settings, it starts no resource, even after its peer crashes", () => {
-  const cluster = new ReconfigurationRig(
-    { nodes: 2, ...WEB },
-    2,
-    (config) => ({ ...config, arbiter: ARBITER }),
-  );
-  const { rig, activeNode, others: [off] } = cluster;
-  const [first, second] = [QUICK, SLOW].map((times) => ({
-    ...cluster.config,
-    arbiter: ARBITER,
-    ...times,
-  }));
-  rig.crash(off!);
-  rig.run(5000);
-  rig.reload(activeNode, first!);
-  rig.run(2000);
-  assert(cluster.isActiveOn(first!, activeNode));
-  rig.host(off!).file = second!;
-  rig.start(off!);
-  rig.run(2000);
-  rig.crash(activeNode);
-  rig.run(30_000);
-  assert(!cluster.isActiveOn(second!, off!));
-  assertEquals(rig.runsOn(off!), []);
-});
+for (const rejects of [true, false]) {
+  Deno.test(`a node that missed a change of the quorum settings takes over only under those settings (it rejects them: ${rejects})`, () => {
+    const cluster = new ReconfigurationRig(
+      { nodes: 2, ...WEB },
+      2,
+      (config) => ({ ...config, arbiter: ARBITER }),
+    );
+    const { rig, activeNode, others: [off] } = cluster;
+    const [first, second] = [QUICK, SLOW].map((times) => ({
+      ...cluster.config,
+      arbiter: ARBITER,
+      ...times,
+    }));
+    rig.crash(off!);
+    rig.run(5000);
+    rig.reload(activeNode, first!);
+    rig.run(2000);
+    assert(cluster.isActiveOn(first!, activeNode));
+    rig.host(off!).file = second!;
+    rig.host(off!).rejectsConfig = rejects;
+    rig.start(off!);
+    rig.run(2000);
+    rig.crash(activeNode);
+    rig.run(30_000);
+    assert(!cluster.isActiveOn(second!, off!));
+    assertEquals(rig.host(off!).disk.config?.active.deadtime === QUICK.deadtime, !rejects);
+    assertEquals([rig.runsOn(off!), cluster.splitBrains], [rejects ? [] : ["vip"], []]);
+  });
+}
 
 Deno.test("once all nodes have loaded new quorum settings, reverting the file on one node does not cancel the change", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
