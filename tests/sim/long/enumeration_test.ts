@@ -65,10 +65,17 @@ const PLANTED: readonly (SourceMutation & { readonly sequence: string; readonly 
   [
     {
       bug: "a node starts a resource from a superseded configuration",
-      file: "src/engine/node/node_states.ts",
-      guards: [["parts.transactions.installationOn(name)", "null"]],
+      file: "src/engine/reconfiguration/installer.ts",
+      guards: [["this.#activate(entry.id, text)", "this.loaded.pass(entry)"]],
       sequence: "three/stop:n1,fill:n1,set",
       finds: /^lost: .* a later revision$/m,
+    },
+    {
+      bug: "a node that cannot write cluster.toml does not take over",
+      file: "src/engine/reconfiguration/installer.ts",
+      guards: [["this.#standIn !== entry.id", "false"]],
+      sequence: "two/stop:n2,fill:n2,rename,start:n2",
+      finds: /^unavailable:/m,
     },
     {
       bug: "a node that missed the addition of a node assumes that the new node runs nothing",

@@ -9,6 +9,12 @@ export const NODE_REGRESSIONS: readonly Regression[] = [
     test: ["tests/unit/daemon/leftovers_test.ts", "that its predecessor left running"],
   },
   {
+    bug: "a node that rejected the committed revision started a resource from its old file",
+    file: "src/engine/node/node_states.ts",
+    guards: [["parts.transactions.installationOn(name)", "null"]],
+    test: ["tests/unit/engine/node/outdated_member_test.ts", "revision starts no resource"],
+  },
+  {
     bug: "a node became DC although only another node had the report of a peer that cannot receive",
     file: "src/engine/coordinator/election.ts",
     guards: [["other.reachablePeerCount - one.reachablePeerCount ||", ""]],
