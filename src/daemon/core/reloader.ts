@@ -91,8 +91,13 @@ export class ConfigReloader {
       const problem = files.ok
         ? await workQueue.run("change", () => this.target.load(files.value, false))
         : files.problem;
-      if (problem !== null && problem !== this.#notActivated) {
-        this.target.logger().warning(`Configuration not activated: ${problem}`);
+      const logger = this.target.logger();
+      if (problem === null) {
+        logger.info(
+          `Configuration activated without the file: ${this.options.config} is unchanged`,
+        );
+      } else if (problem !== this.#notActivated) {
+        logger.warning(`Configuration not activated: ${problem}`);
       }
       return this.#notActivated = problem;
     });

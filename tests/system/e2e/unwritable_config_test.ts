@@ -36,6 +36,7 @@ scenario(
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(await Deno.readTextFile(path), before);
     assertStringIncludes(await status(), "not installed on n2");
+    assertStringIncludes(await Deno.readTextFile(n2.logFile), "activated without the file");
 
     const [since, service] = [await addedSince(), n2.processes("nginx")];
     n2.signal("SIGHUP");
