@@ -18,6 +18,8 @@ export interface SafetyPolicy {
   /** A node runs resources only with a lease, so its expiry proves a stop. */
   readonly needsLease: boolean;
   readonly fences: boolean;
+  /** A node that has not been seen since the start is fenced. */
+  readonly fencesAtStartup: boolean;
   /** A node that has never sent a heartbeat is treated like one that has failed. */
   readonly distrustsUnheard: boolean;
   /** A node that reaches neither its peer nor a ping node gives up quorum. */
@@ -53,6 +55,7 @@ function derive(config: ClusterConfig): SafetyPolicy {
     ignoresQuorum,
     needsLease: !isPair && stopsWithoutQuorum,
     fences,
+    fencesAtStartup,
     distrustsUnheard: config.fencing.startup,
     detectsIsolation: isPair && !ignoresQuorum && config.pings.length > 0 &&
       config.deadtime >= MIN_DEADTIME_FOR_PING_ISOLATION &&

@@ -4,8 +4,8 @@ import {
   type ClusterConfig,
   type Condition,
   conditionOf,
-  isFencingEnabled,
   type NodeName,
+  safetyPolicyOf,
 } from "../../../model/mod.ts";
 
 export const twoNodeNoTakeoverWarnings = (
@@ -18,10 +18,11 @@ export const twoNodeNoTakeoverWarnings = (
 export function lastNodeNotices(
   self: NodeName,
   membership: Membership,
-  { waitForAll, fencing }: ClusterConfig,
+  config: ClusterConfig,
 ): readonly Condition[] {
   const [peer, another] = membership.names;
-  const needsPeer = waitForAll || (isFencingEnabled(fencing) && fencing.startup);
+  const { waitForAll } = config;
+  const needsPeer = waitForAll || safetyPolicyOf(config).fencesAtStartup;
   if (!needsPeer || peer === undefined || another !== undefined) return [];
   if (membership.peer(peer).kind === "alive" || membership.waitsFor.length > 0) return [];
   return [
