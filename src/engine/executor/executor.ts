@@ -348,9 +348,8 @@ export class Executor {
   }
 
   /**
-   * Clears the probe and start failures of these resources. Call it when the cause is gone, for
-   * example when a network interface regains its carrier. Another example is a failed check of the
-   * start prerequisites that now passes.
+   * Clears the failed probes, starts and health checks of those resources that are stopped. Call it
+   * when the cause may be gone: an interface regains its carrier, or readiness passes again.
    */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {

@@ -10,7 +10,8 @@ import { carrierLossAttributeName, type ClusterConfig } from "../../../model/mod
 
 /**
  * Clears a group's start failures when the network interface of its virtual IP has a carrier again,
- * so that the starts are retried. Only the members after the virtual IP are cleared.
+ * so that the starts are retried. Only the members after the virtual IP are cleared. A stopped
+ * member's failed health check is cleared too.
  *
  * @param attribute a transient attribute of this node that has just been deleted.
  */
