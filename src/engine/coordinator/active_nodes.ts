@@ -14,8 +14,10 @@ import {
   type Instant,
   isMember,
   isUnitFullyActiveOnNode,
+  isVirtualIp,
   millisBetween,
   type NodeName,
+  type ResourceConfig,
   resourceHierarchyByName,
   type ResourceId,
   type RuntimeResourceOverrides,
@@ -42,9 +44,7 @@ import {
  */
 export class LastActiveNodeTracker {
   readonly #lastNodes = new Map<ResourceId, NodeName>();
-  /**
-   * For each resource, the nodes that reported it active and are not yet known to have stopped it.
-   */
+  /** For each resource, the nodes that may have run it and are not yet known to have stopped it. */
   readonly #seenOn = new Map<ResourceId, Set<NodeName>>();
   /**
    * The resources that an administrator may have moved manually, because their node was in
@@ -86,6 +86,8 @@ export class LastActiveNodeTracker {
           (limit.promoted === 0 || report.promoted);
         if (active) seenOn.add(node.name);
         if (active && isMember(node)) this.#lastNodes.set(id, node.name);
+        // A node that is only assumed to be dead may start the resource behind a network partition.
+        else if (node.departure?.evidence === "assumed") seenOn.add(node.name);
         else if (seenOn.has(node.name)) {
           const isDemoted = isMember(node) && report?.state === "started";
           if (isDemoted || findResourceStopEvidence(node, id) !== null) seenOn.delete(node.name);
@@ -234,6 +236,7 @@ export class SplitBrainResolver {
   readonly #kept = new Map<UnitName, Resolution>();
   readonly #announce = new Set<UnitName>();
   #units: readonly Unit[] = [];
+  #members: ReadonlySet<NodeName> = new Set();
 
   /**
    * For each resource, group or clone in a split brain, the node chosen to keep running it. The
@@ -266,6 +269,7 @@ export class SplitBrainResolver {
       ),
     );
     this.#units = view.units;
+    this.#announceAfterReturns(view, nodes);
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
       const activeNodes = isWronglyActiveOnSeveralNodes(unit, nodes, view)
@@ -299,6 +303,25 @@ export class SplitBrainResolver {
       const together = known.together + millisBetween(known.foundAt, now);
       return [{ kind: "oneHolder", unit: unit.name, kept: known.node, together }];
     });
+  }
+
+  /**
+   * Requests gratuitous ARP for the virtual IPs that a rejoining node stopped while it had no lease.
+   * The DC sees no split brain then, but neighbors may have cached that node's MAC address.
+   */
+  #announceAfterReturns(
+    { config, units, cutOffFor }: SplitBrainResolverInput,
+    nodes: readonly ClusterNodeState[],
+  ): void {
+    const members = nodes.filter(isMember);
+    for (const { name, resources } of members) {
+      if (this.#members.has(name) || (cutOffFor(name) ?? Infinity) > config.deadtime) continue;
+      const hasMoved = ({ id, agent }: ResourceConfig): boolean =>
+        isVirtualIp(agent) && !!resources?.[id]?.history.some(({ action }) => action === "stop") &&
+        nodes.some((node) => node.resources?.[id]?.state === "started");
+      for (const unit of units) if (unit.members.some(hasMoved)) this.#announce.add(unit.name);
+    }
+    this.#members = new Set(members.map(({ name }) => name));
   }
 
   /**

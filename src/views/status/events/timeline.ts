@@ -209,6 +209,8 @@ function isSignificant(event: Event): boolean {
       return !event.held;
     case "fencing":
       return event.action !== "on";
+    case "operation":
+      return event.action !== "announce" || !event.good;
     default:
       return SIGNIFICANT.has(event.kind);
   }
@@ -216,7 +218,7 @@ function isSignificant(event: Event): boolean {
 
 const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["peerDead", "serves", "releasing", "severalHolders", "fencingFailed", "paused"] as const,
-  ...["putBack", "watchdogReset", "blocked", "operation", "unitRestarted"] as const,
+  ...["putBack", "watchdogReset", "blocked", "unitRestarted"] as const,
 ]);
 
 function narrate(

@@ -1,6 +1,7 @@
 /** Tests that the node which keeps a group after a split brain does not restart it. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
+import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 for (const [loser, keeper] of [[n1, n2], [n2, n1]] as const) {
@@ -19,3 +20,44 @@ for (const [loser, keeper] of [[n1, n2], [n2, n1]] as const) {
     assertEquals([rig.runsOn(keeper).length, rig.runsOn(loser)], [2, []]);
   });
 }
+
+/** Returns a cluster in which n1 runs the group, and the functions that end a network partition. */
+function partitioned(prepare: (rig: ServiceRig) => void = () => {}) {
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip nginx prefer n1"],
+    resource: { vip: ['agent = "hb:vip"', 'params = { address = "192.0.2.10/24" }'] },
+  }).boot();
+  prepare(rig);
+  const [healToN2, healToN1] = [rig.network.cut(n1, n2), rig.network.cut(n2, n1)];
+  rig.run(5000);
+  return { rig, healToN2, healToN1 };
+}
+
+Deno.test("a node that assumed its peer to be dead starts nothing once the peer's heartbeats return", () => {
+  const { rig, healToN2, healToN1 } = partitioned((rig) => {
+    rig.agent = (node, { action }) => node === n2 && action === "start" ? exitOutcome(1) : null;
+  });
+  assertEquals(rig.runsOn(n2), []);
+  rig.agent = () => null;
+  healToN2();
+  rig.run(rig.config.keepalive * 1.5);
+  rig.sendRequest(n2, { kind: "cleanup", resource: null, node: null });
+  const actions = rig.during(300);
+  healToN1();
+  assertEquals([...actions, ...rig.during(MINUTE)].filter((one) => one.startsWith("start")), []);
+});
+
+Deno.test("the active node sends gratuitous ARP after a split brain that ended before the nodes rejoined", () => {
+  const { rig, healToN2, healToN1 } = partitioned();
+  assertEquals(rig.runsOn(n2).length, 2);
+  healToN2();
+  rig.run(MINUTE);
+  assertEquals([rig.runsOn(n1).length, rig.runsOn(n2)], [2, []]);
+  const announcements = () =>
+    rig.effects(n1, "runAgent").filter(({ operation }) => operation.action === "announce");
+  assertEquals(announcements().length, 0);
+  healToN1();
+  rig.run(MINUTE);
+  assertEquals(announcements().length, 1);
+});
