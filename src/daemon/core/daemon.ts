@@ -92,6 +92,13 @@ import { ConfigFileDriftWatcher } from "./unloaded_file.ts";
 /** The exit status after an internal error: EX_SOFTWARE of sysexits(3). */
 export const EXIT_INTERNAL_ERROR = 70;
 
+/** A committed revision that runs in place of cluster.toml. */
+export interface StandIn {
+  readonly id: string;
+  readonly text: string;
+  readonly config: ClusterConfig;
+}
+
 export class Daemon {
   readonly #self: NodeName;
   readonly #store: StateDirectoryWriter;
@@ -140,6 +147,7 @@ export class Daemon {
     private readonly options: DaemonOptions,
     private readonly paths: DaemonPaths,
     private files: LoadedConfigAndKeys,
+    standIn: StandIn | null,
     { store, generation, saved, config: kept }: OpenedStateDirectory,
     private readonly crashLoop: CrashLoopBackoff,
     private readonly signals: DaemonSignals,
@@ -150,7 +158,8 @@ export class Daemon {
     this.#self = self;
     this.#texts.note(file, text);
     const before = kept === null ? null : this.#texts.parse(kept, self);
-    const resumed = chooseStartupConfig(file, before);
+    if (standIn !== null) this.#texts.note(standIn.config, standIn.text);
+    const resumed = chooseStartupConfig(standIn?.config ?? file, before);
     const { config } = resumed;
     this.#config = config;
     this.#guarantees = guaranteesOf(config);
@@ -251,6 +260,7 @@ export class Daemon {
     const engine = createClusterEngine({
       resumed,
       text,
+      standIn: standIn?.id ?? null,
       self,
       generation,
       keys,

@@ -14,6 +14,7 @@ import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 export interface ClusterEngineOptions {
   readonly resumed: ReturnType<typeof chooseStartupConfig>;
   readonly text: string;
+  readonly standIn: string | null;
   readonly self: NodeName;
   readonly generation: number;
   readonly keys: ClusterKeys;

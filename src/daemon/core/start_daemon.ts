@@ -1,9 +1,14 @@
 /** Starts the daemon: opens its files and state, or reports why it cannot run. */
 import { describeBug, ok, refuse, type Result } from "../../base/mod.ts";
+import { findStandIn } from "../../engine/node/mod.ts";
 import { makeAgentDirectories } from "../agent/tools.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { type LoadedConfigAndKeys, readConfigAndKeysAtStartup } from "./cluster_files.ts";
-import { Daemon, EXIT_INTERNAL_ERROR } from "./daemon.ts";
+import {
+  loadConfigText,
+  type LoadedConfigAndKeys,
+  readConfigAndKeysAtStartup,
+} from "./cluster_files.ts";
+import { Daemon, EXIT_INTERNAL_ERROR, type StandIn } from "./daemon.ts";
 import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
 import type { DaemonStateAfterEarlyHeartbeat } from "./early_heartbeat.ts";
 import { saveNodeName } from "./node_name.ts";
@@ -93,12 +98,14 @@ async function launch(
   // In Heartbeat 3 mode, ignore any state that this node saved while it was in a native hb cluster.
   const opened = heartbeat === null ? state : { ...state, saved: null, config: null };
   const heartbeat3Identity = heartbeat?.value ?? null;
+  const standIn = await loadStandIn(files, opened, options);
   let daemon: Daemon;
   try {
     daemon = new Daemon(
       options,
       paths,
       files,
+      standIn,
       opened,
       crashLoop,
       signals,
@@ -120,6 +127,17 @@ async function launch(
   ];
   const problem = await daemon.start(warnings);
   return problem === null ? ok(daemon) : fail(problem, START_FAILED);
+}
+
+async function loadStandIn(
+  files: LoadedConfigAndKeys,
+  { saved }: OpenedStateDirectory,
+  options: DaemonOptions,
+): Promise<StandIn | null> {
+  const found = findStandIn(files, saved);
+  if (found === null) return null;
+  const loaded = await loadConfigText(found.text, options);
+  return loaded.ok ? { ...found, config: loaded.value.config } : null;
 }
 
 async function refuseStart(

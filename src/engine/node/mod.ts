@@ -64,6 +64,7 @@ export {
   type ConfigFileStageOrInstallTask,
   type ConfigFileTaskResult,
   describeProposedHealthCheckResult,
+  findStandIn,
   isProposedHealthCheckRejected,
   type NodeHealthCheckTestResults,
   outdatedTwoNodePeerWarning,

@@ -297,7 +297,9 @@ export class Node {
 
   #load(input: EngineInput & { kind: "reconfigure" }, now: Instant): void {
     const { change, transactions } = this.#parts;
-    const events = change.load(input, this.#parts, now);
+    const events = transactions.isReplaced(input.text)
+      ? change.loadKeys(input.keys, this.#parts, now)
+      : change.load(input, this.#parts, now);
     this.#emit(...events);
     if (events.every(({ kind }) => kind !== "configRefused")) {
       transactions.noteLoaded(input.text, now);

@@ -22,6 +22,8 @@ export interface NodeEngineOptions extends StartupConfigState {
   readonly keys: ClusterKeys;
   /** The text of the cluster.toml that the daemon loaded. */
   readonly text: string;
+  /** The ID of the revision that the daemon starts with instead of that text (`findStandIn`). */
+  readonly standIn?: string | null;
   /** The version of hb and the protocol levels that it supports. */
   readonly release: HbReleaseInfo;
   /**

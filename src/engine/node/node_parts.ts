@@ -124,7 +124,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     strays: new StrayResourceTracker(self, executor, runtimeSettings),
     transactions: new ConfigTransactions(
       { ...watched, generation, change, entries, executor, wall, runtimeSettings },
-      init.text,
+      init,
       saved?.revision ?? null,
       now,
     ),

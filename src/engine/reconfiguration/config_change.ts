@@ -264,7 +264,7 @@ export class ConfigActivationStateMachine {
 
   /** Handles a valid configuration from a reload. */
   load(
-    { config, keys, agents }: ReconfigurationEngineInput & { kind: "reconfigure" },
+    { config, keys, agents }: Loaded & { readonly keys: ClusterKeys },
     view: ConsensusComponents,
     now: Instant,
   ): readonly Event[] {
@@ -272,6 +272,11 @@ export class ConfigActivationStateMachine {
     this.#hasChanged = true;
     this.#compare(advertisedQuorumConfigs(view.membership), view, now);
     return this.#consider({ config, agents });
+  }
+
+  /** Loads the latest configuration again, with other keys. */
+  loadKeys(keys: ClusterKeys, view: ConsensusComponents, now: Instant): readonly Event[] {
+    return this.load({ ...this.#after ?? this.#next ?? this.#loaded, keys }, view, now);
   }
 
   #consider(loaded: Loaded): readonly Event[] {

@@ -4,7 +4,8 @@
  *
  * If the installation fails, the revision is activated without the file, as a *stand-in*. A full
  * disk or a manual edit would otherwise disable a standby. The revision stays due, so the attempts
- * and the warning continue, and a restart does not mistake the old file for a new edit.
+ * and the warning continue, and a restart does not mistake the old file for a new edit. A stand-in
+ * outlasts a reload and a restart, because a report from the old file could restart resources.
  */
 import { hashOfConfigText } from "../../config/mod.ts";
 import {
@@ -35,7 +36,7 @@ export class ConfigRevisionInstaller {
   } | null = null;
   #failure: { readonly id: string; readonly why: string; readonly retryAt: Instant } | null = null;
   /** The ID of the revision that is active in place of the loaded file. */
-  #standIn: string | null = null;
+  #standIn: string | null;
   /** The ID of the revision in the latest "activate" task. Null if it had the loaded file. */
   #activating: string | null = null;
 
@@ -43,7 +44,15 @@ export class ConfigRevisionInstaller {
     private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedConfigRevisionTracker,
     private readonly tasks: ConfigFileTaskRunner,
-  ) {}
+    standIn: string | null,
+  ) {
+    this.#standIn = standIn;
+  }
+
+  /** True if `text` is the unchanged file that a stand-in replaces. */
+  isReplaced(text: string | null): boolean {
+    return this.#standIn !== null && text === this.loaded.text;
+  }
 
   /**
    * The version of cluster.toml that the cluster has committed but this node has not installed yet,
@@ -65,6 +74,7 @@ export class ConfigRevisionInstaller {
     if (this.#standIn !== null && this.#failure !== null) {
       this.#failure = { ...this.#failure, retryAt: now };
     }
+    if (this.isReplaced(text)) return;
     this.#standIn = null;
     if (!this.#recognize(text)) this.loaded.reload(text, now);
   }

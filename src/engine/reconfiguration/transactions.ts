@@ -114,14 +114,14 @@ export class ConfigTransactions {
 
   constructor(
     parts: ConfigReplicaDependencies,
-    text: string,
+    { text, standIn = null }: { readonly text: string; readonly standIn?: string | null },
     saved: SavedConfigRevision | null,
     now: Instant,
   ) {
     const replica = this.#replica = new ConfigTransactionReplica(parts);
     const loaded = this.#loaded = new LoadedConfigRevisionTracker(replica, text, saved, now);
     const tasks = this.#tasks = new ConfigFileTaskRunner(replica);
-    this.#installer = new ConfigRevisionInstaller(replica, loaded, tasks);
+    this.#installer = new ConfigRevisionInstaller(replica, loaded, tasks, standIn);
     this.#legacyFile = new LegacyFile(replica, loaded, tasks);
     this.#acceptor = new ConfigPaxosAcceptor(replica, loaded, tasks);
     this.#proposer = new ConfigChangeProposer(replica);
@@ -238,6 +238,11 @@ export class ConfigTransactions {
       case "applyFile":
         return this.#twoStep.apply(request.text, by, now);
     }
+  }
+
+  /** True if `text` is the unchanged file that a stand-in replaces (`installer.ts`). */
+  isReplaced(text: string | null): boolean {
+    return this.#installer.isReplaced(text);
   }
 
   noteLoaded(text: string | null, now: Instant): void {

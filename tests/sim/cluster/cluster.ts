@@ -162,7 +162,7 @@ export class SimulatedCluster {
     const daemon = startDaemon(this.config, this.nodeNameOf(name), host, this.now, {
       ...this.hardware,
       recorded: this.recordsInputs,
-    });
+    }, this.files);
     this.daemons.set(name, daemon);
     this.note(name, `daemon starts, generation ${host.disk.generation}`);
     this.deliver(name, daemon, { kind: "wake" });

@@ -83,10 +83,7 @@ export function executeFileEffect(
     if (task.action !== "activate" && task.replaces?.includes(found) === false) {
       return answer("cluster.toml has a manual edit");
     }
-    const file = [host.file, ...cluster.files].find((one) =>
-      one && configTextOf(one) === task.text
-    ) ??
-      parseConfig(task.text, "given").config;
+    const file = configOfText(task.text, [host.file, ...cluster.files]);
     if (file === null || !hasNode(file, cluster.nodeNameOf(name))) {
       return answer(`${name} is not in it`);
     }
@@ -109,3 +106,6 @@ export function executeFileEffect(
     });
   });
 }
+
+export const configOfText = (text: string, known: readonly (ClusterConfig | null)[]) =>
+  known.find((one) => one && configTextOf(one) === text) ?? parseConfig(text, "given").config;

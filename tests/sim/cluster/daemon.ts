@@ -12,8 +12,13 @@ import {
   type Millis,
   type NodeName,
 } from "../../../src/model/mod.ts";
-import { chooseStartupConfig, type EngineInput, Node } from "../../../src/engine/node/mod.ts";
-import { configTextOf } from "./config_distribution.ts";
+import {
+  chooseStartupConfig,
+  type EngineInput,
+  findStandIn,
+  Node,
+} from "../../../src/engine/node/mod.ts";
+import { configOfText, configTextOf } from "./config_distribution.ts";
 import { type DeviceTiming, INSTANT_DEVICES } from "./external_devices.ts";
 import { releaseOf } from "./versions.ts";
 import type { SimulatedHost } from "./host.ts";
@@ -85,21 +90,25 @@ export const TEST_LINK = asLinkName("bcast:eth0");
 export function startDaemon(
   config: ClusterConfig,
   self: NodeName,
-  { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock }: SimulatedHost,
+  host: SimulatedHost,
   moment: Instant,
   { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
+  files: readonly ClusterConfig[] = [],
 ): SimulatedDaemon {
+  const { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock } = host;
   const now = clock.at(moment);
   // Read the saved state and lease now. The function below may be called again later to rebuild the
   // node, and must then get the same initial state.
   const [left, lease] = [runtime.saved ?? saved, runtime.lease];
+  const loaded = { self, keys: TEST_KEYS, text: configTextOf(file ?? config) };
+  const standIn = host.rejectsConfig ? null : findStandIn(loaded, left);
+  const first = (standIn && configOfText(standIn.text, files)) ?? file ?? config;
   const recreate = () =>
     new Node({
-      ...chooseStartupConfig(file ?? config, kept),
-      self,
+      ...chooseStartupConfig(first, kept),
+      ...loaded,
+      standIn: standIn?.id ?? null,
       generation,
-      keys: TEST_KEYS,
-      text: configTextOf(file ?? config),
       release: release ?? releaseOf(versions, self, generation),
       saved: left,
       lease,
@@ -110,7 +119,7 @@ export function startDaemon(
       now,
       wall: moment,
     });
-  return createDaemon(recreate(), recreate, file ?? config, now, recorded ? [] : null);
+  return createDaemon(recreate(), recreate, first, now, recorded ? [] : null);
 }
 
 export const createDaemon = (

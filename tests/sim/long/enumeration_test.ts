@@ -57,6 +57,7 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "two-fenced/crash:n1,maintenance,copy",
     "two/hang:n2,reboot:n1,resume:n2",
     "two-fenced/crash:n2,maintenance:n1,copy",
+    "group-two-fenced/stop:n2,fill:n2,rename,start:n2,move:n2,restart:n2",
   ];
   assertEquals(failuresIn(names.map((name) => replaySequence(name))), []);
 });

@@ -41,6 +41,12 @@ scenario(
     const [since, service] = [await addedSince(), n2.processes("nginx")];
     n2.signal("SIGHUP");
     await new Promise((resolve) => setTimeout(resolve, 4000));
+    await n2.killDaemon();
+    n2.start();
+    await eventually(
+      "n2 warns again",
+      async () => (await status()).includes("not installed on n2"),
+    );
     await n2.shell(`umount ${path}`);
     await eventually("n2 installs", async () => await Deno.readTextFile(path) === before + ADDED);
     await eventually("the warning ends", async () => !(await status()).includes("not installed"));

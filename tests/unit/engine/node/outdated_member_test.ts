@@ -115,3 +115,30 @@ Deno.test("a node returns to its own file when its peer has loaded that file too
   rig.run(20_000);
   assertEquals(actionsOn(cluster, n2).slice(-2), ["start vip edited", "start nginx edited"]);
 });
+
+const RESTARTS = {
+  reload: ({ rig }: TransactionRig) => rig.reload(n1, rig.config),
+  restart: (cluster: TransactionRig) => {
+    cluster.rig.kill(n1);
+    cluster.start(n1);
+  },
+};
+
+for (const [name, play] of Object.entries(RESTARTS)) {
+  Deno.test(`a node that runs a revision without its file does not use the old file after a ${name}`, () => {
+    const cluster = missedChange();
+    const { rig } = cluster;
+    rig.host(n1).isConfigReadOnly = true;
+    cluster.start(n1);
+    rig.steps.length = 0;
+    const params = new Set<string | undefined>();
+    const { node } = rig.daemons.get(n1)!;
+    rig.afterStep = () => params.add(node.clusterState(rig.now).config.resources[0]?.params.a);
+    play(cluster);
+    rig.run(15_000);
+    for (const { operation } of rig.effects(n1, "runAgent")) {
+      params.add(operation.resource.params.a);
+    }
+    assertEquals([[...params], actionsOn(cluster, n1)], [["1"], []]);
+  });
+}
