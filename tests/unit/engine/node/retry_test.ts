@@ -8,7 +8,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { RawAgentRunResult } from "../../../../src/engine/executor/mod.ts";
-import type { NodeName } from "../../../../src/model/mod.ts";
+import { asResourceId, type NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
@@ -171,4 +171,22 @@ Deno.test("a service that failed to start while the network cable was out starts
   for (const node of [n1, n2]) setCarrier(node, null);
   assertEquals(starts(rig.during(1000)).length, 1);
   assertMatch(rig.nagios(), /OK/);
+});
+
+Deno.test("a returning carrier clears the failed health check of a stopped service, and moves nothing", () => {
+  const nginx = [AGENT, 'check = { http = "http://127.0.0.1/" }'];
+  const rig = new ServiceRig({ ...WEB, resource: { ...WEB.resource, nginx } }).boot();
+  const setCarrier = (value: string | null) =>
+    rig.sendRequest(n1, { kind: "attribute", node: n1, name: "cable-vip", value, scope: "reboot" });
+  const hasFailure = () =>
+    rig.daemons.get(n1)!.node.clusterState(rig.now).nodes[0]!.resources![asResourceId("nginx")]!
+      .lastFailure !== null;
+  rig.check = (node) => node === n1 ? { verdict: "failed", cause: "refused", detail: "" } : null;
+  rig.until(() => rig.runsOn(n2).includes("nginx"), MINUTE);
+  assertEquals([rig.nodesRunning("nginx"), hasFailure()], [[n2], true]);
+  setCarrier("out");
+  rig.during(1000);
+  assert(hasFailure());
+  setCarrier(null);
+  assertEquals([rig.during(1000), hasFailure()], [[], false]);
 });
