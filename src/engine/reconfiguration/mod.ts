@@ -24,12 +24,8 @@ export {
 export { type ConfigChangeRequest } from "./change_requests.ts";
 export { SAVED_CONFIG_REVISION_SCHEMA } from "./loaded_revision.ts";
 export { adoptPassedChecks } from "./peer_checks.ts";
-export {
-  chooseStartupConfig,
-  findStandIn,
-  type SavedConfigState,
-  type StartupConfigState,
-} from "./resume.ts";
+export { chooseStartupConfig, type SavedConfigState, type StartupConfigState } from "./resume.ts";
+export { findStandIn } from "./stand_in.ts";
 export {
   type ConfigFileChangeRequest,
   type ConfigRolloutStatus,

@@ -1,21 +1,6 @@
 /** Chooses the configuration with which a daemon starts. */
-import {
-  digestOfQuorumConfig,
-  hashOfConfigText,
-  reasonToRefuseLiveConfigChange,
-} from "../../config/mod.ts";
-import type {
-  ClusterConfig,
-  ClusterKeys,
-  NodeName,
-  RuntimeSettingsByKey,
-} from "../../model/mod.ts";
-import type { SavedConfigRevision } from "./loaded_revision.ts";
-import {
-  COMMITTED_REVISION_REGISTER,
-  configInstallResultRegisterOf,
-  decryptRevisionContent,
-} from "./records.ts";
+import { digestOfQuorumConfig, reasonToRefuseLiveConfigChange } from "../../config/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
 
 export interface StartupConfigState {
   /**
@@ -84,29 +69,6 @@ export function chooseStartupConfig(
   return haveSameQuorumConfig(active, file)
     ? { config: file, number, next: null }
     : { config: active, number, next: { config: file, joint: false, after: null } };
-}
-
-/**
- * Returns the revision that the previous daemon failed to install, if cluster.toml is unchanged
- * since. The daemon starts with this stand-in (`installer.ts`) if the host can use it.
- */
-export function findStandIn(
-  { self, text, keys }: {
-    readonly self: NodeName;
-    readonly text: string;
-    readonly keys: ClusterKeys;
-  },
-  saved: {
-    readonly settings: RuntimeSettingsByKey;
-    readonly revision?: SavedConfigRevision | undefined;
-  } | null,
-): { readonly id: string; readonly text: string } | null {
-  if (saved?.revision?.hash !== hashOfConfigText(text)) return null;
-  const head = COMMITTED_REVISION_REGISTER.read(saved.settings);
-  const own = configInstallResultRegisterOf(self).read(saved.settings);
-  if (head === null || own?.id !== head.id || own.state !== "failed") return null;
-  const content = decryptRevisionContent(head, keys);
-  return content.ok ? { id: head.id, text: content.value.text } : null;
 }
 
 const haveSameQuorumConfig = (one: ClusterConfig, other: ClusterConfig): boolean =>
