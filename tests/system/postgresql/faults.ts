@@ -6,6 +6,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import { statOrNull } from "../../../src/host/file/stat.ts";
 import { SEED, seededRandom } from "../../support/seed.ts";
 import { POSTGRES_REQUIRED_PROGRAMS } from "../e2e/postgres.ts";
 import { scenario } from "../e2e/scenario.ts";
@@ -78,7 +79,10 @@ const LONG_FAULTS: Readonly<Record<string, Fault>> = {
     await follow(primary, STEPS.unlock);
   },
   "site-power": async (primary, standby) => {
+    const pids = [primary, standby].flatMap((node) => node.processes("postgres"));
     await Promise.all([primary.crash(), standby.crash()]);
+    // The agent takes a zombie for a running server, and no zombie survives a real power loss.
+    await eventually("init reaps them", () => pids.every((pid) => !statOrNull(`/proc/${pid}`)));
     await Promise.all([primary.powerOn(), standby.powerOn()]);
   },
   // hb retries the locked node, and notifies the primary of each attempt.
