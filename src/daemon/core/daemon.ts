@@ -13,7 +13,7 @@
  */
 import type { AgentTraitsMap } from "../../engine/executor/mod.ts";
 import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
-import { describeBug } from "../../base/mod.ts";
+import { describeBug, type Result } from "../../base/mod.ts";
 import type { ClusterConfig, LogConfig, NodeName } from "../../model/mod.ts";
 import {
   chooseStartupConfig,
@@ -147,7 +147,7 @@ export class Daemon {
     private readonly options: DaemonOptions,
     private readonly paths: DaemonPaths,
     private files: LoadedConfigAndKeys,
-    standIn: StandIn | null,
+    loadedStandIn: Result<StandIn, string> | null,
     { store, generation, saved, config: kept }: OpenedStateDirectory,
     private readonly crashLoop: CrashLoopBackoff,
     private readonly signals: DaemonSignals,
@@ -158,6 +158,7 @@ export class Daemon {
     this.#self = self;
     this.#texts.note(file, text);
     const before = kept === null ? null : this.#texts.parse(kept, self);
+    const standIn = loadedStandIn?.ok ? loadedStandIn.value : null;
     if (standIn !== null) this.#texts.note(standIn.config, standIn.text);
     const resumed = chooseStartupConfig(standIn?.config ?? file, before);
     const { config } = resumed;
@@ -256,6 +257,9 @@ export class Daemon {
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
       load: (files, isFile) => this.#load(files, isFile),
     });
+    if (loadedStandIn !== null) {
+      this.#reloader.logActivation(loadedStandIn.ok ? null : loadedStandIn.problem);
+    }
     this.#unloadedFile = new ConfigFileDriftWatcher(options.config, () => this.files.text);
     const engine = createClusterEngine({
       resumed,

@@ -32,7 +32,7 @@ export class ConfigReloader {
   readonly #rejected = new Set<RejectedReloadFileKind>();
   #queue: Promise<unknown> = Promise.resolve();
   #loaded: ClusterConfig | null = null;
-  /** Why the latest `activate` failed. The engine repeats it, but the log must not. */
+  /** Why the latest activation failed. The engine repeats it, but the log must not. */
   #notActivated: string | null = null;
 
   constructor(
@@ -91,16 +91,20 @@ export class ConfigReloader {
       const problem = files.ok
         ? await workQueue.run("change", () => this.target.load(files.value, false))
         : files.problem;
-      const logger = this.target.logger();
-      if (problem === null) {
-        logger.info(
-          `Configuration activated without the file: ${this.options.config} is unchanged`,
-        );
-      } else if (problem !== this.#notActivated) {
-        logger.warning(`Configuration not activated: ${problem}`);
-      }
-      return this.#notActivated = problem;
+      this.logActivation(problem);
+      return problem;
     });
+  }
+
+  /** Logs the result of activating a revision without its file. */
+  logActivation(problem: string | null): void {
+    const logger = this.target.logger();
+    if (problem === null) {
+      logger.info(`Configuration activated without the file: ${this.options.config} is unchanged`);
+    } else if (problem !== this.#notActivated) {
+      logger.warning(`Configuration not activated: ${problem}`);
+    }
+    this.#notActivated = problem;
   }
 
   /**

@@ -133,11 +133,11 @@ async function loadStandIn(
   files: LoadedConfigAndKeys,
   { saved }: OpenedStateDirectory,
   options: DaemonOptions,
-): Promise<StandIn | null> {
+): Promise<Result<StandIn, string> | null> {
   const found = findStandIn(files, saved);
   if (found === null) return null;
   const loaded = await loadConfigText(found.text, options);
-  return loaded.ok ? { ...found, config: loaded.value.config } : null;
+  return loaded.ok ? ok({ ...found, config: loaded.value.config }) : loaded;
 }
 
 async function refuseStart(

@@ -93,7 +93,7 @@ export function startDaemon(
   host: SimulatedHost,
   moment: Instant,
   { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
-  files: readonly ClusterConfig[] = [],
+  files: readonly ClusterConfig[],
 ): SimulatedDaemon {
   const { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock } = host;
   const now = clock.at(moment);

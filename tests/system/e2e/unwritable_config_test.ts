@@ -19,6 +19,8 @@ scenario(
       until(what, EVENTUAL_TIMEOUT_MS, check);
     const addedSince = () => n2.shell("stat -c %y /run/added.state 2>/dev/null || true");
     const status = async () => (await n2.hb("status")).output;
+    const activations = async () =>
+      (await Deno.readTextFile(n2.logFile)).split("activated without the file").length - 1;
     for (const node of [n1, n2]) node.start();
     await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await n2.stop();
@@ -36,17 +38,18 @@ scenario(
     await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
     assertEquals(await Deno.readTextFile(path), before);
     assertStringIncludes(await status(), "not installed on n2");
-    assertStringIncludes(await Deno.readTextFile(n2.logFile), "activated without the file");
+    assertEquals(await activations(), 1);
 
     const [since, service] = [await addedSince(), n2.processes("nginx")];
     n2.signal("SIGHUP");
     await new Promise((resolve) => setTimeout(resolve, 4000));
+    const logged = await activations();
     await n2.killDaemon();
     n2.start();
-    await eventually(
-      "n2 warns again",
-      async () => (await status()).includes("not installed on n2"),
-    );
+    // Without a daemon, `hb status` prints the saved status, which has the warning too.
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
+    assertStringIncludes(await status(), "not installed on n2");
+    assertEquals(await activations(), logged + 1);
     await n2.shell(`umount ${path}`);
     await eventually("n2 installs", async () => await Deno.readTextFile(path) === before + ADDED);
     await eventually("the warning ends", async () => !(await status()).includes("not installed"));
