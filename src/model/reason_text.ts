@@ -93,7 +93,7 @@ const FORMATTERS: {
   removed: () => "it is no longer in the configuration",
   tooMany: ({ of }) => `${of} has more instances than allowed`,
   kept: ({ by }) => `${by} also runs it and keeps it`,
-  wasDoubled: () => "the virtual IP was also active on another node",
+  wasDoubled: () => "neighbors may have cached another node's MAC address",
   failed: ({ resource, node, meaning }) => `${resource} failed on ${node} (${meaning})`,
   flaw: ({ flaw }) => describeFlaw(flaw).reason,
   retry: ({ resource, node }) => `the back-off of ${resource} on ${node} has ended`,
