@@ -1,6 +1,6 @@
 /** Tests that the node which keeps a group after a split brain does not restart it. */
 import "../../../support/pure.ts";
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
@@ -46,6 +46,45 @@ Deno.test("a node that assumed its peer to be dead starts nothing once the peer'
   const actions = rig.during(300);
   healToN1();
   assertEquals([...actions, ...rig.during(MINUTE)].filter((one) => one.startsWith("start")), []);
+});
+
+Deno.test("a node takes over again if the heartbeats of its returning peer stop", () => {
+  const { rig, healToN2 } = partitioned();
+  healToN2();
+  rig.run(MINUTE);
+  assertEquals(rig.runsOn(n2), []);
+  rig.network.cut(n1, n2);
+  rig.run(MINUTE);
+  assertEquals(rig.runsOn(n2).length, 2);
+});
+
+Deno.test("a node that assumed its peer to be dead promotes nothing once the peer's heartbeats return", () => {
+  const rig = new ServiceRig({
+    nodes: 2,
+    alone: ["db"],
+    more: ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'],
+  });
+  rig.boot();
+  for (const node of rig.names) {
+    const score = { name: "master-db", value: "10", scope: "reboot" };
+    rig.sendRequest(node, { kind: "attribute", node, ...score });
+  }
+  rig.run(3000);
+  const [primary, replica] = rig.host(n1).promoted.size > 0 ? [n1, n2] : [n2, n1];
+  rig.agent = (_, { action }) => action === "promote" ? exitOutcome(1) : null;
+  const [healToReplica, healToPrimary] = [
+    rig.network.cut(primary, replica),
+    rig.network.cut(replica, primary),
+  ];
+  assert(rig.during(5000).includes(`promote db ${replica}`));
+  rig.agent = () => null;
+  healToReplica();
+  rig.run(rig.config.keepalive * 1.5);
+  rig.sendRequest(replica, { kind: "cleanup", resource: null, node: null });
+  const actions = rig.during(300);
+  healToPrimary();
+  assertEquals([...actions, ...rig.during(MINUTE)].filter((one) => one.startsWith("promote")), []);
+  assertEquals([rig.host(primary).promoted.size, rig.host(replica).promoted.size], [1, 0]);
 });
 
 Deno.test("the active node sends gratuitous ARP after a split brain that ended before the nodes rejoined", () => {
