@@ -1,7 +1,14 @@
 /** fence_scsi and fence_mpath against an LIO iSCSI target, which runs on the third guest. */
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Guest } from "./lab/guest.ts";
-import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scenario.ts";
+import {
+  awaitPassingGuest,
+  installHb,
+  readExampleConfig,
+  scenario,
+  startHb,
+  VIP,
+} from "./lab/scenario.ts";
 
 const TARGET = `
 modprobe -a target_core_file iscsi_target_mod
@@ -81,9 +88,10 @@ for (const { agent, disk, networks } of SET_UPS) {
     const page = () => lab.sh(`curl -sf --noproxy '*' -m 20 --retry 5 http://${VIP}/`);
     const unfenced = (times: number) =>
       `test $(journalctl -u hb | grep -c 'Node unfenced') = ${times}`;
-    const [first, second] = [lab.guest(1), lab.guest(2)];
     await Promise.all(nodes.map((node) => node.until(unfenced(1))));
-    await first.until(serving);
+    // The group starts on the node that is unfenced first.
+    const first = await awaitPassingGuest(nodes, serving);
+    const second = lab.guest(3 - first.number);
     await first.sh("echo one >/var/www/html/index.html; sync");
     for (const node of nodes) await node.sh(write);
     assertEquals(await page(), "one");

@@ -125,3 +125,12 @@ export function awaitServingGuest(
   const names = guests.map(({ name }) => name).join(" or ");
   return until(`${names} serves ${address}`, VM_EVENTUAL_TIMEOUT_MS, server, () => "", 1000);
 }
+
+/** Waits until the script succeeds on one of these guests, and returns that guest. */
+export function awaitPassingGuest(guests: readonly Guest[], script: string): Promise<Guest> {
+  const passing = async () => {
+    const results = await Promise.all(guests.map((guest) => guest.try(script)));
+    return guests[results.findIndex(({ code }) => code === 0)] ?? null;
+  };
+  return until(`a guest passes: ${script}`, VM_EVENTUAL_TIMEOUT_MS, passing, () => "", 2000);
+}
