@@ -76,6 +76,7 @@ function decodeAddress(hex: string): string {
 }
 
 // Prints the first three holders of each socket: systemd, a main process and a worker suffice.
+// It joins the paths in both cgroup hierarchies, because either can exist unused.
 // find fails whenever a process exits meanwhile, so its status means nothing.
 const LIST_HOLDERS = `command -v find >/dev/null || { echo find is not installed; exit 1; }
 cd /proc || exit
@@ -85,7 +86,7 @@ find [0-9]*/fd -maxdepth 1 -lname 'socket:*' -printf '%l %h\\n' 2>/dev/null | gr
   [ $((count += 1)) -le 3 ] || continue
   pid=\${directory%/fd} group=
   { read -r name <$pid/comm && while IFS=: read -r _ controller path; do
-    case $controller in name=systemd) group=$path ;; '') group=\${group:-$path} ;; esac
+    case $controller in name=systemd | '') group=$group$path ;; esac
   done <$pid/cgroup; } 2>/dev/null && printf '%s\\t%s\\t%s\\t%s\\n' "$socket" $pid "$group" "$name"
 done; true`;
 

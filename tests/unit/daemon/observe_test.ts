@@ -36,6 +36,34 @@ Deno.test("the kernel's tables give a listening socket and its process, but no c
   assert(holders.value.get(own[0]!.inode)?.some(({ pid }) => pid === self));
 });
 
+Deno.test("a socket's unit is found in whichever cgroup hierarchy systemd uses", async () => {
+  const path = "/system.slice/nginx.service";
+  const layouts = [
+    `0::${path}`,
+    `2:cpu:/\n1:name=systemd:${path}\n0::/`,
+    `1:name=systemd:${path}\n0::${path}`,
+    // A cgroup v2 host has an unused v1 hierarchy if a container has mounted one.
+    `1:name=systemd:/\n0::${path}`,
+  ];
+  const proc = await Deno.makeTempDir();
+  try {
+    await Deno.mkdir(`${proc}/7/fd`, { recursive: true });
+    await Deno.symlink("socket:[5]", `${proc}/7/fd/3`);
+    await Deno.writeTextFile(`${proc}/7/comm`, "nginx\n");
+    for (const layout of layouts) {
+      await Deno.writeTextFile(`${proc}/7/cgroup`, `${layout}\n`);
+      const holders = await findSocketHolders(
+        [{ protocol: "tcp", address: "0.0.0.0", port: 80, inode: "5" }],
+        ([program, ...args]) => run([program, ...args.map((one) => one.replace("/proc", proc))]),
+      );
+      assert(holders.ok);
+      assertEquals(holders.value.get("5")?.map(({ unit }) => unit), ["nginx.service"], layout);
+    }
+  } finally {
+    await Deno.remove(proc, { recursive: true });
+  }
+});
+
 Deno.test("sockets are assigned to resources, and their processes are looked up only after a change", async () => {
   const sockets: [string, string, ...string[]][] = [
     ["tcp", "00000000:0050", "7\t/system.slice/nginx.service\tnginx"],
