@@ -54,7 +54,8 @@ Deno.test("a socket's unit is found in whichever cgroup hierarchy systemd uses",
       await Deno.writeTextFile(`${proc}/7/cgroup`, `${layout}\n`);
       const holders = await findSocketHolders(
         [{ protocol: "tcp", address: "0.0.0.0", port: 80, inode: "5" }],
-        ([program, ...args]) => run([program, ...args.map((one) => one.replace("/proc", proc))]),
+        ([program, ...args], kept) =>
+          run([program, ...args.map((one) => one.replace("/proc", proc))], kept),
       );
       assert(holders.ok);
       assertEquals(holders.value.get("5")?.map(({ unit }) => unit), ["nginx.service"], layout);

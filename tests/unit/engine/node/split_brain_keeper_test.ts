@@ -66,7 +66,7 @@ Deno.test("a node that assumed its peer to be dead promotes nothing once the pee
   });
   rig.boot();
   for (const node of rig.names) {
-    const score = { name: "master-db", value: "10", scope: "reboot" };
+    const score = { name: "master-db", value: "10", scope: "reboot" } as const;
     rig.sendRequest(node, { kind: "attribute", node, ...score });
   }
   rig.run(3000);
