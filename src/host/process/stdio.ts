@@ -5,7 +5,7 @@
  * A pipe would not work for the output. A service that an agent starts inherits the pipe, and would
  * die of SIGPIPE after hb closes it. A file on disk would fail if the disk is full.
  *
- * After the agent exits, hb empties and seals the in-memory file. A service that keeps writing then
+ * After the agent exits, hb seals and empties the in-memory file. A service that keeps writing then
  * gets EPERM and cannot fill the memory.
  */
 import {
@@ -29,7 +29,7 @@ const MAX_BYTES = 1024 * 1024;
 const MFD_ALLOW_SEALING = 2;
 const F_SETPIPE_SZ = 1031;
 const F_ADD_SEALS = 1033;
-const F_SEAL_ALL = 0xf;
+const F_SEAL_GROW = 4;
 
 export class ProgramOutputFile {
   /**
@@ -78,9 +78,10 @@ export class ProgramOutputFile {
   close(): void {
     if (this.#fd < 0 || this.#closed) return;
     this.#closed = true;
+    // Seal first, or a service could write between the two calls.
+    libc().fcntl(this.#fd, F_ADD_SEALS, F_SEAL_GROW);
     this.#file?.truncateSync(0);
     this.#file?.close();
-    libc().fcntl(this.#fd, F_ADD_SEALS, F_SEAL_ALL);
     libc().close(this.#fd);
   }
 
