@@ -34,7 +34,8 @@ function partitioned(prepare: (rig: ServiceRig) => void = () => {}) {
   return { rig, healToN2, healToN1 };
 }
 
-Deno.test("a node that assumed its peer to be dead starts nothing once the peer's heartbeats return", () => {
+/** Returns a cluster in which n2 could start the group, but has just heard from n1 again. */
+function waitingForPeer() {
   const { rig, healToN2, healToN1 } = partitioned((rig) => {
     rig.agent = (node, { action }) => node === n2 && action === "start" ? exitOutcome(1) : null;
   });
@@ -43,19 +44,23 @@ Deno.test("a node that assumed its peer to be dead starts nothing once the peer'
   healToN2();
   rig.run(rig.config.keepalive * 1.5);
   rig.sendRequest(n2, { kind: "cleanup", resource: null, node: null });
+  return { rig, healToN1 };
+}
+
+const startsIn = (actions: readonly string[]) => actions.filter((one) => one.startsWith("start"));
+
+Deno.test("a node that assumed its peer to be dead starts nothing once the peer's heartbeats return", () => {
+  const { rig, healToN1 } = waitingForPeer();
   const actions = rig.during(300);
   healToN1();
-  assertEquals([...actions, ...rig.during(MINUTE)].filter((one) => one.startsWith("start")), []);
+  assertEquals(startsIn([...actions, ...rig.during(MINUTE)]), []);
 });
 
-Deno.test("a node takes over again if the heartbeats of its returning peer stop", () => {
-  const { rig, healToN2 } = partitioned();
-  healToN2();
-  rig.run(MINUTE);
-  assertEquals(rig.runsOn(n2), []);
+Deno.test("the wait for a returning peer ends if the peer's heartbeats stop", () => {
+  const { rig } = waitingForPeer();
+  assertEquals(startsIn(rig.during(300)), []);
   rig.network.cut(n1, n2);
-  rig.run(MINUTE);
-  assertEquals(rig.runsOn(n2).length, 2);
+  assertEquals(startsIn(rig.during(MINUTE)), ["start vip n2", "start nginx n2"]);
 });
 
 Deno.test("a node that assumed its peer to be dead promotes nothing once the peer's heartbeats return", () => {
