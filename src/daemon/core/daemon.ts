@@ -147,7 +147,7 @@ export class Daemon {
     private readonly options: DaemonOptions,
     private readonly paths: DaemonPaths,
     private files: LoadedConfigAndKeys,
-    loadedStandIn: Result<StandIn, string> | null,
+    standIn: StandIn | null,
     { store, generation, saved, config: kept }: OpenedStateDirectory,
     private readonly crashLoop: CrashLoopBackoff,
     private readonly signals: DaemonSignals,
@@ -158,7 +158,6 @@ export class Daemon {
     this.#self = self;
     this.#texts.note(file, text);
     const before = kept === null ? null : this.#texts.parse(kept, self);
-    const standIn = loadedStandIn?.ok ? loadedStandIn.value : null;
     if (standIn !== null) this.#texts.note(standIn.config, standIn.text);
     const resumed = chooseStartupConfig(standIn?.config ?? file, before);
     const { config } = resumed;
@@ -257,9 +256,6 @@ export class Daemon {
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
       load: (files, isFile) => this.#load(files, isFile),
     });
-    if (loadedStandIn !== null) {
-      this.#reloader.logActivation(loadedStandIn.ok ? null : loadedStandIn.problem);
-    }
     this.#unloadedFile = new ConfigFileDriftWatcher(options.config, () => this.files.text);
     const engine = createClusterEngine({
       resumed,
@@ -344,7 +340,10 @@ export class Daemon {
   }
 
   /** Starts the daemon. Returns null on success, or the reason why it cannot run. */
-  async start(warnings: readonly string[]): Promise<string | null> {
+  async start(
+    warnings: readonly string[],
+    standIn: Result<StandIn, string> | null,
+  ): Promise<string | null> {
     for (const warning of warnings) this.#logger.warning(warning);
     const app = createControlApp(
       () => this.#document(),
@@ -372,6 +371,7 @@ export class Daemon {
     this.#links.configure(this.#config.links, this.#self);
     handleUncaughtErrors((text) => this.#logger.warning(text), (error) => this.#crash(error));
     this.#store.saveAccepted(this.files.text);
+    if (standIn !== null) this.#reloader.logActivation(standIn.ok ? null : standIn.problem);
     this.#driver.start();
     this.#drainer.start();
     workQueue.beforeSlice = () => this.#driver.wakeIfDue();

@@ -105,7 +105,7 @@ async function launch(
       options,
       paths,
       files,
-      standIn,
+      standIn?.ok ? standIn.value : null,
       opened,
       crashLoop,
       signals,
@@ -125,7 +125,7 @@ async function launch(
     ...tools.value,
     ...saveNodeName(options, paths),
   ];
-  const problem = await daemon.start(warnings);
+  const problem = await daemon.start(warnings, standIn);
   return problem === null ? ok(daemon) : fail(problem, START_FAILED);
 }
 

@@ -57,3 +57,48 @@ scenario(
     assertEquals([await addedSince(), n2.processes("nginx")], [since, service]);
   },
 );
+
+const ON_EXTRA_INTERFACE = `
+[[resource]]
+name = "added"
+agent = "hb:vip"
+params = { address = "192.0.2.10/24", interface = "extra" }
+`;
+
+scenario(
+  "a daemon whose host rejects the latest revision logs why once, and starts no resource",
+  { cluster: { nodes: ["n1", "n2"], deadtime: "3s", initdead: "6s" } },
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    await n1.shell("ip link add extra up type veth peer name other && ip link set other up");
+    for (const node of [n1, n2]) node.start();
+    await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+    await n2.stop();
+    const before = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
+    await Deno.writeTextFile(`${n1.directory}/new.toml`, before + ON_EXTRA_INTERFACE);
+    const applied = await n1.hb("apply", `${n1.directory}/new.toml`);
+    assertEquals(applied.code, 0, applied.output);
+    n2.start();
+    await until(
+      "n2 warns",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await n2.hb("status")).output.includes("not installed on n2"),
+    );
+    await n2.stop();
+    await n1.crash();
+
+    const earlier = (await Deno.readTextFile(n2.logFile)).length;
+    n2.start();
+    const log = async () => (await Deno.readTextFile(n2.logFile)).slice(earlier);
+    await until(
+      "n2 reports the blocked group",
+      EVENTUAL_TIMEOUT_MS,
+      async () => (await log()).includes(`Resource blocked: ${GROUP_NAME}`),
+    );
+    assertEquals(n2.processes("nginx"), []);
+    const lines = (await log()).split("\n");
+    const warnings = lines.filter((line) => line.includes("Configuration not activated"));
+    assertEquals(warnings.length, 1, lines.join("\n"));
+    assertStringIncludes(warnings[0] ?? "", "Cannot bring up added");
+  },
+);
