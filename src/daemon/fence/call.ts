@@ -62,7 +62,7 @@ export function fenceProgramPaths(
  * Source: FenceAgentAPI.md of fence-agents, "Agent return codes".
  */
 export function interpretFenceAgentOutcome(
-  { action }: FenceAgentOperation,
+  { action, timeout }: FenceAgentOperation,
   outcome: RawAgentRunResult,
 ): FenceAgentResult {
   switch (outcome.kind) {
@@ -74,7 +74,7 @@ export function interpretFenceAgentOutcome(
     }
     case "timedOut": {
       const line = extractFenceFailureReason(outcome.output);
-      const after = `no response within ${Math.round(outcome.after / 100) / 10} s`;
+      const after = `no response within ${timeout / 1000} s`;
       return failedFenceOutcome(line === "" ? after : `${after}; last output: ${line}`);
     }
     case "notSpawned":

@@ -66,7 +66,7 @@ const CASES: Readonly<Record<string, Case>> = {
     const why = failureReason(
       await runFenceOperation(fenceOperationFor(await kind.hangs(dir), "off", 1000), host),
     );
-    assertMatch(why, /^no response within (1|0(\.\d)?) s/);
+    assertMatch(why, /^no response within 1 s/);
     const child = await Deno.readTextFile(`${dir}/child`).catch(() => null);
     if (child !== null) await untilDead(Number(child));
   },

@@ -2,7 +2,10 @@
 import { assert, assertEquals } from "@std/assert";
 import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import { FenceMetadataCache } from "../../../src/daemon/fence/agents.ts";
-import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts";
+import {
+  type FenceAgentPathsAndNames,
+  interpretFenceAgentOutcome,
+} from "../../../src/daemon/fence/call.ts";
 import { FenceOperationRunner, runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
 import { fenceDeviceFor, fenceOperationFor } from "./fence_devices.ts";
@@ -186,6 +189,18 @@ Deno.test("FenceOperationRunner calls back once for each fence operation, with t
     const total = Math.ceil(performance.now() - start);
     assertEquals(took.every((length) => length >= 0 && length <= total + 1), true);
   }));
+
+Deno.test("a fence agent that times out is reported with the configured timeout", () => {
+  const device = fenceDeviceFor({ kind: "command", command: ["true"] });
+  // The meta-data query shortens the agent's share, and a busy host lengthens it.
+  for (const after of [750, 1080]) {
+    const outcome = { kind: "timedOut", after, output: "" } as const;
+    assertEquals(
+      interpretFenceAgentOutcome(fenceOperationFor(device, "off", 1000), outcome),
+      { kind: "failed", why: "no response within 1 s" },
+    );
+  }
+});
 
 interface Ended {
   readonly id: number;
