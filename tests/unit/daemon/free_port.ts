@@ -1,7 +1,10 @@
 /** Finds free loopback ports for tests that run in parallel. */
 
-/** These ports are below the kernel's ephemeral range, which starts at 32768 (ip(7)). */
-const [LOWEST, HIGHEST] = [10_000, 32_000];
+/**
+ * These ports are above 10080, which `fetch` blocks, and below the kernel's ephemeral range, which
+ * starts at 32768 (ip(7)).
+ */
+const [LOWEST, HIGHEST] = [10_081, 32_000];
 
 /** The ports that were returned earlier. Their users may not have bound them yet. */
 const reserved = new Set<number>();
