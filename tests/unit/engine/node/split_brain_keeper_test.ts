@@ -63,6 +63,16 @@ Deno.test("the wait for a returning peer ends if the peer's heartbeats stop", ()
   assertEquals(startsIn(rig.during(MINUTE)), ["start vip n2", "start nginx n2"]);
 });
 
+Deno.test("a node stops its copy in a one-way partition, and takes over if the peer goes silent", () => {
+  const { rig, healToN2 } = partitioned();
+  healToN2();
+  rig.run(MINUTE);
+  assertEquals(rig.runsOn(n2), []);
+  rig.network.cut(n1, n2);
+  rig.run(MINUTE);
+  assertEquals(rig.runsOn(n2).length, 2);
+});
+
 Deno.test("a node that assumed its peer to be dead promotes nothing once the peer's heartbeats return", () => {
   const rig = new ServiceRig({
     nodes: 2,
