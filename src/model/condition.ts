@@ -135,6 +135,7 @@ export const CONDITIONS = {
   host_name_changed: warning("node", "Restore the host name"),
   state_not_saved: warning("partition", "Check the disk of /var/lib/hb on the node"),
   program_crashing: warning("node", "Find the cause in the log"),
+  internal_error: warning("node", "Report the error with the archive of: hb report"),
   maintenance_unacknowledged: warning("node", "Bring a majority of the nodes online"),
   heartbeat3_mode: warning("node", "Finish the migration from Heartbeat"),
   heartbeat3_unauthenticated: warning("node", "Use sha1 in authkeys"),
