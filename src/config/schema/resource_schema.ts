@@ -59,7 +59,7 @@ export const UTILIZATION_FIELD = optionalFreeFormTable(
   SIZE,
   explainInvalidCapacityName,
   { memory: 32, cpu: 8 },
-  "The capacity that a node provides or a resource requires. " +
+  "Named amounts, such as memory: a limit on a node, and a demand on a resource. " +
     'Ignored if placement_strategy is "default".',
 );
 
