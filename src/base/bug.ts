@@ -1,7 +1,7 @@
 /**
  * Thrown if hb violates one of its own invariants. Invalid external input must never cause this
- * error. Only the daemon's main loop catches it. The daemon then logs it and exits, and the other
- * nodes take over after `deadtime`.
+ * error. Unless a `Guard` catches it, the daemon logs it and exits, and the other nodes take over
+ * after `deadtime`.
  */
 export class Bug extends Error {
   override name = "Bug";

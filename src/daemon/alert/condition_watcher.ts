@@ -6,7 +6,6 @@
  * restart neither repeats a beginning nor loses an end.
  */
 import * as v from "valibot";
-import { describeBug } from "../../base/mod.ts";
 import {
   type AlertConfig,
   type Condition,
@@ -30,14 +29,15 @@ import {
 import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
-import { workQueue } from "../../host/system/work_queue.ts";
+import { guard } from "../../host/system/guard.ts";
+import { inBackground, PeriodicTask } from "../../host/system/periodic_task.ts";
 
 const IDLE_INTERVAL: Millis = 10_000;
 const BUSY_INTERVAL: Millis = 1000;
 /** The pause is at least this multiple of a poll's duration, which grows with the resources. */
 const PAUSE_FACTOR = 50;
 
+const PART = "the condition alerts";
 const FILE = "conditions.json";
 const MAX_MIB = 4;
 
@@ -78,7 +78,7 @@ export class ConditionWatcher {
   #targets: readonly string[];
   #saved: string;
   #writing: Promise<void> = Promise.resolve();
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #task = new PeriodicTask(inBackground(() => this.poll()), PART);
   #isIdle = false;
   #isProving = false;
   #isClosed = false;
@@ -98,17 +98,18 @@ export class ConditionWatcher {
   }
 
   start(): void {
-    this.#schedule(BUSY_INTERVAL);
+    this.#task.runAfter(BUSY_INTERVAL);
   }
 
   onEvent({ kind }: Event): void {
-    if (this.#isIdle) this.#schedule(BUSY_INTERVAL);
+    if (this.#isIdle) this.#task.runAfter(BUSY_INTERVAL);
+    this.#isIdle = false;
     if (kind !== "severalHolders" || this.#isProving) return;
     // The DC ends a split brain long before the next poll. One poll serves all events of its step.
     this.#isProving = true;
     queueMicrotask(() => {
       this.#isProving = false;
-      this.poll("split_brain");
+      guard.run(PART, () => this.#task.runAfter(this.poll("split_brain")));
     });
   }
 
@@ -120,29 +121,18 @@ export class ConditionWatcher {
   /** The file keeps the alerts that are still queued, because the shutdown aborts them. */
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#task.close();
   }
 
-  /** Catches exceptions, because every node sees the same status and a bug would crash them all. */
-  poll(proven?: ConditionCode): void {
-    if (this.#isClosed) return;
+  /** Returns the delay before the next poll. */
+  poll(proven?: ConditionCode): Millis {
+    if (this.#isClosed) return Infinity;
     const began = this.host.now();
-    try {
-      this.#announce(this.host.document(), began, proven);
-    } catch (error) {
-      this.#warn(`Cannot evaluate the conditions: ${describeBug(error)}. Please report this bug`);
-    }
+    this.#announce(this.host.document(), began, proven);
     const interval = this.#tracker.isWaiting ? BUSY_INTERVAL : IDLE_INTERVAL;
     const pause = PAUSE_FACTOR * millisBetween(began, this.host.now());
-    this.#schedule(Math.min(IDLE_INTERVAL, Math.max(interval, pause)));
     this.#isIdle = !this.#tracker.isWaiting && pause < BUSY_INTERVAL;
-  }
-
-  #schedule(delay: Millis): void {
-    clearTimeout(this.#timer);
-    this.#isIdle = false;
-    if (this.#isClosed) return;
-    this.#timer = setTimeout(() => workQueue.add("background", () => this.poll()), delay);
+    return Math.min(IDLE_INTERVAL, Math.max(interval, pause));
   }
 
   #announce(document: StatusDocument, now: Instant, proven?: ConditionCode): void {

@@ -19,7 +19,11 @@ const FAILURES_REPORTED = 2;
 
 export class ArbiterWriteChecker {
   #store: EtcdArbiterVoteClient | null = null;
-  readonly #task = new PeriodicTask((isCancelled) => this.#check(isCancelled));
+  readonly #task = new PeriodicTask(
+    (isCancelled) => this.#check(isCancelled),
+    "the arbiter's write test",
+    () => this.#record(null),
+  );
   #consecutiveFailures = 0;
   #result: ArbiterWriteTestResult | null = null;
 

@@ -9,7 +9,8 @@
  * 5. It opens the status port and sends `READY` to systemd.
  *
  * A startup error ends the daemon before it has sent anything except its early heartbeat
- * (`early_heartbeat.ts`). After startup, it exits only when the engine decides to, or on a bug.
+ * (`early_heartbeat.ts`). After startup, it exits only when the engine decides to, or on a bug
+ * outside the guard (`base/guard.ts`).
  */
 import type { AgentTraitsMap } from "../../engine/executor/mod.ts";
 import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
@@ -27,6 +28,7 @@ import {
   addEventRoutes,
   createControlApp,
   createStatusHttpApp,
+  describeInternalError,
   isNodeUp,
   RECHECK_FAILOVER_STATUS_URL_PATH,
   renderStatusPageUpdate,
@@ -38,6 +40,7 @@ import { ExternalCheckScheduler } from "../checks/external/monitor.ts";
 import { handleUncaughtErrors } from "../../host/system/own_process.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
+import { guard } from "../../host/system/guard.ts";
 import type { LoadedConfigAndKeys } from "./cluster_files.ts";
 import { type ControlServer, openControlSocket } from "../http/control_server.ts";
 import {
@@ -165,6 +168,7 @@ export class Daemon {
     this.#guarantees = guaranteesOf(config);
     this.#store = store;
     this.#logger = openLogger(config.log, self);
+    guard.onBug = (bug, thrown) => this.#logBug(describeInternalError(bug), thrown);
     this.#nodeHistory = new LocalEventAndStatusStore(
       paths,
       self,
@@ -330,7 +334,6 @@ export class Daemon {
           : input;
       },
       report: (event) => this.#report(event),
-      warn: (text) => this.#logger.warning(text),
     });
   }
 
@@ -392,7 +395,7 @@ export class Daemon {
     void this.signals.shutdown.then(() => this.#leave());
     this.signals.onReload(() => void this.#reloader.reload());
     void this.#restartHint.prepare(this.#config, this.files);
-    void this.#testTools();
+    void guard.runAsync("the test of crm_attribute", () => this.#testTools());
     return null;
   }
 
@@ -444,15 +447,19 @@ export class Daemon {
       hasUnloadedFile: this.#unloadedFile.exists,
       changedHostName: newHostNameIfRenamed(this.options),
       ...this.#failover && { failover: this.#failover.view },
+      internalErrors: guard.bugs,
       arbiterWriteCheck: this.#services.arbiterWrites.result,
     };
   }
 
   #report(event: Event): void {
     if (event.kind === "configRefused") this.#refusal = event.why;
-    const { level, text } = this.#nodeHistory.add(event);
+    const level = guard.run("the event log", () => {
+      const { level, text } = this.#nodeHistory.add(event);
+      this.#events.log(level, text, logSummaryKeyOf(event));
+      return level;
+    });
     this.#services.sendAlerts(event, () => this.#driver.snapshotOfStep());
-    this.#events.log(level, text, logSummaryKeyOf(event));
     this.#services.udpFlows.onEvent(event);
     if (level === "debug") return;
     this.#notifier.onEvent(event);
@@ -471,8 +478,8 @@ export class Daemon {
       if (why === null) Deno.exit(0);
       this.#logger.warning(`Restart requires moving resources off this node first: ${why}`);
     }
-    const { conditions = [] } = this.#driver.snapshot();
-    const risk = conditions.find(({ code }) => code === "peer_needed_after_reboot");
+    const conditions = guard.run("the shutdown warning", () => this.#driver.snapshot().conditions);
+    const risk = conditions?.find(({ code }) => code === "peer_needed_after_reboot");
     if (risk !== undefined) this.#logger.warning(risk.text);
     this.#driver.turn({ kind: "leave" });
   }
@@ -602,15 +609,20 @@ export class Daemon {
    * over.
    */
   #crash(error: unknown): never {
-    this.#logger.error(
+    this.#logBug(
       `Internal error: ${describeBug(error)}. hb is exiting without stopping its resources. ` +
         `Please report this bug with this line, the hb version (${this.options.version}) and ` +
         "the preceding log",
+      error,
     );
+    this.crashLoop.note(`internal error in hb: ${describeBug(error)}`);
+    Deno.exit(EXIT_INTERNAL_ERROR);
+  }
+
+  #logBug(text: string, error: unknown): void {
+    this.#logger.error(text);
     if (Deno.env.get("HB_DEBUG") === "1" && error instanceof Error) {
       this.#logger.error(error.stack ?? error.message);
     }
-    this.crashLoop.note(`internal error in hb: ${describeBug(error)}`);
-    Deno.exit(EXIT_INTERNAL_ERROR);
   }
 }

@@ -2,12 +2,11 @@
  * Checks in the background whether a failover would succeed (failover readiness), and emits an
  * event when the result changes.
  */
-import { describeBug } from "../../base/mod.ts";
 import { type Event, type Millis, millisBetween } from "../../model/mod.ts";
 import type { FailoverInput } from "../../engine/node/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { workQueue } from "../../host/system/work_queue.ts";
-import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { guard } from "../../host/system/guard.ts";
+import { inBackground, PeriodicTask } from "../../host/system/periodic_task.ts";
 import { type FailoverReadinessView, FailoverTracker } from "../../engine/failover/mod.ts";
 
 const POLL_INTERVAL: Millis = 1000;
@@ -21,6 +20,7 @@ const PAUSE_FACTOR = 4;
  * runs synchronously. It then takes a few milliseconds.
  */
 const MAX_IMMEDIATE_SIZE = 100;
+const PART = "the failover prediction";
 
 export interface FailoverReadinessMonitorCallbacks {
   readonly input: () => FailoverInput;
@@ -29,14 +29,11 @@ export interface FailoverReadinessMonitorCallbacks {
    * only on the DC, so that the cluster sends each alert once.
    */
   readonly report: (event: Event) => void;
-  readonly warn: (text: string) => void;
 }
 
 export class FailoverReadinessMonitor {
   #tracker = new FailoverTracker();
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #isClosed = false;
-  #lastBug: string | null = null;
+  readonly #task = new PeriodicTask(inBackground(() => this.#poll()), PART, () => this.#reset());
 
   constructor(
     private readonly self: string,
@@ -48,7 +45,7 @@ export class FailoverReadinessMonitor {
   }
 
   start(): void {
-    this.#schedule(POLL_INTERVAL);
+    this.#task.runAfter(POLL_INTERVAL);
   }
 
   /**
@@ -56,47 +53,32 @@ export class FailoverReadinessMonitor {
    * command. It does nothing in a large cluster.
    */
   refresh(): void {
-    const input = this.host.input();
-    const { resources, nodes } = input.cluster.config;
-    if (resources.length * nodes.length > MAX_IMMEDIATE_SIZE) return;
-    while (this.#advance(input));
+    const isDone = guard.run(PART, () => {
+      const input = this.host.input();
+      const { resources, nodes } = input.cluster.config;
+      const isSmall = resources.length * nodes.length <= MAX_IMMEDIATE_SIZE;
+      while (isSmall && this.#tracker.advance(input, bootNow()));
+      return true;
+    });
+    if (!isDone) this.#reset();
   }
 
   close(): void {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#task.close();
   }
 
-  #schedule(delay: Millis): void {
-    this.#timer = setTimeout(() => workQueue.add("background", () => this.#poll()), delay);
-  }
-
-  #poll(): void {
-    if (this.#isClosed) return;
+  #poll(): Millis {
     const began = bootNow();
     const input = this.host.input();
-    if (this.#advance(input)) return this.#schedule(PAUSE_FACTOR * millisBetween(began, bootNow()));
-    this.#schedule(POLL_INTERVAL);
+    if (this.#tracker.advance(input, bootNow())) {
+      return PAUSE_FACTOR * millisBetween(began, bootNow());
+    }
     const event = this.#tracker.takeEvent(began);
     if (event !== null && input.cluster.coordinator === this.self) this.host.report(event);
+    return POLL_INTERVAL;
   }
 
-  /**
-   * Runs one step of the check of whether a failover would succeed. Returns true if more steps
-   * remain. It catches exceptions, because every node checks the same state and a bug would crash
-   * all nodes.
-   */
-  #advance(input: FailoverInput): boolean {
-    try {
-      return this.#tracker.advance(input, bootNow());
-    } catch (error) {
-      this.#tracker = new FailoverTracker();
-      const bug = describeBug(error);
-      if (bug !== this.#lastBug) {
-        this.host.warn(`Cannot assess failover readiness: ${bug}. Please report this bug`);
-      }
-      this.#lastBug = bug;
-      return false;
-    }
+  #reset(): void {
+    this.#tracker = new FailoverTracker();
   }
 }

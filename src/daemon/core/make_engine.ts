@@ -8,6 +8,7 @@ import type { ClusterKeys, InheritedLease, Instant, NodeName } from "../../model
 import { type chooseStartupConfig, Node, type SavedState } from "../../engine/node/mod.ts";
 import { PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
+import { guard } from "../../host/system/guard.ts";
 import type { ClusterEngine } from "./driver.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 
@@ -46,6 +47,7 @@ export function createClusterEngine(needs: ClusterEngineOptions): ClusterEngine 
     ...(earlyHeartbeatAt === null ? {} : { earlyHeartbeatAt }),
     boot: bootId(),
     agents: null,
+    guard,
     processors: navigator.hardwareConcurrency,
     random: new Random(crypto.getRandomValues(new Uint32Array(1))[0] ?? 0),
   });

@@ -16,6 +16,7 @@ import {
   type EventHistoryMessage,
   type GetEventsRequest,
 } from "../../engine/wire/mod.ts";
+import { guard } from "../../host/system/guard.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 /** The maximum bytes of history in one transfer: about 1,000 events, or 25 datagrams. */
@@ -64,14 +65,14 @@ export class EventHistoryTransfers {
 
   receive(from: NodeName, message: EventHistoryMessage): void {
     if (message.kind === "events") this.#awaited.get(from)?.(message);
-    else void this.#serve(from, message);
+    else void guard.runAsync("the event transfer", () => this.#serve(from, message));
   }
 
   fetch(node: NodeName, bytes: number): Promise<Result<PeerEventHistory, string>> {
     const deadline = performance.now() + TRANSFER_TIMEOUT;
     const result = Promise.resolve(this.#queues.get(node))
       .then(() => this.#transfer(node, bytes, deadline));
-    this.#queues.set(node, result.then(() => {}));
+    this.#queues.set(node, result.then(() => {}, () => {}));
     return result;
   }
 

@@ -14,6 +14,7 @@ import { type Alert, alertForEvent, type SupervisedProgramStatus } from "../../v
 import { SystemdDropInWriter } from "../agent/unit_overrides.ts";
 import { AlertDispatcher } from "../alert/alerts.ts";
 import { wallNow } from "../../host/system/clock.ts";
+import { guard } from "../../host/system/guard.ts";
 import { missingSwapProtectionWarning } from "./swap.ts";
 import { ArbiterRequestDispatcher } from "../arbiter/etcd.ts";
 import { ArbiterWriteChecker } from "../arbiter/write_check.ts";
@@ -39,6 +40,8 @@ import {
   missingVipRestorer,
   updateVipsAfterInterfaceChange,
 } from "../vip/vip.ts";
+
+const ALERTS = "the alerts";
 
 export class DaemonBackgroundServices {
   readonly arbiter: ArbiterRequestDispatcher;
@@ -141,9 +144,9 @@ export class DaemonBackgroundServices {
     this.#programs.start(this.config.runs);
     this.readiness.start();
     this.#strays.start(this.config);
-    const swap = missingSwapProtectionWarning();
-    if (swap !== null) this.log("warning", swap);
-    void this.#warnOfFirewall();
+    const swap = guard.run("the swap check", missingSwapProtectionWarning);
+    if (swap) this.log("warning", swap);
+    void guard.runAsync("the check of the heartbeat ports", () => this.#warnOfFirewall());
   }
 
   /**
@@ -191,13 +194,16 @@ export class DaemonBackgroundServices {
   /** Sends the alerts for an event. `snapshot` is called only if alerts are configured. */
   sendAlerts(event: Event, snapshot: () => ClusterStatusSnapshot): void {
     const { alerts } = this.config;
-    const alert = alerts.length === 0 ? null : alertForEvent(event, snapshot());
-    if (alert !== null) void this.#alerts.send(alert, alerts);
+    if (alerts.length === 0) return;
+    void guard.runAsync(ALERTS, async () => {
+      const alert = alertForEvent(event, snapshot());
+      if (alert !== null) await this.#alerts.send(alert, alerts);
+    });
   }
 
   /** Sends an alert to `targets`, and resolves when each delivery has succeeded or failed. */
   sendAlert(alert: Alert, targets: readonly AlertConfig[]): Promise<void> {
-    return this.#alerts.send(alert, targets);
+    return guard.runAsync(ALERTS, () => this.#alerts.send(alert, targets));
   }
 
   /**

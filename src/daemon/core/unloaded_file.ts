@@ -10,7 +10,7 @@ import { PeriodicTask } from "../../host/system/periodic_task.ts";
 const POLL_INTERVAL: Millis = 3000;
 
 export class ConfigFileDriftWatcher {
-  readonly #task = new PeriodicTask(() => this.#poll());
+  readonly #task = new PeriodicTask(() => this.#poll(), "the comparison of cluster.toml");
   /**
    * Set while cluster.toml on disk differs from the text that the daemon has loaded. It holds the
    * loaded text, and the number of consecutive polls that found a difference.

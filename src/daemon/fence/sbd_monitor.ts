@@ -27,10 +27,16 @@ const INTERVAL: Millis = 1000;
  */
 const RETRY_INTERVAL: Millis = 5000;
 
+const UNCHECKED = "hb cannot check sbd because of an internal error";
+
 export class SbdMonitor {
   #devices: readonly FenceDeviceConfig[] = [];
   readonly #verified = new WeakMap<FenceDeviceConfig, SbdProcess>();
-  readonly #task = new PeriodicTask((isCancelled) => this.#poll(isCancelled));
+  readonly #task = new PeriodicTask(
+    (isCancelled) => this.#poll(isCancelled),
+    "the sbd check", // The peers trust the last report when they fence this node.
+    () => this.onState(this.#devices.map((device) => this.#report(device, UNCHECKED))),
+  );
 
   constructor(
     private readonly self: NodeName,
@@ -50,17 +56,18 @@ export class SbdMonitor {
   }
 
   async #poll(isCancelled: () => boolean): Promise<Millis> {
-    const reports = await Promise.all(this.#devices.map((device) => this.#report(device)));
+    const reports = await Promise.all(
+      this.#devices.map(async (device) => this.#report(device, await this.#problem(device))),
+    );
     if (isCancelled()) return Infinity;
     this.onState(reports);
     if (reports.length === 0) return Infinity;
     return reports.some(({ problem }) => problem === null) ? INTERVAL : RETRY_INTERVAL;
   }
 
-  async #report(device: FenceDeviceConfig): Promise<SbdDaemonReport> {
+  #report(device: FenceDeviceConfig, problem: string | null): SbdDaemonReport {
     const bounded = (text: string): string =>
       truncateWithEllipsis(text, MAX_SENT_EXPLANATION_LENGTH);
-    const problem = await this.#problem(device);
     return {
       device: device.name,
       disks: sbdDiskPathsOf(device).map(bounded),

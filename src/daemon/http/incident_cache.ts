@@ -2,7 +2,6 @@
  * Caches the latest incident for the status page. A refresh has to fetch the peers' events, so it
  * happens only while the page is viewed. More viewers do not cause more refreshes.
  */
-import { describeBug } from "../../base/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
 import {
   type ClusterEventTimeline,
@@ -10,6 +9,7 @@ import {
   summarizeLatestIncident,
 } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
+import { guard } from "../../host/system/guard.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 const REFRESH_AFTER: Millis = 5000;
@@ -48,19 +48,20 @@ export class IncidentCache {
   }
 
   async #refresh(): Promise<void> {
-    this.#incident = await this.timeline().then(summarizeLatestIncident).catch(unreadable);
+    const incident = await guard.runAsync(
+      "the incident summary",
+      async () => summarizeLatestIncident(await this.timeline()),
+    );
+    this.#incident = incident === undefined ? unreadable() : incident;
     this.#refreshedAt = this.now();
     this.#refreshing = null;
   }
 }
 
-/**
- * Returns a placeholder incident that shows the error, because a damaged event history must not
- * crash the daemon.
- */
-const unreadable = (error: unknown): LatestIncidentSummary => ({
+/** A placeholder, because an absent summary would mean that no incident occurred. */
+const unreadable = (): LatestIncidentSummary => ({
   from: wallNow(),
-  cause: `Cannot summarize the event history: ${describeBug(error)}`,
+  cause: "Cannot summarize the event history because of an internal error",
   actions: [],
   downtime: [],
   missing: [],

@@ -11,7 +11,8 @@
 import type { Instant, Millis } from "../../model/mod.ts";
 import type { StatusPageUpdate } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
+import { guard } from "../../host/system/guard.ts";
+import { PeriodicTask } from "../../host/system/periodic_task.ts";
 
 const POLL_INTERVAL: Millis = 1000;
 
@@ -33,6 +34,8 @@ const MAX_STREAM_DURATION: Millis = 600_000;
  */
 const AGES = /\b\d+(\.\d+)?(ms|s|m|h|d)\b/g;
 
+const PART = "the status page";
+
 interface FeedEvent {
   readonly serial: number;
   readonly at: Instant;
@@ -44,7 +47,7 @@ export class LiveStatusFeed {
   #alive: FeedEvent | null = null;
   #serial = 0;
   #listeners = 0;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #task = new PeriodicTask(() => this.#poll(), PART);
   #nextEvent = Promise.withResolvers<void>();
 
   constructor(
@@ -92,13 +95,13 @@ export class LiveStatusFeed {
 
   #join(): void {
     this.#listeners += 1;
-    if (this.#listeners === 1) this.#timer = setTimeout(() => this.#poll());
+    if (this.#listeners === 1) this.#task.runAfter(0);
   }
 
   #leave(): void {
     this.#listeners -= 1;
     if (this.#listeners > 0) return;
-    clearTimeout(this.#timer);
+    this.#task.runAfter(Infinity);
     // No client is left. Drop the cached events, which would be stale when the next client
     // connects.
     this.#status = null;
@@ -106,19 +109,12 @@ export class LiveStatusFeed {
     this.#emit();
   }
 
-  #poll(): void {
+  #poll(): Millis {
+    if (this.#listeners === 0) return Infinity;
     const start = bootNow();
-    try {
-      this.#compare(start);
-    } catch {
-      // Ignore a rendering error here. It is reported when a browser requests the whole page. Open
-      // pages receive no updates meanwhile, and show that they are out of date.
-    }
-    const took = bootNow() - start;
-    this.#timer = setTimeout(
-      () => this.#poll(),
-      Math.max(this.pollInterval, took / MAX_TIME_SHARE),
-    );
+    // After a bug, open pages show that they are out of date until the next poll succeeds.
+    guard.run(PART, () => this.#compare(start));
+    return Math.max(this.pollInterval, (bootNow() - start) / MAX_TIME_SHARE);
   }
 
   #compare(now: Instant): void {

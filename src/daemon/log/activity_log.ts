@@ -13,6 +13,7 @@ import {
 import { replaceFileWithoutFsync, writeFileDurably } from "../../host/file/durable_file.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
+import { PeriodicTask } from "../../host/system/periodic_task.ts";
 
 const SAMPLE_INTERVAL: Millis = 10_000;
 /** A longer gap between two samples means that hb was not running or the host was suspended. */
@@ -43,21 +44,20 @@ export class ActiveNodeHistoryFile {
 
   /** Samples the snapshot periodically until the process exits. */
   follow(snapshot: () => ClusterStatusSnapshot): void {
-    setInterval(() => this.#sample(snapshot), SAMPLE_INTERVAL);
+    new PeriodicTask(() => {
+      this.#sample(snapshot());
+      return SAMPLE_INTERVAL;
+    }, "the activity history").runAfter(SAMPLE_INTERVAL);
   }
 
-  /**
-   * Records which nodes run resources now. An exception here does not crash the daemon: the method
-   * is async, and the daemon only logs unhandled rejections.
-   */
-  async #sample(snapshot: () => ClusterStatusSnapshot): Promise<void> {
+  #sample(snapshot: ClusterStatusSnapshot): void {
     const now = wallNow();
-    this.#activity = extendActiveNodeHistory(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
+    this.#activity = extendActiveNodeHistory(this.#activity, snapshot, now, MAX_SAMPLE_GAP);
     if (Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
     this.#savedAt = now;
     // Ignore write errors. The cluster does not depend on this file, and disk problems are already
     // reported when the daemon fails to write its state file.
-    await writeFileDurably(this.directory, NAME, JSON.stringify(this.#activity)).catch(() => {});
+    writeFileDurably(this.directory, NAME, JSON.stringify(this.#activity)).catch(() => {});
   }
 
   #saveLast(): void {

@@ -23,6 +23,7 @@ import {
 } from "../../engine/node/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
+import { guard } from "../../host/system/guard.ts";
 import { type NotifyScriptLogger, NotifyScriptQueue } from "./script_queue.ts";
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "../../host/system/timers.ts";
 
@@ -100,7 +101,11 @@ export class NotifyScriptDispatcher {
 
   /** Schedules a check for changed resource states, to run after the engine's current step. */
   refresh(): void {
-    if (this.#scripts.size > 0) this.#pending ??= setTimeout(() => this.#update(), EVENT_DELAY);
+    if (this.#scripts.size === 0) return;
+    this.#pending ??= setTimeout(
+      () => guard.run("the notify scripts", () => this.#update()),
+      EVENT_DELAY,
+    );
   }
 
   /**

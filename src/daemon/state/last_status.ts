@@ -5,6 +5,7 @@
 import { toEscapedJson } from "../../base/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { replaceFileWithoutFsync } from "../../host/file/durable_file.ts";
+import { guard } from "../../host/system/guard.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 const AFTER = 5000;
@@ -34,6 +35,10 @@ export class LastStatusFile {
   write(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
+    guard.run("the saved status", () => this.#save());
+  }
+
+  #save(): void {
     const document = this.document();
     const count = document.snapshot.units.reduce((sum, unit) => sum + unit.resources.length, 0);
     if (count > MAX_RESOURCES) return;

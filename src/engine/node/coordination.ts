@@ -172,7 +172,10 @@ export class Coordination {
    */
   rehearse(view: () => ActiveConfigWithRuntimeState, now: Instant): void {
     const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;
-    if (this.#rehearsal?.continuePlanning(now) === false) this.#rehearsal = null;
+    const begun = this.#rehearsal;
+    // A rehearsal that throws must not continue.
+    this.#rehearsal = null;
+    if (begun?.continuePlanning(now)) this.#rehearsal = begun;
     const isStandby = coordinating === null && accepted !== null && quorum.held;
     if (now < this.#rehearseAt || !isStandby) return;
     this.#rehearseAt = instantAfter(now, REHEARSE_EVERY);

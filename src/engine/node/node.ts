@@ -41,6 +41,7 @@ import { storeNodeAttributeFromAgentResult } from "./settings/operation_attribut
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
 import { buildPublishedNodeState, type PublishedNodeState } from "./messaging/own_state.ts";
 import { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
+import { READINESS_CHECK } from "./readiness/findings.ts";
 import {
   reasonToRefuseMoveToUnreadyNode,
   requiresReadyDestinationNode,
@@ -52,6 +53,8 @@ import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
 import { takeSnapshot } from "./take_snapshot.ts";
 import { hasNodeShutDownCleanly } from "./peer_facts.ts";
+
+const STRAYS = "the stray scan";
 
 export class Node {
   #generation: number;
@@ -243,9 +246,9 @@ export class Node {
       case "virtualIpAnswered":
         return this.#parts.addressHold.noteReply(input.address);
       case "externalChecks":
-        return this.#emit(...this.#parts.external.update(input.report));
+        return this.#warn("the external checks", () => this.#parts.external.update(input.report));
       case "hostScanned":
-        return this.#emit(...this.#parts.strays.noteScan(input.findings, now));
+        return this.#warn(STRAYS, () => this.#parts.strays.noteScan(input.findings, now));
       case "readinessDue":
         return this.#parts.readiness.schedule();
       case "readinessVerified":
@@ -281,17 +284,20 @@ export class Node {
   }
 
   #excludedHere(now: Instant): ReadonlySet<ResourceId> {
-    const { self } = this.#parts;
-    const state = this.clusterState(now);
-    const attributes = state.nodes.find(({ name }) => name === self)?.attributes ?? {};
-    return resourcesExcludedFromNode({ name: self, attributes }, this.#view(now), state.now);
+    const { self, guard } = this.#parts;
+    return guard.run(READINESS_CHECK, () => {
+      const state = this.clusterState(now);
+      const attributes = state.nodes.find(({ name }) => name === self)?.attributes ?? {};
+      return resourcesExcludedFromNode({ name: self, attributes }, this.#view(now), state.now);
+    }) ?? new Set();
   }
 
   #observe(now: Instant): void {
-    const { change, observations, readiness } = this.#parts;
+    const { change, guard, observations, readiness } = this.#parts;
     const excluded = () => this.#excludedHere(now);
     const context = { config: this.#activeConfig.config, key: change.keys[0], excluded };
-    const occupied = observations.settle(context, now);
+    const found = guard.run("the comparison of the nodes", () => observations.settle(context, now));
+    const occupied = found === undefined ? observations.withdraw() : found;
     if (occupied !== null) this.#emit(...readiness.noteOccupied(occupied, excluded));
   }
 
@@ -383,7 +389,7 @@ export class Node {
         adoptPassedChecks(this.#parts.executor, this.#activeConfig.configDigest, message.report);
         this.#parts.readiness.notePeer(reports.of(from));
         this.#parts.observations.notePeer(reports.of(from));
-        this.#emit(...this.#parts.strays.notePeer(reports.of(from)));
+        this.#warn(STRAYS, () => this.#parts.strays.notePeer(reports.of(from)));
         return this.#emit(...runtimeSettings.merge(from, message.settings, now));
       case "want":
         return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
@@ -482,7 +488,7 @@ export class Node {
     this.#observe(now);
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#activeConfig.config, now));
-    this.#emit(...this.#parts.strays.settle());
+    this.#warn(STRAYS, () => this.#parts.strays.settle());
     // Send messages and save the state last, so that both include every change that this update has
     // made.
     this.#sendMessages(now);
@@ -644,7 +650,12 @@ export class Node {
         ...outbox.repeatHeartbeat(safeguards.lend(config, now), config.keepalive, now),
       );
       this.#save(now);
-    } else this.#coordination.rehearse(() => this.#view(now), now);
+    } else {
+      this.#parts.guard.run(
+        "the failover rehearsal",
+        () => this.#coordination.rehearse(() => this.#view(now), now),
+      );
+    }
     return true;
   }
 
@@ -743,6 +754,11 @@ export class Node {
 
   #adoptSettings(settings: RuntimeSettingsByKey, why: readonly Event[] = []): void {
     this.#emit(...this.#parts.runtimeSettings.adopt(settings), ...why);
+  }
+
+  /** Runs a part that only warns, and emits its events. */
+  #warn(part: string, work: () => readonly Event[]): void {
+    this.#emit(...this.#parts.guard.run(part, work) ?? []);
   }
 
   #emit(...events: readonly Event[]): void {

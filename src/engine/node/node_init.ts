@@ -3,7 +3,7 @@
  * process saved.
  */
 import type { AgentTraitsMap } from "../executor/mod.ts";
-import type { Random } from "../../base/mod.ts";
+import type { Guard, Random } from "../../base/mod.ts";
 import type {
   ClusterKeys,
   HbReleaseInfo,
@@ -49,6 +49,8 @@ export interface NodeEngineOptions extends StartupConfigState {
   readonly processors: number;
   /** The source of random delays. Each node should get different values. */
   readonly random: Random;
+  /** Catches the bugs of the parts that only observe or report. Any other bug leaves `step`. */
+  readonly guard: Guard;
   readonly now: Instant;
   readonly wall: WallTime;
 }

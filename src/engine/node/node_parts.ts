@@ -37,7 +37,7 @@ import { Replicas } from "./replicas/replicas.ts";
 export type NodeParts = Readonly<ReturnType<typeof createNodeParts>>;
 
 export function createNodeParts(init: NodeEngineOptions) {
-  const { self, generation, saved, lease, boot, random, now } = init;
+  const { self, generation, saved, lease, boot, guard, random, now } = init;
   const { resources = {}, attributes: kept = {}, unfenced = [] } = stateSavedInThisBoot(init) ?? {};
   const change = new ConfigActivationStateMachine(init);
   const { config, members, peers } = change.active;
@@ -88,6 +88,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     executor,
     exemption,
     external: new StandbyHealthCheckResultStore(self),
+    guard,
     inbox: new DatagramInbox(self, codec, membership),
     leadership,
     settingExpiry: new SettingExpiry(self, runtimeSettings, leadership, wall),
@@ -109,7 +110,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),
     persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),
-    readiness: new ResourceReadinessTracker(self, generation, membership, reports, executor),
+    readiness: new ResourceReadinessTracker(self, generation, membership, reports, executor, guard),
     rejoining: new RejoiningNodeTracker(watched),
     replicas: new Replicas({ ...watched, executor, wall }, config, lease, now),
     reports,

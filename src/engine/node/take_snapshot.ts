@@ -1,4 +1,5 @@
 /** Builds a snapshot of the cluster's status from this node's state and its peers' reports. */
+import type { Guard } from "../../base/mod.ts";
 import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import type { NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
 import type { Peer } from "../membership/mod.ts";
@@ -72,6 +73,7 @@ export interface SnapshotSources
   readonly executor: Pick<Executor, "changesSince">;
   readonly exemption: Pick<LeaseExemption, "unacknowledged">;
   readonly external: Pick<StandbyHealthCheckResultStore, "report">;
+  readonly guard: Guard;
   readonly inbox: Pick<
     DatagramInbox,
     "own" | "received" | "counters" | "rejectionWarnings" | "incompatibleRelease"
@@ -97,7 +99,7 @@ export function takeSnapshot(
   sources: SnapshotSources,
   now: Instant,
 ): ClusterStatusSnapshot {
-  const { self, config, leadership } = sources;
+  const { self, config, guard, leadership } = sources;
   const overrides = runtimeOverridesIn(sources.settings);
   const maintenance = overrides.maintenance ?? config.options.maintenanceMode;
   const resources = new Map(
@@ -106,7 +108,10 @@ export function takeSnapshot(
   const observed = sources.observations.online(config);
   const nodes = sources.seen.map((seen) => ({
     ...seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now),
-    ...buildStartReadinessStatus(seen, sources, sources.wall.at(now) / 1000, observed),
+    ...guard.run(
+      "the readiness status",
+      () => buildStartReadinessStatus(seen, sources, sources.wall.at(now) / 1000, observed),
+    ),
   }));
   const bans = bansInRuntimeSettings(sources.settings, config)
     .map((ban) => ({
@@ -121,7 +126,8 @@ export function takeSnapshot(
   );
   const outdatedReplicas = sources.replicas.outdated(sources);
   const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
-  const conditions = conditionsOf(sources, resources, now);
+  const conditions =
+    guard.run("the engine's warnings", () => conditionsOf(sources, resources, now)) ?? [];
   return {
     cluster: config.name,
     node: self,

@@ -1,15 +1,25 @@
 /**
  * Repeats an asynchronous job. Unlike `setInterval`, it measures each delay from the end of the
- * previous run, so the runs of a slow job do not accumulate.
+ * previous run, so the runs of a slow job do not accumulate. A job only observes or reports, so it
+ * runs under the guard, and runs again after it has thrown.
  */
 import type { Millis } from "../../model/mod.ts";
+import { guard } from "./guard.ts";
 import { clearTimeout, setTimeout } from "./timers.ts";
+import { workQueue } from "./work_queue.ts";
 
 /**
  * Performs one run, and returns the delay before the next, or Infinity to suspend the task. A
  * cancelled run is not interrupted, so it must check `isCancelled` before it publishes a result.
  */
-type Job = (isCancelled: () => boolean) => Promise<Millis>;
+type Job = (isCancelled: () => boolean) => Millis | Promise<Millis>;
+
+const DELAY_AFTER_BUG: Millis = 10_000;
+
+/** Makes a synchronous job wait until the work queue has nothing more urgent. */
+export const inBackground = (job: () => Millis): Job => async (isCancelled) =>
+  await workQueue.run("background", () => Promise.try(() => isCancelled() ? Infinity : job())) ??
+    Infinity;
 
 export class PeriodicTask {
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -17,7 +27,16 @@ export class PeriodicTask {
   #currentRun: symbol | null = null;
   #isClosed = false;
 
-  constructor(private readonly job: Job) {}
+  /**
+   * @param part names the job in the warning about a bug.
+   * @param withdraw replaces the last result after the job has thrown. It is needed if that result
+   * can claim that something is healthy.
+   */
+  constructor(
+    private readonly job: Job,
+    private readonly part: string,
+    private readonly withdraw: () => void = () => {},
+  ) {}
 
   /** Starts a run immediately, and cancels the run in progress. */
   runNow(): void {
@@ -43,9 +62,10 @@ export class PeriodicTask {
     const run = Symbol();
     this.#currentRun = run;
     const isCancelled = (): boolean => this.#currentRun !== run;
-    const delay = await this.job(isCancelled);
+    const delay = await guard.runAsync(this.part, () => this.job(isCancelled));
     if (isCancelled()) return;
     this.#currentRun = null;
-    this.runAfter(delay);
+    this.runAfter(delay ?? DELAY_AFTER_BUG);
+    if (delay === undefined) guard.run(this.part, this.withdraw);
   }
 }

@@ -1,4 +1,5 @@
 /** The status document that every view renders. */
+import type { CaughtBug } from "../../base/mod.ts";
 import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, Event } from "../../engine/node/mod.ts";
@@ -47,6 +48,8 @@ export interface StatusDocument {
   readonly hasUnloadedFile?: boolean;
   /** This node's host name, if it no longer matches the node name. Absent in older versions. */
   readonly changedHostName?: string | null;
+  /** The recent bugs in parts of the daemon that only report. Absent in older versions. */
+  readonly internalErrors?: readonly CaughtBug[];
   /**
    * The result of the latest test write to the arbiter. Null or absent if there is no arbiter, or
    * if this node could not test it.

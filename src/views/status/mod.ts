@@ -157,3 +157,4 @@ export {
 } from "./warnings/readiness.ts";
 export { quorumOverrideCommand } from "./warnings/quorum_override.ts";
 export { describeChangedHostName } from "./warnings/host_name.ts";
+export { describeInternalError } from "./warnings/internal_errors.ts";

@@ -25,6 +25,7 @@ import {
   IDEAL_HARDWARE,
   type SimulatedDaemon,
   startDaemon,
+  STRICT_GUARD,
   TEST_KEYS,
 } from "./daemon.ts";
 import { configTextOf, executeFileEffect } from "./config_distribution.ts";
@@ -85,6 +86,8 @@ export class SimulatedCluster {
    * daemon, which simulates restoring a virtual machine from a snapshot.
    */
   recordsInputs = false;
+  /** The guard of the daemons that start from now on. */
+  guard = STRICT_GUARD;
   readonly #agents = new SimulatedAgents(this);
   readonly #queue = new EventQueue();
   /**
@@ -162,6 +165,7 @@ export class SimulatedCluster {
     const daemon = startDaemon(this.config, this.nodeNameOf(name), host, this.now, {
       ...this.hardware,
       recorded: this.recordsInputs,
+      guard: this.guard,
     }, this.files);
     this.daemons.set(name, daemon);
     this.note(name, `daemon starts, generation ${host.disk.generation}`);

@@ -3,7 +3,7 @@
  * instance.
  */
 import type { ResourceAgentOperation } from "../../../src/engine/executor/mod.ts";
-import { Random } from "../../../src/base/mod.ts";
+import { Guard, Random } from "../../../src/base/mod.ts";
 import {
   asLinkName,
   type ClusterConfig,
@@ -86,13 +86,21 @@ export const randomForGeneration = (name: NodeName, generation: number): Random 
 
 export const TEST_LINK = asLinkName("bcast:eth0");
 
+/** Lets every exception through, so that a bug in code that only warns still fails a test. */
+export const STRICT_GUARD = new Guard(() => 0, (_, thrown) => {
+  throw thrown;
+});
+
 /** Creates a new daemon generation from the state that the previous one saved. */
 export function startDaemon(
   config: ClusterConfig,
   self: NodeName,
   host: SimulatedHost,
   moment: Instant,
-  { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
+  { recorded, versions, guard }: Pick<HardwareProfile, "versions"> & {
+    readonly recorded: boolean;
+    readonly guard: Guard;
+  },
   files: readonly ClusterConfig[],
 ): SimulatedDaemon {
   const { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock } = host;
@@ -114,6 +122,7 @@ export function startDaemon(
       lease,
       boot,
       agents: new Map(),
+      guard,
       processors: 2,
       random: randomForGeneration(self, generation),
       now,

@@ -29,6 +29,8 @@ listen = "off"
 
 export class DaemonSandbox {
   readonly dir: string;
+  /** A module that the daemon runs before its own code. */
+  preload: URL | null = null;
   readonly #children: Deno.ChildProcess[] = [];
 
   constructor(dir: string) {
@@ -58,6 +60,7 @@ export class DaemonSandbox {
         "--quiet",
         "--no-check",
         "-A",
+        ...this.preload === null ? [] : [`--preload=${this.preload}`],
         script,
         "run",
         `--config=${this.dir}/cluster.toml`,

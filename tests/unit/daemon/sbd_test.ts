@@ -8,6 +8,9 @@ import { checkSbd } from "../../../src/daemon/fence/sbd_check.ts";
 import { SbdMonitor } from "../../../src/daemon/fence/sbd_monitor.ts";
 import { asNodeName, type FencingConfig } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
+import { eventually } from "../../support/eventually.ts";
+import { plantBug } from "../../support/planted_bug.ts";
+import { recordCaughtBugs } from "./caught_bugs.ts";
 import { fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
 
 const N1 = asNodeName("n1");
@@ -96,4 +99,20 @@ Deno.test("if fence_sbd reports that a node is already off, hb still waits for t
       fenceHostIn(root),
     );
     assertLess(500, performance.now() - start);
+  }));
+
+Deno.test("if SbdMonitor's check throws, it reports a problem until the check succeeds again", () =>
+  onHost({}, async (root) => {
+    using caught = recordCaughtBugs();
+    let problem: string | null | undefined;
+    const monitor = new SbdMonitor(N1, ([report]) => problem = report!.problem, root);
+    monitor.configure(fencing(DEVICE));
+    await eventually(() => problem === null);
+    {
+      using _bug = plantBug(Deno, "readTextFile");
+      await eventually(() => problem?.includes("internal error") === true);
+    }
+    await eventually(() => problem === null);
+    monitor.close();
+    assertEquals(caught.parts[0], "the sbd check");
   }));

@@ -8,8 +8,9 @@ const letTimersFire = () => new Promise((resolve) => setTimeout(resolve, 20));
 /** Creates a task whose runs last until the test finishes them. */
 function manualTask() {
   const runs: { isCancelled: () => boolean; finish: (delay: number) => void }[] = [];
-  const task = new PeriodicTask((isCancelled) =>
-    new Promise((finish) => runs.push({ isCancelled, finish }))
+  const task = new PeriodicTask(
+    (isCancelled) => new Promise((finish) => runs.push({ isCancelled, finish })),
+    "the job",
   );
   return { task, runs };
 }

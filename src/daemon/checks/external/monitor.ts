@@ -12,6 +12,7 @@ import { bootNow } from "../../../host/system/clock.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { explainUnreachableTcpPort } from "./firewall_advice.ts";
 import { type ReachabilityCheckEngineCallbacks, ServiceReachabilityCheckRunner } from "./rounds.ts";
+import { guard } from "../../../host/system/guard.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 
 /**
@@ -19,6 +20,8 @@ import { PeriodicTask } from "../../../host/system/periodic_task.ts";
  * are cached because firewall-cmd is slow.
  */
 const REREAD_AFTER: Millis = 60_000;
+
+const PART = "the external checks";
 
 type Adviser = (endpoint: HealthCheckEndpoint) => string;
 
@@ -28,7 +31,7 @@ export class ExternalCheckScheduler {
   readonly #task = new PeriodicTask(async () => {
     await this.#rounds.run();
     return this.#rounds.pause;
-  });
+  }, PART);
   #cached: { readonly expires: number; readonly adviser: Promise<Adviser> } | null = null;
 
   constructor(
@@ -51,8 +54,10 @@ export class ExternalCheckScheduler {
 
   configure(config: ClusterConfig): void {
     this.config = config;
-    this.#rounds.configure(config);
-    this.#task.runAfter(this.#rounds.pause);
+    guard.run(PART, () => {
+      this.#rounds.configure(config);
+      this.#task.runAfter(this.#rounds.pause);
+    });
   }
 
   close(): void {

@@ -2,7 +2,7 @@
  * Gathers the facts for this node's observations: its listening sockets, its firewall and its
  * files. Each has its own task, so that a hung mount or firewalld delays nothing else.
  */
-import { getOrInsertComputed, ok } from "../../../base/mod.ts";
+import { getOrInsertComputed, ok, refuse } from "../../../base/mod.ts";
 import type { InterfaceFacts } from "../../../config/mod.ts";
 import {
   type ClientFirewall,
@@ -22,6 +22,7 @@ import { readRuleSetGeneration } from "../../../host/net/nftables.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { bootNow } from "../../../host/system/clock.ts";
+import { guard } from "../../../host/system/guard.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { placesOfVirtualIp } from "./vip_places.ts";
@@ -39,6 +40,8 @@ const FILE_INTERVAL: Millis = 60_000;
 const FILE_BACKOFF = 20;
 const MAX_FILE_PAUSE: Millis = 600_000;
 const TOOL_TIMEOUT: Millis = 30_000;
+const PORT_SCAN = "the port scan";
+const BUG = "an internal error occurred";
 
 const run: RunUtility = (argv, keptBytes) => runHostUtility(argv, TOOL_TIMEOUT, keptBytes);
 const runSlowly = (argv: readonly string[], keptBytes?: number) =>
@@ -58,9 +61,17 @@ export class HostObserver {
   readonly #listenerTask = new PeriodicTask(async () => {
     await this.#scanListeners(false);
     return this.#listeners === null ? Infinity : this.#listeners.hasNewSocket ? RECHECK : INTERVAL;
-  });
-  readonly #firewallTask = new PeriodicTask(() => this.#readFirewall());
-  readonly #fileTask = new PeriodicTask((isCancelled) => this.#hashFiles(isCancelled));
+  }, PORT_SCAN);
+  readonly #firewallTask = new PeriodicTask(
+    () => this.#readFirewall(),
+    "the firewall check",
+    () => this.#update({ firewalls: refuse(BUG) }),
+  );
+  readonly #fileTask = new PeriodicTask(
+    (isCancelled) => this.#hashFiles(isCancelled),
+    "the file scan",
+    () => this.#update({ files: [], fileGaps: [`the files: ${BUG}`] }),
+  );
 
   constructor(
     private readonly self: NodeName,
@@ -70,7 +81,7 @@ export class HostObserver {
 
   /** Adopts the resources and reports the sockets now, so that a planned move sees fresh facts. */
   async refresh(resources: readonly ResourceConfig[]): Promise<void> {
-    if (resources !== this.#resources) this.#configure(resources);
+    if (resources !== this.#resources) guard.run(PORT_SCAN, () => this.#configure(resources));
     if (this.#listeners === null) return;
     await awaitWithTimeout(REFRESH_LIMIT, this.#scanListeners(true));
   }
@@ -103,7 +114,11 @@ export class HostObserver {
   #scanListeners(isThorough: boolean): Promise<void> {
     return this.#scan = this.#scan.then(async () => {
       if (this.#isClosed) return;
-      this.#update({ listeners: await this.#listeners?.scan(isThorough, bootNow()) ?? ok([]) });
+      const listeners = await guard.runAsync(
+        PORT_SCAN,
+        () => this.#listeners?.scan(isThorough, bootNow()) ?? ok([]),
+      );
+      this.#update({ listeners: listeners ?? refuse(BUG) });
     });
   }
 

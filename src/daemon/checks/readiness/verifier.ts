@@ -4,10 +4,16 @@
  */
 import type { HostFacts } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
-import type { EngineInput, ResourceReadinessProblem } from "../../../engine/node/mod.ts";
+import {
+  type EngineInput,
+  READINESS_CHECK,
+  type ResourceReadinessProblem,
+  unverifiedAfterBug,
+} from "../../../engine/node/mod.ts";
 import { HostObserver } from "../observe/observer.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 import { verifyAgentsAndRunPreflights, verifyVipInterfaces } from "./verify.ts";
+import { guard } from "../../../host/system/guard.ts";
 import {
   clearInterval,
   clearTimeout,
@@ -48,26 +54,34 @@ export class StartPrerequisiteVerifier {
     this.turn({ kind: "readinessDue" });
   }
 
+  /** Always answers, because the engine starts no other verification until then. */
   async verify(resources: readonly ResourceConfig[]): Promise<void> {
-    const { signal } = this.#closed;
+    const findings = await guard.runAsync(READINESS_CHECK, () => this.#findProblems(resources));
+    if (this.#closed.signal.aborted) return;
+    this.turn({ kind: "readinessVerified", findings: findings ?? unverifiedAfterBug(resources) });
+  }
+
+  async #findProblems(
+    resources: readonly ResourceConfig[],
+  ): Promise<readonly ResourceReadinessProblem[]> {
     const [programs] = await Promise.all([
-      verifyAgentsAndRunPreflights(resources, this.host(), this.privateRun, signal),
+      verifyAgentsAndRunPreflights(resources, this.host(), this.privateRun, this.#closed.signal),
       this.#observer.refresh(resources),
     ]);
-    if (signal.aborted) return;
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();
-    this.turn({ kind: "readinessVerified", findings: [...programs, ...this.#interfaceFindings] });
+    return [...programs, ...this.#interfaceFindings];
   }
 
   noteInterfaceChange(): void {
     if (this.#resources.length === 0 || this.#closed.signal.aborted) return;
     clearTimeout(this.#debounce);
-    this.#debounce = setTimeout(() => {
-      const [before, now] = [this.#interfaceFindings, this.#verifyInterfaces()]
-        .map((findings) => findings.map(({ resource }) => resource).join());
-      if (before !== now) this.turn({ kind: "readinessDue" });
-    }, DEBOUNCE);
+    this.#debounce = setTimeout(() =>
+      guard.run(READINESS_CHECK, () => {
+        const [before, now] = [this.#interfaceFindings, this.#verifyInterfaces()]
+          .map((findings) => findings.map(({ resource }) => resource).join());
+        if (before !== now) this.turn({ kind: "readinessDue" });
+      }), DEBOUNCE);
   }
 
   close(): void {

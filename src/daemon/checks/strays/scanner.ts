@@ -20,6 +20,7 @@ import {
   type ResourcesByVirtualIp,
 } from "./addresses.ts";
 import { ActiveOrEnabledSystemdUnitFinder } from "./units.ts";
+import { guard } from "../../../host/system/guard.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 
 const INTERVAL: Millis = 10_000;
@@ -29,6 +30,7 @@ const INTERVAL: Millis = 10_000;
  */
 const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
+const PART = "the stray scan";
 
 export class StrayCandidateScanner {
   readonly #units = new ActiveOrEnabledSystemdUnitFinder((argv, kept) =>
@@ -44,7 +46,7 @@ export class StrayCandidateScanner {
   #found: Record<"units" | "addresses", readonly StrayResource[]> = { units: [], addresses: [] };
   #lastReport = "[]";
   #isFailing = false;
-  readonly #task = new PeriodicTask((isCancelled) => this.#scan(isCancelled));
+  readonly #task = new PeriodicTask((isCancelled) => this.#scan(isCancelled), PART);
 
   constructor(
     private readonly self: NodeName,
@@ -58,9 +60,11 @@ export class StrayCandidateScanner {
   }
 
   configure(config: ClusterConfig): void {
-    this.#watched = singleInstanceResources(config, this.self);
-    this.#resources = this.#watched.size === 0 ? [] : config.resources;
-    this.#owners = indexResourcesByVirtualIp(this.#resources);
+    guard.run(PART, () => {
+      this.#watched = singleInstanceResources(config, this.self);
+      this.#resources = this.#watched.size === 0 ? [] : config.resources;
+      this.#owners = indexResourcesByVirtualIp(this.#resources);
+    });
   }
 
   close(): void {

@@ -27,6 +27,19 @@ export type StandbyReadinessProblem =
 
 export type ResourceReadinessProblem = StandbyReadinessProblem & { readonly resource: ResourceId };
 
+/** The name under which the verification runs in the guard. */
+export const READINESS_CHECK = "the readiness check";
+
+/** The findings of a verification that threw. They neither claim readiness nor move a resource. */
+export const unverifiedAfterBug = (
+  resources: readonly ResourceConfig[],
+): readonly ResourceReadinessProblem[] =>
+  resources.map(({ id }) => ({
+    resource: id,
+    kind: "inconclusive",
+    reason: "an internal error occurred",
+  }));
+
 const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
 
 /**

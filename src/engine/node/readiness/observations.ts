@@ -140,6 +140,17 @@ export class ObservationTracker {
     return this.#occupied = this.#findOccupied(resources);
   }
 
+  /**
+   * Withdraws the observations after `settle` has thrown, and returns that no port is occupied. Only
+   * new facts of the host end this. If a peer's report did, two nodes that fail on each other's
+   * observations would withdraw and publish them in a tight loop.
+   */
+  withdraw(): ReadonlyMap<ResourceId, string> {
+    this.#host = NOTHING_OBSERVED;
+    this.#publish({ ...NO_OBSERVATIONS, gaps: ["ports and files: an internal error occurred"] });
+    return this.#occupied = new Map();
+  }
+
   #peerReport(node: NodeName): NodeReport | null {
     const peer = this.membership.peer(node);
     return this.reports.latestOf(node, peer);

@@ -9,6 +9,7 @@
  * This exchange needs no retries, because hb already recovers lost reports. An unchanged result
  * causes no network traffic.
  */
+import type { Guard } from "../../../base/mod.ts";
 import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
@@ -26,7 +27,12 @@ import {
   unitsOf,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
-import { type ResourceReadinessProblem, splitFailedAndInconclusiveChecks } from "./findings.ts";
+import {
+  READINESS_CHECK,
+  type ResourceReadinessProblem,
+  splitFailedAndInconclusiveChecks,
+  unverifiedAfterBug,
+} from "./findings.ts";
 
 type Result = Pick<StandbyReadinessReport, "failed" | "inconclusive">;
 
@@ -63,6 +69,7 @@ export class ResourceReadinessTracker {
     private readonly membership: Membership,
     private readonly reports: PeerReportStore,
     private readonly executor: Executor,
+    private readonly guard: Guard,
   ) {}
 
   begin(generation: number): void {
@@ -159,12 +166,18 @@ export class ResourceReadinessTracker {
     const run = this.#running;
     this.#running = null;
     if (run === null || run.config !== this.#config) return [];
-    const result = splitFailedAndInconclusiveChecks(
-      findings,
-      run.config,
-      run.active.intersection(this.#active(run.config, now)),
-    );
-    this.#verified = { ...result, config: run.config };
+    const { config } = run;
+    const active = run.active.intersection(this.#active(config, now));
+    const result = this.guard.run(
+      READINESS_CHECK,
+      () => splitFailedAndInconclusiveChecks(findings, config, active),
+    ) ?? {
+      failed: {},
+      inconclusive: Object.fromEntries(
+        unverifiedAfterBug(config.resources).map(({ resource, reason }) => [resource, reason]),
+      ),
+    };
+    this.#verified = { ...result, config };
     this.#ownAnswered = run.request;
     this.#update({ state: "current", answered: run.answered });
     return this.#publish(excluded);

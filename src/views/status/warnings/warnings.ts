@@ -3,6 +3,7 @@
  * cannot look healthy while a field shows a problem. The engine adds the conditions that no field
  * shows.
  */
+import { Guard } from "../../../base/mod.ts";
 import {
   type Condition,
   type ConditionCode,
@@ -39,6 +40,7 @@ import {
 import { warnOfDrains } from "./drains.ts";
 import { warnOfDifferences } from "./differences.ts";
 import { standbyReadinessWarnings } from "./readiness.ts";
+import { warnOfInternalErrors } from "./internal_errors.ts";
 import { warnOfChangedHostName } from "./host_name.ts";
 import { warnOfUnloadedConfigOrBinary } from "./rejected_files.ts";
 import { recommendDeadtime } from "../text/screen_links.ts";
@@ -66,38 +68,44 @@ import {
 
 export function statusWarningsOf(document: StatusDocument): readonly Condition[] {
   const { snapshot } = document;
+  const sources: readonly (() => readonly Condition[])[] = [
+    () => warnOfLoop(document),
+    () => warnOfSplitBrain(snapshot),
+    () => warnOfPastSplitBrains(snapshot),
+    () => warnOfPartition(document),
+    () => warnOfQuorumOverride(snapshot),
+    () => warnOfConfig(snapshot),
+    () => configRevisionWarnings(snapshot),
+    () => warnOfUnloadedConfigOrBinary(document),
+    () => warnOfChangedHostName(document),
+    () => warnOfSplitBrainProtectionFaults(snapshot),
+    () => warnOfUnwritableArbiter(document),
+    () => warnOfUnits(document),
+    () => warnOfUnreachableVirtualIps(snapshot),
+    () => warnOfFailingHealthChecks(snapshot),
+    () => warnOfExpiringCertificates(document),
+    () => warnOfStrayResources(snapshot),
+    () => warnOfFailedExternalChecks(snapshot),
+    () => warnOfResourcesRunningWithoutQuorum(snapshot),
+    () => snapshot.conditions ?? snapshot.warnings.map((text) => conditionOf("unclassified", text)),
+    () => snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
+    () => warnOfVersionMismatch(snapshot),
+    () => warnOfLinks(snapshot),
+    () => standbyReadinessWarnings(snapshot),
+    () => warnOfDifferences(snapshot),
+    () => warnOfLockedFormerPgsqlPrimaries(snapshot),
+    () => failoverReadinessWarnings(document),
+    () => warnOfCrashingPrograms(document),
+    () => warnOfInactiveUnits(document),
+    () => warnOfBans(snapshot),
+    () => warnOfDrains(snapshot),
+    () => overrideNotices(snapshot),
+  ];
+  // A bug in one warning must not hide the others. The CLI runs this too, so the guard is local.
+  const guard = new Guard(() => 0, () => {});
   const all = [
-    ...warnOfLoop(document),
-    ...warnOfSplitBrain(snapshot),
-    ...warnOfPastSplitBrains(snapshot),
-    ...warnOfPartition(document),
-    ...warnOfQuorumOverride(snapshot),
-    ...warnOfConfig(snapshot),
-    ...configRevisionWarnings(snapshot),
-    ...warnOfUnloadedConfigOrBinary(document),
-    ...warnOfChangedHostName(document),
-    ...warnOfSplitBrainProtectionFaults(snapshot),
-    ...warnOfUnwritableArbiter(document),
-    ...warnOfUnits(document),
-    ...warnOfUnreachableVirtualIps(snapshot),
-    ...warnOfFailingHealthChecks(snapshot),
-    ...warnOfExpiringCertificates(document),
-    ...warnOfStrayResources(snapshot),
-    ...warnOfFailedExternalChecks(snapshot),
-    ...warnOfResourcesRunningWithoutQuorum(snapshot),
-    ...snapshot.conditions ?? snapshot.warnings.map((text) => conditionOf("unclassified", text)),
-    ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
-    ...warnOfVersionMismatch(snapshot),
-    ...warnOfLinks(snapshot),
-    ...standbyReadinessWarnings(snapshot),
-    ...warnOfDifferences(snapshot),
-    ...warnOfLockedFormerPgsqlPrimaries(snapshot),
-    ...failoverReadinessWarnings(document),
-    ...warnOfCrashingPrograms(document),
-    ...warnOfInactiveUnits(document),
-    ...warnOfBans(snapshot),
-    ...warnOfDrains(snapshot),
-    ...overrideNotices(snapshot),
+    ...sources.flatMap((source) => guard.run("a status warning", source) ?? []),
+    ...warnOfInternalErrors([...document.internalErrors ?? [], ...guard.bugs], document.madeBy),
   ];
   const seen = new Set<string>();
   return all.filter(({ text }) => !seen.has(text) && seen.add(text)).toSorted(bySeverity);

@@ -10,6 +10,7 @@ import { MessageCodec, verifyAndParseDatagram } from "../../../../src/engine/wir
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { randomForGeneration, TEST_KEYS, TEST_LINK } from "../../../sim/cluster/daemon.ts";
 import { CURRENT_RELEASE } from "../../../sim/cluster/cluster.ts";
+import { STRICT_GUARD } from "../../../sim/cluster/daemon.ts";
 
 const CONFIG = clusterConfig({ nodes: 2, groups: ["web: vip"] });
 const [N1, N2] = CONFIG.nodes.map(({ name }) => name) as [NodeName, NodeName];
@@ -36,6 +37,7 @@ function afterEchoOf(seq: number) {
     lease: null,
     boot: "boot",
     agents: new Map(),
+    guard: STRICT_GUARD,
     processors: 2,
     random: randomForGeneration(N1, GENERATION),
     now: NOW,

@@ -11,6 +11,7 @@ import {
 import { Node } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
 import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster/cluster.ts";
+import { STRICT_GUARD } from "../../../sim/cluster/daemon.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -54,6 +55,7 @@ Deno.test("a node is deterministic: the same inputs produce the same effects", (
       generation: 1,
       keys: TEST_KEYS,
       release: CURRENT_RELEASE,
+      guard: STRICT_GUARD,
       processors: 2,
       saved: null,
       lease: null,

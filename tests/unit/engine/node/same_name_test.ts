@@ -10,6 +10,7 @@ import { Node } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { HostClock } from "../../../sim/cluster/clock.ts";
 import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster/cluster.ts";
+import { STRICT_GUARD } from "../../../sim/cluster/daemon.ts";
 import { SimulatedHost } from "../../../sim/cluster/host.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
@@ -31,6 +32,7 @@ const createNode = (rig: LossyRig, name: NodeName, generation: number, boot: str
     lease: null,
     boot,
     agents: new Map(),
+    guard: STRICT_GUARD,
     processors: 2,
     random: randomForGeneration(name, generation),
     now: rig.host(name).clock.at(1000 as never),
