@@ -1,7 +1,6 @@
 /**
  * Tests that a CIB and the cluster.toml converted from it give the same plans. The CIBs in `cibs/`
- * come from Pacemaker's regression suite. Each is accompanied by the output of crmsh 4.4.1 for that
- * CIB.
+ * were written for this test. Each is accompanied by the output of crmsh 4.4.1 for that CIB.
  */
 import { assert, assertEquals } from "@std/assert";
 import { convertConfigFiles } from "../../../../../src/interop/convert/mod.ts";
