@@ -14,6 +14,10 @@ import {
 /** Request codes from ioctl_tty(2). */
 const TIOCGPTN = 0x80045430n;
 const TIOCSPTLCK = 0x40045431n;
+const TCGETS2 = 0x802c542an;
+
+/** The size of `struct termios2`, and the offset of its `c_ospeed`. */
+const TERMIOS2 = { size: 44, outputSpeed: 40 } as const;
 
 const TICK_MS = 5;
 
@@ -44,6 +48,18 @@ export class NullModem {
   /** Injects line noise at both ends. */
   disturb(noise: Uint8Array<ArrayBuffer>): void {
     for (const master of this.#masters) libc().write(master, noise, BigInt(noise.length));
+  }
+
+  /**
+   * Returns the baud rate that the kernel reports for each end. It queries the masters, because only
+   * root can open a device that hb holds exclusively.
+   */
+  baudRates(): readonly number[] {
+    return this.#masters.map((master) => {
+      const settings = new Uint8Array(TERMIOS2.size);
+      if (libc().ioctl(master, TCGETS2, settings) !== 0) throw new Error("TCGETS2 failed");
+      return new DataView(settings.buffer).getUint32(TERMIOS2.outputSpeed, true);
+    });
   }
 
   close(): void {

@@ -195,9 +195,9 @@ Deno.test({
 
 Deno.test("the kernel reports the configured baud rate", async () => {
   for (const baud of [9600, 115200, 921600]) {
-    await withNullModem(baud, async (_one, _other, { devices: [device] }) => {
-      const { stdout } = await new Deno.Command("stty", { args: ["-F", device, "speed"] }).output();
-      assertEquals(text(stdout).trim(), String(baud));
+    await withNullModem(baud, (_one, _other, modem) => {
+      assertEquals(modem.baudRates(), [baud, baud]);
+      return Promise.resolve();
     });
   }
 });
