@@ -29,6 +29,8 @@ export const PACKAGE_DESCRIPTION: readonly string[] = [
   "hb monitors a cluster of Linux hosts, and moves virtual IPs and services to",
   "another host after a failure. It replaces Heartbeat, Pacemaker and keepalived.",
 ];
+/** An SPDX expression for hb's source. NOTICE says which parts have which license. */
+export const PACKAGE_LICENSE = "MIT AND GPL-2.0-or-later AND LGPL-2.1-or-later";
 export const MINIMUM_GLIBC = "2.27";
 
 /**
@@ -64,13 +66,18 @@ export async function writeFile(
   await Deno.chmod(path, mode);
 }
 
-/** Writes the package's files below `root`, and returns their installed paths. */
+const readProjectFile = (name: string): Promise<string> =>
+  Deno.readTextFile(new URL(`../../${name}`, import.meta.url));
+
+/**
+ * Writes the package's files below `root`, and returns their installed paths. NOTICE is installed
+ * beside the license file, which begins with `license.header`.
+ */
 export async function stageFiles(
   root: string,
   { executable, version }: PackageOptions,
-  licensePath: string,
+  license: { readonly path: string; readonly header: string },
 ): Promise<readonly string[]> {
-  const license = await Deno.readTextFile(new URL("../../LICENSE", import.meta.url));
   const files = [
     { ...INSTALLED_EXECUTABLE, path: RPM_DEB_INSTALL_LAYOUT.executable },
     ...await buildAuxiliaryInstallFiles(
@@ -79,7 +86,8 @@ export async function stageFiles(
       version,
       () => Promise.resolve(true),
     ),
-    { path: licensePath, mode: 0o644, text: license },
+    { path: license.path, mode: 0o644, text: license.header + await readProjectFile("LICENSE") },
+    { path: `${dirname(license.path)}/NOTICE`, mode: 0o644, text: await readProjectFile("NOTICE") },
   ];
   return await Promise.all(files.map(async ({ path, mode, text }) => {
     const content = text ?? await Deno.readFile(executable);

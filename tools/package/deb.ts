@@ -6,6 +6,7 @@ import {
   maintainerScript,
   MINIMUM_GLIBC,
   PACKAGE_DESCRIPTION,
+  PACKAGE_LICENSE,
   PACKAGE_SUMMARY,
   type PackageOptions,
   packageTarget,
@@ -21,13 +22,23 @@ const SCRIPTS: Readonly<Record<string, string>> = {
   postrm: 'case "$1" in remove) reload_units ;; purge) purge ;; esac',
 };
 
+/** A deb's control file has no license field, so the copyright file states it. */
+const COPYRIGHT = {
+  path: "/usr/share/doc/hb/copyright",
+  header: `License: ${PACKAGE_LICENSE}
+
+On Debian, /usr/share/common-licenses has the texts of GPL-2 and LGPL-2.1.
+
+`,
+} as const;
+
 /** Builds the Debian package, and returns its path. */
 export function buildDeb(options: PackageOptions): Promise<string> {
   const version = `${packageVersion(options.version)}-${options.release}`;
   const architecture = packageTarget(options).debianName;
   const output = `${options.directory}/hb_${version}_${architecture}.deb`;
   return inTemporaryDirectory(async (root) => {
-    const paths = await stageFiles(root, options, "/usr/share/doc/hb/copyright");
+    const paths = await stageFiles(root, options, COPYRIGHT);
     const kibibytes = parseInt(await runOrThrow(["du", "-sk", "--apparent-size", root]));
     const summed = paths.filter((path) => !isConfigFile(path)).map((path) => path.slice(1));
     const metadata = {

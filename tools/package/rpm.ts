@@ -6,6 +6,7 @@ import {
   maintainerScript,
   MINIMUM_GLIBC,
   PACKAGE_DESCRIPTION,
+  PACKAGE_LICENSE,
   PACKAGE_SUMMARY,
   type PackageOptions,
   packageTarget,
@@ -21,7 +22,8 @@ export function buildRpm(options: PackageOptions): Promise<string> {
   const architecture = packageTarget(options).name;
   const name = `hb-${packageVersion(version)}-${release}.${architecture}.rpm`;
   return inTemporaryDirectory(async (top) => {
-    const paths = await stageFiles(`${top}/files`, options, `${LICENSES}/LICENSE`);
+    const license = { path: `${LICENSES}/LICENSE`, header: "" };
+    const paths = await stageFiles(`${top}/files`, options, license);
     await Deno.writeTextFile(`${top}/hb.spec`, spec(options, paths));
     const macros = [
       `_topdir ${top}`,
@@ -66,7 +68,7 @@ Name: hb
 Version: ${packageVersion(version)}
 Release: ${release}
 Summary: ${PACKAGE_SUMMARY}
-License: MIT
+License: ${PACKAGE_LICENSE}
 AutoReqProv: no
 Requires: glibc >= ${MINIMUM_GLIBC}, libgcc, systemd, util-linux
 Requires(post): coreutils, findutils, grep, libgcc, sed, shadow-utils, systemd, util-linux
