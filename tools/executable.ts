@@ -174,6 +174,7 @@ async function compileWithNpm(
   const { code, output } = await runCommand([
     "npx",
     "-y",
+    "--",
     `deno@${FALLBACK_DENO_VERSION}`,
     ...compile(bundled, fresh, target),
   ], {

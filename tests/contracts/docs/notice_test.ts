@@ -1,0 +1,19 @@
+import { assert, assertEquals } from "@std/assert";
+import { PACKAGE_LICENSE } from "../../../tools/package/contents.ts";
+import { readSources } from "../sources.ts";
+
+const files = await readSources();
+const textOf = (name: string): string => files.find(({ path }) => path === name)?.text ?? "";
+
+Deno.test("the paths in NOTICE exist", () => {
+  const named = textOf("NOTICE").match(/\b(?:src|tests|docs)\/[\w/.]*[\w/]/g) ?? [];
+  assert(named.length > 0);
+  assertEquals(named.filter((name) => !files.some(({ path }) => path.startsWith(name))), []);
+});
+
+Deno.test("README.md, LICENSE and NOTICE name each license of the packages", () => {
+  for (const name of ["README.md", "LICENSE", "NOTICE"]) {
+    const missing = PACKAGE_LICENSE.split(" AND ").filter((id) => !textOf(name).includes(id));
+    assertEquals(missing, [], name);
+  }
+});
