@@ -101,7 +101,7 @@ browserTest(
   "the status page shows the latest incident above the events, and updates it",
   async (stage) => {
     const page = await stage.page(1280);
-    assertMatch(await page.innerText("#incident"), /Cause\s+Runtime change: n2 is put in standby/);
+    assertMatch(await page.innerText("#incident"), /Cause\s+Runtime change: n2 is in standby/);
     stage.document = CRITICAL_STATUS;
     await until(page, "document.querySelector('#incident').textContent.includes('declared dead')");
     assertMatch(
@@ -210,7 +210,7 @@ if (Deno.args.includes("--screenshots")) {
   browserTest("regenerates the README's screenshots", async (stage) => {
     for (const [name, document] of [["good", HEALTHY_STATUS], ["bad", CRITICAL_STATUS]] as const) {
       stage.document = document;
-      const page = await stage.page(1200, "light", { height: 760 });
+      const page = await stage.page(1200, "light", { height: 744 });
       await page.screenshot({
         path: `${SCREENSHOT_DIRECTORY}status-${name}-day.png`,
       });

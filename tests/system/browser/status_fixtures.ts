@@ -2,6 +2,7 @@
  * Status documents for the browser tests. They show a two-node cluster that is healthy, has failed,
  * or has a faulty standby node.
  */
+import project from "../../../deno.json" with { type: "json" };
 import { asNodeName, asResourceId, asUnitName, type Event } from "../../../src/model/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
@@ -59,36 +60,55 @@ const databases = (...places: readonly ReturnType<typeof reportOnNode>[]) =>
     name: asUnitName("db"),
   });
 
-const BEFORE = eventsHoursAgo(
-  [9.2, { kind: "setting", what: "n2 is put in standby", by: n1, user: "alice" }],
-  [9.1994, operation("postgres", "stop", 1830)],
-  [9.1991, operation("postgres", "start", 940)],
-  [8.9, { kind: "setting", what: "n2 is online again", by: n1, user: "alice" }],
-  [2.5, { kind: "peerLate", node: n2, silent: 5100 }],
-  [2.4995, { kind: "peerRecovered", node: n2, silent: 5900 }],
-);
+/** Returns the events of a group's move from n2, as the DC n1 records them. */
+function moveToN1(hours: number, unit: string, address: string, service: string, took: number) {
+  const after = (millis: number) => hours - millis / HOUR;
+  const stop = (id: string): Event => ({
+    kind: "action",
+    node: n2,
+    resource: asResourceId(id),
+    action: "stop",
+    because: "n2 is in standby",
+  });
+  const resources = [address, service].map(asResourceId);
+  return eventsHoursAgo(
+    [after(10), stop(service)],
+    [after(took), stop(address)],
+    [after(took + 50), operation(address, "start", 20)],
+    [after(2 * took), operation(service, "start", took - 60)],
+    [after(2 * took), {
+      kind: "serves",
+      unit: asUnitName(unit),
+      node: n1,
+      promoted: false,
+      resources,
+    }],
+  );
+}
 
-const ACTIVITY: StatusDocument["activity"] = [
-  {
-    unit: "web",
-    spans: [
-      { from: ago(24), to: ago(16.5), on: ["n2"] },
-      { from: ago(15.8), to: ago(0), on: ["n1"] },
-    ],
-  },
-  {
-    unit: "db",
-    spans: [
-      { from: ago(24), to: ago(16.5), on: ["n2"] },
-      { from: ago(15.8), to: ago(9.2), on: ["n2"] },
-      { from: ago(9.2), to: ago(0), on: ["n1"] },
-    ],
-  },
-];
+/** An administrator puts n2 in standby for maintenance, which moves both groups to n1. */
+const BEFORE = [
+  ...eventsHoursAgo(
+    [9.2, { kind: "setting", what: "n2 is in standby", by: n1, user: "alice" }],
+    [8.9, { kind: "setting", what: "n2 is online", by: n1, user: "alice" }],
+    [2.5, { kind: "peerLate", node: n2, silent: 5100 }],
+    [2.4995, { kind: "peerRecovered", node: n2, silent: 5900 }],
+  ),
+  ...moveToN1(9.2, "web", "vip", "nginx", 150),
+  ...moveToN1(9.2, "db", "db_ip", "postgres", 900),
+].toSorted((one, other) => one.wall - other.wall);
+
+const ON_N2 = { from: ago(24), to: ago(9.2), on: ["n2"] };
+
+const ACTIVITY: StatusDocument["activity"] = ["web", "db"].map((unit) => ({
+  unit,
+  spans: [ON_N2, { from: ago(9.2), to: ago(0), on: ["n1"] }],
+}));
 
 const WEB_FAILOVER = { unit: asUnitName("web"), from: n1, to: n2 };
 
 export const HEALTHY_STATUS: StatusDocument = statusDocumentOf({
+  coordinator: n1,
   nodes: [
     localNodeView(),
     peerView({
@@ -105,6 +125,7 @@ export const HEALTHY_STATUS: StatusDocument = statusDocumentOf({
     databases(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")),
   ],
 }, {
+  version: project.version,
   events: BEFORE,
   activity: ACTIVITY,
   deadtime: 12_000,
@@ -173,9 +194,11 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
     },
   ],
 }, {
+  version: project.version,
   events: [
     ...BEFORE,
     ...eventsHoursAgo(
+      [5, { kind: "setting", what: "move db to n2", by: n1, user: "alice" }],
       [0.106, { kind: "peerDead", node: asNodeName("n2"), silent: 12_000 }],
       [0.106, {
         kind: "link",
@@ -199,9 +222,10 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
     {
       unit: "db",
       spans: [
-        { from: ago(24), to: ago(16.5), on: ["n2"] },
-        { from: ago(15.8), to: ago(0.3), on: ["n2"] },
-        { from: ago(0.3), to: ago(0), on: [] },
+        ON_N2,
+        { from: ago(9.2), to: ago(5), on: ["n1"] },
+        { from: ago(5), to: ago(0.106), on: ["n2"] },
+        { from: ago(0.106), to: ago(0), on: [] },
       ],
     },
   ],
