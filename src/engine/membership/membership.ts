@@ -56,6 +56,8 @@ export class Membership {
   readonly identity: PeerGenerationVerifier;
   readonly isolation: IsolationDetector;
   readonly takeoverHold: UnverifiedPeerTakeoverDelay = new UnverifiedPeerTakeoverDelay(this.#peers);
+  /** True if this daemon replaced another while a peer's lease was still valid. */
+  readonly isRestart: boolean;
   readonly #override: QuorumOverride;
   readonly #majority: MajorityLease;
   #config: Config;
@@ -86,6 +88,7 @@ export class Membership {
       now,
     });
     this.#config = config;
+    this.isRestart = Object.values(inherited?.peers ?? {}).some((until) => now <= until);
     this.#startedAt = now;
     this.#tickedAt = now;
     this.configure(config);

@@ -16,6 +16,7 @@ import {
   type GenerationEndReason,
   type Instant,
   isFencingEnabled,
+  isWitness,
   millisBetween,
   type NodeName,
   type NodeState,
@@ -156,6 +157,7 @@ export function takeSnapshot(
       nodes,
       resources,
       left: new Map(config.nodes.map(({ name }) => [name, leftRunning(name, sources, now)])),
+      mayRunUnreported: mayRunUnreported(sources),
       blocked: blockedUnits(sources),
       placements: leadership.coordinating?.placements ?? [],
     }),
@@ -181,6 +183,21 @@ export function takeSnapshot(
       ...sources.inbox.counters(),
     },
   };
+}
+
+/**
+ * True if a peer whose report is missing probably runs resources, because its daemon or this one
+ * has restarted in a working cluster.
+ */
+function mayRunUnreported({ config, membership, reports }: SnapshotSources): boolean {
+  return membership.names.some((name) => {
+    const peer = membership.peer(name);
+    if (peer.kind === "silent" || isWitness(config, name)) return false;
+    const last = reports.lastOf(name);
+    if (last === null) return membership.isRestart;
+    return peer.kind === "alive" && last.generation !== peer.generation &&
+      Object.values(last.resources).some(({ definition }) => definition !== null);
+  });
 }
 
 /**

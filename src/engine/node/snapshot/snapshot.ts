@@ -360,6 +360,8 @@ export interface UnitView extends DesiredState {
    * it is not active.
    */
   readonly holder: NodeName | null;
+  /** Present if no node is known or presumed to have started it, as at a cold start. */
+  readonly cold?: true;
   /**
    * The name of a disabled dependency that keeps this resource, group or clone stopped. Null if
    * there is none.

@@ -45,6 +45,8 @@ export interface UnitViewSources {
   readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
   /** The resources that each node left running at its shutdown. */
   readonly left: UnitViewSources["resources"];
+  /** True if a node whose report is missing probably runs resources. */
+  readonly mayRunUnreported?: boolean;
   readonly blocked: readonly BlockedUnit[];
   readonly placements: readonly PlacementDecision[];
 }
@@ -106,6 +108,9 @@ function viewUnit(
   const activeNodes = activeNodesOf(unit, unit.members.map(idsOf), sources);
   const overlapping = membersAllowedToOverlapInMove(unit, sources.config);
   const statelessClones = statelessClonesOf(sources.config, unit.name).map(({ name }) => name);
+  const wasStarted = [...sources.resources.values()].some((reports) =>
+    unit.members.flatMap(idsOf).some((id) => (reports[id]?.definition ?? null) !== null)
+  );
   return {
     name: unit.name,
     isGroup: unit.isGroup,
@@ -114,6 +119,7 @@ function viewUnit(
     ...desiredStateOf(parts.get(unit.name), sources),
     holders: activeNodes,
     holder: activeNodes[0] ?? null,
+    ...wasStarted || sources.mayRunUnreported ? {} : { cold: true },
     blocked: obstacle?.why ?? null,
     unsureOf: obstacle?.unsureOf ?? null,
     resources: unit.members.flatMap((member) => {

@@ -47,7 +47,7 @@ const wantedUnits = ({ units }: ClusterStatusSnapshot): readonly UnitView[] =>
 
 /** True if the unit would be fully active on the node, should its pending probes find it running. */
 function mayRunUnprobed(unit: UnitView, node: NodeView, snapshot: ClusterStatusSnapshot): boolean {
-  if (node.witness) return false;
+  if (node.witness || unit.cold) return false;
   if (!isNodeUp(node)) return node.because === "unseen" && snapshot.phase === "starting";
   const states = resourceReportsOnNode(unit.resources, node.name)
     .map((here) => here?.state ?? (node.standing === "pending" ? "unknown" : "stopped"));
