@@ -49,7 +49,7 @@ const lossOf = (level: keyof typeof VIP_CONNECTIVITY_LOSS_TEXTS): Texts => ({
 
 const TABLE = {
   failedEarlier: { health: 1, isHint: true, ...FAILURE },
-  checkFailedEarlier: { health: 1, isHint: true, ...CHECK, remedy: cleanupRemedy },
+  checkFailedEarlier: { health: 1, isHint: true, warns: true, ...CHECK, remedy: cleanupRemedy },
   retryOverdue: { health: 2, ...FAILURE },
   // A service whose check fails moves only to a node above this row, so it tries each node once.
   checkFailing: { health: 3, warns: true, ...FAILING },

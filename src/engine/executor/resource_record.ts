@@ -81,6 +81,11 @@ export interface ExecutorResourceState {
    */
   isCauseGone: boolean;
   /**
+   * The response with which the health check failed, and whether a peer has since received the same
+   * one. Null if the service did not respond.
+   */
+  failedResponse: { readonly detail: string; readonly isShared: boolean } | null;
+  /**
    * How long the resource last took to start and pass its health check, on any node. Null if
    * unknown.
    */
@@ -180,6 +185,7 @@ export function newExecutorResourceState(
     isUntested: false,
     hasFailedCheck: false,
     isCauseGone: false,
+    failedResponse: null,
     usualStartTime: null,
     retry: null,
     manualControl: undefined,

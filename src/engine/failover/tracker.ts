@@ -133,7 +133,8 @@ const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverInput): Basis 
   view.settings,
   hasArbiter,
   JSON.stringify(cluster.outdatedReplicas),
-  dependsOnDate(view.config) ? Math.floor(cluster.now / 60) : null,
+  // Time alone changes date rules, and ends the warning for a failed health check.
+  Math.floor(cluster.now / (dependsOnDate(view.config) ? 60 : 600)),
   ...versions,
   ...cluster.nodes.flatMap(nodeKeyFor("forecast")),
 ];

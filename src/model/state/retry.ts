@@ -21,7 +21,7 @@ export const FAILED_RESOURCE_RETRY_STATUS_SCHEMA = v.object({
    */
   stage: v.picklist(["waiting", "due", "overdue"]),
   /**
-   * The times at which the retry becomes due and overdue. They are used only for display, and are
+   * The times at which the retry becomes due and overdue. Only the status uses them. They are
    * null if the `retry_failed` option is off.
    */
   dueAt: v.nullable(WALL_CLOCK_TIMESTAMP_SCHEMA),

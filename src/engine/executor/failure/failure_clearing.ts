@@ -98,6 +98,11 @@ export class ResourceFailureClearer {
       this.owner.changed(record, []);
       this.owner.save();
     }
+    if (
+      report.check?.state === "pending" && report.check.detail === record.failedResponse?.detail
+    ) {
+      record.failedResponse = { ...record.failedResponse, isShared: true };
+    }
     if (report.check?.state !== "passing") return;
     const mayBeUntested = report.outdoes === undefined && record.state === "started" &&
       (record.isUntested || isCompared(record));

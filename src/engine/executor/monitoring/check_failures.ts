@@ -32,6 +32,7 @@ import { addToOperationHistory, type ExecutorResourceState } from "../resource_r
 
 export interface HealthCheckFailure
   extends Pick<FinishedOperationReport, "reason" | "interval" | "wall" | "took"> {
+  readonly detail: string;
   readonly isSilent: boolean;
   /** True if the failure is still too brief to justify a move. */
   readonly isTolerable: boolean;
@@ -61,8 +62,12 @@ export function shouldStopWaitingForHealthCheck(
   return waited >= unusualStartTime(record, interval);
 }
 
+const SLOW_START_FACTOR = 4;
+
 const unusualStartTime = ({ usualStartTime }: ExecutorResourceState, interval: Millis): Millis =>
-  usualStartTime === null ? Infinity : Math.max(2000, 3 * interval, 4 * usualStartTime);
+  usualStartTime === null
+    ? Infinity
+    : Math.max(2000, 3 * interval, SLOW_START_FACTOR * usualStartTime);
 
 /**
  * Whether the health check also failed on a peer, and then recovered there without a restart. The
@@ -74,8 +79,12 @@ export function hasPeerRecoveredWithoutRestart(
 ): boolean {
   const start = history.findLast(({ action }) => action === "start" || action === "promote");
   if (start === undefined) return false;
-  return (lastFailure?.checkInterval !== undefined && lastFailure.wall >= start.wall) ||
-    start.took >= unusualStartTime(record, record.config?.check?.interval ?? 0);
+  if (lastFailure?.checkInterval !== undefined && lastFailure.wall >= start.wall) return true;
+  // A brief delay may be chance, and an error may be part of every start. Together they are evidence.
+  return start.took >=
+    (record.failedResponse?.isShared
+      ? SLOW_START_FACTOR * (record.usualStartTime ?? Infinity)
+      : unusualStartTime(record, record.config?.check?.interval ?? 0));
 }
 
 /**
@@ -141,6 +150,7 @@ export function applyHealthCheckFailure(
   record.checkFault = hasFrozen ? "noResponse" : fault;
   record.hasFailedCheck = true;
   record.isCauseGone = false;
+  record.failedResponse = failure.isSilent ? null : { detail: failure.detail, isShared: false };
   record.retry = null;
   return countFailure(record, failure, now, { mayBan: false });
 }

@@ -501,6 +501,7 @@ export class HealthCheckScheduler {
     const reason = failureText(check, result);
     const failure = {
       reason,
+      detail: result.detail,
       isSilent: recent.isSilent(check),
       isTolerable: !isStarting && this.#peersOf(record).compared.size === 0 &&
         recent.isTolerable(check, recentFailures(record.backoff, now), now),

@@ -61,7 +61,7 @@ Deno.test("if a health check fails on the active node, hb moves the service with
     failOn(rig, [n1], result);
     assertEquals(rig.during(3000), move(n1, n2));
     assertEquals(rig.during(11 * MINUTE), [], "no failback to the node that failed");
-    assertMatch(rig.nagios(), /^CLUSTER OK/);
+    assertMatch(rig.nagios(), /^CLUSTER WARN.*check of nginx on n1 failed.* hb cleanup nginx/);
     failOn(rig, []);
     rig.sendRequest(n1, { kind: "cleanup", resource: null, node: null });
     assertEquals(rig.during(3000), move(n2, n1));

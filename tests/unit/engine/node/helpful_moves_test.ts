@@ -1,7 +1,17 @@
 /** Tests that a failed health check moves or restarts a service only if that can help. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { asResourceId, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
+import {
+  asResourceId,
+  type HealthCheckResult,
+  instantAfter,
+  type NodeName,
+} from "../../../../src/model/mod.ts";
+import { FailoverTracker } from "../../../../src/engine/failover/mod.ts";
+import {
+  failoverReadinessMetricSamples,
+  isReadyToTakeOver,
+} from "../../../../src/views/status/warnings/failover.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
@@ -135,14 +145,58 @@ Deno.test("a single instance that keeps moving waits longer each time", () => {
   assertEquals(rig.during(4000), FULL_MOVE);
 });
 
-Deno.test("after an old check failure, the standby is unverified and still takes over", () => {
+const NOT_READY = /^CLUSTER WARN: Failover not possible: .* health check of nginx on n1 failed/;
+
+Deno.test("a standby whose check failed is not ready, but takes over as a last resort", () => {
   const rig = single();
   fail(rig, [n1], 10_000);
-  assertEquals(fail(rig, [], 1000), []);
-  assertMatch(rig.nagios(), /^CLUSTER OK/);
-  assertEquals(rig.status().failover?.units.map(({ state }) => state), ["unverified"]);
+  assertEquals(fail(rig, [], 2 * MINUTE), []);
+  for (const name of rig.names) assertMatch(rig.nagios(name), NOT_READY);
+  const status = rig.status();
+  assertEquals(failoverReadinessMetricSamples(status), [[{ unit: "web" }, false]]);
+  assertEquals(isReadyToTakeOver(status.snapshot.nodes[0]!, status), false);
   fail(rig, [n2], 1500, SILENT);
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
+});
+
+Deno.test("a standby whose check failed is ready again once the check has passed there", () => {
+  const rig = single();
+  fail(rig, [n1], 10_000);
+  fail(rig, [], 10_000);
+  for (const on of [true, false]) {
+    assertEquals(rig.sendRequest(n2, { kind: "standby", node: n2, on }), null);
+    rig.during(3000);
+  }
+  assertEquals(rig.nodesRunning("nginx"), [n1]);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+});
+
+Deno.test("the warning and the alert for a failed check end by themselves after 12 hours", () => {
+  const rig = single();
+  fail(rig, [n1], 20_000);
+  const input = rig.daemons.get(n2)!.node.failoverInput(rig.now);
+  const tracker = new FailoverTracker();
+  const after = (hours: number) => {
+    const now = instantAfter(rig.now, hours * 60 * MINUTE);
+    const cluster = { ...input.cluster, now: input.cluster.now + hours * 3600 };
+    while (tracker.advance({ ...input, cluster }, now));
+    tracker.takeEvent(now);
+    return [tracker.view?.units[0]?.state, tracker.takeEvent(instantAfter(now, 10_000))?.kind];
+  };
+  assertEquals([0, 11.9, 12.1].map(after), [
+    ["unready", "failoverImpossible"],
+    ["unready", undefined],
+    ["unverified", "failoverPossible"],
+  ]);
+});
+
+Deno.test("a backend that fails on all nodes leaves no warning", () => {
+  for (const millis of [4000, 6500, 7000, 9000, 20_000, 2 * MINUTE]) {
+    const rig = single();
+    fail(rig, rig.names, millis);
+    fail(rig, [], 10_000);
+    assertMatch(rig.nagios(), /^CLUSTER OK/, `after ${millis} ms`);
+  }
 });
 
 Deno.test("a failing service returns as soon as readiness shows that its former node was repaired", () => {
@@ -156,4 +210,22 @@ Deno.test("a failing service returns as soon as readiness shows that its former 
   rig.readiness.enable();
   fail(rig, [n2], 10_000);
   assertEquals(rig.nodesRunning("nginx"), [n1]);
+});
+
+Deno.test("an error that is part of every start does not excuse the node that failed", () => {
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip nginx prefer n1"],
+    resource: resource(),
+  });
+  const startedAt = new Map<NodeName, number>();
+  rig.agent = (node, { action }) => {
+    if (action === "start") startedAt.set(node, rig.now);
+    return null;
+  };
+  const warmUp = (node: NodeName) => rig.now < startedAt.get(node)! + 500 ? ERROR : null;
+  rig.check = warmUp;
+  rig.boot().check = (node) => node === n1 ? ERROR : warmUp(node);
+  assertEquals(rig.during(20_000), FULL_MOVE);
+  assertMatch(rig.nagios(), NOT_READY);
 });
