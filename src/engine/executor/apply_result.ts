@@ -15,6 +15,7 @@ import {
 } from "../../model/mod.ts";
 import { recordHealthCheckStatus } from "./monitoring/check_status.ts";
 import {
+  adoptUnmarkedBlock,
   buildFailCountEvent,
   failcountOf,
   markHealthy,
@@ -310,6 +311,14 @@ function applyProbe(
   { meaning, entry, ended }: Result,
 ): readonly Event[] {
   const { now } = ended;
+  const isRunning = meaning.verdict === "running" || meaning.verdict === "done";
+  if (adoptUnmarkedBlock(record, { isRunning, promoted: meaning.promoted })) {
+    // A DC that still runs hb 0.3.0 blocks only on these states.
+    record.state = record.lastFailure?.action === "stop" ? "stopFailed" : "failed";
+    record.promoted ||= meaning.promoted && isPromotable(record);
+    if (isMonitored(record)) scheduleMonitors(record, now);
+    return [];
+  }
   // If the probe fails, a promoted instance stays recorded as promoted. The failure does not prove
   // that the instance was demoted.
   const staysPromoted = record.promoted && meaning.verdict === "failed";

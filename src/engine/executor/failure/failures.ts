@@ -87,6 +87,28 @@ export function resolveFailures(
   return true;
 }
 
+/**
+ * Marks the last failure as unresolved if hb 0.3.0 was blocking on it, and returns true if so. That
+ * release kept a block only in memory, so the first probe must show whether the failure persists.
+ * Its other policies ended with the stop of the resource.
+ */
+export function adoptUnmarkedBlock(
+  record: ExecutorResourceState,
+  probed: { readonly isRunning: boolean; readonly promoted: boolean },
+): boolean {
+  const { lastFailure, failedAt, startedAt, runningAs, failures } = record;
+  if (lastFailure === null || failedAt === null || runningAs === null) return false;
+  const { action, interval } = lastFailure;
+  const failure = failures.find((one) => one.action === action && one.interval === interval);
+  if (failure === undefined || failure.unresolved !== undefined) return false;
+  const isRepaired = probed.isRunning && action !== "start" && action !== "stop" &&
+    action !== (probed.promoted ? "demote" : "promote");
+  if (isRepaired || (startedAt !== null && startedAt > failedAt)) return false;
+  if (policyOf(record, failure) !== "block") return false;
+  record.failures = failures.map((one) => one === failure ? { ...one, unresolved: true } : one);
+  return true;
+}
+
 /** Marks a resource whose monitors and health check pass. That ends a monitor's "block". */
 export function markHealthy(record: ExecutorResourceState): void {
   record.state = "started";

@@ -1,7 +1,7 @@
 /** The effect of operation results on a resource: states, fail counts, expiry and cleanup. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { asInstant, INFINITY } from "../../../../src/model/mod.ts";
+import { asInstant, INFINITY, lastingPolicyOf } from "../../../../src/model/mod.ts";
 import {
   dummyResource,
   ERROR,
@@ -227,4 +227,46 @@ Deno.test('a resource shows "duplicate IP address" until no other host replies f
   assertEquals(rig.of("a").remark, remark);
   rig.order("a", "start").end({ ...taken, notes: [{ ...answered, mac: null }] });
   assertEquals(rig.of("a").remark, null);
+});
+
+const BLOCKING = dummyResource("a", {
+  onFail: { monitor: "block", start: "block", stop: "block" },
+});
+
+/** Starts a daemon with the state as hb 0.3.0 saved it, which never marks a failure as unresolved. */
+function upgraded({ executor }: ExecutorRig, config = BLOCKING): ExecutorRig {
+  const saved = JSON.stringify(
+    executor.saved(),
+    (key, value) => key === "unresolved" ? undefined : value,
+  );
+  return new ExecutorRig([config], JSON.parse(saved)).tick(30_000);
+}
+
+const stateAndHold = (rig: ExecutorRig) => [
+  rig.state("a"),
+  lastingPolicyOf(BLOCKING, rig.of("a").failures),
+];
+
+Deno.test('an upgrade from 0.3.0 keeps the hold of on_fail = "block"', () => {
+  for (const result of [NOT_RUNNING, ERROR]) {
+    const rig = upgraded(ExecutorRig.busy(BLOCKING).tick(10_000).end(result)).end(result);
+    assertEquals(stateAndHold(rig), ["failed", "block"]);
+    const restarted = new ExecutorRig([BLOCKING], rig.executor.saved()).tick().end(NOT_RUNNING);
+    assertEquals(stateAndHold(restarted), ["stopped", "block"]);
+    assertEquals(stateAndHold(rig.tick(40_000).end(OK)), ["started", null], "a monitor ends it");
+  }
+  const notStarted = ExecutorRig.idle(BLOCKING).order("a", "start").end(ERROR);
+  assertEquals(stateAndHold(upgraded(notStarted).end(NOT_RUNNING)), ["failed", "block"]);
+  const notStopped = ExecutorRig.busy(BLOCKING).order("a", "stop").end(ERROR);
+  assertEquals(stateAndHold(upgraded(notStopped).end(OK)), ["stopFailed", "block"]);
+});
+
+Deno.test("an upgrade from 0.3.0 holds no resource for a failure that was resolved", () => {
+  const failed = (config = BLOCKING) => ExecutorRig.busy(config).tick(10_000).end(ERROR);
+  assertEquals(stateAndHold(upgraded(failed().tick(20_000).end(OK)).end(OK)), ["started", null]);
+  const stopped = () => failed(A).tick(11_000).order("a", "stop").end(OK);
+  assertEquals(stateAndHold(upgraded(stopped()).end(NOT_RUNNING)), ["stopped", null]);
+  const restarted = stopped().order("a", "start").end(OK);
+  assertEquals(stateAndHold(upgraded(restarted).end(NOT_RUNNING)), ["stopped", null]);
+  assertEquals(stateAndHold(upgraded(failed(A), A).end(NOT_RUNNING)), ["stopped", null]);
 });
