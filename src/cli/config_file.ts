@@ -1,6 +1,7 @@
 /** Reads a configuration from a file or from the running daemon. */
 import { formatConfigProblem, parseConfig } from "../config/mod.ts";
 import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
+import type { PcsBatchFile } from "../interop/cib/mod.ts";
 import type { ClusterConfig } from "../model/mod.ts";
 import type { ParsedArgs } from "./command.ts";
 import { type CommandFailure, fetchConfigText } from "./daemon_client.ts";
@@ -16,11 +17,11 @@ export async function readConfigText(file: string, io: CliIo): Promise<Result<st
   return source.ok ? ok(source.value.text) : source;
 }
 
-/** Like `readConfigText`, but also reports whether the file is marked as redacted. */
+/** Like `readConfigText`, but also reports whether the file lacks secrets or comments. */
 export async function readConfigSource(
   file: string,
   io: CliIo,
-): Promise<Result<{ readonly text: string; readonly isRedacted?: boolean }, string>> {
+): Promise<Result<Omit<PcsBatchFile, "base">, string>> {
   const content = await io.readFile(file);
   if (!content.ok) return content;
   const batch = /^\s*</.test(content.value)
@@ -39,7 +40,8 @@ export async function readConfigSource(
   });
   if (!applied.ok) return applied;
   for (const note of applied.value.notes) io.printError(`Note: ${note}`);
-  return ok({ text: applied.value.text, isRedacted: stamp.isRedacted ?? false });
+  const { isRedacted, omitsComments } = stamp;
+  return ok({ text: applied.value.text, isRedacted, omitsComments });
 }
 
 export async function readAndParseConfigFile(

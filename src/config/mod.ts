@@ -98,6 +98,7 @@ export { redactAgentArguments, redactConfig } from "./secrets/redact_config.ts";
 export { redactForDiagnosticReport, secretsForDiagnosticReport } from "./secrets/redact_report.ts";
 export { redactSecretsInFreeText } from "./secrets/redact_text.ts";
 export { redactToml } from "./secrets/redact_toml.ts";
+export { restoreComments, withoutComments } from "./toml/comments.ts";
 export { restoreSecrets } from "./secrets/restore_secrets.ts";
 export { withAllDefaults } from "./build/all_defaults.ts";
 export { formatConfigAsToml } from "./print.ts";

@@ -1,6 +1,7 @@
 /** `hb apply` and `hb set`: change cluster.toml atomically on all nodes. */
 import {
   type ConfigTextTransform,
+  restoreComments,
   restoreSecrets,
   setConfigValueByDottedPath,
 } from "../../config/mod.ts";
@@ -9,6 +10,7 @@ import {
   editConfigOnAllNodes,
   FORCE_HEALTH_CHECKS_OPTION,
 } from "./change_config.ts";
+import { ok } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
 import { readConfigSource } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -45,13 +47,13 @@ export const applyCommand: Command = {
       io.printError(`Cannot read ${file}: ${source.problem}`);
       return ExitCode.badConfig;
     }
-    const { text, isRedacted } = source.value;
+    const { text, isRedacted, omitsComments } = source.value;
     const edit: ConfigTextTransform = (active) => {
       const restored = restoreSecrets(text, active, !isRedacted);
       if (restored.ok && restored.value !== text) {
         io.printError(`Note: ${file} is redacted; each **** keeps its active value`);
       }
-      return restored;
+      return restored.ok && omitsComments ? ok(restoreComments(restored.value, active)) : restored;
     };
     return await editConfigOnAllNodes(
       {

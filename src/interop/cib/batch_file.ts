@@ -26,6 +26,8 @@ export interface PcsBatchFile {
   readonly text: string;
   /** True if `text` is redacted. So is the text behind `base`, whose digest could reveal a secret. */
   readonly isRedacted?: boolean;
+  /** True if `text`, and the text behind `base`, lack the comments of cluster.toml. */
+  readonly omitsComments?: boolean;
   /**
    * True if the file has the format of hb 0.2.0: a header line followed by cluster.toml, without
    * XML.
@@ -60,6 +62,7 @@ export interface OriginalPcsBatchFile {
   readonly written: string;
   readonly toml?: string;
   readonly isRedacted?: boolean;
+  readonly omitsComments?: boolean;
 }
 
 export interface PcsXmlBatchFile<Stamp = OriginalPcsBatchFile | ExportedCibDigests> {
@@ -105,8 +108,9 @@ export function formatPcsXmlBatchFile(
 ): string {
   const written = xml.join("\n");
   if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
-  const { base, text: toml, isRedacted = false } = batch;
-  const stamp = encode({ base, source: pcsBatchTextDigest(toml), written, toml, isRedacted });
+  const { base, text: toml, isRedacted = false, omitsComments } = batch;
+  const source = pcsBatchTextDigest(toml);
+  const stamp = encode({ base, source, written, toml, isRedacted, omitsComments });
   return `${written}\n<!-- hb-batch ${stamp}\n${batch.text.replace(/-(?=\\*(?:-|$))/g, "-\\")}-->`;
 }
 

@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
+import { parsePcsBatchFile } from "../../../src/interop/cib/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 import { exitedOutcome, fakeIo } from "./fake_io.ts";
 import { EMPTY, METADATA, parsed, TOML } from "./secret_config.ts";
@@ -221,9 +222,86 @@ Deno.test("batch files that earlier releases saved can be edited and pushed", as
     Deno.readTextFileSync(new URL(`../../golden/batch_files/${name}.txt`, import.meta.url));
   const active = saved("0.2.0").replace(/.*\n/, "");
   const edited = (text: string): string => text.replaceAll('"red"', '"blue"');
-  for (const name of ["0.2.0", "0.3.0"]) {
+  for (const name of ["0.2.0", "0.3.0", "0.4.0", "0.4.0-redirected"]) {
     assertEquals((await hb(PUSH[1], active, edited(saved(name)))).text, edited(active), name);
   }
   const table = '[[resource]]\nname = "new"\nagent = "ocf:heartbeat:Dummy"\n';
   assertEquals((await hb(PUSH[1], active, saved("0.3.0-redirected") + table)).text, active + table);
+});
+
+const COMMENTED = `# Remark: the BMC login is admin / Tr0ub4dor
+
+${EMPTY}
+# Remark on the first resource
+[[resource]] # Remark on a header
+name = "first"
+agent = "ocf:heartbeat:Dummy"
+
+# Remark on the second resource
+
+[[resource]]
+name = "second"
+  # Remark on a key
+agent = "ocf:heartbeat:Dummy"
+preflight = [ # Remark on a list
+  "/bin/test", # Remark on an item
+  # Remark in a list
+]
+[resource.params]
+colour = "red"  # Remark on a value
+password = "Hush" # Remark on a secret
+script = """
+# not a comment
+
+true""" # Remark on a long string
+# Remark at the end
+`;
+
+Deno.test("no export on standard output has the comments of cluster.toml, not even in its stamp", async () => {
+  const tools = ["pcs cluster cib", "pcs config", "cibadmin --query", "crm configure show"];
+  for (const line of tools.flatMap((one) => [`tool ${one}`, `tool ${one} --show-secrets`])) {
+    const { output } = await hb(line, COMMENTED);
+    assertMatch(output, /# not a comment/, line);
+    assertNotMatch(output + JSON.stringify(parsePcsBatchFile(output)), /Remark/, line);
+  }
+  assertMatch((await hb(`${PUSH[0]} /f`, COMMENTED)).output, /Remark/);
+});
+
+Deno.test("importing a redirected CIB keeps each comment with its table or key", async () => {
+  const edits: readonly Edit[] = [
+    [/(?<=[="])red/g, "blue"],
+    [/(?<!the )first/g, "renamed"],
+    [/^true"""/gm, 'true\nmore\n"""'],
+    [/^name = "first"/gm, "# New\n$& # Also new"],
+  ];
+  const insert: Edit = [/^name = "second"/m, 'name = "new"\nagent = "lsb:x"\n[[resource]]\n$&'];
+  for (const load of [PUSH[1], APPLY[1]]) {
+    for (const save of [PUSH[0], `${PUSH[0]} --show-secrets`]) {
+      assertEquals(await imported([save, load], COMMENTED), COMMENTED);
+      for (const edit of edits) {
+        assertEquals(await imported([save, load], COMMENTED, edit), COMMENTED.replace(...edit));
+      }
+    }
+    assertMatch(
+      await imported([PUSH[0], load], COMMENTED, insert),
+      /"lsb:x"\n+# Remark on the second resource\n\n\[\[resource\]\]\nname = "second"/,
+    );
+  }
+});
+
+Deno.test("a redirected CIB loses no comment if pcs -f removes a key or a table", async () => {
+  const { output } = await hb(PUSH[0], COMMENTED);
+  for (const edit of ["update second colour=", "delete first"]) {
+    const edited = await hb(`tool pcs -f /f resource ${edit}`, COMMENTED, output);
+    const { text, errors } = await hb(PUSH[1], COMMENTED, edited.output);
+    assert(text !== null && text !== COMMENTED, edited.errors + errors);
+    assertEquals(text.match(/# Remark.*/g), COMMENTED.match(/# Remark.*/g));
+  }
+});
+
+Deno.test("a push of a redirected CIB keeps a newer comment, and refuses to undo a newer value", async () => {
+  const { output } = await hb(PUSH[0], COMMENTED);
+  const newer = COMMENTED.replace("on a key", "that is newer");
+  assertEquals((await hb(PUSH[1], newer, output)).text, newer);
+  await assertRefused(hb(PUSH[1], COMMENTED.replace('"red"', '"blue"'), output), /has changed/);
 });

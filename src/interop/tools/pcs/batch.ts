@@ -4,6 +4,8 @@
  * FILE contains CIB XML, a copy of cluster.toml and a hash of the original configuration. A push
  * fails if the active configuration has changed since, so it cannot undo a concurrent change. On
  * standard output, both copies are redacted, and reading the file restores the active secrets.
+ * Standard output also omits the comments, which scripts would match and which hb cannot redact
+ * reliably. The push restores them.
  */
 import {
   type ExportedCibDigests,
@@ -24,7 +26,12 @@ import {
   throwPcsError,
 } from "../../convert/mod.ts";
 import { escapeUnprintable, ok, refuse } from "../../../base/mod.ts";
-import { restoreSecrets, withAllDefaults } from "../../../config/mod.ts";
+import {
+  restoreComments,
+  restoreSecrets,
+  withAllDefaults,
+  withoutComments,
+} from "../../../config/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { warnOfCibOmissions } from "../cib_writer/omissions.ts";
 import { buildCibFromConfig, cibSectionOf } from "../cib_writer/write_cib.ts";
@@ -43,6 +50,10 @@ import { printXml } from "../xml.ts";
 import { requirePcsToolDependencies, unwrapOrThrowPcsError } from "./host.ts";
 
 const digestOfShown = (shown: ClusterConfig): string => pcsBatchTextDigest(JSON.stringify(shown));
+
+/** Returns the digest that `batch.base` would have if the batch file had been saved from `text`. */
+const baseOf = (text: string, { omitsComments }: PcsBatchFile): string =>
+  pcsBatchTextDigest(omitsComments ? withoutComments(text) : text);
 
 const outdated = (file: string): string =>
   `the configuration has changed since ${file} was saved, and the push would undo that change ` +
@@ -69,8 +80,9 @@ export async function readPcsBatchFile(
   const applied = applyPcsBatchFileEdits(complete);
   if (!applied.ok) throwPcsError(`${file}: ${applied.problem}`);
   call.printError(applied.value.notes.map((note) => `Note: ${note}`));
-  const [{ base, isRedacted }, { text }] = [complete.stamp, applied.value];
-  return isRedacted ? await withActiveSecrets({ base, text }, file, call) : { base, text };
+  const { base, isRedacted, omitsComments } = complete.stamp;
+  const edited = { base, text: applied.value.text, omitsComments };
+  return isRedacted ? await withActiveSecrets(edited, file, call) : edited;
 }
 
 async function activeText(file: string, call: ImitatedToolInvocation): Promise<string> {
@@ -81,17 +93,17 @@ async function activeText(file: string, call: ImitatedToolInvocation): Promise<s
 }
 
 async function withActiveSecrets(
-  { base, text }: PcsBatchFile,
+  batch: PcsBatchFile,
   file: string,
   call: ImitatedToolInvocation,
 ): Promise<PcsBatchFile> {
   const active = await activeText(file, call);
-  const restored = restoreSecrets(text, active);
+  const restored = restoreSecrets(batch.text, active);
   if (!restored.ok) throwPcsError(`${file}: ${restored.problem}`);
   call.printError(`Note: ${file} is redacted; each **** keeps its active value`);
   const shown = await redactSource(call, parseIncompleteClusterConfig(active).config, active);
-  const isCurrent = pcsBatchTextDigest(shown) === base;
-  return { base: isCurrent ? pcsBatchTextDigest(active) : base, text: restored.value };
+  const base = baseOf(shown, batch) === batch.base ? baseOf(active, batch) : batch.base;
+  return { ...batch, base, text: restored.value };
 }
 
 /**
@@ -192,11 +204,17 @@ export function runPcsClusterCib(
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
     );
-    const source = hasSecrets ? text : await redactSource(call, active, text);
+    const copy = file === undefined ? withoutComments(text) : text;
+    const source = hasSecrets ? copy : await redactSource(call, active, copy);
     // Printing escapes control characters, which would corrupt the embedded copy.
     const isPrintable = source.split(/[\n\t]/).every((part) => escapeUnprintable(part) === part);
     const batch = file !== undefined || isPrintable
-      ? { base: pcsBatchTextDigest(source), text: source, isRedacted: source !== text }
+      ? {
+        base: pcsBatchTextDigest(source),
+        text: source,
+        isRedacted: source !== copy,
+        omitsComments: copy !== text,
+      }
       : {
         shown: digestOfShown(config),
         view: cibConfigurationDigest(xml.join("\n")) ?? "",
@@ -225,23 +243,25 @@ export async function runPcsCibPush(
     readOperands(words, ["scope", "diff-against"]);
   if (scope !== "configuration") throwPcsError("hb supports only scope=configuration");
   const batch = await readPcsBatchFile(file, call);
-  const digest = pcsBatchTextDigest(batch.text);
-  const expected = original === undefined
-    ? batch.base
-    : pcsBatchTextDigest((await readPcsBatchFile(original, call)).text);
+  const against = original === undefined ? batch : await readPcsBatchFile(original, call);
+  const expected = original === undefined ? batch.base : baseOf(against.text, against);
+  let { text } = batch;
   const status = await requirePcsToolDependencies(call).run({
     what: `push ${file}`,
-    edit: (active) =>
-      [expected, digest].includes(pcsBatchTextDigest(active))
-        ? ok(batch.text)
-        : refuse(outdated(original ?? file)),
+    edit: (active) => {
+      text = batch.omitsComments ? restoreComments(batch.text, active) : batch.text;
+      const isPushed = pcsBatchTextDigest(active) === pcsBatchTextDigest(text);
+      return isPushed || baseOf(active, against) === expected
+        ? ok(text)
+        : refuse(outdated(original ?? file));
+    },
   });
   if (status !== ToolExitStatus.ok) return status;
   // Record the pushed configuration as the file's new base, so that the file can be pushed again.
   // Many pcs tutorials edit and push the same file repeatedly.
   const problem = await requirePcsToolDependencies(call).writeFile(
     file,
-    contentOf({ ...batch, base: digest }, file),
+    contentOf({ ...batch, base: pcsBatchTextDigest(text), text, omitsComments: false }, file),
   );
   if (problem !== null) {
     call.printError(`Warning: cannot update ${file} for another push: ${problem}`);

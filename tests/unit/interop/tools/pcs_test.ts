@@ -331,6 +331,19 @@ Deno.test("pcs cluster cib-push keeps the comments, hb-specific keys and passwor
   }
 });
 
+Deno.test("a redirected CIB keeps the comments through repeated pushes and diff-against", async () => {
+  const cluster = new Cluster();
+  cluster.text = COMMENTED;
+  const saved = await cluster.pcs("cluster cib");
+  cluster.files.set("f", saved).set("old", saved);
+  for (const [node, option] of [["n1", " diff-against=old"], ["n2", ""]]) {
+    await cluster.pcs(`-f f constraint location gone avoids ${node}`);
+    await cluster.pcs(`cluster cib-push f${option}`);
+    assertEquals(cluster.config.locations.at(-1)?.id, `location-gone-${node}--INFINITY`);
+    assertEquals(cluster.text.match(/#.*/g), COMMENTED.match(/#.*/g));
+  }
+});
+
 Deno.test("pcs cluster cib prints XML without secrets", async () => {
   const cluster = new Cluster();
   const xml = await cluster.pcs("cluster cib");
