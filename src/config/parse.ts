@@ -36,7 +36,12 @@ import {
 import { validateHeartbeatTimingConfig } from "./check/times.ts";
 import { validateVotesAndWitnesses } from "./check/votes.ts";
 import { ConfigValidationContext, type ConfigValidationRule } from "./check/checking.ts";
-import { type ConfigProblem, ConfigProblemList, type LineAndColumn } from "./toml/problem.ts";
+import {
+  type ConfigProblem,
+  ConfigProblemList,
+  type LineAndColumn,
+  type NewerSyntax,
+} from "./toml/problem.ts";
 import { decodeClusterTomlTables } from "./schema/cluster_schema.ts";
 import { parseTomlWithRecovery } from "./toml/syntax.ts";
 import { sourcePositionOf, type TomlPath } from "./toml/tree.ts";
@@ -79,6 +84,8 @@ export interface ConfigParseResult {
   readonly config: ClusterConfig | null;
   /** The errors and warnings, sorted by position in the file. */
   readonly problems: readonly ConfigProblem[];
+  /** The keys and newer values that a valid file uses. */
+  readonly syntax?: readonly NewerSyntax[];
   /**
    * Returns the source position of the value at a path of TOML keys, such as `["link", 0,
    * "interface"]`.
@@ -115,5 +122,5 @@ export function parseConfig(text: string, file: string): ConfigParseResult {
     warnOfRiskySettings(checking, config);
     warnOfUnsafeClusterConfig(checking, config);
   }
-  return { config, problems: list.inOrder(), locate };
+  return { config, problems: list.inOrder(), syntax: list.syntax, locate };
 }

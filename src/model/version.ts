@@ -3,6 +3,17 @@ import * as v from "valibot";
 import { MAX_NAME_LENGTH } from "./config/bounds.ts";
 import { type Infer, WHOLE_NUMBER_SCHEMA } from "./schema.ts";
 
+/** The releases that have added configuration keys, oldest first. */
+export const RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"] as const;
+export type Release = typeof RELEASES[number];
+
+/** Compares the numbers only, so that "0.5.0-rc1" does not precede 0.5.0. */
+export function precedesRelease(version: string, release: Release): boolean {
+  const numbers = version.split(".").map((part) => parseInt(part));
+  const differences = release.split(".").map((part, at) => (numbers[at] ?? 0) - Number(part));
+  return (differences.find((one) => one !== 0) ?? 0) < 0;
+}
+
 /** A version of the wire protocol; see `engine/wire`. */
 export const PROTOCOL_LEVEL_SCHEMA = v.pipe(WHOLE_NUMBER_SCHEMA, v.minValue(1));
 

@@ -5,11 +5,7 @@ import {
   restoreSecrets,
   setConfigValueByDottedPath,
 } from "../../config/mod.ts";
-import {
-  CONFIG_CHANGE_OPTIONS,
-  editConfigOnAllNodes,
-  FORCE_HEALTH_CHECKS_OPTION,
-} from "./change_config.ts";
+import { CONFIG_CHANGE_OPTIONS, editConfigOnAllNodes } from "./change_config.ts";
 import { ok } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
 import { readConfigSource } from "../config_file.ts";
@@ -36,9 +32,12 @@ export const applyCommand: Command = {
     { args: "new.toml", purpose: "Apply the file to all nodes" },
   ],
   options: [
-    { name: "force", help: "Overwrite manual edits (with a backup); accept failing health checks" },
+    {
+      name: "force",
+      help: "Overwrite manual edits (with a backup); accept failing checks and newer keys",
+    },
     { name: "without-quorum", help: "Remove a majority of nodes that is lost permanently" },
-    ...CONFIG_CHANGE_OPTIONS,
+    ...CONFIG_CHANGE_OPTIONS.filter(({ name }) => name !== "force"),
   ],
   run: async (given, io) => {
     const file = given.operands[0] ?? "";
@@ -84,7 +83,6 @@ export const setConfigValueCommand: Command = {
   ],
   options: [
     { name: "unset", help: "Remove the key so that its default applies" },
-    FORCE_HEALTH_CHECKS_OPTION,
     ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, io) => {

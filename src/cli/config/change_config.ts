@@ -32,14 +32,10 @@ import { DRY_RUN_WITH_EXIT_STATUS_OPTION, ExitCode } from "../exit_code.ts";
 import { describeIntroducedFenceConflicts } from "./fence_guard.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 import type { CliIo } from "../io.ts";
-
-/** The --force option of the commands that can change the health check of a running resource. */
-export const FORCE_HEALTH_CHECKS_OPTION: CommandOption = {
-  name: "force",
-  help: "Accept a new or changed health check that does not pass",
-};
+import { findVersionConflicts } from "./version_guard.ts";
 
 export const CONFIG_CHANGE_OPTIONS: readonly CommandOption[] = [
+  { name: "force", help: "Accept failing health checks, and keys that an offline node lacks" },
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
   DRY_RUN_WITH_EXIT_STATUS_OPTION,
   ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name !== "no-wait"),
@@ -65,9 +61,11 @@ export interface ConfigEditRequest {
   readonly force?: boolean;
   /**
    * If true, the change is accepted even if a new or changed health check fails when the nodes try
-   * it. Defaults to the --force flag.
+   * it, or if an absent node does not know one of its keys. Defaults to the --force flag.
    */
   readonly forceChecks?: boolean;
+  /** True if the command has no --force option. */
+  readonly lacksForce?: boolean;
   /**
    * If true, the change may be committed without quorum. This allows removing nodes from the
    * cluster after a majority of them has been lost permanently.
@@ -194,6 +192,18 @@ async function prepare(
     io.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
+  const tooNew = findVersionConflicts(previous, parsed, status.value.snapshot);
+  const isForced = change.forceChecks ?? given.flags.has("force");
+  if (!isForced && tooNew.some(({ isCertain }) => isCertain)) {
+    io.printError([
+      ...tooNew.map(({ text }) => `Cannot ${what}: ${text}`),
+      `Nothing was changed. Upgrade and start the node first${
+        change.lacksForce ? "" : ", or add --force"
+      }`,
+    ]);
+    return ExitCode.couldNot;
+  }
+  tooNew.forEach(({ text }) => io.printError(`Warning: ${text}`));
   const { override } = status.value.snapshot.quorum;
   if (override !== undefined) {
     io.printError(

@@ -2,11 +2,7 @@
 import { formatConfigProblem, parseConfig } from "../../config/mod.ts";
 import type { EditableTempFile } from "../../host/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
-import {
-  CONFIG_CHANGE_OPTIONS,
-  editConfigOnAllNodes,
-  FORCE_HEALTH_CHECKS_OPTION,
-} from "./change_config.ts";
+import { CONFIG_CHANGE_OPTIONS, editConfigOnAllNodes } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { SHOW_SECRETS_OPTION } from "./config.ts";
 import { fetchConfigText, printCommandFailure } from "../daemon_client.ts";
@@ -31,7 +27,6 @@ export const configEditCommand: Command = {
   options: [
     { name: "yes", help: "Apply the edit without confirmation" },
     SHOW_SECRETS_OPTION,
-    FORCE_HEALTH_CHECKS_OPTION,
     ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, io) => {

@@ -1,10 +1,6 @@
 /** `hb config history`, `diff` and `rollback`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import {
-  CONFIG_CHANGE_OPTIONS,
-  editConfigOnAllNodes,
-  FORCE_HEALTH_CHECKS_OPTION,
-} from "./change_config.ts";
+import { CONFIG_CHANGE_OPTIONS, editConfigOnAllNodes } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { SHOW_SECRETS_OPTION } from "./config.ts";
 import {
@@ -145,7 +141,6 @@ export const configRollbackCommand: Command = {
     { args: "4 --dry-run", purpose: "Preview a return to revision 4" },
   ],
   options: [
-    FORCE_HEALTH_CHECKS_OPTION,
     { name: "yes", help: "Has no effect, because the command never asks for confirmation" },
     ...CONFIG_CHANGE_OPTIONS,
   ],

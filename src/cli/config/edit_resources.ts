@@ -10,7 +10,6 @@ import {
   removeResourcesFromGroup,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
-import { FORCE_HEALTH_CHECKS_OPTION } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import {
   appendEditsFromSetFlags,
@@ -161,6 +160,6 @@ export const cloneRemoveCommand: Command = defineEditCommand({
     "Name the clone, or the resource or group in it. The clone's constraints move to that\n" +
     "resource or group. hb removes those that depend on promotion.",
   examples: [{ args: "nginx-clone", purpose: "Run nginx on one node again" }],
-  options: [FORCE_HEALTH_CHECKS_OPTION],
+  options: [],
   prepare: ({ operands: [name = ""] }) => ok(removeCloneFromConfig(name)),
 });

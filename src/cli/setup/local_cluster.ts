@@ -98,6 +98,7 @@ export function prepareConfigCommitStep(
         {
           what,
           hasWarned: true,
+          lacksForce: true,
           edit: (current) =>
             current === cluster.text
               ? ok(text)

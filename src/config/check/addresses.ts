@@ -10,6 +10,7 @@ import {
   parseVipInterfacesByNode,
   splitSpaceSeparatedParam,
   VIP_PARAMS,
+  type VipParamDefinition,
 } from "../schema/vip_params.ts";
 
 /**
@@ -22,7 +23,7 @@ export const checkVipParams: ConfigValidationRule = (checking) => {
     if (agent === undefined || !isVirtualIp(agent) || params === undefined) continue;
     const path = ["resource", index, "params"];
     for (const [name, text] of Object.entries(params)) {
-      const param = getOwnProperty(VIP_PARAMS, name);
+      const param = getOwnProperty<VipParamDefinition>(VIP_PARAMS, name);
       const reason = text === undefined ? null : param?.explain(text, params);
       if (param === undefined) {
         checking.error(
@@ -33,6 +34,9 @@ export const checkVipParams: ConfigValidationRule = (checking) => {
         );
       } else if (reason) {
         checking.error([...path, name], `Cannot use ${name} = "${text}": ${reason}`);
+      } else {
+        checking.noteSyntax({ what: `params.${name}`, since: param.since });
+        checking.noteSyntax(param.newerValue?.(text ?? "") ?? null);
       }
     }
     for (const node of parseVipInterfacesByNode(params["interfaces"] ?? "").keys()) {

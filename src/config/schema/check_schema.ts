@@ -54,15 +54,22 @@ export const HEALTH_CHECK_SCHEMA = {
   http: markKeySensitive(
     "url",
     optionalKey(
+      "0.2.0",
       withConfigValueHelp(webhookUrlReader, { example: "http://127.0.0.1/" }),
       null,
       "The URL for a GET request. hb uses no proxy and does not follow redirects.",
     ),
   ),
-  tcp: optionalKey(hostAndPort, null, "The check passes if this port accepts a connection."),
+  tcp: optionalKey(
+    "0.2.0",
+    hostAndPort,
+    null,
+    "The check passes if this port accepts a connection.",
+  ),
   command: markKeySensitive(
     "command",
     optionalKey(
+      "0.2.0",
       tomlListReader(
         withConfigValueHelp(commandArgumentReader, { example: "/usr/bin/pg_isready" }),
       ),
@@ -71,14 +78,21 @@ export const HEALTH_CHECK_SCHEMA = {
     ),
   ),
   user: optionalKey(
+    "0.2.0",
     withConfigValueHelp(userNameReader, { example: "postgres" }),
     null,
     "The command runs as this user.",
     "root",
   ),
-  status: optionalKey(statusCodes, null, "The expected HTTP status.", "200 to 399"),
-  body: optionalKey(bodyText, null, "Text that must occur in the first 64 KiB of the response."),
+  status: optionalKey("0.2.0", statusCodes, null, "The expected HTTP status.", "200 to 399"),
+  body: optionalKey(
+    "0.2.0",
+    bodyText,
+    null,
+    "Text that must occur in the first 64 KiB of the response.",
+  ),
   host: optionalKey(
+    "0.2.0",
     hostNameReader,
     null,
     "The name for the Host header and for verifying the server's certificate.",
@@ -87,6 +101,7 @@ export const HEALTH_CHECK_SCHEMA = {
   headers: markKeySensitive(
     "secret",
     optionalKey(
+      "0.2.0",
       withConfigValueHelp(
         freeFormTableReader(
           httpHeaderValueReader,
@@ -102,41 +117,48 @@ export const HEALTH_CHECK_SCHEMA = {
     ),
   ),
   ca_file: optionalKey(
+    "0.2.0",
     withConfigValueHelp(absolutePathReader, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies an HTTPS server.",
     "the system's trusted CAs",
   ),
   insecure: optionalKey(
+    "0.4.0",
     tomlBooleanReader,
     null,
     "Accepts any certificate of an HTTPS server, as `curl --insecure` does.",
     "false",
   ),
   role: optionalKey(
+    "0.2.0",
     tomlChoiceReader(["promoted", "unpromoted"]),
     null,
     "Checks only the instances of a promotable clone that have this role.",
     "both",
   ),
   interval: optionalKey(
+    "0.2.0",
     tomlDurationReader("100ms", "24h"),
     null,
     "The interval between attempts.",
     "the resource's monitor interval, or 10s without a monitor",
   ),
   timeout: optionalKey(
+    "0.2.0",
     withConfigValueHelp(tomlDurationReader("50ms", "1h"), { example: "2s" }),
     null,
     "An attempt fails if it takes longer than this.",
     "the interval, but from 1s to 5s",
   ),
   rise: optionalKey(
+    "0.2.0",
     tomlIntegerReader(1, 100),
     1,
     "The number of consecutive passes that complete a start or end a failure.",
   ),
   fall: optionalKey(
+    "0.2.0",
     tomlIntegerReader(1, 100),
     2,
     "The number of consecutive failed attempts after which the resource has failed. Without this " +

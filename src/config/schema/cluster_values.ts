@@ -232,7 +232,10 @@ function listParam(tree: TomlArrayTree, reading: TomlReadContext): string | unde
   // A route of hb:vip has spaces. A list without any stays space-separated for other agents.
   if (reading.what === "params.routes" && parts.some((part) => part?.includes(" "))) {
     const routes = parts.join(", ");
-    if (!parts.includes(undefined) && parseVipRoutes(routes).ok) return routes;
+    if (!parts.includes(undefined) && parseVipRoutes(routes).ok) {
+      reading.problems.noteSyntax({ what: "a list in params.routes", since: "0.4.0" });
+      return routes;
+    }
   }
   const odd = tree.items.find((_, at) => /^$|\s/.test(parts[at] ?? "-"));
   if (odd !== undefined) {

@@ -13,6 +13,7 @@ import {
   requiredKey,
   tomlListReader,
   withConfigValueHelp,
+  withNewerValues,
 } from "./decode.ts";
 import { userNameReader } from "./integration_values.ts";
 import {
@@ -24,12 +25,16 @@ import {
 
 export const NOTIFY_SCRIPT_SCHEMA = {
   resource: requiredKey(
+    "0.2.0",
     withConfigValueHelp(configObjectNameReader, { is: "name of a resource or group" }),
     'resource = "vip"',
     "The resource or group whose state on the local node triggers the script.",
   ),
   on: optionalKey(
-    tomlListReader(tomlChoiceReader([...NOTIFY_TRIGGERS])),
+    "0.2.0",
+    tomlListReader(
+      withNewerValues(tomlChoiceReader([...NOTIFY_TRIGGERS]), { MASTER_RX_LOWER_PRI: "0.4.0" }),
+    ),
     [...VRRP_NOTIFY_STATES],
     'The states that trigger the script. "MASTER": the node runs the resource. "BACKUP": it ' +
       'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down. ' +
@@ -38,17 +43,20 @@ export const NOTIFY_SCRIPT_SCHEMA = {
   command: markKeySensitive(
     "command",
     requiredKey(
+      "0.2.0",
       tomlListReader(commandArgumentReader),
       'command = ["/usr/local/bin/on-failover"]',
       "The program and its arguments. hb does not pass them through a shell.",
     ),
   ),
   append_state: optionalKey(
+    "0.2.0",
     tomlBooleanReader,
     false,
     "If true, hb appends two arguments: the state and the node's priority.",
   ),
   priority: optionalKey(
+    "0.2.0",
     withConfigValueHelp(
       freeFormTableReader(tomlIntegerReader(1, 255), explainInvalidConfigObjectName),
       {
@@ -61,24 +69,28 @@ export const NOTIFY_SCRIPT_SCHEMA = {
       "not affect placement.",
   ),
   nodes: optionalKey(
+    "0.2.0",
     tomlListReader(nodeReferenceReader),
     [],
     "The nodes that run the script.",
     "all nodes",
   ),
   user: optionalKey(
+    "0.2.0",
     withConfigValueHelp(userNameReader, { example: "keepalived_script" }),
     null,
     "The user that runs the script.",
     "keepalived_script if that user exists, otherwise root",
   ),
   group: optionalKey(
+    "0.2.0",
     withConfigValueHelp(userNameReader, { is: "group name", example: "keepalived_script" }),
     null,
     "The group that runs the script.",
     "the user's primary group",
   ),
   timeout: optionalKey(
+    "0.2.0",
     tomlDurationReader("1s", "1h"),
     60_000,
     "hb kills the script after this time and continues with the next one.",

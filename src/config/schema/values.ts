@@ -7,6 +7,7 @@ import {
   withConfigValueHelp,
   withTomlEncoder,
 } from "./decode.ts";
+import type { NewerSyntax } from "../toml/problem.ts";
 import { translatePacemakerValue } from "./foreign_names.ts";
 
 /**
@@ -131,6 +132,7 @@ export function tomlDurationReader(
     if (millis === null) {
       return rejectTomlValue(tree, reading, `${explainTime(found, Object.keys(words))}${beside}`);
     }
+    reading.problems.noteSyntax(newerDuration(found));
     return isWithin(found) ? millis : rejectTomlValue(tree, reading, `it must be a ${is}`);
   }, { is, example: USUAL_TIMES.find(isWithin) ?? low });
 }
@@ -145,6 +147,9 @@ function explainTime(found: string, words: readonly string[]): string {
   const hint = formatSpellingSuggestion(found, words);
   return hint === "" ? 'it must be a number with a unit, e.g. "200ms", "10s", "1m"' : hint.slice(2);
 }
+
+export const newerDuration = (text: string): NewerSyntax | null =>
+  /[a-z]\d/.test(text) ? { what: `several units in a time ("${text}")`, since: "0.4.0" } : null;
 
 /** Parses a duration into milliseconds. Returns null if `value` is not a valid duration. */
 export function parseDurationMillis(value: string): Millis | null {

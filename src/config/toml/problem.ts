@@ -1,6 +1,6 @@
 /** An error or warning in a configuration file, with its source position. */
 import { escapeUnprintable } from "../../base/mod.ts";
-import { isSecretParameterName } from "../../model/mod.ts";
+import { isSecretParameterName, type Release } from "../../model/mod.ts";
 
 export interface ConfigProblem {
   /** An error makes hb reject the file; a warning describes a risk. */
@@ -19,6 +19,12 @@ export interface ConfigProblem {
    * omitted.
    */
   readonly count?: number;
+}
+
+/** A key or a form of value, and the first release that accepts it. */
+export interface NewerSyntax {
+  readonly what: string;
+  readonly since: Release;
 }
 
 export interface LineAndColumn {
@@ -55,6 +61,7 @@ export class ConfigProblemList {
   readonly #file: string;
   readonly #problems: ConfigProblem[] = [];
   readonly #kinds = new Map<string, Kind>();
+  readonly #syntax = new Map<string, NewerSyntax>();
   #hasErrors = false;
 
   constructor(file: string) {
@@ -67,6 +74,15 @@ export class ConfigProblemList {
 
   warning(at: LineAndColumn, message: string): void {
     this.#add("warning", at, message);
+  }
+
+  /** Records syntax that is a problem only for an older hb. */
+  noteSyntax(used: NewerSyntax | null): void {
+    if (used !== null) this.#syntax.set(`${used.since} ${used.what}`, used);
+  }
+
+  get syntax(): readonly NewerSyntax[] {
+    return [...this.#syntax.values()];
   }
 
   get hasErrors(): boolean {

@@ -39,3 +39,4 @@ export {
 export { PingNodeReachabilityTracker } from "./ping_nodes.ts";
 export { isTwoNodeCluster } from "../../model/mod.ts";
 export { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";
+export { PeerVersions } from "./peer_versions.ts";

@@ -596,6 +596,7 @@ export class Node {
       hasLeftCleanly: (name) => hasNodeShutDownCleanly(name, this.#parts),
     }, now));
     rejoining.settle(config, this.#generation, persistence.unsavedReturns(entries.saved));
+    this.#parts.versions.settle();
   }
 
   /**
@@ -739,6 +740,7 @@ export class Node {
           fencing: safeguards.fencing.attempts,
           unacknowledged: this.#parts.exemption.unacknowledged,
           nodes: this.#parts.entries.saved,
+          versions: this.#parts.versions.last,
           revision: this.#parts.transactions.saved,
           unfenced: safeguards.unfencer.saved,
         },

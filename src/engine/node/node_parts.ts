@@ -5,7 +5,7 @@
  */
 import { deriveResourceExecutorConfig, Executor } from "../executor/mod.ts";
 import { AbsentNodes, Leadership, PeerReportStore, RemovedResources } from "../coordinator/mod.ts";
-import { Membership } from "../membership/mod.ts";
+import { Membership, PeerVersions } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
 import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
@@ -129,6 +129,7 @@ export function createNodeParts(init: NodeEngineOptions) {
       saved?.revision ?? null,
       now,
     ),
+    versions: new PeerVersions(membership, saved?.versions ?? {}),
     wall,
     runtimeSettings,
   };

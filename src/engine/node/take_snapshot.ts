@@ -2,7 +2,8 @@
 import type { Guard } from "../../base/mod.ts";
 import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import type { NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
-import type { Peer } from "../membership/mod.ts";
+import { getOwnProperty } from "../../base/mod.ts";
+import type { Peer, PeerVersions } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Condition,
@@ -88,6 +89,7 @@ export interface SnapshotSources
   readonly strays: Pick<StrayResourceTracker, "report">;
   readonly throttle: Pick<LoadThrottle, "view">;
   readonly transactions: Pick<ConfigTransactions, "distributedFile" | "view">;
+  readonly versions: Pick<PeerVersions, "last">;
   readonly wall: Pick<WallClock, "at">;
   readonly generation: number;
   /** The state of every node in the cluster, as far as this node knows it. */
@@ -329,6 +331,7 @@ function viewPeer(
   const { membership } = sources;
   const peer = membership.peer(name);
   const keepalive = peer.kind === "alive" ? peer.keepalive : null;
+  const lastVersion = getOwnProperty(sources.versions.last, name);
   const links = membership.links.of(name, now).map(({ link, up, lastHeartbeatAt, gaps }) => ({
     link,
     up,
@@ -350,6 +353,7 @@ function viewPeer(
     hb: keepalive === null
       ? incompatibleReleaseView(name, sources, now)
       : { ...keepalive.release, understood: true },
+    ...keepalive === null && lastVersion !== undefined && { lastVersion },
     sameTerms: keepalive === null ? null : sources.change.compareWith(keepalive) !== "terms",
     ...reportedFields(name, sources),
     attributes: attributesOf(name, sources),

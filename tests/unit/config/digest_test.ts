@@ -72,6 +72,11 @@ Deno.test("settings added in later hb versions do not change the digest of a fil
   assertNotEquals(configDigest(read(other)), configDigest(read(BASE)));
 });
 
+Deno.test("a file with a key of hb 0.4.0 keeps the digest that this release computes", () => {
+  const text = `${BASE}\n[[resource]]\nname = "new"\nagent = "lsb:new"\ncompare = ["/srv"]\n`;
+  assertEquals(configDigest(read(text)), "23868520d3d5bad9");
+});
+
 Deno.test("different cluster keys give different digests for the same configuration", () => {
   const others = new ConfigDigests([two]);
   assertNotEquals(others.ofConfig(read(BASE)), configDigest(read(BASE)));

@@ -218,6 +218,8 @@ export interface NodeView {
   readonly sameConfig: boolean | null;
   /** The node's version of hb, or null if unknown. */
   readonly hb: HbReleaseView | null;
+  /** The version that an absent node ran when the local node last saw it, if known. */
+  readonly lastVersion?: string;
   /**
    * False if the node's quorum configuration differs from the local node's, so that neither counts
    * the other's vote. Null if unknown.

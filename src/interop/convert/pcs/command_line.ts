@@ -87,6 +87,8 @@ export function validatePcsArguments(command: PcsSubcommand<PcsSyntax>): readonl
   const maxOperands = operands.includes("…") ? Infinity : count(operands);
   const minOperands = count(operands.replaceAll(/\[[^\]]*\]/g, ""));
   const known = ["-f", ...usage.match(/--[\w-]+|(?<=\[)-\w/g) ?? []];
+  // Any NAME=VALUE may set a key that an offline node's older hb does not know.
+  if (usage.includes("NAME=VALUE")) known.push("--force");
   const warnings = [...options.keys()].filter((option) => !known.includes(option)).map((option) =>
     ["--all", "--force", "--full", "--wait"].includes(option)
       ? `${option} has no effect on pcs ${name}`

@@ -161,7 +161,10 @@ export const PCS_RUNTIME_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> =
     usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]",
     run: runPcsClusterCib,
   },
-  "cluster cib-push": { usage: "FILE [diff-against=FILE] [--config] [--wait]", run: runPcsCibPush },
+  "cluster cib-push": {
+    usage: "FILE [diff-against=FILE] [--config] [--force] [--wait]",
+    run: runPcsCibPush,
+  },
   "resource enable": forResources("start"),
   "resource disable": forResources("stop"),
   "resource restart": forResources("restart"),

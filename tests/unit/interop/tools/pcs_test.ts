@@ -336,10 +336,10 @@ Deno.test("a redirected CIB keeps the comments through repeated pushes and diff-
   cluster.text = COMMENTED;
   const saved = await cluster.pcs("cluster cib");
   cluster.files.set("f", saved).set("old", saved);
-  for (const [node, option] of [["n1", " diff-against=old"], ["n2", ""]]) {
-    await cluster.pcs(`-f f constraint location gone avoids ${node}`);
+  for (const [id, option] of [["gone", " diff-against=old"], ["vip", ""]]) {
+    await cluster.pcs(`-f f constraint location ${id} avoids n1`);
     await cluster.pcs(`cluster cib-push f${option}`);
-    assertEquals(cluster.config.locations.at(-1)?.id, `location-gone-${node}--INFINITY`);
+    assertEquals(cluster.config.locations.at(-1)?.id, `location-${id}-n1--INFINITY`);
     assertEquals(cluster.text.match(/#.*/g), COMMENTED.match(/#.*/g));
   }
 });

@@ -1,0 +1,42 @@
+/**
+ * Finds the keys that a change adds and that an absent node would not know. Such a node could not
+ * install the configuration, and would take nothing over. An online node rejects the change itself.
+ */
+import type { ConfigParseResult } from "../../config/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { precedesRelease, RELEASES } from "../../model/mod.ts";
+import { joinWithAnd } from "../../views/status/mod.ts";
+
+export interface VersionConflict {
+  /** False if the node's version is unknown. */
+  readonly isCertain: boolean;
+  readonly text: string;
+}
+
+/** An upgrade skips no release, so a node of unknown version runs at least this one. */
+const PREVIOUS_RELEASE = RELEASES.at(-2) ?? RELEASES[0];
+
+export function findVersionConflicts(
+  before: ConfigParseResult,
+  after: ConfigParseResult,
+  { nodes }: ClusterStatusSnapshot,
+): readonly VersionConflict[] {
+  const added = (after.syntax ?? []).filter(({ what, since }) =>
+    !before.syntax?.some((old) => old.what === what && old.since === since)
+  );
+  return nodes.flatMap(({ name, hb, lastVersion }) => {
+    if (hb?.understood || !after.config?.nodes.some((node) => node.name === name)) return [];
+    const unknown = added
+      .filter(({ since }) => precedesRelease(lastVersion ?? PREVIOUS_RELEASE, since))
+      .map(({ what, since }) => `hb ${since} for ${what}`);
+    if (unknown.length === 0) return [];
+    const version = lastVersion === undefined
+      ? "its version is unknown"
+      : `last ran hb ${lastVersion}`;
+    return {
+      isCertain: lastVersion !== undefined,
+      text: `${name} is offline and ${version}. It needs ${joinWithAnd(unknown)}. With an older ` +
+        `hb, ${name} cannot load the configuration and takes over no resources`,
+    };
+  });
+}
