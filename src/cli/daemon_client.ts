@@ -29,6 +29,8 @@ export interface CommandFailure<Text extends TextLines = string> {
    * tell, because it is the same for a permission error.
    */
   readonly isStopped?: boolean;
+  /** The obstacle, if the daemon expects it to pass by itself. */
+  readonly waitsFor?: string;
 }
 
 /** Fetches the daemon's full status document. */
@@ -151,13 +153,14 @@ export async function postToDaemon(
   const socket = controlSocketPath(given, io);
   const answer = await io.request(socket, "POST", path, body);
   if (!answer.ok) return refuse(failureOf(answer.problem));
+  const { warning, waitsFor } = (read(answer.value.body) ?? {}) as Partial<Record<string, string>>;
   if (answer.value.status !== 200) {
     return refuse({
       code: ExitCode.couldNot,
       text: sentence(what, daemonErrorMessageOf(answer.value)),
+      ...waitsFor !== undefined && { waitsFor },
     });
   }
-  const { warning } = (read(answer.value.body) ?? {}) as { readonly warning?: string };
   if (warning !== undefined) io.printError(`Warning: ${warning}`);
   return ok(null);
 }

@@ -1,6 +1,5 @@
 /** `hb tool`: the commands of Pacemaker and Heartbeat, for resource agents and administrators. */
 import {
-  AGENT_CALL_QUERY_STRING,
   type ConfigEditToApply,
   didToolCallFailWithMessage,
   FAILED_TOOL_CALL_URL_PATH,
@@ -12,6 +11,7 @@ import {
 import { ok, refuse, type Result } from "../base/mod.ts";
 import { asNodeName } from "../model/mod.ts";
 import type { Command, CommandRegistry, ParsedArgs } from "./command.ts";
+import { submit } from "./control/submit.ts";
 import {
   type CommandFailure,
   fetchConfigText,
@@ -135,8 +135,7 @@ const toolIo = (
   },
   config: async () => reasonOnly(await fetchConfigText(given, io)),
   ask: async (path, body) => {
-    const query = io.environment("OCF_RESOURCE_INSTANCE") ? AGENT_CALL_QUERY_STRING : "";
-    const taken = await postToDaemon("apply the change", path + query, body, given, io);
+    const taken = await submit({ what: "apply the change", path, body }, given, io);
     return taken.ok ? null : taken.problem.text;
   },
   // Let commands such as crm_mon refresh continuously only on a color terminal. Otherwise they

@@ -21,6 +21,7 @@ const INTRODUCED = {
   checkTrials: 2,
   reloadCommits: 2,
   peerEvents: 2,
+  forcedMoves: 2,
 } as const;
 type Feature = keyof typeof INTRODUCED;
 

@@ -26,10 +26,11 @@ import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 import type { ResourceActionsIdleDetector } from "./pending_work.ts";
+import { DEFAULT_TIMEOUT_SECONDS, submit } from "./submit.ts";
 import { describeFailedStop } from "../target.ts";
 import type { CliIo } from "../io.ts";
 
-const DEFAULT_TIMEOUT = "60s";
+const DEFAULT_TIMEOUT = `${DEFAULT_TIMEOUT_SECONDS}s`;
 
 /** The options of all commands that send a request and wait for its effect. */
 export const AWAIT_REQUEST_CLI_OPTIONS: readonly CommandOption[] = [
@@ -227,7 +228,7 @@ export async function sendControlRequestAndAwaitEffect(
   const bound = parseTimeoutOption(given, io);
   if (bound === null) return ExitCode.usage;
   const start = io.now();
-  const taken = await postToDaemon(order.what, order.path, order.body, given, io);
+  const taken = await submit(order, given, io, bound);
   if (!taken.ok) return printCommandFailure(taken.problem, io);
   if (given.flags.has("no-wait")) {
     io.print(order.asked);
@@ -244,7 +245,9 @@ async function awaitEffect(
   io: CliIo,
 ): Promise<ExitCode> {
   let watch: ResourceActionsIdleDetector | undefined;
-  let [drainedFor, nextLineAt] = [0, 1000];
+  // Only an explicit timeout includes the wait for a successor, and a drain.
+  const isTotal = given.values.has("timeout");
+  let [uncounted, nextLineAt] = [isTotal ? 0 : io.now() - start, 1000];
   for (;;) {
     const document = await fetchDaemonStatus(given, io);
     if (!document.ok) return printCommandFailure(document.problem, io);
@@ -270,15 +273,14 @@ async function awaitEffect(
       return ExitCode.couldNot;
     }
     if (progress.isDrain) {
-      // Only an explicit timeout includes the drain.
-      if (!given.values.has("timeout")) drainedFor = passed;
+      if (!isTotal) uncounted = passed;
       if (passed >= nextLineAt) {
         io.printError(`Draining: ${progress.what}`);
         nextLineAt = passed + PROGRESS_INTERVAL;
       }
       watch = undefined;
     }
-    if (passed - drainedFor >= bound) {
+    if (passed - uncounted >= bound) {
       io.printError([
         `Cannot ${order.what} within ${formatDurationAsMsOrSeconds(bound)}: ${progress.what}`,
         "The request remains in effect; check its progress with hb status",

@@ -50,7 +50,9 @@ export const banCommand: Command = {
   details: "NODE defaults to the node that runs the resource, or its promoted instance. A group\n" +
     "member moves with its group, and a cloned resource stands for its clone. The ban\n" +
     "persists until you run hb clear or the --for period expires, even if no other node can\n" +
-    "run the resource. It replaces an earlier ban of the same resource from the same node.",
+    "run the resource. It replaces an earlier ban of the same resource from the same node.\n\n" +
+    "Like hb standby, the command waits for a successor, and needs --force to stop the only\n" +
+    "primary.",
   examples: [
     { args: "web node1 --for 2h", purpose: "Keep web off node1 for two hours" },
     { args: "db --promoted", purpose: "Demote db, and promote it on another node" },

@@ -4,7 +4,7 @@ import type { CommandOption, ParsedArgs } from "../command.ts";
 
 export const FORCE_MOVE_OPTION: CommandOption = {
   name: "force",
-  help: "Move resources even to a node that is not ready",
+  help: "Proceed even if a service would stop, or move to a node that is not ready",
 };
 
 export const forceMoveRequestField = (

@@ -27,7 +27,9 @@ export const moveCommand: Command = {
   details:
     "A group member moves with its whole group. For a promotable clone, the promoted role\n" +
     "moves. If you omit NODE, hb chooses the best other node. The move leaves no location\n" +
-    "constraint, so later events can move the resource again.",
+    "constraint, so later events can move the resource again.\n\n" +
+    "Nothing changes while the destination is still starting or catching up. Without --force,\n" +
+    "hb refuses a move that would stop a service.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: statusDependentCommand((given, before) => {

@@ -40,7 +40,9 @@ export const standbyCommand: Command = {
     "NODE defaults to this node. A standby node remains a cluster member and keeps its quorum\n" +
     "vote. Standby persists across restarts until you run hb online or the --for period\n" +
     "expires. The command waits until the node's open connections have drained, unless you add\n" +
-    "--no-wait.",
+    "--no-wait.\n\n" +
+    "Nothing changes while a successor is still starting or catching up. Without --force, hb\n" +
+    "refuses to stop the only primary, or to move a service to a broken node.",
   examples: [
     { args: "", purpose: "Put this node in standby" },
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },

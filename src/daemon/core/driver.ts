@@ -39,7 +39,7 @@ import type {
   ReceivedLinkDatagram,
   SavedState,
 } from "../../engine/node/mod.ts";
-import type { OperatorRequestReply } from "../../views/status/mod.ts";
+import { operatorReplyOf, type OperatorRequestReply } from "../../views/status/mod.ts";
 import type { EventHistoryMessage } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
@@ -347,8 +347,7 @@ export class Driver {
       case "report":
         return this.handlers.report(effect.event);
       case "reply": {
-        const { problem, warning } = effect;
-        this.#waiting.get(effect.id)?.(warning === undefined ? problem : { warning });
+        this.#waiting.get(effect.id)?.(operatorReplyOf(effect));
         this.#waiting.delete(effect.id);
         return;
       }

@@ -14,14 +14,13 @@ import {
   type RefusedPacemakerCommand,
 } from "../../engine/executor/mod.ts";
 import {
-  AGENT_CALL_QUERY_STRING,
   didToolCallFailWithMessage,
   FAILED_TOOL_CALL_URL_PATH,
   runImitatedTool,
 } from "../../interop/tools/mod.ts";
 import { escapeUnprintable, ok } from "../../base/mod.ts";
 import { asResourceId } from "../../model/mod.ts";
-import type { StatusDocument } from "../../views/status/mod.ts";
+import { AGENT_CALL_QUERY_STRING, type StatusDocument } from "../../views/status/mod.ts";
 import { type HttpCaller, type HttpHandler, UNKNOWN_HTTP_CALLER } from "./server.ts";
 
 const PATH = "/tool";
@@ -71,6 +70,7 @@ async function answerTool(
 ): Promise<Response> {
   const [name = "", node = "", instance = "", ...args] = (await request.text()).split("\0");
   const by = instance === "" ? caller : asAgent(caller);
+  const query = instance === "" ? "" : AGENT_CALL_QUERY_STRING;
   const environment = new Map([["HB_NODE", node], ["OCF_RESOURCE_INSTANCE", instance]]);
   const outputLines: string[] = [];
   const writerFor = (to: "1" | "2") => (line: string) => void outputLines.push(`${to}${line}\n`);
@@ -80,7 +80,7 @@ async function answerTool(
     environment: (variable) => environment.get(variable) || undefined,
     status: () => Promise.resolve(ok(document())),
     config: null,
-    ask: (path, body) => ask(path, body, by, handler),
+    ask: (path, body) => ask(path + query, body, by, handler),
     watched: false,
   });
   const errors = outputLines.filter((line) => line.startsWith("2")).map((line) =>

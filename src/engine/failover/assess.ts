@@ -41,11 +41,14 @@ import {
 import {
   clusterStateAfterNodeLoss,
   healthyClusterAfterNodeLoss,
-  nodeAttributesIfHealthy,
   withRolesHandedOver,
 } from "./hypothetical_states.ts";
 import type { FailoverBlocker, FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
-import { type FailoverInput, resourcesExcludedFromNode } from "../node/mod.ts";
+import {
+  type FailoverInput,
+  nodeAttributesIfHealthy,
+  resourcesExcludedFromNode,
+} from "../node/mod.ts";
 
 /** A resource that must stay available after a failover, and whether it must be promoted. */
 interface Service {

@@ -15,8 +15,7 @@ import {
   STOPPED_RESOURCE_REPORT,
 } from "../../model/mod.ts";
 import { configuredInstancesOf } from "../scheduler/mod.ts";
-import { nodeAttributesOrUtilizationOf } from "../settings/mod.ts";
-import type { FailoverInput } from "../node/mod.ts";
+import { type FailoverInput, nodeAttributesIfHealthy } from "../node/mod.ts";
 
 /**
  * Predicts the cluster state after the node `lost` has failed and any fencing has succeeded.
@@ -129,22 +128,3 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
       definition: report.definition,
     }
     : STOPPED_RESOURCE_REPORT;
-
-/**
- * Returns the attributes that `node` would have if it were as healthy as the node `active`. These
- * are its own permanent attributes, plus the transient attributes and promotion scores of `active`.
- */
-export function nodeAttributesIfHealthy(
-  node: NodeName,
-  active: NodeName,
-  { view: { config, settings }, cluster }: FailoverInput,
-): ClusterNodeState["attributes"] {
-  const permanent = (name: NodeName): ClusterNodeState["attributes"] => {
-    const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};
-    return nodeAttributesOrUtilizationOf(settings, "attribute", name, configured);
-  };
-  const fixed = permanent(active);
-  const health = Object.entries(cluster.nodes.find(({ name }) => name === active)?.attributes ?? {})
-    .filter(([name]) => name.startsWith("master-") || !Object.hasOwn(fixed, name));
-  return { ...permanent(node), ...Object.fromEntries(health) };
-}

@@ -80,6 +80,8 @@ export type Effect =
     readonly id: number;
     readonly problem: string | null;
     readonly warning?: string;
+    /** Accompanies a problem that should pass by itself, so that the client may try again. */
+    readonly waitsFor?: string;
   }
   /**
    * Exits the daemon. `code` is one of:

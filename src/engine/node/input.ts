@@ -133,7 +133,10 @@ export type EngineInput =
 
 /** A request from an administrator or a resource agent. */
 export type AdminOrAgentRequest =
-  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Expiring & Forced
+  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean }
+    & Expiring
+    & Forced
+    & FromAgent
   /**
    * Moves a resource, group or clone to the node `to`, without leaving a constraint behind. If `to`
    * is null, hb chooses the best other node.
@@ -218,20 +221,19 @@ interface Expiring {
 }
 
 interface Forced {
-  /**
-   * Allows a move even if the destination node has reported that it could not start the resource.
-   */
+  /** Accepts the command even if a service would stop. See `requests/guard.ts`. */
   readonly force?: boolean | undefined;
 }
 
 interface FromAgent {
   /**
-   * True if a resource agent sent the request to record its state. Such a request needs no quorum.
+   * True if a resource agent sent the request to record its state. Such an attribute or property needs
+   * no quorum, and such a standby or ban is not guarded.
    */
   readonly fromAgent?: boolean | undefined;
 }
 
-export interface BanRequest extends BanScope, Expiring, Forced {
+export interface BanRequest extends BanScope, Expiring, Forced, FromAgent {
   readonly kind: "ban";
   readonly name: string;
   /**

@@ -34,7 +34,7 @@ export { VIRTUAL_IP_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";
 export type { Event } from "../../model/mod.ts";
 export type { FailoverInput } from "./coordination.ts";
-export { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
+export { nodeAttributesIfHealthy, resourcesExcludedFromNode } from "./readiness/exclusions.ts";
 export { handleHostEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
 export { ComponentDeadlines } from "./deadlines.ts";

@@ -42,11 +42,8 @@ import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_paus
 import { buildPublishedNodeState, type PublishedNodeState } from "./messaging/own_state.ts";
 import { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
 import { READINESS_CHECK } from "./readiness/findings.ts";
-import {
-  reasonToRefuseMoveToUnreadyNode,
-  requiresReadyDestinationNode,
-} from "./requests/planned_move.ts";
-import { validateAndApplyAdminRequest } from "./requests/requests.ts";
+import { isGuarded, judge, type Verdict } from "./requests/guard.ts";
+import { type AdminRequestContext, validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
 import { attributesOf, deriveNodeStates } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
@@ -87,6 +84,7 @@ export class Node {
     this.#commands = new CommandQueue(
       this.#parts,
       (command, at) => this.#applyRequest(command, at),
+      (command, at) => this.#judge(command, at),
     );
     this.#coordination = new Coordination(this.#parts);
     this.#dispatch = new ActionDispatch(this.#parts);
@@ -433,25 +431,29 @@ export class Node {
     if (isConfigFileChangeRequest(request)) {
       return this.#parts.transactions.request(request, by ?? null, now);
     }
+    const accepted = validateAndApplyAdminRequest(by, request, this.#requestContext(now), wall);
+    if (!accepted.ok) return accepted.problem;
+    this.#adoptSettings(accepted.value.settings, accepted.value.events);
+    return null;
+  }
+
+  /** Runs the guard, and changes nothing. An invalid request is left to `#applyRequest`. */
+  *#judge(
+    { request, by, wall }: EngineInput & { kind: "request" },
+    now: Instant,
+  ): Generator<void, Verdict> {
+    if (!isGuarded(request)) return {};
+    const accepted = validateAndApplyAdminRequest(by, request, this.#requestContext(now), wall);
+    if (!accepted.ok) return {};
+    const view = { ...this.#view(now), settings: accepted.value.settings };
+    const after = this.#coordination.clusterState(view, now);
+    return yield* judge(request, view, this.clusterState(now), after);
+  }
+
+  #requestContext(now: Instant): AdminRequestContext {
     let made: ClusterStatusSnapshot | undefined;
     const snapshot = () => made ??= this.snapshot(now);
-    const view = {
-      ...this.#parts,
-      ...this.#view(now),
-      generation: this.#generation,
-      snapshot,
-      now,
-    };
-    const accepted = validateAndApplyAdminRequest(by, request, view, wall);
-    if (!accepted.ok) return accepted.problem;
-    const { settings, events } = accepted.value;
-    const after = (): ClusterState =>
-      this.#coordination.clusterState({ ...this.#view(now), settings }, now);
-    const unready = requiresReadyDestinationNode(request)
-      ? reasonToRefuseMoveToUnreadyNode(request, view, this.clusterState(now), after)
-      : null;
-    if (unready === null) this.#adoptSettings(settings, events);
-    return unready;
+    return { ...this.#parts, ...this.#view(now), generation: this.#generation, snapshot, now };
   }
 
   #configure(now: Instant): void {

@@ -4,9 +4,6 @@
  */
 import { ToolExitStatus } from "./tool.ts";
 
-/** The query string that marks a control request as coming from a resource agent. */
-export const AGENT_CALL_QUERY_STRING = "?agent";
-
 /**
  * The URL path on the control socket for reporting failed tool calls. If a resource agent's call to
  * `hb tool` fails, the tool reports the failure here and the daemon logs it.

@@ -15,11 +15,7 @@
  * - An unsupported request fails and names the command to use instead.
  * - If a tool that makes a change exits with 0, the daemon has accepted the change.
  */
-export {
-  AGENT_CALL_QUERY_STRING,
-  didToolCallFailWithMessage,
-  FAILED_TOOL_CALL_URL_PATH,
-} from "./agent_calls.ts";
+export { didToolCallFailWithMessage, FAILED_TOOL_CALL_URL_PATH } from "./agent_calls.ts";
 export type { PcsClusterSetupRequest, PcsNodeActionRequest } from "./pcs/cluster_request.ts";
 export { IMITATED_TOOL_NAMES, runImitatedTool, TOOL_NAMES_ON_AGENT_PATH } from "./run_tool.ts";
 export type {

@@ -45,10 +45,12 @@ export {
   type StatusHttpApp,
 } from "./http/app.ts";
 export {
+  AGENT_CALL_QUERY_STRING,
   CHANGE_CONFIG_URL_PATH,
   CLUSTER_STATE_URL_PATH,
   CONFIG_URL_PATH,
   createControlApp,
+  operatorReplyOf,
   type OperatorRequestReply,
   type OperatorRequestSubmitter,
   RECHECK_FAILOVER_STATUS_URL_PATH,

@@ -107,7 +107,7 @@ Deno.test("a ban with a custom ID stays in effect after hb clear, and is removed
     'attribute="#uname" operation="ne" value="n2"',
   );
   assertMatch(await hb(rig, N1, "clear dbs"), /a ban remains.*hb clear dbs --id drbd-fence/);
-  await hb(rig, N1, "standby n2 --no-wait");
+  await hb(rig, N1, "standby n2 --no-wait --force");
   rig.run(1000);
   assertEquals(promoted(rig), []);
   await hb(rig, N1, "clear dbs --id drbd-fence");

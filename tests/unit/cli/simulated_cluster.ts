@@ -3,9 +3,10 @@ import { main } from "../../../src/cli/mod.ts";
 import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
-import type { AdminOrAgentRequest, Node } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest, Effect, Node } from "../../../src/engine/node/mod.ts";
 import {
   createControlApp,
+  operatorReplyOf,
   RECHECK_FAILOVER_STATUS_URL_PATH,
 } from "../../../src/views/status/mod.ts";
 import type { Rig } from "../engine/node/rig.ts";
@@ -16,23 +17,25 @@ import { FailoverTracker } from "../../../src/engine/failover/mod.ts";
 
 export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name)!.node;
 
-/**
- * Submits a request to a node as the control socket does, and advances simulated time until the
- * reply. Returns the reason for a refusal, or null.
- */
-export function submitRequest(
-  rig: Rig,
-  name: NodeName,
-  request: AdminOrAgentRequest,
-): string | null {
-  const replies: (string | null)[] = [];
+type Reply = Effect & { readonly kind: "reply" };
+
+/** Submits a request as the control socket does, and advances simulated time until the reply. */
+function replyTo(rig: Rig, name: NodeName, request: AdminOrAgentRequest): Reply {
+  const replies: Reply[] = [];
   rig.onEffect = (_name, effect) => {
-    if (effect.kind === "reply" && effect.id === 7) replies.push(effect.problem);
+    if (effect.kind === "reply" && effect.id === 7) replies.push(effect);
   };
   rig.sendInput(name, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
   if (rig.until(() => replies.length > 0, 10_000) === null) throw new Error("no reply");
-  return replies[0] ?? null;
+  return replies[0]!;
 }
+
+/** Returns the reason for a refusal, or null. */
+export const submitRequest = (
+  rig: Rig,
+  name: NodeName,
+  request: AdminOrAgentRequest,
+): string | null => replyTo(rig, name, request).problem;
 
 /**
  * Runs an hb command line on a node. Returns the exit status in brackets, followed by the output.
@@ -52,7 +55,7 @@ export async function hb(
       ...tracker.view && { failover: tracker.view },
       snapshot: engineOf(rig, name).snapshot(rig.now),
     }),
-    (request) => Promise.resolve(submitRequest(rig, name, request)),
+    (request) => Promise.resolve(operatorReplyOf(replyTo(rig, name, request))),
     {
       config: text,
       loaded: text,

@@ -5,15 +5,21 @@
 import {
   banAppliesToNode,
   type ClusterNodeState,
+  type ClusterState,
   effectiveMetaAttributes,
   INFINITY,
   type LocationConstraint,
+  type NodeName,
   resourceHierarchyByName,
   type ResourceId,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import { evaluateRule, type RuleEvaluationContext } from "../../scheduler/mod.ts";
-import { bansInRuntimeSettings, runtimeOverridesIn } from "../../settings/mod.ts";
+import {
+  bansInRuntimeSettings,
+  nodeAttributesOrUtilizationOf,
+  runtimeOverridesIn,
+} from "../../settings/mod.ts";
 
 /**
  * Returns the resources that cannot run on the node, because of a constraint, a ban or the target
@@ -71,3 +77,25 @@ const appliesTo = ({ role, where }: LocationConstraint, context: RuleEvaluationC
   (where.kind === "node"
     ? where.node === context.attributes?.get("#uname")
     : evaluateRule(where.rule, context));
+
+/**
+ * Returns the attributes that `node` would have if it were as healthy as the node `active`. These
+ * are its own permanent attributes, plus the transient attributes and promotion scores of `active`.
+ */
+export function nodeAttributesIfHealthy(
+  node: NodeName,
+  active: NodeName,
+  { view: { config, settings }, cluster }: {
+    view: ActiveConfigWithRuntimeState;
+    cluster: ClusterState;
+  },
+): ClusterNodeState["attributes"] {
+  const permanent = (name: NodeName): ClusterNodeState["attributes"] => {
+    const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};
+    return nodeAttributesOrUtilizationOf(settings, "attribute", name, configured);
+  };
+  const fixed = permanent(active);
+  const health = Object.entries(cluster.nodes.find(({ name }) => name === active)?.attributes ?? {})
+    .filter(([name]) => name.startsWith("master-") || !Object.hasOwn(fixed, name));
+  return { ...permanent(node), ...Object.fromEntries(health) };
+}

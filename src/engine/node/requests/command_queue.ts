@@ -18,6 +18,8 @@
  * write. The winner's second write also overrides a tentative write that an isolated node delivers
  * later.
  *
+ * The guard (`guard.ts`) judges a move, standby or ban between steps 1 and 2.
+ *
  * No step waits for a resource action, so an agent can issue a command during a transition.
  */
 import { hasQuorum } from "../../membership/mod.ts";
@@ -41,7 +43,7 @@ import {
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
 import type { AdminOrAgentRequest, EngineInput } from "../input.ts";
-import { needsStandbyReadinessRecheck } from "./planned_move.ts";
+import { isGuarded, needsReadinessCheck, type Verdict } from "./guard.ts";
 import type { Lifecycle } from "../lifecycle.ts";
 import type { Outbox } from "../messaging/outbox.ts";
 import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
@@ -73,6 +75,10 @@ const RETRY_AFTER: Millis = 250;
  * could start the resources. The command then proceeds without that data.
  */
 const PEER_DATA_WITHIN: Millis = 3000;
+/** The guard must finish early enough to leave time for steps 2 and 3. */
+const JUDGE_WITHIN: Millis = 5500;
+/** With more resources times nodes, the guard plans one stage per step, to delay no heartbeat. */
+const MAX_SIZE_IN_ONE_STEP = 100;
 
 interface Waiting {
   readonly command: Command;
@@ -89,6 +95,7 @@ interface Stored extends Waiting {
   readonly changes: RuntimeSettingsByKey;
   readonly storedAt: Instant;
   readonly isTentative: boolean;
+  readonly warning?: string | undefined;
 }
 
 const REQUIRED: RequiredCommandConfirmations = { quorum: true, save: "required" };
@@ -153,6 +160,8 @@ export class CommandQueue {
   readonly #waiting = new Set<Waiting>();
   readonly #stored = new Set<Stored>();
   #retryAt: Instant = NEVER;
+  /** The guard judges one command at a time, so that it sees the effect of the previous one. */
+  #trial: { waiting: Waiting; stages: Generator<void, Verdict>; nextAt: Instant } | null = null;
 
   /**
    * @param store a callback that validates and stores a command. It returns null on success, or the
@@ -161,6 +170,7 @@ export class CommandQueue {
   constructor(
     private readonly parts: Parts,
     private readonly store: (command: Command, now: Instant) => string | null,
+    private readonly judge: (command: Command, now: Instant) => Generator<void, Verdict>,
   ) {}
 
   get isEmpty(): boolean {
@@ -170,6 +180,7 @@ export class CommandQueue {
   get deadline(): Instant {
     return this.isEmpty ? NEVER : earliestInstant(
       this.#retryAt,
+      this.#trial?.nextAt ?? NEVER,
       ...[...this.#waiting].map(({ arrived }) => instantAfter(arrived, CONTACT_WITHIN)),
       ...[...this.#stored].map(({ arrived }) => instantAfter(arrived, REPLY_WITHIN)),
     );
@@ -177,7 +188,7 @@ export class CommandQueue {
 
   submit(command: Command, now: Instant): readonly Effect[] {
     const needs = command.confirm ? requirementsOf(command.request, this.parts) : null;
-    const verification = command.confirm && needsStandbyReadinessRecheck(command.request)
+    const verification = command.confirm && needsReadinessCheck(command.request)
       ? this.parts.readiness.requestAll()
       : null;
     if (needs === null && verification === null) {
@@ -199,6 +210,7 @@ export class CommandQueue {
   #admit(waiting: Waiting, now: Instant): readonly Effect[] {
     const { command, needs, arrived, verification } = waiting;
     const { self, readiness } = this.parts;
+    if (this.#trial?.waiting === waiting) this.#trial.nextAt = NEVER;
     const missing = findPartyYetToConfirmCommand(
       this.parts,
       needs,
@@ -211,17 +223,47 @@ export class CommandQueue {
     const isVerifying = verification !== null && !readiness.isAnswered(verification);
     const awaitsPeers = isVerifying || (needs.reports && this.#lacksReports());
     if (awaitsPeers && !lacksQuorum && now < instantAfter(arrived, PEER_DATA_WITHIN)) return [];
+    const verdict = lacksQuorum || isLate ? {} : this.#verdictOn(waiting, now);
+    if (verdict === null) return [];
     this.#waiting.delete(waiting);
+    if (this.#trial?.waiting === waiting) this.#trial = null;
     if (lacksQuorum || isLate) {
       const why = lacksQuorum ? "has no quorum" : `cannot reach ${missing ?? "its peers in time"}`;
       const local = command.request.kind === "cleanup" ? `, or add --node ${self}` : "";
       const remedy = `Check hb status, and repeat the command on a node that has quorum${local}`;
       return [reply(command, `${self} ${why}; nothing was changed. ${remedy}`)];
     }
-    return this.#write(waiting, needs.allMembers === true, now);
+    const { problem, warning } = verdict;
+    if (problem !== undefined) return [{ ...verdict, kind: "reply", id: command.id, problem }];
+    return this.#write({ ...waiting, warning }, needs.allMembers === true, now);
   }
 
-  #write(waiting: Waiting, isTentative: boolean, now: Instant): readonly Effect[] {
+  /** Returns null while the guard is still planning. */
+  #verdictOn(waiting: Waiting, now: Instant): Verdict | null {
+    const { command, command: { request }, arrived } = waiting;
+    if (!isGuarded(request)) return {};
+    if (now >= instantAfter(arrived, JUDGE_WITHIN)) {
+      return request.force ? {} : {
+        problem: "hb could not predict in time whether a service would stop. Nothing was " +
+          `changed. Repeat the command, or use hb ${request.kind} with --force`,
+      };
+    }
+    const trial = this.#trial ??= { waiting, stages: this.judge(command, now), nextAt: now };
+    if (trial.waiting !== waiting) return null;
+    const { resources, nodes } = this.parts.change.active.config;
+    do {
+      const { done, value } = trial.stages.next();
+      if (done) return value;
+    } while (resources.length * nodes.length <= MAX_SIZE_IN_ONE_STEP);
+    trial.nextAt = instantAfter(now, 1);
+    return null;
+  }
+
+  #write(
+    waiting: Waiting & Pick<Stored, "warning">,
+    isTentative: boolean,
+    now: Instant,
+  ): readonly Effect[] {
     const { command } = waiting;
     const { runtimeSettings } = this.parts;
     const before = runtimeSettings.settings;
@@ -240,7 +282,7 @@ export class CommandQueue {
   }
 
   #finish(stored: Stored, now: Instant): readonly Effect[] {
-    const { command, needs, arrived, changes, storedAt, isTentative } = stored;
+    const { command, needs, arrived, changes, storedAt, isTentative, warning } = stored;
     const { self } = this.parts;
     const hasChanges = (peer: NodeName): boolean =>
       hasPeerReceivedRuntimeSettings(this.parts, peer, changes);
@@ -258,13 +300,14 @@ export class CommandQueue {
       return [reply(command, problem)];
     }
     if (isTentative) return this.#write(stored, false, now);
-    if (save === null) return [reply(command, null)];
-    if (needs.save === "advised") return [reply(command, null, save.problem)];
+    if (save === null) return [reply(command, null, warning)];
+    if (needs.save === "advised") return [reply(command, null, warning, save.problem)];
     return [
       save.problem === null
         ? reply(
           command,
           null,
+          warning,
           warningIfOfflineNodesLackSetting(command.request, save.savedBy, this.parts),
         )
         : reply(command, save.problem),
@@ -311,9 +354,11 @@ export class CommandQueue {
   }
 }
 
-const reply = ({ id }: Command, problem: string | null, warning: string | null = null): Effect => ({
-  kind: "reply",
-  id,
-  problem,
-  ...warning !== null && { warning },
-});
+function reply(
+  { id }: Command,
+  problem: string | null,
+  ...warnings: readonly (string | null | undefined)[]
+): Effect {
+  const warning = warnings.filter((one) => one).join("; ");
+  return { kind: "reply", id, problem, ...warning !== "" && { warning } };
+}

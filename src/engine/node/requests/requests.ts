@@ -2,18 +2,14 @@
  * Validates administrators' requests, and either refuses them with a reason or writes them to the
  * runtime settings.
  */
-import { promotionScoreOf } from "../../scheduler/mod.ts";
 import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansOfUnitOnNode,
   describeBan,
-  describeOutdatedReplica,
   errorIfRuntimeSettingsTooLarge,
   type Event,
   type FenceAction,
-  findOutdatedReplica,
   formatClearBanCommand,
-  formatScore,
   INFINITY,
   type Instant,
   type NodeName,
@@ -351,27 +347,7 @@ function badTarget(
   }
   if (node.standing !== "online") return `${to} is ${node.standing}`;
   return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view) ??
-    whyIneligible(unit, to, { ...node.attributes.permanent, ...node.attributes.transient }) ??
-    whyOutdated(unit, to, view) ??
     movesBackAtOnce(unit, to, view);
-}
-
-function whyIneligible(
-  unit: Unit,
-  to: NodeName,
-  attributes: Readonly<Record<string, string>>,
-): string | null {
-  const score = unit.clone?.meta.promotable ? promotionScoreOf(unit, attributes) ?? 0 : 0;
-  return score >= 0
-    ? null
-    : `its agent does not allow a promotion on ${to} (promotion score ${
-      formatScore(score)
-    }); check the replication`;
-}
-
-function whyOutdated({ name }: Unit, to: NodeName, view: AdminRequestContext): string | null {
-  const replica = findOutdatedReplica(view.snapshot(), name, to);
-  return replica ? `${describeOutdatedReplica(replica)}; wait until it has caught up` : null;
 }
 
 function whyBanned(
@@ -442,7 +418,6 @@ function nowhereElse(
   if (others.length === 0) return "no other node is online";
   const problems = others.map(({ name }) =>
     whyBanned(unit, name, view) ?? failedTooOften(unit, name, view) ??
-      whyOutdated(unit, name, view) ??
       movesBackAtOnce(unit, name, view)
   );
   return problems.every((problem) => problem !== null) ? problems[0] ?? null : null;

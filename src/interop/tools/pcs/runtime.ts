@@ -73,14 +73,12 @@ const forNodes = (...verb: readonly string[]): PcsRuntimeCommand =>
     ({ words, options }, snapshot) => {
       if (options.has("--all") && words.length > 0) throwPcsError("specify either nodes or --all");
       checkNodes(words, snapshot);
-      const nodes = options.has("--all")
-        ? snapshot.nodes.filter(({ witness }) => !witness).map(({ name }) => name)
-        : words.length > 0
-        ? words
-        : [snapshot.node];
-      // `--all` implies `--force`: if every node enters standby, no node needs to be ready to take
-      // over.
-      const isForced = options.has("--force") || options.has("--all");
+      const all: readonly string[] = snapshot.nodes.filter(({ witness }) => !witness)
+        .map(({ name }) => name);
+      const nodes = options.has("--all") ? all : words.length > 0 ? words : [snapshot.node];
+      // Naming every node implies `--force`, because the services are then meant to stop.
+      const isForced = options.has("--force") || options.has("--all") ||
+        all.every((name) => words.includes(name));
       const force = verb[0] === "standby" && isForced ? ["--force"] : [];
       // Pass `--no-wait` for every node but the last. Otherwise, the first node's resources could
       // move to a node that is about to enter standby too.

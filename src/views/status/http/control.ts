@@ -13,7 +13,7 @@ import {
   LENGTH_LIMITED_NAME_SCHEMA,
   type NodeName,
 } from "../../../model/mod.ts";
-import type { AdminOrAgentRequest } from "../../../engine/node/mod.ts";
+import type { AdminOrAgentRequest, Effect } from "../../../engine/node/mod.ts";
 import {
   answerJson,
   createStatusHttpApp,
@@ -23,10 +23,24 @@ import {
 import { pictureOf } from "./picture.ts";
 
 /**
- * The reply to an operator's request: null if it was accepted, an object if it was accepted with a
- * warning, or a string with the reason for a refusal.
+ * The reply to an operator's request: null if it was accepted, or a string with the reason for a
+ * refusal. An object adds a warning to the former, or `waitsFor` to the latter.
  */
-export type OperatorRequestReply = string | null | { readonly warning: string };
+export type OperatorRequestReply =
+  | string
+  | null
+  | { readonly warning: string }
+  | { readonly problem: string; readonly waitsFor: string };
+
+export function operatorReplyOf(
+  { problem, warning, waitsFor }: Effect & { readonly kind: "reply" },
+): OperatorRequestReply {
+  if (problem === null) return warning === undefined ? null : { warning };
+  return waitsFor === undefined ? problem : { problem, waitsFor };
+}
+
+/** The query string that marks a control request as coming from a resource agent. */
+export const AGENT_CALL_QUERY_STRING = "?agent";
 
 /** Passes an operator's request to the cluster engine. `by` is the user who sent it, if known. */
 export type OperatorRequestSubmitter = (
@@ -253,7 +267,7 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
  *
  * A POST returns 200 if accepted, 400 for an invalid body, 403 for an unprivileged caller, and 409
  * if the engine refuses. The response has the reason for a failure in `problem`. A successful
- * response may have a `warning`.
+ * response may have a `warning`. A refusal with `waitsFor` should pass, so the client may repeat it.
  */
 export function createControlApp(
   source: StatusDocumentProvider,
@@ -284,9 +298,12 @@ export function createControlApp(
       if (request === null) {
         return answerJson(context, { problem: `the body must be JSON of the form ${form}` }, 400);
       }
-      const reply = await submit(request, by);
-      return typeof reply === "string"
-        ? answerJson(context, { problem: reply }, 409)
+      const fromAgent = new URL(context.req.url).search === AGENT_CALL_QUERY_STRING &&
+        (request.kind === "standby" || request.kind === "ban");
+      const reply = await submit(fromAgent ? { ...request, fromAgent } : request, by);
+      if (typeof reply === "string") return answerJson(context, { problem: reply }, 409);
+      return reply !== null && "problem" in reply
+        ? answerJson(context, reply, 409)
         : answerJson(context, { problem: null, ...reply });
     });
   }

@@ -2,7 +2,12 @@
  * Each node checks in advance whether it could start the resources. This file turns the results
  * into status warnings.
  */
-import { type Condition, type ConditionCode, conditionOf } from "../../../model/mod.ts";
+import {
+  type Condition,
+  type ConditionCode,
+  conditionOf,
+  supportsFeature,
+} from "../../../model/mod.ts";
 import type {
   ClusterStatusSnapshot,
   NodeView,
@@ -72,11 +77,15 @@ export const daemonCanCheckStandbyReadiness = (snapshot: ClusterStatusSnapshot):
   snapshot.nodes.some(({ readiness }) => readiness !== undefined);
 
 /**
- * Returns the `force` field of a request. It allows a move to a node whose advance check found that
- * it cannot start the resources. The field is omitted for an older daemon, which would reject it.
+ * Returns the `force` field of a move, standby or ban. The field is omitted for hb 0.1.0, which
+ * would reject it. hb 0.2.0 shows its support only through its readiness results.
  */
 export const forceFieldIfDaemonSupportsIt = (
   isForced: boolean,
   snapshot: ClusterStatusSnapshot,
-): { readonly force?: true } =>
-  isForced && daemonCanCheckStandbyReadiness(snapshot) ? { force: true } : {};
+): { readonly force?: true } => {
+  const hb = snapshot.nodes.find(({ name }) => name === snapshot.node)?.hb;
+  const isSupported = (hb && supportsFeature(hb, "forcedMoves")) ||
+    daemonCanCheckStandbyReadiness(snapshot);
+  return isForced && isSupported ? { force: true } : {};
+};

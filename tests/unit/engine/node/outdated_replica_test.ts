@@ -66,7 +66,7 @@ Deno.test("with wait_for_all, a DRBD secondary that was banned while offline is 
       rig.run(8000);
       rig.restorePower = () => {};
       rig.crash(SECONDARY);
-      assertEquals(await fencePeer(rig), "[0] ");
+      assertMatch(await fencePeer(rig), waits ? /^\[0\] $/ : /^\[0\] ($|Warning: n2 is offline)/);
       assert(!rig.daemons.has(SECONDARY));
       rig.crash(PRIMARY);
       rig.start(SECONDARY);

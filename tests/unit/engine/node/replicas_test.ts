@@ -127,7 +127,10 @@ Deno.test("after a cluster restart, an outdated replica gets time to catch up de
   score(rig, n2, 1000);
   inTurn(rig).start(n1);
   assertEquals(primaries(rig, 5000), [n1]);
-  assertMatch(await hb(rig, n1, "move data n2"), /^\[1\].*wait until it has caught up/);
+  assertMatch(
+    await hb(rig, n1, "move data n2 --timeout 1s"),
+    /^\[1\].*wait until it has caught up/,
+  );
   assertEquals(primaries(rig, 10_000), [n2]);
 });
 
@@ -216,7 +219,9 @@ Deno.test("consent is refused while a primary runs, and for wrong names", async 
 
 Deno.test("a replica stays outdated if its clone or resource is renamed", async () => {
   const rig = cluster();
-  for (const command of ["standby n2", "standby n1", "online n2"]) await hb(rig, n1, command);
+  for (const command of ["standby n2", "standby n1 --force", "online n2"]) {
+    await hb(rig, n1, command);
+  }
   for (const [clone, of] of [["store", "db"], ["data", "kv"], ["store", "kv"]]) {
     for (const node of rig.names) rig.reload(node, clusterConfig(shapeOf(2, "", clone, of)));
     assertEquals(primaries(rig, 3000), []);
@@ -228,7 +233,9 @@ Deno.test("undoing a rename does not restore the earlier record of the replicas"
   const rig = cluster();
   for (const node of rig.names) rig.reload(node, clusterConfig(shapeOf(2, "", "store", "kv")));
   assertEquals(primaries(rig, 3000), [n1]);
-  for (const command of ["standby n2", "standby n1", "online n2"]) await hb(rig, n1, command);
+  for (const command of ["standby n2", "standby n1 --force", "online n2"]) {
+    await hb(rig, n1, command);
+  }
   for (const node of rig.names) rig.reload(node, clusterConfig(shapeOf(2)));
   assertEquals(primaries(rig, 3000), []);
   assertMatch(rig.nagios(), ADVICE);
@@ -280,7 +287,9 @@ Deno.test("a replica whose synchronization timed out is outdated until it restar
 Deno.test("an unreadable record leaves only its primary current, until a primary replaces it", async () => {
   for (const ending of ["online n1", ACCEPT]) {
     const rig = cluster();
-    for (const command of ["standby n2", "standby n1", "online n2"]) await hb(rig, n1, command);
+    for (const command of ["standby n2", "standby n1 --force", "online n2"]) {
+      await hb(rig, n1, command);
+    }
     for (const node of rig.names) {
       rig.crash(node);
       const { disk } = rig.host(node);

@@ -1,0 +1,146 @@
+/**
+ * The guard keeps a move, standby or ban from taking a service away by accident.
+ *
+ * A checklist of the destination would miss constraints and dependent resources, so the guard
+ * compares the predicted outcomes with and without the command. A service that runs only without
+ * the command is *lost*. The command is then:
+ *
+ * - postponed, if the service would run once the other nodes have joined, started and caught up.
+ *   The daemon stores nothing and the client repeats the command, so an interrupted client leaves
+ *   nothing behind;
+ * - accepted with a warning, if a standby or ban takes the last node from an ordinary service;
+ * - refused otherwise. A primary is never ordinary: its replicas cannot catch up without it.
+ */
+import { type ClusterNodeState, type ClusterState, type NodeName } from "../../../model/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
+import type { AdminOrAgentRequest } from "../input.ts";
+import { isUp, outcomeOf, providersOf, type Service, servicesIn, whenReady } from "./outcome.ts";
+import { Successors } from "./successors.ts";
+
+type Guarded = AdminOrAgentRequest & { readonly kind: "move" | "standby" | "ban" };
+
+/** A ban with an ID comes from a program, such as DRBD's fence handler, and may protect data. */
+export const isGuarded = (request: AdminOrAgentRequest): request is Guarded =>
+  request.kind === "move" ||
+  (request.kind === "standby" && request.on && !request.fromAgent) ||
+  (request.kind === "ban" && request.id === null && !request.validateOnly && !request.fromAgent);
+
+/** True if the guard or a failback depends on which resources the nodes could start now. */
+export const needsReadinessCheck = (request: AdminOrAgentRequest): boolean =>
+  (isGuarded(request) && !request.force) || request.kind === "verifyReadiness" ||
+  request.kind === "cleanup" ||
+  (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
+
+/** An empty verdict accepts the command. */
+export interface Verdict {
+  readonly problem?: string;
+  /** Accompanies a problem that should pass by itself. */
+  readonly waitsFor?: string;
+  readonly warning?: string;
+}
+
+/**
+ * Yields between the stages of planning.
+ * @param view includes the command's settings, as `after` does.
+ */
+export function* judge(
+  request: Guarded,
+  view: ActiveConfigWithRuntimeState,
+  before: ClusterState,
+  after: ClusterState,
+): Generator<void, Verdict> {
+  const without = yield* outcomeOf(before);
+  const outcome = yield* outcomeOf(after);
+  const successors = new Successors(view, after);
+  const workers = (service: Service, state: ClusterState): readonly NodeName[] =>
+    providersOf(service, state).filter((node) => successors.faultOf(service.unit, node) === null);
+  const services = servicesIn(view.units, without).filter((one) =>
+    workers(one, without).length > 0
+  );
+  const lost = services.filter((one) => workers(one, outcome).length === 0);
+
+  if (request.kind === "move") {
+    const verdict = yield* judgeArrival(request, view, { after, without, outcome }, successors);
+    if (verdict !== null) return verdict;
+  }
+
+  const warning = `${namesOf(lost)} will stop, because no other node can take over`;
+  if (request.force) return lost.length === 0 ? {} : { warning };
+  const refusal = (reason: string, stopped: readonly Service[], remedy: string): string =>
+    `${reason}. Nothing was changed, because ${namesOf(stopped)} would stop. ` +
+    `${remedy}, or use hb ${request.kind} with --force`;
+
+  const leading = lost.find(({ promoted }) => promoted) ?? lost[0];
+  const later = leading === undefined
+    ? outcome
+    : yield* outcomeOf(whenReady(view, after, workers(leading, without)[0]!));
+  const stranded = lost.filter((one) => workers(one, later).length === 0);
+  for (const service of stranded) {
+    const from = workers(service, without)[0]!;
+    const reason = successors.defectFor(service, from) ??
+      (service.promoted || request.kind === "move" ? successors.explain(service, from) : null);
+    if (reason !== null) return { problem: refusal(reason, stranded, "Fix the cause") };
+  }
+
+  // The prediction skips the time that a start takes. An instance that is starting anyway must be
+  // up before the last working one stops.
+  const early = services.filter((service) => {
+    const next = workers(service, outcome);
+    const running = providersOf({ ...service, promoted: false }, without);
+    const up = after.nodes.filter((node) => isUp(service, node)).map(({ name }) => name);
+    return service.unit.clone !== null && up.length > 0 &&
+      next.some((node) => running.includes(node)) && !next.some((node) => up.includes(node));
+  });
+  const delayed = [...lost.filter((one) => !stranded.includes(one)), ...early];
+  const first = delayed.find(({ unit }) => unit.clone !== null) ?? delayed[0];
+  if (first === undefined) return lost.length === 0 ? {} : { warning };
+  const next = workers(first, lost.includes(first) ? later : outcome)[0]!;
+  const waitsFor = successors.delayOf(first, next);
+  return { problem: refusal(waitsFor, delayed, "Repeat the command later"), waitsFor };
+}
+
+/**
+ * Holds back a move that would have no effect yet, because the DC would discard it. Not even
+ * `--force` promotes a replica that is behind.
+ */
+function* judgeArrival(
+  { unit: name, to }: Guarded & { readonly kind: "move" },
+  view: ActiveConfigWithRuntimeState,
+  { after, without, outcome }: Readonly<Record<"after" | "without" | "outcome", ClusterState>>,
+  successors: Successors,
+): Generator<void, Verdict | null> {
+  const unit = view.units.find((one) =>
+    one.name === name || one.members.some(({ id }) => id as string === name)
+  )!;
+  const moving = (state: ClusterState): readonly Service[] =>
+    servicesIn([unit], state).filter(({ promoted }) => promoted || unit.clone === null);
+  const [service] = moving(without);
+  const from = service === undefined ? [] : providersOf(service, without);
+  const targets = after.nodes.filter(({ name, standing }) =>
+    standing === "online" && (to === null ? !from.includes(name) : name === to)
+  );
+  const arrivalIn = (state: ClusterState): ClusterNodeState | undefined =>
+    targets.find(({ name }) => moving(state).some((one) => providersOf(one, state).includes(name)));
+  if (arrivalIn(outcome)) return null;
+  const next = service && arrivalIn(yield* outcomeOf(whenReady(view, after, from[0]!)));
+  const lags = (next ? [next] : targets).map(({ name }) => successors.lagOf(unit, name));
+  const lag = lags.includes(null) ? undefined : lags[0] ?? undefined;
+  if (!next) return lag === undefined ? null : { problem: `${lag}. Nothing was changed` };
+  // A current, running replica lacks only a score, which its agent may never set.
+  if (lag === undefined && service.promoted && isUp(service, next)) return null;
+  const waitsFor = lag ?? successors.delayOf(service, next.name);
+  return { problem: `${waitsFor}. Nothing was changed`, waitsFor };
+}
+
+const MAX_NAMES = 5;
+
+function namesOf(services: readonly Service[]): string {
+  const names = [
+    ...new Set([
+      ...services.flatMap(({ unit, promoted }) => promoted ? `the primary of ${unit.name}` : []),
+      ...services.flatMap(({ unit, promoted }) => promoted ? [] : unit.name),
+    ]),
+  ];
+  const more = names.length - MAX_NAMES;
+  return names.slice(0, MAX_NAMES).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
