@@ -8,29 +8,29 @@ import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const DEADTIME = 30_000;
-const ADDRESS = "10.21.192.238";
+const ADDRESS = "10.88.4.20";
 const UNIT = "nginx-group";
 
-const HA_CF = `debugfile /var/log/ha-debug
-logfile /var/log/ha-log
-logfacility local0
-crm on
-bcast eth0 # 广播心跳的网卡
-keepalive 2 # 心跳间隔（秒）
-deadtime 30 # 多久没有心跳就认为节点已死
-warntime 10
-initdead 120
-udpport 694
-baud 19200
-ucast eth0 192.168.1.2 # 对方的地址
-auto_failback on
-node node1
+const HA_CF = `node node1
 node node2
-ping 192.168.12.1
-respawn hacluster /usr/lib64/heartbeat/ipfail
-respawn hacluster /usr/lib64/heartbeat/cibmon -d
-apiauth ipfail gid=haclient uid=hacluster
-apiauth cibmon gid=haclient uid=hacluster
+crm on
+auto_failback on
+udpport 694
+bcast eth0 # 两台服务器在同一个机柜
+ucast eth0 172.24.8.2 # 仓库的备用机
+baud 38400
+keepalive 3 # 夜间备份时负载较高
+warntime 12
+deadtime 30
+initdead 90
+ping 172.24.60.1
+apiauth ipfail uid=hacluster gid=haclient
+respawn hacluster /usr/libexec/heartbeat/ipfail
+apiauth cibmon uid=hacluster
+respawn hacluster /usr/libexec/heartbeat/cibmon
+logfacility local5
+logfile /var/log/warehouse.log
+debugfile /var/log/warehouse.debug
 `;
 
 scenario("a cluster converted from Heartbeat's files starts and fails over", {
@@ -41,12 +41,12 @@ scenario("a cluster converted from Heartbeat's files starts and fails over", {
   const old = `${n1.directory}/ha.d`;
   await Deno.mkdir(old);
   await Deno.writeTextFile(`${old}/ha.cf`, HA_CF);
-  await Deno.writeTextFile(`${old}/haresources`, `redhat6.4_3 ${ADDRESS} nginx\n`);
+  await Deno.writeTextFile(`${old}/haresources`, `retired-web ${ADDRESS} nginx\n`);
   await Deno.writeTextFile(`${old}/authkeys`, "auth 1\n1 crc\n", { mode: 0o600 });
 
   const { code, output } = await n1.hb("convert", old, "-o", `${n1.directory}/new`);
   assertEquals(code, 78, output);
-  assertStringIncludes(output, "haresources:1:1: error: redhat6.4_3");
+  assertStringIncludes(output, "haresources:1:1: error: retired-web");
   const config = await Deno.readTextFile(`${n1.directory}/new/cluster.toml`);
   await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.directory}/new/keys"\n`));
 
@@ -80,15 +80,15 @@ async function makeHosts(lab: DemoLab): Promise<void> {
     const number = index + 1;
     await node.shell(`
       hostname node${number}
-      ip addr add 192.168.1.${number}/24 dev eth0
-      ip addr add 10.21.192.${number}/24 dev eth0
-      ip route add 192.168.12.0/24 dev eth0
+      ip addr add 172.24.8.${number}/24 dev eth0
+      ip addr add 10.88.4.${number}/24 dev eth0
+      ip route add 172.24.60.0/24 dev eth0
       mount -t tmpfs tmpfs /var/log && mkdir /var/log/nginx`);
   }
   const [program = "", ...args] = lab.client.enter([
     "sh",
     "-c",
-    "ip addr add 10.21.192.100/24 dev eth0 && ip addr add 192.168.12.1/24 dev eth0",
+    "ip addr add 10.88.4.100/24 dev eth0 && ip addr add 172.24.60.1/24 dev eth0",
   ]);
   const { success } = await new Deno.Command(program, { args }).output();
   assert(success, "the client got its addresses");

@@ -1,5 +1,5 @@
 /**
- * Golden tests of `hb convert`, with published configurations and deliberately broken ones. Each
+ * Golden tests of `hb convert`, with realistic configurations and deliberately broken ones. Each
  * file in tests/golden/convert has the input files, the resulting cluster.toml and the positions of
  * the remarks. `deno test -A tests/unit/interop/convert -- --rewrite` regenerates the last two.
  */

@@ -1,4 +1,4 @@
-/** Tests pcs configuration commands taken from published guides. */
+/** Tests forms of pcs fencing and constraint commands that vendors' setup procedures rely on. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import {
@@ -66,16 +66,16 @@ Deno.test("pcs constraint colocation add accepts a role both as a keyword and as
 
 Deno.test("stonith-timeout also applies to fence devices created afterwards, unless they set their own timeout", () => {
   const { config, text } = run(
-    "property set stonith-timeout=900",
+    "property set stonith-timeout=420",
     "stonith create a fence_x pcmk_host_list=n1",
-    "stonith create b fence_x pcmk_host_list=n2 pcmk_reboot_timeout=1200",
+    "stonith create b fence_x pcmk_host_list=n2 pcmk_reboot_timeout=660",
   );
   const timeouts = (one: typeof config) => one.fencing.devices.map(({ timeout }) => timeout);
-  assertEquals(timeouts(config), [900_000, 1_200_000]);
-  assertEquals(pacemakerPropertiesInToml(text)["stonith-timeout"], "15m");
+  assertEquals(timeouts(config), [420_000, 660_000]);
+  assertEquals(pacemakerPropertiesInToml(text)["stonith-timeout"], "7m");
   const unset = run(
     "stonith create a fence_x",
-    "property set stonith-timeout=900",
+    "property set stonith-timeout=420",
     "property unset stonith-timeout",
   );
   assertEquals(timeouts(unset.config), [60_000]);
@@ -110,8 +110,8 @@ Deno.test("pcs resource clone rejects an already cloned resource with the error 
 Deno.test("a pcs location constraint with a regexp applies to all matching resources, and one constraint remove command deletes it", () => {
   const lines = [
     ...RESOURCES,
-    "resource create health-az ocf:test:App",
-    "constraint location regexp%!health-.* rule constraint-id=sick score=-INFINITY sick eq 1",
+    "resource create probe-ups ocf:test:App",
+    "constraint location regexp%!^probe- rule constraint-id=battery score=-INFINITY mains eq off",
   ];
   const { config, notes, text } = run(...lines);
   assertEquals(config.locations.map(({ resource }) => resource).toSorted(), [
@@ -119,6 +119,6 @@ Deno.test("a pcs location constraint with a regexp applies to all matching resou
     "store-clone",
   ]);
   assertMatch(notes, /not to resources that you create later/);
-  assertEquals(run(...lines, "constraint remove sick").config.locations, []);
+  assertEquals(run(...lines, "constraint remove battery").config.locations, []);
   assertMatch(refusal("constraint location regexp%^z prefers n1", text), /matches no resource/);
 });
