@@ -1,5 +1,5 @@
 /** Runs a condition watcher beside each engine of a simulated cluster, and records its alerts. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertLess } from "@std/assert";
 import { ConditionWatcher } from "../../../src/daemon/alert/condition_watcher.ts";
 import type { AlertConfig, NodeName } from "../../../src/model/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../src/views/status/mod.ts";
@@ -261,6 +261,29 @@ Deno.test("a staggered start and a rolling reboot of a slow service raise no cri
   }
   assert(longestOutage > 15, "no move outlasted the delay");
   assertEquals(critical, []);
+});
+
+Deno.test("a rebooted standby whose network comes up late raises no critical alert", async () => {
+  for (const nodes of [2, 3]) {
+    await using cluster = await new Watched({ nodes, groups: WEB }, 50, 60_000).boot();
+    await cluster.end(n2, "leave");
+    await cluster.run(10);
+    isolateNode(cluster.rig, n2);
+    cluster.start(n2);
+    assertEquals(await cluster.run(40, "critical"), []);
+    cluster.rig.network.heal();
+    assertEquals(await cluster.run(1, "critical"), []);
+    assertLess(nagiosResultOf(cluster.status(n2)).code, 2);
+    assertEquals(await cluster.run(30, "critical"), []);
+  }
+});
+
+Deno.test("a cold start is CRITICAL immediately, but raises an alert only after initdead", async () => {
+  await using cluster = new Watched({ nodes: 3, groups: WEB }, 50, 60_000);
+  cluster.start(n1);
+  assertEquals(await cluster.run(55, "critical"), []);
+  assertEquals(nagiosResultOf(cluster.status(n1)).code, 2);
+  assertEquals(await cluster.run(25, /no_quorum/), ["n1 began no_quorum"]);
 });
 
 Deno.test("the number of alerts does not grow with the number of resources", async () => {

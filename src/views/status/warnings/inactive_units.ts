@@ -23,13 +23,15 @@ export function warnOfInactiveUnits(document: StatusDocument): readonly Conditio
   return inactive.map((unit) => {
     const resource = unit.name;
     const unprobed = snapshot.nodes.find((node) => mayRunUnprobed(unit, node, snapshot));
-    if (unprobed !== undefined) {
+    if (unprobed !== undefined && !unit.cold) {
       const text = `Resource not probed yet: ${resource} may be running on ${unprobed.name}`;
       return conditionOf("not_probed", text, { resource });
     }
     const text = `${resource} is not fully running on any node${awaitedChecks(unit, snapshot)}. ` +
       `For the reason, run: hb explain ${resource}`;
-    return marked(unit, conditionOf("not_running", text, { resource }));
+    const condition = conditionOf("not_running", text, { resource });
+    // Waiting for peers and probes is part of every boot, so the alert must wait too.
+    return unprobed === undefined ? marked(unit, condition) : { ...condition, inProgress: true };
   });
 }
 
@@ -47,7 +49,7 @@ const wantedUnits = ({ units }: ClusterStatusSnapshot): readonly UnitView[] =>
 
 /** True if the unit would be fully active on the node, should its pending probes find it running. */
 function mayRunUnprobed(unit: UnitView, node: NodeView, snapshot: ClusterStatusSnapshot): boolean {
-  if (node.witness || unit.cold) return false;
+  if (node.witness) return false;
   if (!isNodeUp(node)) return node.because === "unseen" && snapshot.phase === "starting";
   const states = resourceReportsOnNode(unit.resources, node.name)
     .map((here) => here?.state ?? (node.standing === "pending" ? "unknown" : "stopped"));
