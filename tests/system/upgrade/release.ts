@@ -7,6 +7,7 @@ export const RELEASE_COMMITS = {
   "0.1.0": "0af3ec1",
   "0.2.0": "958691f",
   "0.3.0": "d265533",
+  "0.4.0": "1a0f4ff",
 } as const;
 export type Release = keyof typeof RELEASE_COMMITS;
 export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
