@@ -1,0 +1,130 @@
+/**
+ * The look-ahead of placement. A primary chooses its node before its dependents do, so it must know
+ * what each choice means for them. An outlook sums that up, assuming that each dependent then makes
+ * its own best choice.
+ */
+import { addScores, type Flaw, INFINITY, rankOfFlaws, type Score } from "../../model/mod.ts";
+import { type Cluster, type Colocation, type Copy, NONE, placeOf, type Service } from "./terms.ts";
+
+export interface Outlook {
+  /** The number of copies that should or must stay where they are, and can. */
+  readonly spared: number;
+  /** The number of copies that an unfinished plan has chosen. */
+  readonly targets: number;
+  readonly running: number;
+  /** The flaws of the node, for everything that must run there. */
+  readonly flaws: readonly Flaw[];
+  readonly score: Score;
+  /** The number of copies that are up already. */
+  readonly stable: number;
+  /** An administrator has asked for a move to this node. */
+  readonly isMove: boolean;
+  /** A running dependent would have to leave the node. */
+  readonly displaces: boolean;
+  /** The copies that need capacity on the node. */
+  readonly company: readonly Copy[];
+}
+
+export const NOTHING: Outlook = {
+  spared: 0,
+  targets: 0,
+  running: 0,
+  flaws: NONE,
+  score: 0,
+  stable: 0,
+  isMove: false,
+  displaces: false,
+  company: NONE,
+};
+
+/** What placement knows when a service takes its turn. */
+export interface Turn {
+  readonly cluster: Cluster;
+  readonly isPlaced: (service: Service) => boolean;
+  /** The copies that the service could choose now. */
+  readonly optionsOf: (service: Service) => readonly Copy[];
+  /** The outlook of a copy without its dependents. */
+  readonly alone: (copy: Copy) => Outlook;
+}
+
+/** The outlooks of the options of `root`. A negative score excludes an option. */
+export function outlooksOf(root: Service, turn: Turn): ReadonlyMap<Copy, Outlook> {
+  const seen = new Set([root]);
+  const visit = (service: Service): ReadonlyMap<Copy, Outlook> => {
+    const options = turn.optionsOf(service);
+    const pulls = turn.cluster.dependentsOf(service).flatMap((link) => {
+      if (turn.isPlaced(link.dependent) || seen.has(link.dependent)) return [];
+      seen.add(link.dependent);
+      return [pullsOf(link, options, visit(link.dependent))];
+    });
+    const outlooks = new Map<Copy, Outlook>();
+    for (const [at, copy] of options.entries()) {
+      const own = turn.alone(copy);
+      // Dependents can make up for a negative score, but cannot cause one.
+      const credit = pulls.reduce((sum, all) => sum + Math.max(0, all[at]?.score ?? 0), own.score);
+      if (credit < 0 && copy.score < 0 && own.spared === 0 && service.roleOf === null) continue;
+      outlooks.set(copy, pulls.reduce((sum, all) => add(sum, all[at] ?? NOTHING), own));
+    }
+    return outlooks;
+  };
+  return visit(root);
+}
+
+/** What the dependent adds to the outlook of each option of its primary. */
+function pullsOf(
+  link: Colocation,
+  options: readonly Copy[],
+  outlooks: ReadonlyMap<Copy, Outlook>,
+): readonly Outlook[] {
+  const { dependent, primary, score } = link;
+  const best = new Map<unknown, Outlook>();
+  for (const [copy, outlook] of outlooks) {
+    const place = placeOf(link, copy);
+    best.set(place, better(best.get(place), outlook));
+  }
+  const pulls = options.map((copy): Outlook => {
+    const place = placeOf(link, copy);
+    const here = best.get(place);
+    if (score >= INFINITY) {
+      if (here === undefined || link.attribute === "#uname") return here ?? NOTHING;
+      return { ...here, flaws: NONE, company: NONE };
+    }
+    // The weaker the colocation, the less the dependent's own wishes count.
+    const weighed = Math.round((here?.score ?? 0) * score / INFINITY);
+    const wish = { score: Math.max(1 - INFINITY, weighed) };
+    if (score > -INFINITY) return { ...NOTHING, ...wish };
+    const { spared, targets, running } = best.entries().filter(([other]) => other !== place)
+      .reduce<Outlook | undefined>((found, [, one]) => better(found, one), undefined) ?? NOTHING;
+    return { ...NOTHING, ...wish, spared, targets, running, displaces: (here?.stable ?? 0) > 0 };
+  });
+  // A dependent without influence, or a stopped one that would only push, moves nothing that is up.
+  const mayMove = link.influence && (score > 0 || dependent.copies.some(({ isUp }) => isUp)) &&
+    (primary.max === 1 || primary.unit === dependent.unit);
+  if (mayMove) return pulls;
+  const top = pulls.reduce<Outlook | undefined>(better, undefined) ?? NOTHING;
+  return pulls.map((pull, at) =>
+    options[at]?.isUp ? { ...top, stable: pull.stable, company: pull.company } : pull
+  );
+}
+
+const better = (one: Outlook | undefined, other: Outlook): Outlook =>
+  one !== undefined &&
+    (one.spared - other.spared || one.targets - other.targets || one.running - other.running ||
+        rankOfFlaws(other.flaws) - rankOfFlaws(one.flaws) || one.score - other.score) >= 0
+    ? one
+    : other;
+
+const joined = <Item>(one: readonly Item[], other: readonly Item[]): readonly Item[] =>
+  other.length === 0 ? one : one.length === 0 ? other : [...one, ...other];
+
+const add = (one: Outlook, other: Outlook): Outlook => ({
+  spared: one.spared + other.spared,
+  targets: one.targets + other.targets,
+  running: one.running + other.running,
+  flaws: joined(one.flaws, other.flaws),
+  score: addScores(one.score, other.score),
+  stable: one.stable + other.stable,
+  isMove: one.isMove || other.isMove,
+  displaces: one.displaces || other.displaces,
+  company: joined(one.company, other.company),
+});

@@ -1,0 +1,250 @@
+/**
+ * Chooses the copies that should be up. Services take turns, primaries before their dependents.
+ * Each takes its best copies by one comparison, `CRITERIA`.
+ */
+import { addScores, type Flaw, INFINITY, isMember } from "../../model/mod.ts";
+import { Capacity } from "./capacity.ts";
+import { NOTHING, type Outlook, outlooksOf, type Turn } from "./outlook.ts";
+import type { Reason } from "./problem.ts";
+import { decidingFlaw, flawsAgainst, ranksOf } from "./ranks.ts";
+import { totalOf } from "./scores.ts";
+import {
+  type Cluster,
+  type Colocation,
+  type Copy,
+  type Criterion,
+  type Limits,
+  nameOf,
+  NONE,
+  placeOf,
+  type ScorePart,
+  type Service,
+  type Verdict,
+} from "./terms.ts";
+
+export interface Placement {
+  readonly chosen: ReadonlySet<Copy>;
+  readonly verdictOf: (copy: Copy) => Verdict;
+}
+
+interface Candidate {
+  readonly copy: Copy;
+  readonly outlook: Outlook;
+  readonly running: number;
+  readonly rank: number;
+  /** The chosen copies of the service on the same node. */
+  readonly siblings: number;
+  readonly load: number;
+}
+
+/** The lowest cost wins. A criterion matters only if all before it are tied. */
+const CRITERIA: readonly (readonly [Criterion, (candidate: Candidate) => number])[] = [
+  ["spared", ({ outlook }) => -outlook.spared],
+  ["target", ({ outlook }) => -outlook.targets],
+  ["spread", ({ copy, siblings }) => copy.isUp ? 0 : siblings],
+  ["dependents", ({ running }) => -running],
+  ["rank", ({ rank }) => rank],
+  ["score", ({ outlook }) => -outlook.score],
+  ["stability", ({ copy }) => copy.isUp ? (copy.seen.state === "promoted" ? -1 : 0) : 1],
+  ["stability", ({ outlook }) => -outlook.stable],
+  ["stability", ({ copy }) => copy.broken ? 1 : 0],
+  ["load", ({ load }) => load],
+];
+
+const deciding = (one: Candidate, other: Candidate) =>
+  CRITERIA.find(([, cost]) => cost(one) !== cost(other));
+
+function better(one: Candidate, other: Candidate): Candidate {
+  const cost = deciding(one, other)?.[1];
+  return cost !== undefined && cost(other) < cost(one) ? other : one;
+}
+
+const NO_ROOM: Reason = { kind: "told", text: "the node lacks the capacity" };
+const NEGATIVE: Reason = { kind: "told", text: "its score there is negative" };
+
+export function* place(cluster: Cluster, limits: Limits): Generator<void, Placement> {
+  const { problem, primariesOf } = cluster;
+  const priorities = turnsOf(cluster);
+  const stays = (copy: Copy): boolean =>
+    copy.isUp && (copy.held !== null || limits.pinned.has(copy));
+  // These grow as the services take their turns. Nothing in them is ever revised.
+  const capacity = new Capacity(cluster, priorities, stays);
+  const placed = new Map<Service, readonly Copy[]>();
+  const places = new Map<Colocation, ReadonlySet<unknown>>();
+  const records = new Map<Copy, Reason | readonly [own: Candidate, best: Candidate]>();
+
+  /** The effect of each colocation whose primary has had its turn. */
+  function following(copy: Copy): readonly (ScorePart & { link: Colocation })[] {
+    const links = primariesOf(copy.service);
+    return links.length === 0 ? NONE : links.flatMap((link) => {
+      const primaries = placed.get(link.primary);
+      if (primaries === undefined) return [];
+      const promoted = link.unless && placed.get(link.unless) || NONE;
+      const taken = places.get(link) ?? new Set(
+        primaries.filter((one) => !promoted.some(({ at }) => at === one.at))
+          .map((one) => placeOf(link, one)),
+      );
+      places.set(link, taken);
+      const isWith = taken.has(placeOf(link, copy));
+      const score = link.score >= INFINITY ? (isWith ? 0 : -INFINITY) : isWith ? link.score : 0;
+      return score === 0 ? [] : [{ name: link.name, score, kind: "follow", link } as const];
+    });
+  }
+
+  const ownExclusion = (copy: Copy): Reason | null =>
+    copy.banned ?? copy.held?.reason ?? (limits.spared.has(copy) ? null : copy.avoided) ??
+      limits.vetoed.get(copy)?.reason ?? null;
+  const separation = (copy: Copy) => following(copy).find(({ score }) => score <= -INFINITY);
+
+  const turn: Turn = {
+    cluster,
+    isPlaced: (service) => placed.has(service),
+    optionsOf: ({ copies }) =>
+      copies.filter((copy) => stays(copy) || (!ownExclusion(copy) && !separation(copy))),
+    alone: (copy) => ({
+      spared: stays(copy) ? INFINITY : Number(limits.spared.has(copy) || isAnchored(copy)),
+      targets: Number(problem.targets.size > 0 && problem.targets.has(nameOf(copy))),
+      running: 1,
+      flaws: problem.flaws.size === 0 ? NONE : flawsOf(copy, cluster),
+      score: addScores(copy.score, totalOf(following(copy))),
+      stable: Number(copy.isUp),
+      isMove: copy.parts.some(({ kind }) => kind === "move"),
+      displaces: false,
+      company: capacity.matters && copy.service.roleOf === null ? [copy] : NONE,
+    }),
+  };
+
+  function choose(service: Service): readonly Copy[] {
+    const options = turn.optionsOf(service);
+    // Most members of a group, and most instances, have no choice and need no look-ahead.
+    const isForced = options.length <= Math.min(service.max, service.unit.clone?.isUnique ? 1 : Infinity) &&
+      options.every(({ score }) => score >= 0);
+    const outlooks = isForced
+      ? new Map(options.map((copy) => [copy, turn.alone(copy)]))
+      : outlooksOf(service, turn);
+    for (const copy of options) if (!outlooks.has(copy)) records.set(copy, NEGATIVE);
+    const rankOf = ranksOf(outlooks);
+    const chosen: Copy[] = [];
+    const siblings = new Map<unknown, number>();
+    const take = (copy: Copy): void => {
+      chosen.push(copy);
+      capacity.take(copy);
+      for (const key of [copy.host, copy.instance]) siblings.set(key, (siblings.get(key) ?? 0) + 1);
+    };
+    const candidateFor = (copy: Copy): Candidate | null => {
+      const outlook = outlooks.get(copy) ?? NOTHING;
+      const { company, isMove } = outlook;
+      const fitting = company.length === 0 ? 0 : capacity.fitting(copy, company, isMove);
+      if (fitting === 0 && company[0] === copy) return records.set(copy, NO_ROOM) && null;
+      return {
+        copy,
+        outlook,
+        running: outlook.running - (company.length - fitting),
+        rank: rankOf(copy),
+        siblings: siblings.get(copy.host) ?? 0,
+        load: capacity.loadOn(copy.host),
+      };
+    };
+    const hasRoom = (copy: Copy): boolean => {
+      if ((siblings.get(copy.host) ?? 0) >= service.nodeMax) return false;
+      // A copy that hb cannot reach keeps others from going up, but displaces none.
+      const rivals = copy.isUp && chosen.some(stays) ? chosen.filter(isPresent) : chosen;
+      return rivals.length < service.max &&
+        (copy.instance === "" || !siblings.has(copy.instance) ||
+          !rivals.some(({ instance }) => instance === copy.instance));
+    };
+    /** Takes the best copy of the pool, if it passes the test. */
+    const pick = (pool: readonly Copy[], accepts = (_: Copy) => true): boolean => {
+      const candidates = pool.filter(hasRoom).flatMap((copy) => candidateFor(copy) ?? []);
+      const best = candidates.length === 0 ? null : candidates.reduce(better);
+      if (best === null || !accepts(best.copy)) return false;
+      for (const candidate of candidates) records.set(candidate.copy, [candidate, best]);
+      take(best.copy);
+      return true;
+    };
+
+    capacity.release(service);
+    options.filter(stays).forEach(take);
+    const open = [...outlooks.keys()].filter((copy) => !stays(copy));
+    if (service.unit.clone?.isUnique && service.roleOf === null) {
+      // The instances that want to stay go first, so that no other takes their place.
+      const pools = [...Map.groupBy(open, ({ instance }) => instance).values()];
+      const rest = pools.filter((pool) => !pick(pool, ({ isUp }) => isUp));
+      const [running, stopped] = [true, false].map((isUp) =>
+        rest.filter((pool) => pool.some((copy) => copy.isUp) === isUp)
+      );
+      for (const pool of [...running ?? [], ...stopped ?? []]) pick(pool);
+    } else while (pick(open));
+    return chosen;
+  }
+
+  let count = 0;
+  for (const service of priorities.keys()) {
+    if (++count % 250 === 0) yield;
+    placed.set(service, choose(service));
+  }
+  const chosen = new Set([...placed.values()].flat());
+
+  function verdictOf(copy: Copy): Verdict {
+    const parts = [...copy.parts, ...following(copy)];
+    const record = records.get(copy);
+    const against = chosen.has(copy) ? null : ownExclusion(copy) ?? separationOf(copy) ??
+      (record !== undefined && "kind" in record ? record : null);
+    if (against !== null) return { score: -INFINITY, parts, against, lost: null };
+    if (record === undefined || "kind" in record) {
+      const [to] = chosen.has(copy) ? [] : placed.get(copy.service) ?? [];
+      const lost = to ? { to, by: "spared", flaw: null } as const : null;
+      return { score: totalOf(parts), parts, against, lost };
+    }
+    const [own, best] = record;
+    const by = deciding(own, best)?.[0] ?? "order";
+    const flaws = ({ copy, outlook }: Candidate) => flawsAgainst(copy, outlook);
+    const flaw = decidingFlaw(flaws(own), flaws(best));
+    const lost = chosen.has(copy) ? null : { to: best.copy, by, flaw };
+    return { score: own.outlook.score, parts, against, lost };
+  }
+
+  function separationOf(copy: Copy): Reason | null {
+    const { name } = separation(copy) ?? {};
+    const [resource, node] = [copy.service.member.id, copy.host.name];
+    return name === undefined ? null : { kind: "constraint", resource, node, name };
+  }
+
+  return { chosen, verdictOf };
+}
+
+/** True for the keeper of a split brain, and for the target of a half-finished live migration. */
+const isAnchored = ({ service, host, seen, isUp }: Copy): boolean =>
+  (isUp && service.unit.keeper === host.name) || seen.arrivesFrom !== undefined;
+
+const isPresent = ({ host, broken }: Copy): boolean => isMember(host) && broken?.kind !== "kept";
+
+/** The copy's own flaws, and those of the clone instances that it needs on its node. */
+const flawsOf = (copy: Copy, { primariesOf, problem }: Cluster): readonly Flaw[] => [
+  ...copy.flaws,
+  ...primariesOf(copy.service).filter(({ primary: { unit, roleOf }, score, attribute, unless }) =>
+    unit.clone !== null && unit !== copy.service.unit && roleOf === null && unless === null &&
+    score >= INFINITY && attribute === "#uname"
+  ).flatMap(({ primary }) => primary.unit.members)
+    .flatMap(({ id }) => problem.flaws.get(id) ?? NONE)
+    .filter(({ node }) => node === copy.host.name),
+];
+
+/**
+ * The services in the order of their turns, each with its priority: by priority, then in the order
+ * of the configuration. A primary goes before its dependents, and shares their priority.
+ */
+function turnsOf({ services, primariesOf }: Cluster): ReadonlyMap<Service, number> {
+  const [seen, turns] = [new Set<Service>(), new Map<Service, number>()];
+  const priorityOf = ({ member }: Service): number => member.meta.priority ?? 0;
+  const visit = (service: Service, priority: number): void => {
+    if (seen.has(service)) return;
+    seen.add(service);
+    for (const { primary, unless } of primariesOf(service)) visit(unless ?? primary, priority);
+    turns.set(service, priority);
+  };
+  for (const service of services.toSorted((a, b) => priorityOf(b) - priorityOf(a))) {
+    visit(service, priorityOf(service));
+  }
+  return turns;
+}

@@ -1,0 +1,220 @@
+/** Turns groups, roles, constraints and resource sets into plain colocations and orders. */
+import {
+  type ColocationConstraint,
+  type ColocationSetConstraint,
+  INFINITY,
+  type OrderConstraint,
+  type OrderConstraintAction,
+  type OrderSetConstraint,
+} from "../../model/mod.ts";
+import type { Resolver } from "./names.ts";
+import type { Problem } from "./problem.ts";
+import { leaders } from "./scores.ts";
+import type { Colocation, Direction, Order, Service } from "./terms.ts";
+
+interface Relations {
+  readonly colocations: readonly Colocation[];
+  readonly orders: readonly Order[];
+}
+
+export function relationsOf(
+  { constraints }: Problem,
+  services: readonly Service[],
+  resolve: Resolver,
+): Relations {
+  const inherent = services.flatMap((service, index) => {
+    const previous = services[index - 1];
+    return [
+      ...service.roleOf ? [stack(service.roleOf, service)] : [],
+      ...previous?.unit === service.unit && !previous.roleOf === !service.roleOf
+        ? [stack(previous, service)]
+        : [],
+    ];
+  });
+  const orders = [
+    ...constraints.orders.map((one) => ({ ...one, first: [one.first] })),
+    ...constraints.orderSets.flatMap(pairsInOrderSet),
+  ].map((one) => ordersFor(one, resolve));
+  const colocations = [
+    ...constraints.colocations,
+    ...constraints.colocationSets.flatMap(pairsInColocationSet),
+  ].flatMap((one) => colocationsFor(one, resolve));
+  const all = [...inherent, { colocations, orders: [] }, ...orders];
+  return {
+    colocations: all.flatMap((one) => one.colocations),
+    orders: all.flatMap((one) => one.orders),
+  };
+}
+
+const WITH = { unless: null, score: INFINITY, attribute: "#uname" } as const;
+
+/** `above` runs on top of `below`: a group member on its predecessor, or a role on its instance. */
+function stack(below: Service, above: Service): Relations {
+  const { group, clone } = above.unit;
+  const isRole = above.roleOf === below;
+  const shared = { scope: clone === null ? "cluster" : "instance", quorum: null } as const;
+  return {
+    colocations: !isRole && !clone && !group?.isColocated ? [] : [{
+      ...WITH,
+      name: isRole ? `an instance of ${below.member.id}` : `colocation group ${group?.name}`,
+      dependent: above,
+      primary: below,
+      influence: !isRole && (above.member.meta.critical ?? true),
+    }],
+    orders: !isRole && !group?.isOrdered ? [] : [
+      { ...shared, ...going("up", "up"), first: [below], then: above, strength: "support" },
+      { ...shared, ...going("down", "down"), first: [above], then: below, strength: "condition" },
+    ],
+  };
+}
+
+const going = (firstGoes: Direction, thenGoes: Direction) => ({ firstGoes, thenGoes });
+
+/** A group follows through its first member. To require a group is to require its last member. */
+function colocationsFor(one: ColocationConstraint, resolve: Resolver): readonly Colocation[] {
+  const primaries = resolveOrPlain(resolve, one.with, one.withRole);
+  const primary = one.score >= INFINITY ? primaries.at(-1) : primaries[0];
+  if (primary === undefined || one.score === 0) return [];
+  const [promoted = null] = resolve(primary.member.id, "promoted");
+  return leaders(resolveOrPlain(resolve, one.resource, one.resourceRole))
+    .filter((dependent) => dependent !== primary)
+    .map((dependent) => ({
+      name: one.id.startsWith("colocation-") ? one.id : `colocation ${one.id}`,
+      dependent,
+      primary,
+      unless: one.withRole === "unpromoted" ? promoted : null,
+      score: one.score,
+      attribute: one.nodeAttribute,
+      influence: one.influence ?? dependent.member.meta.critical ?? true,
+    }));
+}
+
+/** A resource that cannot be promoted stands for its own promoted role. */
+const resolveOrPlain = (resolve: Resolver, ...[name, role]: Parameters<Resolver>) =>
+  resolve(name, role).length > 0 ? resolve(name, role) : resolve(name);
+
+const neighbors = <Item>(items: readonly Item[]): (readonly [Item, Item])[] =>
+  items.slice(1).map((item, index) => [items[index] as Item, item]);
+
+/** In a set, each member follows its predecessor. Each set follows the next set. */
+function pairsInColocationSet(all: ColocationSetConstraint): readonly ColocationConstraint[] {
+  type Set = ColocationSetConstraint["sets"][number];
+  const pair = (resource: string, from: Set, other: string, to: Set, score: number) => ({
+    id: all.id,
+    resource,
+    resourceRole: from.role,
+    with: other,
+    withRole: to.role,
+    score,
+    nodeAttribute: "#uname",
+    influence: all.influence,
+  });
+  const within = all.sets.filter(({ sequential }) => sequential).flatMap((set) => {
+    const score = set.score ?? all.score;
+    return set.resources.flatMap((name, index) =>
+      set.resources.slice(score < 0 ? 0 : Math.max(0, index - 1), index)
+        .map((other) => pair(name, set, other, set, score))
+    );
+  });
+  const between = neighbors(all.sets).flatMap(([from, to]) =>
+    (from.sequential ? from.resources.slice(0, 1) : from.resources).flatMap((name) =>
+      (to.sequential ? to.resources.slice(-1) : to.resources)
+        .map((other) => pair(name, from, other, to, all.score))
+    )
+  );
+  return [...within, ...between];
+}
+
+/** With `requireAll = false`, any one of `first` suffices. */
+type OrderPair = Omit<OrderConstraint, "first"> & { readonly first: readonly string[] };
+
+function pairsInOrderSet({ id, sets, kind, symmetrical }: OrderSetConstraint): OrderPair[] {
+  type Set = OrderSetConstraint["sets"][number];
+  const pair = (first: readonly string[], from: Set, then: string, to: Set, requireAll = true) => {
+    const [firstAction, thenAction] = [from.action ?? "start", to.action ?? "start"];
+    return { id, kind, symmetrical, first, firstAction, then, thenAction, requireAll };
+  };
+  return [
+    ...sets.filter(({ sequential }) => sequential).flatMap((set) =>
+      set.resources.flatMap((then, index) =>
+        set.resources.slice(kind === "serialize" ? 0 : Math.max(0, index - 1), index)
+          .map((first) => pair([first], set, then, set))
+      )
+    ),
+    ...neighbors(sets).flatMap(([from, to]) =>
+      to.resources.flatMap((then) =>
+        from.requireAll
+          ? from.resources.map((first) => pair([first], from, then, to))
+          : [pair(from.resources, from, then, to, false)]
+      )
+    ),
+  ];
+}
+
+const MEANING = {
+  start: { role: "started", goes: "up" },
+  stop: { role: "started", goes: "down" },
+  promote: { role: "promoted", goes: "up" },
+  demote: { role: "promoted", goes: "down" },
+} as const satisfies Record<OrderConstraintAction, unknown>;
+
+const opposite = (goes: Direction): Direction => goes === "up" ? "down" : "up";
+
+/** The members of a group that go in this direction first, or last. The rest follow from them. */
+const endsOf = (members: readonly Service[], goes: Direction, end: "first" | "last") =>
+  members[0]?.unit.group?.isOrdered === false
+    ? members
+    : (goes === "up") === (end === "first")
+    ? members.slice(0, 1)
+    : members.slice(-1);
+
+function ordersFor(one: OrderPair, resolve: Resolver): Relations {
+  const [from, to] = [MEANING[one.firstAction], MEANING[one.thenAction]];
+  const firsts = one.first.map((name) => resolve(name, from.role));
+  const thens = resolve(one.then, to.role);
+  const [first, then] = [firsts.flat()[0], thens[0]];
+  if (first === undefined || then === undefined) return { colocations: [], orders: [] };
+  const isMandatory = one.kind === "mandatory";
+  const quorum = first.unit.clone?.min || (one.requireAll ? null : 1);
+  // An address that leaves a frozen stateless instance must not wait for that instance's restart.
+  const isLocal = first.unit.clone !== null &&
+    ((then.unit.clone?.interleaves && quorum === null) ||
+      (one.kind === "optional" && first.member.isStateless));
+  const scope = isLocal ? "node" : "cluster";
+  const link = (
+    before: readonly (readonly Service[])[],
+    firstGoes: Direction,
+    after: readonly Service[],
+    thenGoes: Direction,
+    isRequired: boolean,
+    quorum: number | null,
+  ): Order[] => {
+    const supports = one.symmetrical && firstGoes === "up" && thenGoes === "up";
+    const strength = !isRequired ? "sequence" : supports ? "support" : "condition";
+    // A mere sequence does not pass through members without a step, so it names them all.
+    const ends = (members: readonly Service[], goes: Direction, end: "first" | "last") =>
+      isRequired ? endsOf(members, goes, end) : members;
+    const lasts = before.flatMap((members) => ends(members, firstGoes, "last"));
+    return (quorum === null ? lasts.map((service) => [service]) : [lasts]).flatMap((first) =>
+      ends(after, thenGoes, "first")
+        .map((then) => ({ first, firstGoes, then, thenGoes, scope, strength, quorum }))
+    );
+  };
+  const directions = ["down", "up"] as const;
+  const orders = one.kind === "serialize"
+    ? directions.flatMap((a) => directions.flatMap((b) => link(firsts, a, thens, b, false, null)))
+    : [
+      ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum),
+      ...!one.symmetrical ? [] : firsts.flatMap((members) =>
+        link([thens], opposite(to.goes), members, opposite(from.goes), isMandatory && !quorum, null)
+      ),
+    ];
+  // A service that needs support on its own node can run only there.
+  const colocations = orders.filter(({ strength }) => isLocal && strength === "support")
+    .flatMap(({ first, then }) =>
+      first.map((primary) => (
+        { ...WITH, name: `order ${one.id}`, dependent: then, primary, influence: false }
+      ))
+    );
+  return { colocations, orders };
+}

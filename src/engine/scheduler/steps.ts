@@ -1,0 +1,229 @@
+/** Turns a change into steps, and links each to the steps that go before it. */
+import { INFINITY, isMember } from "../../model/mod.ts";
+import { ails, type Change, reliesOn } from "./change.ts";
+import { type Draft, draftOf, link } from "./graph.ts";
+import { type Overlap, overlapsIn } from "./overlap.ts";
+import type { Placement } from "./place.ts";
+import { reasonsFor } from "./reasons.ts";
+import {
+  type Cluster,
+  type Copy,
+  type Direction,
+  firstsOf,
+  indexBy,
+  isLimited,
+  type Limits,
+  peersOf,
+  placeOf,
+} from "./terms.ts";
+
+/** The first and the last step that take a copy down or up. They differ in a live migration. */
+export interface Passage {
+  readonly first: Draft;
+  readonly last: Draft;
+}
+
+export interface Drafts extends Readonly<Record<Direction, ReadonlyMap<Copy, Passage>>> {
+  readonly all: readonly Draft[];
+}
+
+export function draftsFor(
+  cluster: Cluster,
+  placement: Placement,
+  change: Change,
+  limits: Limits,
+): Drafts {
+  const drafts = unlinked(cluster, placement, change, limits);
+  const overlap = overlapsIn(change);
+  linkOrders(cluster, change, drafts, overlap);
+  linkReplacements(cluster, change, drafts, overlap);
+  linkPhases(drafts);
+  overlap.link(drafts);
+  const others = [...placement.chosen].filter((copy) =>
+    copy.service.roleOf === null && !change.up.has(copy) && !change.down.has(copy)
+  );
+  const extras = others.flatMap((copy) => [...reloadOf(copy), ...announcementOf(copy, drafts)]);
+  return { ...drafts, all: [...drafts.all, ...extras] };
+}
+
+/** On a node that is fenced, the fencing stands for every step. */
+function unlinked(cluster: Cluster, placement: Placement, change: Change, limits: Limits): Drafts {
+  const fenced = new Set(cluster.fences.map(({ host }) => host));
+  const reasons = reasonsFor(cluster, placement, change);
+  const [down, up] = [new Map<Copy, Passage>(), new Map<Copy, Passage>()];
+  const all: Draft[] = [];
+  const add = (draft: Draft): Passage => (all.push(draft), { first: draft, last: draft });
+  const migrate = (task: "migrate_to" | "migrate_from", copy: Copy, from: string, to: string) => {
+    const draft = draftOf(task, copy, { kind: "migration", to }, copy.seen.busy === task);
+    draft.meta = { migrate_source: from, migrate_target: to };
+    return add(draft);
+  };
+
+  for (const { copies, roleOf } of cluster.services) {
+    for (const copy of copies) {
+      if (!change.down.has(copy) || fenced.has(copy.host)) continue;
+      const stop = roleOf && down.get(roleOf.copies[copy.at] as Copy);
+      const endsWithStop = stop && (copy.seen.cannotDemote || stop.last.isUnderWay);
+      const task = roleOf ? "demote" : "stop";
+      down.set(copy, endsWithStop ? stop : add(draftOf(task, copy, reasons.down(copy), copy.going === "down")));
+    }
+  }
+  for (const copy of change.up) {
+    const { service, host, seen } = copy;
+    const [source, ...more] = peersOf(copy).filter((one) => change.down.has(one));
+    const stop = source && down.get(source)?.last;
+    if (seen.arrivesFrom !== undefined && service.roleOf === null && !change.down.has(copy)) {
+      const arrival = migrate("migrate_from", copy, seen.arrivesFrom, host.name);
+      if (stop) link(arrival.last, stop, true);
+      up.set(copy, arrival);
+    } else if (source && stop && more.length === 0 && mayMigrate(source, copy, change, limits)) {
+      const { first } = migrate("migrate_to", source, source.host.name, host.name);
+      const { last } = migrate("migrate_from", copy, source.host.name, host.name);
+      link(first, last, true);
+      link(last, stop, true);
+      for (const [passages, one] of [[down, source], [up, copy]] as const) {
+        passages.set(one, { first, last: stop });
+      }
+    } else {
+      const isUnderWay = copy.going === "up" && !change.down.has(copy);
+      up.set(copy, add(draftOf(service.roleOf ? "promote" : "start", copy, reasons.up(copy), isUnderWay)));
+    }
+  }
+  return { down, up, all };
+}
+
+const mayMigrate = (source: Copy, target: Copy, change: Change, limits: Limits): boolean =>
+  source.service.member.meta.allowMigrate === true && !source.service.unit.clone?.promoted &&
+  source.service.roleOf === null && source.isUp && source.broken === null &&
+  source.going === null && source.seen.state !== "unknown" && !ails(source, limits) &&
+  !limits.grounded.has(source) && !target.isUp && !change.up.has(source) &&
+  peersOf(target).filter((one) => change.up.has(one)).length === 1;
+
+const migrates = (passage: Passage | undefined): boolean => passage?.first.task === "migrate_to";
+
+/** Applies the orders. An order passes through a copy without a step. */
+function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: Overlap): void {
+  function follow(copy: Copy, goes: Direction, passage: Passage): void {
+    const step = passage.first;
+    const seen = { up: new Set<Copy>(), down: new Set<Copy>() };
+    const open: (readonly [Copy, Direction, isNeeded: boolean])[] = [[copy, goes, true]];
+    // Whatever depends on a copy is down before that copy goes either way.
+    if (goes === "up" && copy.going !== "up") open.push([copy, "down", false]);
+    for (const [from, way, isPathNeeded] of open) {
+      for (const order of cluster.ordersOf(from.service)) {
+        if (order.thenGoes !== way || (way !== goes && from === copy && order.firstGoes === "up")) continue;
+        const { firstGoes, strength, quorum } = order;
+        const firsts = firstsOf(order, from);
+        const rising = firsts.flatMap((one) => drafts.up.get(one)?.last ?? []);
+        // Of several copies that go up, the step needs only enough.
+        const isChoice = firstGoes === "up" && strength !== "sequence" && rising.length > 0;
+        const staying = firsts.filter((one) => one.isUp && !change.down.has(one) && !change.up.has(one));
+        const count = (quorum ?? 1) - staying.length;
+        if (isChoice && isPathNeeded && count > 0 && count < rising.length) {
+          step.needs.push({ of: rising, count });
+        }
+        for (const first of firsts) {
+          if (seen[firstGoes].has(first)) continue;
+          seen[firstGoes].add(first);
+          const isNeeded = isPathNeeded && strength !== "sequence" &&
+            (firstGoes === "up" ? count >= rising.length : reliesOn(first, from, change));
+          const before = drafts[firstGoes].get(first);
+          if (!change[firstGoes].has(first) || overlap.skips(first, firstGoes, copy, goes)) {
+            if (strength !== "sequence") open.push([first, firstGoes, isPathNeeded && (firstGoes === "up" || isNeeded)]);
+          } else if (before === undefined) {
+            if (isNeeded) step.fences.add(first.host.name);
+          } // A live migration does not interrupt its dependents.
+          else if (!(firstGoes === "down" && migrates(before) && migrates(passage))) {
+            if (before.first !== step) link(before.last, step, isNeeded);
+          }
+        }
+      }
+    }
+  }
+  for (const goes of ["down", "up"] as const) {
+    for (const [copy, passage] of drafts[goes]) follow(copy, goes, passage);
+  }
+}
+
+/** A copy goes up only after the copies that it replaces, or that are in its way, are down. */
+function linkReplacements(cluster: Cluster, change: Change, drafts: Drafts, overlap: Overlap): void {
+  const { problem, primariesOf, dependentsOf } = cluster;
+  const leaving = indexBy(drafts.down.keys(), ({ host }) => host);
+  for (const [copy, { first: step }] of drafts.up) {
+    const { service, host } = copy;
+    const after = (other: Copy, isNeeded: boolean): void => {
+      const before = drafts.down.get(other);
+      if (before?.first !== step) link(before?.last, step, isNeeded);
+      if (before === undefined && isNeeded && change.down.has(other)) step.fences.add(other.host.name);
+    };
+    for (const name of copy.awaits) step.fences.add(name);
+    const isExclusive = isLimited(service, problem);
+    const arrives = step.task === "migrate_from";
+    for (const other of arrives ? [] : service.copies) {
+      const isPeer = other.instance === copy.instance || service.roleOf !== null;
+      const isInTheWay = other.host === host || (isExclusive && isPeer && drafts.down.has(other));
+      if (isInTheWay && !overlap.skips(other, "down", copy, "up")) after(other, true);
+    }
+    for (const one of [...primariesOf(service), ...dependentsOf(service)]) {
+      const enemy = one.dependent === service ? one.primary : one.dependent;
+      for (const other of one.score <= -INFINITY ? enemy.copies : []) {
+        if (placeOf(one, other) === placeOf(one, copy)) after(other, true);
+      }
+    }
+    // A dependent does not go up while the start or promotion of its primary is deferred.
+    for (const one of primariesOf(service).filter(({ score }) => score >= INFINITY)) {
+      const here = one.primary.copies.filter((other) => placeOf(one, other) === placeOf(one, copy));
+      const of = here.flatMap((other) => drafts.up.get(other)?.first ?? []);
+      const isServed = here.some((other) => other.isUp && !change.down.has(other));
+      if (of.length > 0 && !isServed && !service.member.overlaps) step.needs.push({ of, count: 1 });
+    }
+    if (problem.policy.placementStrategy === "default" || service.roleOf !== null) continue;
+    for (const other of leaving(host)) {
+      if (other.service !== service && other.service.member.utilization.size > 0) after(other, false);
+    }
+  }
+}
+
+export const PHASES = ["demote", "stop", "start", "promote"] as const;
+
+/** Agents expect a clone's steps in phases. An ordered clone also takes its instances in turn. */
+function linkPhases({ all }: Drafts): void {
+  const cloned = all.filter(({ copy }) => copy.service.unit.clone !== null);
+  for (const [{ clone, members }, steps] of Map.groupBy(cloned, ({ copy }) => copy.service.unit)) {
+    // A stateless instance that hangs must not keep another node's instance from starting.
+    if (!clone?.isOrdered && !clone?.notifies && members.every((one) => one.isStateless)) continue;
+    let earlier: readonly Draft[] = [];
+    for (const phase of PHASES) {
+      const isDown = phase === "demote" || phase === "stop";
+      const own = steps.filter(({ task }) => task === phase)
+        .sort((a, b) => a.copy.at - b.copy.at || a.copy.service.position - b.copy.service.position);
+      const instances = [...Map.groupBy(isDown ? own.reverse() : own, ({ copy }) => copy.at).values()];
+      // In an ordered group, the other members follow from the first and the last.
+      const ends = (some: readonly Draft[], at: number): readonly Draft[] =>
+        some[0]?.copy.service.unit.group?.isOrdered ? [some.at(at) as Draft] : some;
+      for (const [at, instance] of instances.entries()) {
+        const before = clone?.isOrdered && at > 0 ? ends(instances[at - 1] ?? [], -1) : earlier;
+        for (const step of ends(instance, 0)) for (const first of before) link(first, step, false);
+      }
+      if (own.length > 0) earlier = instances.flatMap((instance) => ends(instance, -1));
+    }
+  }
+}
+
+const reloadOf = (copy: Copy): readonly Draft[] =>
+  copy.seen.change === "reload" && copy.held === null && copy.broken === null
+    ? [draftOf("reload", copy, { kind: "reload", resource: copy.service.member.id })]
+    : [];
+
+/** After a split brain, the remaining virtual IP sends gratuitous ARP once it is alone. */
+function announcementOf(copy: Copy, { down }: Drafts): readonly Draft[] {
+  const { service: { unit, member }, host, seen } = copy;
+  if (!unit.needsAnnouncement || !member.isVirtualIp) return [];
+  if (!isMember(host) || host.standing === "maintenance" || host.unclean !== null) return [];
+  if (seen.state !== "started" || seen.busy || seen.failure || seen.change === "reload") return [];
+  const others = peersOf(copy).filter((one) => one !== copy && one.seen.state !== "stopped");
+  if (!others.every((one) => down.has(one))) return [];
+  const step = draftOf("announce", copy, { kind: "wasDoubled" });
+  for (const other of others) link(down.get(other)?.last, step, true);
+  return [step];
+}
