@@ -170,24 +170,20 @@ function resourceLines(
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
     renamed,
   );
-  const { resources, actions } = buildSimulationResultJson(simulateHbCluster(changed));
-  // Take each resource's new node from its start action. Do not take it from the simulation's final
-  // state, in which clone instances may have different numbers.
-  const starts = new Map(
-    actions.filter(({ task }) => task === "start").map(({ resource, node }) => [resource, node]),
-  );
+  const { resources } = buildSimulationResultJson(simulateHbCluster(changed));
   const renames = [...renamed].map(([from, to]) =>
     `${from}: rename to ${to}; restart only if the agent does not find it under the new name`
   );
   const changes = resources.flatMap(({ id, change, because, before, after }) => {
     if (change === null) return [];
     const from = before.nodes.join(" ");
-    const to = starts.get(id) ?? after.nodes.join(" ");
+    const to = after.nodes.join(" ");
     const where = from === to || to === "" ? from : from === "" ? to : `${from} -> ${to}`;
     const reload = change === "Restart" && isRedefined(id)
       ? ", or reload if the agent supports it"
       : "";
-    const why = because === null ? "" : ` (${because})`;
+    const isEvident = because === null || change === "Start" || change === "Reload";
+    const why = isEvident ? "" : ` (${because})`;
     return [`${id}: ${change.toLowerCase()} ${where}${reload}${why}`];
   });
   return [...renames, ...changes];

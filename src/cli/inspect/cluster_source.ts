@@ -14,12 +14,15 @@ import {
 } from "../../model/mod.ts";
 import {
   initialScheduleInput,
-  type SchedulerInput,
-  schedulerInputOfCurrentState,
-  type SimulatedNodeOrFailureEvent,
+  type SimulatedEvent,
   withSimulatedEvents,
 } from "../../engine/scheduler/mod.ts";
-import { type SimulatedTransition, simulateHbCluster } from "../../views/simulation/mod.ts";
+import {
+  type Scene,
+  sceneOf,
+  simulateHbCluster,
+  type Simulation,
+} from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { readAndParseConfigFile } from "../config_file.ts";
 import type { CommandFailure } from "../daemon_client.ts";
@@ -29,19 +32,16 @@ type NodeView = StatusDocument["snapshot"]["nodes"][number];
 
 /** A cluster state on which what-if simulations can run. */
 export interface SimulatedCluster {
-  readonly input: SchedulerInput;
-  /** Simulates the cluster after `changes`, which must refer to existing nodes and resources. */
-  readonly simulate: (
-    changes: readonly SimulatedNodeOrFailureEvent[],
-    explain: boolean,
-  ) => SimulatedTransition;
+  readonly scene: Scene;
+  /** Simulates the cluster after `events`, which must refer to existing nodes and resources. */
+  readonly simulate: (events: readonly SimulatedEvent[]) => Simulation;
 }
 
 export function simulatedClusterFromState(state: ClusterState): SimulatedCluster {
   const known = initialScheduleInput(state);
   return {
-    input: schedulerInputOfCurrentState(known),
-    simulate: (changes) => simulateHbCluster(withSimulatedEvents(known, changes)),
+    scene: sceneOf(known),
+    simulate: (events) => simulateHbCluster(withSimulatedEvents(known, events)),
   };
 }
 

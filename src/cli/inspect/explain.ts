@@ -47,10 +47,10 @@ export const explainCommand: Command = {
     const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
     const source = await prepareSimulation(given, io, { file, running: true });
     if (!source.ok) return printCommandFailure(source.problem, io);
-    const { plan } = source.value.simulate(true);
-    const nodeError = node === undefined ? null : unknownNodeError(plan.input, node);
-    const found = explainResource(plan, resource);
-    const problem = found.length === 0 ? unknownResourceError(plan, resource) : nodeError;
+    const simulation = source.value.simulate();
+    const nodeError = node === undefined ? null : unknownNodeError(simulation.scene, node);
+    const found = explainResource(simulation, resource);
+    const problem = found.length === 0 ? unknownResourceError(simulation, resource) : nodeError;
     if (problem !== null) {
       io.printError(`Cannot explain ${resource}: ${problem}`);
       return ExitCode.usage;
@@ -82,9 +82,9 @@ const roleText = (role: ResourceRole): string => role === "unknown" ? "not probe
 const nowText = ({ role, runsOn }: PlacementExplanation): string =>
   runsOn.length === 0 ? roleText(role) : `${roleText(role)} on ${runsOn.join(", ")}`;
 
-function nextText({ change, node, nextRole, because }: PlacementExplanation): string {
+function nextText({ change, node, nextRole, because, runsOn }: PlacementExplanation): string {
   const why = because === null ? "" : ` (${because})`;
-  if (change === null) return node === null ? "no change planned" : "stays there";
+  if (change === null) return runsOn.includes(node ?? "") ? "stays there" : "no change planned";
   if (node === null || nextRole === "stopped") return `will be stopped${why}`;
   return `${change.toLowerCase()}: will be ${roleText(nextRole)} on ${node}${why}`;
 }

@@ -3,7 +3,6 @@
  * anything.
  */
 import { ok, refuse } from "../../base/mod.ts";
-import { allocationScoreLinesOf } from "../../engine/scheduler/mod.ts";
 import {
   buildSimulationResultJson,
   describeOrderingCycle,
@@ -49,15 +48,12 @@ export const simulateCommand: Command = {
     const source = await prepareSimulation(given, withRunning(given, io), cluster);
     if (!source.ok) return printCommandFailure(source.problem, io);
     if (given.flags.has("verify")) return ExitCode.done;
-    const detailed = given.flags.has("json") || given.flags.has("scores");
-    const simulation = source.value.simulate(detailed);
+    const simulation = source.value.simulate();
     if (given.flags.has("json")) {
       io.print(jsonLines(buildSimulationResultJson(simulation)));
     } else {
-      const scores = given.flags.has("scores")
-        ? { scores: allocationScoreLinesOf(simulation.plan) }
-        : {};
-      io.tabulate(renderSimulationLines(simulation, { date: source.value.date, ...scores }));
+      const options = { date: source.value.date, scores: given.flags.has("scores") };
+      io.tabulate(renderSimulationLines(simulation, options));
     }
     const stuck = describeOrderingCycle(simulation);
     if (stuck === null) return ExitCode.done;

@@ -2,13 +2,13 @@
 import { type CibProblem, parseIsoDateTime, readCib } from "../../interop/cib/mod.ts";
 import { findClosestSpelling, ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { stripInstanceSuffix } from "../../model/mod.ts";
-import type {
-  ResourceStateOnNode,
-  SchedulerInput,
-  SimulatedNodeOrFailureEvent,
-  WorkingSet,
-} from "../../engine/scheduler/mod.ts";
-import { type SimulatedTransition, simulatePacemakerCluster } from "../../views/simulation/mod.ts";
+import type { SimulatedEvent } from "../../engine/scheduler/mod.ts";
+import {
+  namesOf,
+  type Scene,
+  simulatePacemakerCluster,
+  type Simulation,
+} from "../../views/simulation/mod.ts";
 import {
   readSimulatedCluster,
   type SimulatedCluster,
@@ -64,11 +64,7 @@ export const SIMULATED_EVENT_OPTIONS: readonly CommandOption[] = [
 export const MAX_CIB_MIB = 128;
 
 export interface PreparedSimulation {
-  /**
-   * Runs the simulation. If `explain` is true, it also records which constraints and settings
-   * contribute to each score.
-   */
-  readonly simulate: (explain: boolean) => SimulatedTransition;
+  readonly simulate: () => Simulation;
   /**
    * A line for the output that states which time the simulation assumes. Null if it assumes the
    * current time.
@@ -100,12 +96,11 @@ export async function prepareSimulation(
   if (!text.ok) return failWithBadConfigExitCode(`Cannot read ${file}: ${text.problem}`);
   const read = readCib(text.value, moment === null ? { now: io.wallClock() } : { at: moment });
   if (!read.ok) return failWithBadConfigExitCode(problemLines(file, read.problem));
-  const { supposing, warnings, ...input } = read.value;
+  const { supposing, warnings, scene } = read.value;
   if (warnings.length > 0) io.printError(problemLines(file, warnings));
   const supposed = suppose({
-    input,
-    simulate: (changes, explain) =>
-      simulatePacemakerCluster(changes.length === 0 ? input : supposing(changes), explain),
+    scene,
+    simulate: (events) => simulatePacemakerCluster(events.length === 0 ? scene : supposing(events)),
   }, given);
   if (!supposed.ok) return supposed;
   return ok({ simulate: supposed.value, date: dateText(at, text.value) });
@@ -217,49 +212,44 @@ function dateText(at: string | undefined, xml: string): string | null {
 }
 
 function suppose(
-  { input, simulate }: SimulatedCluster,
+  { scene, simulate }: SimulatedCluster,
   given: ParsedArgs,
 ): Result<PreparedSimulation["simulate"], CommandFailure<TextLines>> {
-  const changes: SimulatedNodeOrFailureEvent[] = [];
+  const events: SimulatedEvent[] = [];
   for (const kind of ["down", "up", "standby"] as const) {
     for (const node of given.lists.get(`node-${kind}`) ?? []) {
-      const problem = unknownNodeError(input, node);
+      const problem = unknownNodeError(scene, node);
       if (problem !== null) return wrong(`Cannot simulate --node-${kind} ${node}: ${problem}`);
-      changes.push({ kind, node });
+      events.push({ kind, node });
     }
   }
   for (const what of given.lists.get("fail") ?? []) {
     const [resource = "", node = ""] = what.split("@");
-    const problem = unknownNodeError(input, node);
+    const problem = unknownNodeError(scene, node);
     if (problem !== null) return wrong(`Cannot simulate --fail ${what}: ${problem}`);
-    const running = runningFact(input, resource, node);
+    const running = runningId(scene, resource, node);
     if (running === undefined) {
       return wrong(`Cannot simulate --fail ${what}: ${resource} does not run on ${node}`);
     }
-    changes.push({ kind: "failed", resource: running.resource, node });
+    events.push({ kind: "failed", resource: running, node });
   }
-  return ok((explain) => simulate(changes, explain));
+  return ok(() => simulate(events));
 }
 
 /**
- * Finds the status record that shows the resource running on `node`. For a name such as `db:0`, it
- * also tries `db`, because anonymous clone instances are recorded without a number.
+ * The id under which the resource runs on `node`. For a name such as `db:0`, it also tries `db`,
+ * because anonymous clone instances are recorded without a number.
  */
-const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) =>
-  facts.find((fact) =>
-    fact.node === node && [resource, stripInstanceSuffix(resource)].includes(fact.resource) &&
-    RUNNING.has(fact.role)
+function runningId({ problem }: Scene, resource: string, node: string): string | undefined {
+  const { sightings } = problem.hosts.find(({ name }) => name === node) ?? {};
+  return [resource, stripInstanceSuffix(resource)].find((id) =>
+    ["started", "promoted"].includes(sightings?.get(id)?.state ?? "stopped")
   );
-
-const RUNNING: ReadonlySet<ResourceStateOnNode["role"]> = new Set([
-  "started",
-  "unpromoted",
-  "promoted",
-]);
+}
 
 /** Returns an error message with a suggestion if the node does not exist, and null otherwise. */
-export function unknownNodeError({ nodes }: SchedulerInput, name: string): string | null {
-  const names = nodes.map((node) => node.name);
+export function unknownNodeError({ nodes }: Scene, name: string): string | null {
+  const names = [...nodes.keys()];
   if (names.includes(name)) return null;
   const meant = findClosestSpelling(name, names);
   const question = meant === null ? `the nodes are ${names.join(", ")}` : `did you mean ${meant}?`;
@@ -267,7 +257,7 @@ export function unknownNodeError({ nodes }: SchedulerInput, name: string): strin
 }
 
 /** Returns the error message for an unknown resource, with the closest name as a suggestion. */
-export function unknownResourceError({ byId }: WorkingSet, name: string): string {
-  const meant = findClosestSpelling(name, [...byId.keys()]);
+export function unknownResourceError({ instances }: Simulation, name: string): string {
+  const meant = findClosestSpelling(name, [...new Set(instances.flatMap(namesOf))]);
   return `there is no such resource${meant === null ? "" : `; did you mean ${meant}?`}`;
 }

@@ -1,14 +1,11 @@
 /** The result of a simulation in machine-readable form. */
-import {
-  type GraphAction,
-  type Primitive,
-  primitivesOf,
-  type SchedulerNode,
-  type WorkingSet,
-} from "../../engine/scheduler/mod.ts";
-import { firstPlannedChangeOfResource } from "./change.ts";
-import { countResourceInstances, schedulerNodeStateLabel } from "./rows.ts";
-import type { SimulatedTransition } from "./simulation.ts";
+import { formatReasonClause } from "../../model/mod.ts";
+import { nodeStateLabel } from "../crm_mon/mod.ts";
+import { effectsOf } from "./effects.ts";
+import { candidatesOf, type Instance } from "./instances.ts";
+import { activeCopies, type Hosts, roleOf } from "./outcome.ts";
+import type { Simulation } from "./simulation.ts";
+import { countInstances, nodeRow, nodeRows } from "./status.ts";
 
 export interface SimulationResultJson {
   readonly nodes: readonly {
@@ -55,72 +52,64 @@ interface ActionDocument {
   readonly resource: string | null;
   readonly node: string | null;
   readonly interval: number;
+  /** Always false: every action is real. */
   readonly pseudo: boolean;
   /** The IDs of the actions that must complete before this one. */
   readonly after: readonly number[];
   readonly because: string | null;
 }
 
-export function buildSimulationResultJson(
-  { before, plan, order, after }: SimulatedTransition,
-): SimulationResultJson {
-  const { instances, disabled, blocked } = countResourceInstances(before);
-  const earlier = new Map(primitives(before).map((one) => [one.id, one]));
-  const later = new Map(primitives(after).map((one) => [one.id, one]));
+export function buildSimulationResultJson(simulation: Simulation): SimulationResultJson {
+  const { schedule, instances, actions, before, after } = simulation;
+  const { instances: total, disabled, blocked } = countInstances(simulation);
+  const ids = new Map(actions.map((action, id) => [action, id]));
   return {
-    nodes: before.nodes.map((node, index) => ({
-      name: node.name,
-      before: schedulerNodeStateLabel(node),
-      after: schedulerNodeStateLabel(after.nodes[index] as SchedulerNode),
+    nodes: nodeRows(simulation, before).map((row) => ({
+      name: row.name,
+      before: nodeStateLabel(row),
+      after: nodeStateLabel(nodeRow(row.name, simulation, after)),
     })),
-    resources: primitives(plan).map((resource) => ({
-      id: resource.id,
-      before: placeOf(earlier.get(resource.id)),
-      after: placeOf(later.get(resource.id)),
-      ...firstPlannedChangeOfResource(resource),
-      scores: scoresOf(resource, plan),
+    resources: instances.map((instance) => {
+      const [effect] = effectsOf(simulation.planned(instance), false);
+      return {
+        id: instance.id,
+        before: placeOf(instance, before),
+        after: placeOf(instance, after),
+        change: effect?.verb ?? null,
+        because: effect ? formatReasonClause(effect.reason) : null,
+        scores: candidatesOf(instance).map((copy) => {
+          const { score, parts } = schedule.verdictOf(copy);
+          const named = parts.map(({ name, score }) => ({ name, score }));
+          return { node: copy.host.name, score, parts: named };
+        }),
+      };
+    }),
+    actions: actions.map(({ task, key, resource, node, interval, after, because }, id) => ({
+      id,
+      task,
+      key,
+      resource,
+      node,
+      interval,
+      pseudo: false,
+      after: after.map((first) => ids.get(first) as number),
+      because,
     })),
-    actions: order.map(actionDocument),
-    blocked: plan.actions.filter(isBlocked).map(({ key, reason }) => ({
-      action: key,
-      because: reason,
-    })),
-    instances: { total: instances, disabled, blocked },
+    blocked: instances.flatMap((instance) =>
+      simulation.blocked(instance).map(({ task, reason }) => (
+        { action: `${instance.id}_${task}_0`, because: formatReasonClause(reason) }
+      ))
+    ),
+    instances: { total, disabled, blocked },
   };
 }
 
-const primitives = (working: WorkingSet): readonly Primitive[] =>
-  working.resources.flatMap(primitivesOf);
-
-const placeOf = (resource: Primitive | undefined): PlaceDocument => ({
-  role: resource?.role ?? "unknown",
-  nodes: resource?.runningOn.map(({ name }) => name) ?? [],
-});
-
-function scoresOf(resource: Primitive, { nodes }: WorkingSet): ResourceDocument["scores"] {
-  const { parts } = resource;
-  if (parts === null) return [];
-  return nodes.map(({ name, index }) => ({
-    node: name,
-    score: resource.allowed.scores[index] as number,
-    parts: parts.filter(({ node }) => node === name).map(({ name, score }) => ({ name, score })),
-  }));
-}
-
-function actionDocument(action: GraphAction): ActionDocument {
-  const { id, task, key, resource, node, interval, pseudo, reason } = action;
+/** This document has always called an unpromoted instance `started`. */
+function placeOf(instance: Instance, hosts: Hosts): PlaceDocument {
+  const copies = activeCopies(instance, hosts);
+  const role = roleOf(copies, hosts);
   return {
-    id,
-    task: task === "stonith" ? action.meta.get("stonith_action") ?? task : task,
-    key,
-    resource: resource?.id ?? null,
-    node: node?.name ?? null,
-    interval,
-    pseudo,
-    after: action.before.filter(({ state }) => state === "inPlan").map((edge) => edge.action.id),
-    because: reason,
+    role: role === "unpromoted" ? "started" : role,
+    nodes: copies.map(({ host }) => host.name),
   };
 }
-
-const isBlocked = ({ optional, runnable, pseudo, task }: GraphAction): boolean =>
-  !optional && !runnable && !pseudo && task !== "monitor" && task !== "notify";

@@ -2,24 +2,30 @@
  * Explains why a resource is placed on one node and not on another, and which changes would move
  * it.
  */
+import type { Copy, Reason, Verdict } from "../../engine/scheduler/mod.ts";
 import {
   addScores,
   describeFlaw,
+  formatReasonClause,
+  formatScore,
   INFINITY,
+  isMember,
   type ResourceRole,
   type Score,
 } from "../../model/mod.ts";
+import { nodeStateLabel } from "../crm_mon/mod.ts";
+import { effectsOf, type Verb } from "./effects.ts";
 import {
-  flawAgainst,
-  flawAgainstPromotion,
-  type NodeScoreComponent,
-  type Primitive,
-  primitivesOf,
-  type SchedulerNode,
-  type WorkingSet,
-} from "../../engine/scheduler/mod.ts";
-import { type CrmSimulateActionVerb, firstPlannedChangeOfResource } from "./change.ts";
-import { schedulerNodeStateLabel } from "./rows.ts";
+  candidatesOf,
+  type Instance,
+  isBlocked,
+  isDisabled,
+  isUnmanaged,
+  roleCopyOf,
+} from "./instances.ts";
+import { activeCopies, roleOf } from "./outcome.ts";
+import type { Simulation } from "./simulation.ts";
+import { nodeRow } from "./status.ts";
 
 export interface PlacementExplanation {
   readonly resource: string;
@@ -29,7 +35,7 @@ export interface PlacementExplanation {
   /** The assigned node, or null if the resource will not run. */
   readonly node: string | null;
   /** The planned change, or null if the resource does not change. */
-  readonly change: CrmSimulateActionVerb | null;
+  readonly change: Verb | null;
   readonly because: string | null;
   /** Reasons that apply to every node, for example that the resource is unmanaged. */
   readonly remarks: readonly string[];
@@ -43,195 +49,203 @@ export interface NodePlacementAssessment {
   readonly node: string;
   readonly chosen: boolean;
   readonly score: Score;
-  readonly parts: readonly NodeScoreComponent[];
+  readonly parts: readonly NodeScorePart[];
   /** Reasons against this node; empty for the chosen one. */
   readonly against: readonly string[];
   /** The changes that would let the resource run on this node. */
   readonly takes: readonly string[];
 }
 
-/**
- * Explains the placement of each primitive in a resource, group or clone. Empty if `id` is unknown.
- */
-export function explainPlacement(plan: WorkingSet, id: string): readonly PlacementExplanation[] {
-  const resource = plan.byId.get(id) ?? plan.resources.find((one) => one.baseId === id);
-  const meant = resource !== undefined
-    ? primitivesOf(resource)
-    : [...plan.byId.values()].flatMap((one) =>
-      one.kind === "primitive" && one.baseId === id ? [one] : []
-    );
-  return meant.map((primitive) => explainOne(plan, primitive));
+interface NodeScorePart {
+  readonly node: string;
+  readonly name: string;
+  readonly score: Score;
+  readonly kind?: "group" | "move" | "stay";
 }
 
-function explainOne(plan: WorkingSet, resource: Primitive): PlacementExplanation {
-  const { assignedTo, role, nextRole } = resource;
-  const flaw = nextRole === "unpromoted" && flawAgainstPromotion(plan, resource);
+/** A reason against a node, and the changes that would remove it. */
+interface Objection {
+  readonly against: string;
+  readonly takes: readonly string[];
+}
+
+/** The names by which an administrator can refer to the instance. */
+export const namesOf = ({ id, service: { unit, member } }: Instance): readonly string[] => {
+  const { name: group = unit.name } = unit.group ?? {};
+  return [id, member.id, unit.name, group, group + id.slice(member.id.length)];
+};
+
+/** Explains each instance of a resource, group or clone. Empty if `name` is unknown. */
+export const explainPlacement = (
+  simulation: Simulation,
+  name: string,
+): readonly PlacementExplanation[] =>
+  simulation.instances.filter((instance) => namesOf(instance).includes(name))
+    .map((instance) => explainOne(simulation, instance));
+
+function explainOne(simulation: Simulation, instance: Instance): PlacementExplanation {
+  const { schedule, scene, before } = simulation;
+  const { id, copies } = instance;
+  const active = activeCopies(instance, before);
+  const target = copies.find((copy) => schedule.chosen.has(copy));
+  const role = target && roleCopyOf(instance, target);
+  const blocked = simulation.blocked(instance);
+  const [effect] = effectsOf(simulation.planned(instance), false);
+  const isUnknown = ({ id, host, seen }: Copy): boolean =>
+    seen.state === "unknown" || !isMember(host) || !!scene.nodes.get(host.name)?.unprobed.has(id);
+  const upRole = role && schedule.chosen.has(role)
+    ? "promoted"
+    : instance.service.unit.clone?.promoted
+    ? "unpromoted"
+    : "started";
   return {
-    resource: resource.id,
-    role,
-    runsOn: resource.runningOn.map(({ name }) => name),
-    nextRole,
-    node: assignedTo?.name ?? null,
-    ...firstPlannedChangeOfResource(resource),
+    resource: id,
+    role: active.length === 0 && candidatesOf(instance).every(isUnknown)
+      ? "unknown"
+      : roleOf(active, before),
+    runsOn: active.map(({ host }) => host.name),
+    nextRole: target ? upRole : "stopped",
+    node: target?.host.name ?? null,
+    change: effect?.verb ?? null,
+    because: effect ? formatReasonClause(effect.reason) : null,
     remarks: [
-      ...lacksQuorum(plan) ? ["the partition has no quorum; for the remedy, run: hb status"] : [],
-      ...remarksOn(resource),
-      ...promotionBans(resource),
-      ...flaw ? [`a last resort for promotion: ${describeFlaw(flaw).reason}`] : [],
+      ...remarksOn(simulation, instance),
+      ...role && !role.held ? [promotionRemark(role, schedule.verdictOf(role))] : [],
     ],
-    places: plan.nodes.map((node) => assessNode(plan, resource, node))
+    places: candidatesOf(instance).map((copy) => assess(simulation, instance, copy, target))
       .sort((one, other) => Number(other.chosen) - Number(one.chosen) || other.score - one.score),
-    blocked: resource.actions.flatMap(({ optional, runnable, task, key, node, reason }) =>
-      optional || runnable || (lacksQuorum(plan) && task === "monitor")
-        ? []
-        : [{ action: `${key}${node === null ? "" : ` on ${node.name}`}`, because: reason ?? "" }]
-    ),
+    blocked: blocked.map(({ task, copy, reason }) => (
+      { action: `${id}_${task}_0 on ${copy.host.name}`, because: formatReasonClause(reason) }
+    )),
   };
 }
 
-const lacksQuorum = ({ quorum, input }: WorkingSet): boolean =>
-  !quorum && input.options.noQuorumPolicy !== "ignore";
+const lacksQuorum = ({ schedule: { problem } }: Simulation): boolean =>
+  !problem.quorum && problem.policy.noQuorum !== "ignore";
 
-function remarksOn(resource: Primitive): readonly string[] {
-  const { meta, blocked, managed, orphan, nextRoleBecause } = resource;
-  return [
-    ...(orphan ? ["the resource is no longer configured"] : []),
-    ...(blocked
-      ? ["the resource is blocked after a failure; fix the cause, then run: hb cleanup"]
-      : managed
-      ? []
-      : ["the resource is unmanaged, so hb does not start or stop it"]),
-    ...(meta.targetRole === "stopped" ? ["its target-role is Stopped"] : []),
-    ...(nextRoleBecause === null || !managed || REDUNDANT_REASONS.has(nextRoleBecause)
-      ? []
-      : [nextRoleBecause]),
-  ];
-}
-
-/**
- * Describes the constraints that forbid promoting the resource on its assigned node. They need
- * their own list, because the placement scores do not include them.
- */
-function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
-  const clone = parent?.parent ?? parent;
-  if (clone === null || assignedTo === null) return [];
-  return clone.locations
-    .filter(({ role, scores }) => role === "promoted" && scores.get(assignedTo.index) === -INFINITY)
-    .map(({ name }) => `banned from the promoted role on ${assignedTo.name}: ${name}`);
-}
-
-/**
- * Values of `nextRoleBecause` that are not listed as remarks, because other parts of the placement
- * explanation already show them.
- */
-const REDUNDANT_REASONS: ReadonlySet<string> = new Set(["target-role", "assignment"]);
-
-/**
- * Returns the resource's score on a node. A node on which the resource is not allowed counts as
- * -INFINITY.
- */
-const scoreOn = (resource: Primitive, { index }: SchedulerNode): Score =>
-  Math.max(-INFINITY, resource.allowed.scores[index] as number);
-
-function assessNode(
-  plan: WorkingSet,
-  resource: Primitive,
-  node: SchedulerNode,
-): NodePlacementAssessment {
-  const { assignedTo } = resource;
-  const score = scoreOn(resource, node);
-  const chosen = node === assignedTo;
-  const parts = (resource.parts ?? []).filter((part) => part.node === node.name && part.score !== 0)
-    .map(({ node, name, score }) => ({ node, name, score }));
-  const bans = parts.filter((part) => part.score <= -INFINITY);
-  const state = schedulerNodeStateLabel(node);
-  const away = state !== "online";
-  // Scores do not decide where a blocked or unmanaged resource runs.
-  const pinned = resource.blocked ? "a blocked" : resource.managed ? null : "an unmanaged";
-  const best = assignedTo === null || pinned !== null ? null : scoreOn(resource, assignedTo);
-  const ban = bans.map(({ name }) => name).join(", ");
-  const banned = score <= -INFINITY;
-  const isCandidate = !away && !banned && best !== null && !chosen;
-  const flaw = isCandidate && flawAgainst(plan, resource, node);
-  const outranked = flaw && describeFlaw(flaw);
-  const behind = isCandidate && !outranked;
-  return {
-    node: node.name,
-    chosen,
-    score,
-    parts: withRemainder(parts, score, node.name),
-    against: chosen ? [] : [
-      ...(away ? [`${node.name} is ${state}`] : []),
-      ...(banned ? [ban === "" ? "banned from this node" : `banned from this node: ${ban}`] : []),
-      ...(pinned === null ? [] : [`hb does not move ${pinned} resource`]),
-      ...(outranked ? [`${node.name} is a last resort: ${outranked.reason}`] : []),
-      ...(behind ? [behindText(score, best, assignedTo?.name ?? "")] : []),
-    ],
-    takes: chosen ? [] : [
-      ...(away ? [remedyOf(node, state, plan)] : []),
-      ...bans.map(({ name }) => `removing the ban “${name}”`),
-      ...(outranked ? [`a better rank (${outranked.remedy})`] : []),
-      ...(behind ? remediesForScore(resource, best, node) : []),
-      ...(assignedTo === null && !away && !banned ? remediesForUnassigned(plan, resource) : []),
-    ],
-  };
-}
-
-/**
- * Suggests changes that would move the resource to the given node, which has a lower score than its
- * assigned node. Normally it suggests a higher score. If the assigned node scores INFINITY, it
- * suggests removing that node's INFINITY preferences, or `hb move` if there are none.
- * @param best the score of the assigned node.
- */
-function remediesForScore(
-  { baseId, parts, assignedTo }: Primitive,
-  best: Score,
-  { name }: SchedulerNode,
-): readonly string[] {
-  if (best < INFINITY) return [`a score above ${text(best)} on this node`];
-  const preferences = (parts ?? []).filter((part) =>
-    part.node === assignedTo?.name && part.score >= INFINITY && part.kind === undefined &&
-    part.name !== "stickiness"
-  );
-  return preferences.length === 0
-    ? [`hb move ${baseId} ${name}`]
-    : preferences.map((part) => `removing the INFINITY preference “${part.name}”`);
-}
-
-/**
- * Completes the breakdown of a node's score, so that its parts add up to the total. Any remainder
- * becomes one entry, attributed to grouped or colocated resources.
- */
-function withRemainder(
-  parts: readonly NodeScoreComponent[],
-  score: Score,
-  node: string,
-): readonly NodeScoreComponent[] {
-  const sum = parts.reduce((total, part) => addScores(total, part.score), 0);
-  if (sum === score || Math.abs(score) >= INFINITY) return parts;
-  return [...parts, { node, name: "grouped or colocated resources", score: score - sum }];
-}
-
-const behindText = (score: Score, best: Score, node: string): string =>
-  score === best
-    ? `${node} has the same score, but is listed first or runs fewer resources`
-    : `${node} has a higher score (${text(best)} versus ${text(score)})`;
-
-function remedyOf({ name }: SchedulerNode, state: string, plan: WorkingSet): string {
-  if (state === "pending" && lacksQuorum(plan)) return "quorum";
-  if (state.startsWith("standby")) return `taking ${name} out of standby`;
-  if (state === "maintenance") return `taking ${name} out of maintenance mode`;
-  return `bringing ${name} online`;
-}
-
-/**
- * Suggests changes that would let a resource start, if the scheduler assigned it no node although a
- * node could run it.
- */
-const remediesForUnassigned = (plan: WorkingSet, { meta }: Primitive): readonly string[] => [
-  ...(meta.targetRole === "stopped" ? ["a target-role other than Stopped"] : []),
-  ...(plan.quorum ? [] : ["quorum"]),
+const remarksOn = (simulation: Simulation, instance: Instance): readonly string[] => [
+  ...lacksQuorum(simulation) ? ["the partition has no quorum; for the remedy, run: hb status"] : [],
+  ...instance.service.unit.removed ? ["the resource is no longer configured"] : [],
+  ...isBlocked(instance)
+    ? ["the resource is blocked after a failure; fix the cause, then run: hb cleanup"]
+    : isUnmanaged(instance, simulation.schedule)
+    ? ["the resource is unmanaged, so hb does not start or stop it"]
+    : [],
+  ...isDisabled(instance) ? ["its target-role is Stopped"] : [],
 ];
 
-const text = (score: Score): string =>
-  score >= INFINITY ? "INFINITY" : score <= -INFINITY ? "-INFINITY" : String(score);
+/** The verdict on the promoted role on the assigned node, which the places do not include. */
+function promotionRemark({ host }: Copy, { against, lost, parts }: Verdict): string {
+  if (against?.kind === "constraint") {
+    return `banned from the promoted role on ${host.name}: ${against.name}`;
+  }
+  if (against?.kind === "told" && !parts.some(({ name }) => name.startsWith("master-"))) {
+    return `no promotion score has been set on ${host.name}; check the agent's messages in the log`;
+  }
+  if (against !== null) return `is not chosen for promotion: ${formatReasonClause(against)}`;
+  if (lost === null) return "is chosen for promotion";
+  return lost.flaw === null
+    ? `is not chosen for promotion: ${lost.to.host.name} ${ADVANTAGES[lost.by]}`
+    : `a last resort for promotion: ${describeFlaw(lost.flaw).reason}`;
+}
+
+function assess(
+  simulation: Simulation,
+  instance: Instance,
+  copy: Copy,
+  target: Copy | undefined,
+): NodePlacementAssessment {
+  const { score, parts } = simulation.schedule.verdictOf(copy);
+  const node = copy.host.name;
+  const objections = copy === target ? [] : objectionsTo(copy, instance, simulation);
+  const named = parts.filter((part) => part.score !== 0).map(({ name, score, kind }) => (
+    { node, name, score, ...(kind === "move" || kind === "stay") && { kind } }
+  ));
+  // The remainder makes the parts add up to the score.
+  const rest = score - named.reduce((sum, part) => addScores(sum, part.score), 0);
+  return {
+    node,
+    chosen: copy === target,
+    score,
+    parts: rest === 0 || Math.abs(score) >= INFINITY
+      ? named
+      : [...named, { node, name: "grouped or colocated resources", score: rest, kind: "group" }],
+    against: objections.map(({ against }) => against),
+    takes: objections.flatMap(({ takes }) => takes),
+  };
+}
+
+/** The scheduler gives the first reason. The node's state and all bans are shown in any case. */
+function objectionsTo(copy: Copy, instance: Instance, simulation: Simulation): Objection[] {
+  const { chosen, verdictOf } = simulation.schedule;
+  const verdict = verdictOf(copy);
+  const { against, lost, parts } = verdict;
+  const node = copy.host.name;
+  const state = nodeStateLabel(nodeRow(node, simulation, simulation.before));
+  const objections: Objection[] = [];
+  const object = (against: string, ...takes: string[]) => objections.push({ against, takes });
+
+  const isAway = !state.startsWith("online");
+  if (isAway) object(`${node} is ${state}`, remedyOf(node, state, simulation));
+  // A resource that follows another is off an absent node for the same reason.
+  const bans = parts.filter(({ score, kind }) => score <= -INFINITY && !(isAway && kind === "follow"));
+  for (const { name, kind, reason } of against === null ? [] : bans) {
+    object(
+      `banned from this node: ${reason ? formatReasonClause(reason) : name}`,
+      kind === "follow" ? `a placement that satisfies “${name}”` : `removing the ban “${name}”`,
+    );
+  }
+  if (isBlocked(instance)) object("hb does not move a blocked resource");
+  else if (isUnmanaged(instance, simulation.schedule)) {
+    object("hb does not move an unmanaged resource");
+  } else if (chosen.has(copy)) object("another instance is assigned to this node");
+  else if (lost !== null) objections.push(lossOf(copy, verdict, lost, verdictOf(lost.to)));
+  else if (against !== null) {
+    const isShown = (isAway && against.kind === "standing") ||
+      bans.some(({ reason }) => reason ? reason === against : against.kind === "constraint");
+    if (!isShown) object(formatReasonClause(against), ...REMEDIES[against.kind] ?? []);
+  }
+  return objections;
+}
+
+const REMEDIES: Partial<Record<Reason["kind"], readonly string[]>> = {
+  targetRole: ["a target-role other than Stopped"],
+  noQuorum: ["quorum"],
+};
+
+type Loss = NonNullable<Verdict["lost"]>;
+
+/** What the chosen node has, by the criterion that decided. */
+const ADVANTAGES: Readonly<Record<Loss["by"], string>> = {
+  spared: "keeps its copy, which cannot be replaced now",
+  target: "is the destination of an unfinished transition",
+  spread: "runs fewer instances",
+  dependents: "can run more of the resources that depend on this one",
+  rank: "has a better rank",
+  score: "has a higher score",
+  stability: "has the same score, and requires fewer actions",
+  load: "has the same score, but a lower load",
+  order: "has the same score, but is listed first",
+};
+
+function lossOf(copy: Copy, own: Verdict, { to, by, flaw }: Loss, best: Verdict): Objection {
+  const node = copy.host.name;
+  if (by === "rank" && flaw !== null) {
+    const { reason, remedy } = describeFlaw(flaw);
+    return { against: `${node} is a last resort: ${reason}`, takes: [`a better rank (${remedy})`] };
+  }
+  const against = `${to.host.name} ${ADVANTAGES[by]}` +
+    (by === "score" ? ` (${formatScore(best.score)} versus ${formatScore(own.score)})` : "");
+  if (!["score", "stability", "load", "order"].includes(by)) return { against, takes: [] };
+  if (best.score < INFINITY) return { against, takes: [`a score above ${best.score} on this node`] };
+  const takes = best.parts.filter(({ score, kind }) => score >= INFINITY && kind === undefined)
+    .map(({ name }) => `removing the INFINITY preference “${name}”`);
+  return { against, takes: takes.length > 0 ? takes : [`hb move ${copy.service.member.id} ${node}`] };
+}
+
+function remedyOf(node: string, state: string, simulation: Simulation): string {
+  if (state === "pending" && lacksQuorum(simulation)) return "quorum";
+  if (state.startsWith("standby")) return `taking ${node} out of standby`;
+  if (state === "maintenance") return `taking ${node} out of maintenance mode`;
+  return `bringing ${node} online`;
+}

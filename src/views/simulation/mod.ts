@@ -1,28 +1,30 @@
 /**
  * Predicts a cluster's next actions and the resulting state, without changing the cluster.
  *
- * 1. Unpack the `SchedulerInput` to show the current status.
- * 2. Call `runScheduler` to get the summary and the ordered actions.
- * 3. Apply the plan with `schedulerInputAfterPlan`, and unpack the result to show the new status.
+ * The input is a `Scene`, from a CIB (`interop/cib`) or an hb cluster (`cluster_scene.ts`). The
+ * scheduler makes every decision. This module restates its `Schedule` as a `Simulation`:
  *
- * For an hb cluster, `simulateHbCluster` replaces `runScheduler` with the daemon's planner
- * (`forecast`).
+ *     instances.ts   the copies of each resource or clone instance
+ *     effects.ts     one verb for the steps of an instance
+ *     actions.ts     the steps, with the probes and monitors around them
+ *     outcome.ts     the nodes after the steps
  *
- * This module only prints the scheduler's actions, in the scheduler's order. The text matches
- * `crm_simulate -S` of Pacemaker 2.1.5, so Pacemaker's regression cases also test hb. `rows.ts`
- * converts nodes and resources for the `crm_mon` module.
+ * `text.ts`, `document.ts` and `explain.ts` print it.
  */
 export { plannerInputAfterConfigChange } from "./after_change.ts";
+export { sceneOf } from "./cluster_scene.ts";
 export { buildSimulationResultJson, type SimulationResultJson } from "./document.ts";
 export {
   explainPlacement,
+  namesOf,
   type NodePlacementAssessment,
   type PlacementExplanation,
 } from "./explain.ts";
+export type * from "./scene.ts";
 export {
   describeOrderingCycle,
-  renderSimulationLines,
-  type SimulatedTransition,
   simulateHbCluster,
   simulatePacemakerCluster,
+  type Simulation,
 } from "./simulation.ts";
+export { renderSimulationLines } from "./text.ts";
