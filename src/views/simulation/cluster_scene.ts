@@ -30,7 +30,6 @@ export function sceneOf(input: ScheduleInput): Scene {
     const isPaused = problem.policy.maintenance || standing === "maintenance";
     const hasFailed = (id: string) => reports?.[id as keyof typeof reports]?.state === "failed";
     return {
-      standing,
       isStandby: standing === "standby",
       isInMaintenance: standing === "maintenance",
       unprobed: new Set(ids.filter((id) => reports !== null && reports[id] === undefined)),
@@ -46,6 +45,10 @@ export function sceneOf(input: ScheduleInput): Scene {
     };
   }
 
-  const nodes = new Map(input.nodes.map((node) => [node.name, detailsOf(node)]));
+  const nodes = new Map(
+    input.nodes.filter(({ standing }) => standing !== "witness").map((
+      node,
+    ) => [node.name, detailsOf(node)]),
+  );
   return { problem, resources, nodes, fenceAction: config.fencing.action };
 }

@@ -86,7 +86,8 @@ export function blockedTasks({ deferred, limits, chosen }: Schedule): Tasks {
 
 /** The effects of one instance's tasks. There are several only if it stops on several nodes. */
 export function effectsOf(tasks: readonly Task[], isBlocked: boolean): readonly Effect[] {
-  const find = (...names: readonly Task["task"][]) => tasks.find(({ task }) => names.includes(task));
+  const find = (...names: readonly Task["task"][]) =>
+    tasks.find(({ task }) => names.includes(task));
   const [start, promote, demote, reload] = [
     find("start", "migrate_from"),
     find("promote"),

@@ -188,7 +188,9 @@ function objectionsTo(copy: Copy, instance: Instance, simulation: Simulation): O
   const isAway = !state.startsWith("online");
   if (isAway) object(`${node} is ${state}`, remedyOf(node, state, simulation));
   // A resource that follows another is off an absent node for the same reason.
-  const bans = parts.filter(({ score, kind }) => score <= -INFINITY && !(isAway && kind === "follow"));
+  const bans = parts.filter(({ score, kind }) =>
+    score <= -INFINITY && !(isAway && kind === "follow")
+  );
   for (const { name, kind, reason } of against === null ? [] : bans) {
     object(
       `banned from this node: ${reason ? formatReasonClause(reason) : name}`,
@@ -237,10 +239,15 @@ function lossOf(copy: Copy, own: Verdict, { to, by, flaw }: Loss, best: Verdict)
   const against = `${to.host.name} ${ADVANTAGES[by]}` +
     (by === "score" ? ` (${formatScore(best.score)} versus ${formatScore(own.score)})` : "");
   if (!["score", "stability", "load", "order"].includes(by)) return { against, takes: [] };
-  if (best.score < INFINITY) return { against, takes: [`a score above ${best.score} on this node`] };
+  if (best.score < INFINITY) {
+    return { against, takes: [`a score above ${best.score} on this node`] };
+  }
   const takes = best.parts.filter(({ score, kind }) => score >= INFINITY && kind === undefined)
     .map(({ name }) => `removing the INFINITY preference “${name}”`);
-  return { against, takes: takes.length > 0 ? takes : [`hb move ${copy.service.member.id} ${node}`] };
+  return {
+    against,
+    takes: takes.length > 0 ? takes : [`hb move ${copy.service.member.id} ${node}`],
+  };
 }
 
 function remedyOf(node: string, state: string, simulation: Simulation): string {

@@ -1,10 +1,5 @@
 /** The scheduler decides about copies. The output lists instances, which can change their node. */
-import {
-  type Copy,
-  numberedId,
-  type Schedule,
-  type Service,
-} from "../../engine/scheduler/mod.ts";
+import { type Copy, numberedId, type Schedule, type Service } from "../../engine/scheduler/mod.ts";
 
 /** A resource, or one instance of a cloned resource. */
 export interface Instance {

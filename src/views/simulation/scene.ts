@@ -34,10 +34,14 @@ export interface NodeDetails {
   readonly monitors: ReadonlyMap<string, readonly Millis[]>;
   /** The resources whose failure `on_fail = "ignore"` hides. */
   readonly ignoredFailures: ReadonlySet<string>;
+  /** The result of each probe that failed and left its resource stopped, such as `not installed`. */
+  readonly probeFailures?: ReadonlyMap<string, string>;
+  /** The resources that `shutdown-lock` keeps on this node. */
+  readonly locked?: ReadonlySet<string>;
   /** The actions that precede the plan and change no placement. */
   readonly chores: readonly Chore[];
 }
 
 export type Chore =
   | { readonly task: "unfence"; readonly because: string }
-  | { readonly task: "clear_failcount" | "delete"; readonly resource: string };
+  | { readonly task: "clear_failcount" | "lrm_delete" | "delete"; readonly resource: string };

@@ -24,8 +24,7 @@ export const nodeRows = (simulation: Simulation, hosts: Hosts): readonly NodeRow
     .map((name) => nodeRow(name, simulation, hosts));
 
 export function nodeRow(name: string, { scene }: Simulation, hosts: Hosts): NodeRow {
-  const { isStandby = false, isInMaintenance = false, standing = "offline" } =
-    scene.nodes.get(name) ?? {};
+  const { isStandby = false, isInMaintenance = false } = scene.nodes.get(name) ?? {};
   const host = hosts.get(name);
   const seen = [...host?.sightings.values() ?? []];
   const reacts = (reaction: string) => seen.some(({ failure }) => failure?.reaction === reaction);
@@ -33,8 +32,8 @@ export function nodeRow(name: string, { scene }: Simulation, hosts: Hosts): Node
   const health = isJudged ? healthOf(host) : undefined;
   return {
     name,
-    online: isMember(host ?? { standing }),
-    pending: isNodePending(host ?? { standing }),
+    online: host !== undefined && isMember(host),
+    pending: host !== undefined && isNodePending(host),
     unclean: Boolean(host?.unclean) || reacts("fence"),
     standby: reacts("standby") ? "on-fail" : isStandby,
     maintenance: isInMaintenance,
@@ -123,7 +122,8 @@ function cloneRow(
     !parts.some(({ name }) => name.startsWith("symmetric = false"))
   );
   const without = Map.groupBy(idle, ({ host, id }) => {
-    const why = scene.nodes.get(host.name)?.probeFailures?.get(id) ?? (flags.disabled && "disabled");
+    const why = scene.nodes.get(host.name)?.probeFailures?.get(id) ??
+      (flags.disabled && "disabled");
     return why ? `Stopped (${why})` : "Stopped";
   });
   return {

@@ -20,7 +20,8 @@ const bullets = (lines: readonly string[]) => lines.map((line) => formatBulletLi
 /** The `date` line precedes the current and the revised status. */
 export function renderSimulationLines(
   simulation: Simulation,
-  { date = null, scores = false }: { readonly date?: string | null; readonly scores?: boolean } = {},
+  { date = null, scores = false }: { readonly date?: string | null; readonly scores?: boolean } =
+    {},
 ): readonly string[] {
   const dated = date === null ? [] : [date];
   return [
