@@ -67,7 +67,10 @@ export class Capacity {
     if (this.#strategy === "minimal") return 0;
     const count = this.#on(host).size;
     if (this.#strategy !== "balanced") return count;
-    return this.#freeOn(host, () => true).values().reduce((sum, free) => sum - free, count / INFINITY);
+    return this.#freeOn(host, () => true).values().reduce(
+      (sum, free) => sum - free,
+      count / INFINITY,
+    );
   }
 
   #freeOn(host: Host, counts: (copy: Copy, isChosen: boolean) => boolean): Map<string, number> {

@@ -27,9 +27,11 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
       (copy.isUp || isLeftover(copy, chosen)) && !copy.held && !limits.pinned.has(copy)
     )
   );
-  const down = new Set(free.filter((copy) =>
-    !copy.isUp || !chosen.has(copy) || copy.broken !== null || ails(copy, limits)
-  ));
+  const down = new Set(
+    free.filter((copy) =>
+      !copy.isUp || !chosen.has(copy) || copy.broken !== null || ails(copy, limits)
+    ),
+  );
   const causes = new Map<Copy, Copy>();
   const stays = (copy: Copy): boolean => copy.isUp ? !down.has(copy) : mayBeUp(copy);
 
@@ -38,7 +40,8 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
     const { unit, member } = copy.service;
     for (const order of cluster.ordersOf(copy.service)) {
       const isSupport = order.strength === "support" ||
-        (member.meta.restartType === "restart" && order.firstGoes === "up" && order.thenGoes === "up");
+        (member.meta.restartType === "restart" && order.firstGoes === "up" &&
+          order.thenGoes === "up");
       if (!isSupport || order.quorum !== null) continue;
       const [first] = order.first;
       if (member.overlaps && first?.unit === unit && !first.member.overlaps) continue;
@@ -131,10 +134,13 @@ export function violationsOf(
     const link = cluster.primariesOf(copy.service).find((link) =>
       Math.abs(link.score) >= INFINITY && link.unless === null &&
       link.score > 0 !==
-        link.primary.copies.some((one) => chosen.has(one) && placeOf(link, one) === placeOf(link, copy))
+        link.primary.copies.some((one) =>
+          chosen.has(one) && placeOf(link, one) === placeOf(link, copy)
+        )
     );
     const [resource, node] = [copy.service.member.id, copy.host.name];
-    return link && { reason: { kind: "constraint", resource, node, name: link.name }, passing: false };
+    return link &&
+      { reason: { kind: "constraint", resource, node, name: link.name }, passing: false };
   };
 
   // Each limit can cause others. Finding them here saves a round of placement for each.
@@ -158,4 +164,5 @@ export function violationsOf(
   return { vetoed, pinned };
 }
 
-const roleName = (roleOf: Service | null): "promoted" | "started" => roleOf ? "promoted" : "started";
+const roleName = (roleOf: Service | null): "promoted" | "started" =>
+  roleOf ? "promoted" : "started";

@@ -37,7 +37,9 @@ const DUPLICATE = told("it is active on several nodes");
 const STOPPING = told("it is already stopping");
 const INELIGIBLE = told("its promotion score is missing or negative");
 
-const GOING: Partial<Record<AgentAction, readonly [instance: Direction | null, role: Direction | null]>> = {
+const GOING: Partial<
+  Record<AgentAction, readonly [instance: Direction | null, role: Direction | null]>
+> = {
   start: ["up", null],
   migrate_from: ["up", null],
   stop: ["down", "down"],
@@ -132,9 +134,11 @@ function copiesOf(service: Service, instance: string, context: Context): readonl
   const duplicate = isDuplicate && (meta.multipleActive ?? "stop_start");
   // The failure of an anonymous instance concerns only that copy, and fencing ends every failure.
   const shared = (reaction: string): Reason | undefined =>
-    anonymous ? undefined : sightings.find(({ failure }, at) =>
-      failure?.reaction === reaction && !fenced.has(hosts[at] as Host)
-    )?.failure?.reason;
+    anonymous
+      ? undefined
+      : sightings.find(({ failure }, at) =>
+        failure?.reaction === reaction && !fenced.has(hosts[at] as Host)
+      )?.failure?.reason;
   const [block, stop] = [shared("block"), shared("stop")];
   const isManaged = !policy.maintenance && !meta.maintenance && meta.managed !== false;
   const ban = serviceBan(service, problem) ?? first(duplicate === "stop_only" && DUPLICATE, stop);

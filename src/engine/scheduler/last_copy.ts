@@ -20,10 +20,8 @@ export function copiesToSpare(
   waits: Waits,
 ): ReadonlyMap<Copy, Wait | null> {
   const successorsOf = (copy: Copy): readonly Copy[] =>
-    change.up.has(copy)
-      ? [copy]
-      : (copy.service.roleOf ? copy.service.copies : peersOf(copy))
-        .filter((one) => change.up.has(one) && !change.down.has(one));
+    change.up.has(copy) ? [copy] : (copy.service.roleOf ? copy.service.copies : peersOf(copy))
+      .filter((one) => change.up.has(one) && !change.down.has(one));
   /** The wait that leaves the copy without a successor. */
   const gapAfter = (copy: Copy): Wait | undefined => {
     const all = successorsOf(copy).map((one) => waits.get(drafts.up.get(one)?.first as Draft));

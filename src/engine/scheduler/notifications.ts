@@ -61,7 +61,9 @@ export function notificationsFor(
       const post = round("post");
       const outside = steps.flatMap(({ after }) => [...after.keys()])
         .filter(({ copy }) => copy.service.unit !== unit);
-      for (const notice of pre) for (const one of [...earlier, ...outside]) link(one, notice, false);
+      for (const notice of pre) {
+        for (const one of [...earlier, ...outside]) link(one, notice, false);
+      }
       for (const step of steps) {
         step.meta = { ...step.meta, ...lists };
         for (const one of pre.length > 0 ? pre : earlier) link(one, step, true);
@@ -90,10 +92,13 @@ function listsOf(
 ): Record<string, string> {
   const lists: Record<string, string> = {};
   // Agents expect a space in place of an empty list.
-  const put = (key: string, words: readonly string[]) => lists[`notify_${key}`] = words.join(" ") || " ";
+  const put = (key: string, words: readonly string[]) =>
+    lists[`notify_${key}`] = words.join(" ") || " ";
   const label = (copy: Copy): string => numberedId(copy, chosen);
   const putCopies = (key: string, copies: readonly Copy[]): void => {
-    const sorted = copies.toSorted((a, b) => label(a) < label(b) ? -1 : Number(label(a) > label(b)));
+    const sorted = copies.toSorted((a, b) =>
+      label(a) < label(b) ? -1 : Number(label(a) > label(b))
+    );
     put(`${key}_resource`, sorted.map(label));
     put(`${key}_uname`, sorted.map(({ host }) => host.name));
   };

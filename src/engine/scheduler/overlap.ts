@@ -47,7 +47,9 @@ export function overlapsIn({ up, down }: Change): Overlap {
   return {
     skips: (first, firstGoes, then, thenGoes) => {
       if (thenGoes === "up" && early.has(then)) {
-        return firstGoes === "up" ? !early.has(first) : first.host !== then.host || !first.service.member.overlaps;
+        return firstGoes === "up"
+          ? !early.has(first)
+          : first.host !== then.host || !first.service.member.overlaps;
       }
       return firstGoes === "down" && late.has(first) && first.service.unit === then.service.unit &&
         !(thenGoes === "down" && then.service.member.overlaps && then.host === first.host);
@@ -57,7 +59,9 @@ export function overlapsIn({ up, down }: Change): Overlap {
         const stepsOf = (goes: Direction, selects: (copy: Copy) => boolean): Draft[] =>
           copies.filter(selects).flatMap((copy) => drafts[goes].get(copy)?.first ?? []);
         const starts = stepsOf("up", (copy) => early.has(copy));
-        const stops = new Set(stepsOf("down", (copy) => !late.has(copy) && !early.has(copy) && isWorking(copy)));
+        const stops = new Set(
+          stepsOf("down", (copy) => !late.has(copy) && !early.has(copy) && isWorking(copy)),
+        );
         for (const stop of starts.length === 0 ? [] : stops) {
           for (const first of stop.after.keys()) {
             if (!starts.includes(first) && !early.has(first.copy)) stops.add(first);

@@ -74,7 +74,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
   const records = new Map<Copy, Reason | readonly [own: Candidate, best: Candidate]>();
 
   /** The effect of each colocation whose primary has had its turn. */
-  function following(copy: Copy): readonly (ScorePart & { link: Colocation })[] {
+  function following(copy: Copy): readonly ScorePart[] {
     const links = primariesOf(copy.service);
     return links.length === 0 ? NONE : links.flatMap((link) => {
       const primaries = placed.get(link.primary);
@@ -87,7 +87,8 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
       places.set(link, taken);
       const isWith = taken.has(placeOf(link, copy));
       const score = link.score >= INFINITY ? (isWith ? 0 : -INFINITY) : isWith ? link.score : 0;
-      return score === 0 ? [] : [{ name: link.name, score, kind: "follow", link } as const];
+      const kind = link.primary.unit === link.dependent.unit ? "member" : "follow";
+      return score === 0 ? [] : [{ name: link.name, score, kind } as const];
     });
   }
 
@@ -117,7 +118,8 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
   function choose(service: Service): readonly Copy[] {
     const options = turn.optionsOf(service);
     // Most members of a group, and most instances, have no choice and need no look-ahead.
-    const isForced = options.length <= Math.min(service.max, service.unit.clone?.isUnique ? 1 : Infinity) &&
+    const isForced =
+      options.length <= Math.min(service.max, service.unit.clone?.isUnique ? 1 : Infinity) &&
       options.every(({ score }) => score >= 0);
     const outlooks = isForced
       ? new Map(options.map((copy) => [copy, turn.alone(copy)]))

@@ -19,7 +19,9 @@ export function reasonsFor(cluster: Cluster, placement: Placement, change: Chang
     for (const link of copy.banned ? [] : cluster.primariesOf(copy.service)) {
       const here = link.primary.copies.filter((one) => placeOf(link, one) === placeOf(link, copy));
       const [primary] = here;
-      if (link.score < INFINITY || !primary || here.some((one) => chosen.has(one) || seen.has(one))) {
+      if (
+        link.score < INFINITY || !primary || here.some((one) => chosen.has(one) || seen.has(one))
+      ) {
         continue;
       }
       const reason = whyNot(primary, seen);

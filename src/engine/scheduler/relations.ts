@@ -206,7 +206,14 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
     : [
       ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum),
       ...!one.symmetrical ? [] : firsts.flatMap((members) =>
-        link([thens], opposite(to.goes), members, opposite(from.goes), isMandatory && !quorum, null)
+        link(
+          [thens],
+          opposite(to.goes),
+          members,
+          opposite(from.goes),
+          isMandatory && !quorum,
+          null,
+        )
       ),
     ];
   // A service that needs support on its own node can run only there.

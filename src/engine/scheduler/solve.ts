@@ -28,7 +28,12 @@ export function finished<Result>(stages: Generator<void, Result>): Result {
 /** Like `solve`, but yields often enough for the caller to send heartbeats. */
 export function* solveInStages(problem: Problem): Generator<void, Schedule> {
   const cluster = yield* clusterOf(problem);
-  let limits: Limits = { vetoed: new Map(), pinned: new Map(), spared: new Map(), grounded: new Map() };
+  let limits: Limits = {
+    vetoed: new Map(),
+    pinned: new Map(),
+    spared: new Map(),
+    grounded: new Map(),
+  };
   let cycle: readonly Draft[] = [];
   /** Adds what was found to the limits. Returns false if nothing was new. */
   const learn = (found: Partial<Limits>): boolean => {

@@ -65,7 +65,10 @@ function unlinked(cluster: Cluster, placement: Placement, change: Change, limits
       const stop = roleOf && down.get(roleOf.copies[copy.at] as Copy);
       const endsWithStop = stop && (copy.seen.cannotDemote || stop.last.isUnderWay);
       const task = roleOf ? "demote" : "stop";
-      down.set(copy, endsWithStop ? stop : add(draftOf(task, copy, reasons.down(copy), copy.going === "down")));
+      down.set(
+        copy,
+        endsWithStop ? stop : add(draftOf(task, copy, reasons.down(copy), copy.going === "down")),
+      );
     }
   }
   for (const copy of change.up) {
@@ -86,7 +89,10 @@ function unlinked(cluster: Cluster, placement: Placement, change: Change, limits
       }
     } else {
       const isUnderWay = copy.going === "up" && !change.down.has(copy);
-      up.set(copy, add(draftOf(service.roleOf ? "promote" : "start", copy, reasons.up(copy), isUnderWay)));
+      up.set(
+        copy,
+        add(draftOf(service.roleOf ? "promote" : "start", copy, reasons.up(copy), isUnderWay)),
+      );
     }
   }
   return { down, up, all };
@@ -111,13 +117,17 @@ function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: O
     if (goes === "up" && copy.going !== "up") open.push([copy, "down", false]);
     for (const [from, way, isPathNeeded] of open) {
       for (const order of cluster.ordersOf(from.service)) {
-        if (order.thenGoes !== way || (way !== goes && from === copy && order.firstGoes === "up")) continue;
+        if (order.thenGoes !== way || (way !== goes && from === copy && order.firstGoes === "up")) {
+          continue;
+        }
         const { firstGoes, strength, quorum } = order;
         const firsts = firstsOf(order, from);
         const rising = firsts.flatMap((one) => drafts.up.get(one)?.last ?? []);
         // Of several copies that go up, the step needs only enough.
         const isChoice = firstGoes === "up" && strength !== "sequence" && rising.length > 0;
-        const staying = firsts.filter((one) => one.isUp && !change.down.has(one) && !change.up.has(one));
+        const staying = firsts.filter((one) =>
+          one.isUp && !change.down.has(one) && !change.up.has(one)
+        );
         const count = (quorum ?? 1) - staying.length;
         if (isChoice && isPathNeeded && count > 0 && count < rising.length) {
           step.needs.push({ of: rising, count });
@@ -129,7 +139,9 @@ function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: O
             (firstGoes === "up" ? count >= rising.length : reliesOn(first, from, change));
           const before = drafts[firstGoes].get(first);
           if (!change[firstGoes].has(first) || overlap.skips(first, firstGoes, copy, goes)) {
-            if (strength !== "sequence") open.push([first, firstGoes, isPathNeeded && (firstGoes === "up" || isNeeded)]);
+            if (strength !== "sequence") {
+              open.push([first, firstGoes, isPathNeeded && (firstGoes === "up" || isNeeded)]);
+            }
           } else if (before === undefined) {
             if (isNeeded) step.fences.add(first.host.name);
           } // A live migration does not interrupt its dependents.
@@ -146,7 +158,12 @@ function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: O
 }
 
 /** A copy goes up only after the copies that it replaces, or that are in its way, are down. */
-function linkReplacements(cluster: Cluster, change: Change, drafts: Drafts, overlap: Overlap): void {
+function linkReplacements(
+  cluster: Cluster,
+  change: Change,
+  drafts: Drafts,
+  overlap: Overlap,
+): void {
   const { problem, primariesOf, dependentsOf } = cluster;
   const leaving = indexBy(drafts.down.keys(), ({ host }) => host);
   for (const [copy, { first: step }] of drafts.up) {
@@ -154,7 +171,9 @@ function linkReplacements(cluster: Cluster, change: Change, drafts: Drafts, over
     const after = (other: Copy, isNeeded: boolean): void => {
       const before = drafts.down.get(other);
       if (before?.first !== step) link(before?.last, step, isNeeded);
-      if (before === undefined && isNeeded && change.down.has(other)) step.fences.add(other.host.name);
+      if (before === undefined && isNeeded && change.down.has(other)) {
+        step.fences.add(other.host.name);
+      }
     };
     for (const name of copy.awaits) step.fences.add(name);
     const isExclusive = isLimited(service, problem);
@@ -179,7 +198,9 @@ function linkReplacements(cluster: Cluster, change: Change, drafts: Drafts, over
     }
     if (problem.policy.placementStrategy === "default" || service.roleOf !== null) continue;
     for (const other of leaving(host)) {
-      if (other.service !== service && other.service.member.utilization.size > 0) after(other, false);
+      if (other.service !== service && other.service.member.utilization.size > 0) {
+        after(other, false);
+      }
     }
   }
 }
@@ -197,7 +218,9 @@ function linkPhases({ all }: Drafts): void {
       const isDown = phase === "demote" || phase === "stop";
       const own = steps.filter(({ task }) => task === phase)
         .sort((a, b) => a.copy.at - b.copy.at || a.copy.service.position - b.copy.service.position);
-      const instances = [...Map.groupBy(isDown ? own.reverse() : own, ({ copy }) => copy.at).values()];
+      const instances = [
+        ...Map.groupBy(isDown ? own.reverse() : own, ({ copy }) => copy.at).values(),
+      ];
       // In an ordered group, the other members follow from the first and the last.
       const ends = (some: readonly Draft[], at: number): readonly Draft[] =>
         some[0]?.copy.service.unit.group?.isOrdered ? [some.at(at) as Draft] : some;

@@ -10,7 +10,16 @@ import type {
   ResourceId,
   Score,
 } from "../../model/mod.ts";
-import type { Host, Member, Preference, Problem, Reason, Sighting, UnitSpec, Wait } from "./problem.ts";
+import type {
+  Host,
+  Member,
+  Preference,
+  Problem,
+  Reason,
+  Sighting,
+  UnitSpec,
+  Wait,
+} from "./problem.ts";
 
 /**
  * Something that is up or down on a node: a resource, or its promoted role. To promote is to bring
@@ -72,8 +81,8 @@ export interface Hold extends Wait {
 export interface ScorePart {
   readonly name: string;
   readonly score: Score;
-  /** `stay` is the stickiness, and `follow` a colocation. */
-  readonly kind?: Preference["kind"] | "stay" | "follow";
+  /** `stay` is the stickiness, `follow` a colocation, and `member` the one within a unit. */
+  readonly kind?: Preference["kind"] | "stay" | "follow" | "member";
   readonly reason?: Reason;
 }
 

@@ -11,7 +11,7 @@ import type {
   Score,
   UnitName,
 } from "../../model/mod.ts";
-import type { BlockedActionReason } from "./input.ts";
+import type { Wait } from "./problem.ts";
 
 export interface TransitionPlan {
   readonly actions: readonly PlannedAction[];
@@ -22,6 +22,14 @@ export interface TransitionPlan {
   readonly fences: readonly PlannedFencing[];
   readonly blocked: readonly BlockedUnit[];
   readonly placements: readonly PlacementDecision[];
+  /** Absent if the plan changes nothing and waits for no operation. */
+  readonly targets?: readonly UnitTargets[];
+}
+
+/** The copies that a plan has chosen for a unit. Later plans keep them, even against a score. */
+export interface UnitTargets {
+  readonly unit: UnitName;
+  readonly copies: readonly string[];
 }
 
 export interface PlannedFencing {
@@ -37,10 +45,7 @@ export interface PlannedFencing {
   readonly waits: boolean;
 }
 
-/**
- * One action of the plan, to be executed on a node. It is derived from a `GraphAction` in the
- * scheduler's action graph.
- */
+/** One action of the plan, to be executed on a node. */
 export interface PlannedAction {
   readonly id: PlannedActionId;
   readonly kind: DispatchedActionName;
@@ -78,7 +83,7 @@ export function prerequisitesOf(
   return found;
 }
 
-export interface BlockedUnit extends BlockedActionReason {
+export interface BlockedUnit extends Wait {
   readonly unit: UnitName;
 }
 
@@ -109,14 +114,8 @@ export interface PlacementCandidateNode {
 }
 
 export interface NodeScoreContribution {
-  /**
-   * The origin of this score:
-   * - `move`: an administrator's move command.
-   * - `stay`: a score that keeps the resource on its current node, because it cannot start on
-   *   another node.
-   * - `other`: any other origin.
-   */
-  readonly kind: "move" | "stay" | "other";
+  /** `move` marks the score of an administrator's move command. */
+  readonly kind: "move" | "other";
   readonly name: string;
   readonly score: Score;
 }

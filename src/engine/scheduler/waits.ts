@@ -23,7 +23,9 @@ const interrupts = ({ task, copy }: Draft): boolean =>
 /** The steps that an obstacle or a missing fact holds up, with those that need them. */
 export function heldSteps(cluster: Cluster, drafts: Drafts, order: readonly Draft[]): Waits {
   const { problem, fences } = cluster;
-  const held = new Map<Draft, Wait | null>(drainingStops(cluster, drafts).map((one) => [one, null]));
+  const held = new Map<Draft, Wait | null>(
+    drainingStops(cluster, drafts).map((one) => [one, null]),
+  );
   const probeFor = awaitedProbes(cluster);
   for (const step of order.filter(({ isUnderWay }) => !isUnderWay)) {
     const fence = problem.assumes.fencing
@@ -39,7 +41,9 @@ export function heldSteps(cluster: Cluster, drafts: Drafts, order: readonly Draf
     if (first.task === "migrate_to" && copy.wait) held.set(first, copy.wait);
   }
   const waits = spread(held, order, false);
-  const checks = problem.quorum ? awaitedChecks(cluster, order.filter((one) => !waits.has(one))) : null;
+  const checks = problem.quorum
+    ? awaitedChecks(cluster, order.filter((one) => !waits.has(one)))
+    : null;
   if (checks === null) return waits;
   const more = spread(new Map([...waits, ...checks.waits]), order, false);
   // Nothing waits for a check whose own start would then have to wait.
@@ -109,7 +113,8 @@ function awaitedProbes(cluster: Cluster): (copy: Copy) => Wait | undefined {
   const isFound = ({ service }: Copy): boolean =>
     service.copies.some(({ isUp, seen }) => isUp && seen.state !== "unknown");
   const isAwaited = (copy: Copy): boolean =>
-    copy.seen.isProbing === true && (copy.service.unit.clone !== null || (mayBeUp(copy) && !isFound(copy)));
+    copy.seen.isProbing === true &&
+    (copy.service.unit.clone !== null || (mayBeUp(copy) && !isFound(copy)));
   return ({ service, host }) => {
     const doubt = doubtsOf(service).find((one) =>
       one.service.unit !== service.unit && (one.host === host || !isFound(one))

@@ -15,7 +15,6 @@ export const DEFAULT_CLUSTER_STATE = {
   lastHolders: {},
   targets: [],
   history: EMPTY_PLAN_LOOP_DETECTION_STATE,
-  shortLived: [],
 } as const;
 
 /** Defaults for the fields of a node's state that most tests do not set. */

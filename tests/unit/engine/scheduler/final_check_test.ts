@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import { asNodeName } from "../../../../src/model/mod.ts";
 import { withholdUnsafeActions } from "../../../../src/engine/scheduler/planner/output/final_check.ts";
-import { schedulerInputForLiveCluster } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
+import { reactionContextOf } from "../../../../src/engine/scheduler/planner/input/problem_of.ts";
 import {
   computePlan,
   type PlannedAction,
@@ -28,7 +28,7 @@ const MOVING = cluster("n1 standby: vip nginx", "n2:");
  */
 function remaining(actions: readonly PlannedAction[], input: ScheduleInput): readonly string[] {
   const plan = { actions, fences: [], blocked: [], placements: [] };
-  const checked = withholdUnsafeActions(plan, schedulerInputForLiveCluster(input), input);
+  const checked = withholdUnsafeActions(plan, reactionContextOf(input), input);
   assertEquals(checked.blocked.map(({ reason }) => reason.kind), ["unsafePlan"]);
   assertEquals(planViolations(checked, input).length, 1);
   return checked.actions.map(({ id }) => id);
@@ -38,7 +38,7 @@ Deno.test("the planner's final safety check returns a safe plan unchanged", () =
   const plan = computePlan(MOVING);
   assertEquals(plan.actions.length, 4);
   assertStrictEquals(
-    withholdUnsafeActions(plan, schedulerInputForLiveCluster(MOVING), MOVING),
+    withholdUnsafeActions(plan, reactionContextOf(MOVING), MOVING),
     plan,
   );
 });

@@ -13,20 +13,11 @@ import {
 } from "../../../../model/mod.ts";
 import type { TransitionPlan } from "../../transition_plan.ts";
 import {
-  currentNodesOfAffectedUnits,
-  planChangesNothing,
-  predictClusterStateAfterActions,
-} from "../prediction/state_after_plan.ts";
-import {
   appendToPlanLoopHistory,
   isPausedByPlanLoop,
   newPlanLoopDetectionState,
 } from "../rules/cycles.ts";
-import {
-  initialScheduleInput,
-  type ScheduleInput,
-  type UnitTargetNodes,
-} from "./schedule_input.ts";
+import { initialScheduleInput, type ScheduleInput } from "./schedule_input.ts";
 import { invalidatesTargets, nodeKeyFor } from "./changes.ts";
 
 /** A plan, and the input that it was made from. */
@@ -49,19 +40,17 @@ export function plannerInputForNextPlan(
     return { ...next, history: newPlanLoopDetectionState(next) };
   }
   const { input, transition } = last;
-  const wasIdle = planChangesNothing(transition);
+  const wasIdle = transition.targets === undefined;
   // Reset the detection of endless planning loops if the previous plan was empty. Any new action
   // then has an external cause, such as a time-based rule, and is not part of a loop.
   const isNewStart = wasIdle && !isPausedByPlanLoop(transition) &&
     input.history.pending.length === 0;
-  // Discard the destination nodes that the previous plan chose if that plan was empty, or if node
-  // attributes have changed. Promotion scores are node attributes, so another instance may now be
-  // the best one to promote.
-  const discardsTargets = wasIdle ||
-    !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
+  // Discard the destination nodes if node attributes have changed. Promotion scores are node
+  // attributes, so another instance may now be the best one to promote.
+  const discardsTargets = !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
   return {
     ...next,
-    targets: discardsTargets ? [] : targetsAfter(last),
+    targets: discardsTargets ? [] : transition.targets ?? [],
     history: isNewStart
       ? newPlanLoopDetectionState(next)
       : appendToPlanLoopHistory(input.history, transition, next),
@@ -70,24 +59,6 @@ export function plannerInputForNextPlan(
 
 const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | undefined): boolean =>
   textOf(one.attributes) === textOf(other?.attributes);
-
-/**
- * Returns the nodes to which a plan sends each resource, so that the next plan keeps these
- * destinations. If a resource would run nowhere and is blocked only temporarily, it keeps its
- * earlier destination.
- */
-function targetsAfter(
-  { input, transition: { actions, blocked } }: PreviousPlanWithInput,
-): readonly UnitTargetNodes[] {
-  const waiting = new Set(blocked.flatMap(({ unit, passing }) => passing ? unit : []));
-  const begun = currentNodesOfAffectedUnits(
-    actions,
-    predictClusterStateAfterActions(actions, input),
-  )
-    .filter(({ unit, nodes }) => nodes.size > 0 || !waiting.has(unit));
-  const renewed = new Set(begun.map(({ unit }) => unit));
-  return [...input.targets.filter(({ unit }) => !renewed.has(unit)), ...begun];
-}
 
 /**
  * True if an external event, such as a configuration change or a lost node, has changed the

@@ -3,43 +3,17 @@ import {
   type ClusterNodeState,
   type ClusterState,
   type NodeName,
-  type ResourceId,
   type Unit,
-  type UnitName,
   unitsOf,
 } from "../../../../model/mod.ts";
-import type { BlockedResourceAction } from "../../input.ts";
-import type { PlannedAction } from "../../transition_plan.ts";
+import type { PlannedAction, UnitTargets } from "../../transition_plan.ts";
 
 export interface ScheduleInput extends ClusterState {
   /** The groups, clones and ungrouped resources of the configuration. */
   readonly units: readonly Unit[];
-  /** The destination nodes that the previous plan chose for resources, groups and clones. */
-  readonly targets: readonly UnitTargetNodes[];
+  /** The copies that the unfinished plans have chosen. */
+  readonly targets: readonly UnitTargets[];
   readonly history: PlanLoopDetectionState;
-  /**
-   * Starts and promotions that are left out of this plan, because the next plan would immediately
-   * undo them.
-   */
-  readonly shortLived: readonly BlockedResourceAction[];
-  /** The stops and demotions that this plan avoids if it can (`output/last_copy.ts`). */
-  readonly spared?: readonly PlannedAction[];
-}
-
-/**
- * The nodes chosen for a resource, group, clone or single clone instance. This choice applies even
- * if another node has a higher score.
- */
-export interface UnitTargetNodes {
-  readonly unit: UnitName;
-  /**
-   * The resources that should run on `nodes`. This is normally the whole resource, group or clone.
-   * For a globally unique clone, it is only the resources of one instance.
-   */
-  readonly resources: readonly (UnitName | ResourceId)[];
-  readonly nodes: ReadonlySet<NodeName>;
-  /** The subset of `nodes` on which the clone should be promoted. */
-  readonly promoted: ReadonlySet<NodeName>;
 }
 
 /**
@@ -107,5 +81,4 @@ export const initialScheduleInput = (clusterState: ClusterState): ScheduleInput 
   units: unitsOf(clusterState.config),
   targets: [],
   history: EMPTY_PLAN_LOOP_DETECTION_STATE,
-  shortLived: [],
 });

@@ -5,7 +5,7 @@
  *
  * A violation indicates a bug in an earlier stage, so the tests and the simulator assert that there
  * is none. In production, the check removes the action from the plan and reports the resource as
- * blocked. `last_copy.ts` has the rule for availability.
+ * blocked.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import type { ClusterNodeState, DispatchedActionName, NodeName } from "../../../../model/mod.ts";
@@ -15,14 +15,13 @@ import {
   prerequisitesOf,
   type TransitionPlan,
 } from "../../transition_plan.ts";
-import { unitsAllowingMoveOverlap } from "../rules/overlap.ts";
-import type { LiveClusterSchedulerInput } from "../input/scheduler_input.ts";
-import { createDependentActionFinder } from "./read_plan.ts";
+import { overlappingIn } from "../rules/multiple_active.ts";
+import type { ReactionContext } from "../input/reactions.ts";
 import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
-type Rules = Pick<LiveClusterSchedulerInput, "limitOf" | "fencing">;
+type Rules = Pick<ReactionContext, "limitOf" | "fencing">;
 
 /**
  * Maps each action that starts or promotes a resource on a node to the actions that undo it there.
@@ -52,9 +51,11 @@ export function withholdUnsafeActions(
 ): TransitionPlan {
   const violations = violationsIn(plan.actions, rules, input);
   if (violations.length === 0) return plan;
-  const withheld = createDependentActionFinder(plan.actions)(
-    violations.map(({ action }) => action.id),
-  );
+  // The actions are in an order in which they can run.
+  const withheld = new Set(violations.map(({ action }) => action.id));
+  for (const { id, after } of plan.actions) {
+    if (after.some((first) => withheld.has(first))) withheld.add(id);
+  }
   const unitOf = unitsByResourceId(input);
   const blocked = new Map(plan.blocked.map((one) => [one.unit, one]));
   for (const { action, node } of violations) {
@@ -75,9 +76,7 @@ function violationsIn(
   if (gains.length === 0) return [];
   const byId = new Map(actions.map((action) => [action.id, action]));
   const gainsOf = Map.groupBy(gains, ({ resource }) => resource);
-  const overlapping = new Set(
-    unitsAllowingMoveOverlap(input).flatMap(({ members }) => members.map(({ id }) => id)),
-  );
+  const overlapping = overlappingIn(input);
   return gains.flatMap((action): readonly Violation[] => {
     const { kind, resource } = action;
     const limit = rules.limitOf(resource)[kind === "promote" ? "promoted" : "active"];

@@ -1,173 +1,83 @@
-/**
- * Lists the node chosen for each resource, group or clone, and the scores of all nodes. `hb
- * explain` and `hb status` use this data.
- */
-import {
-  addScores,
-  type ClusterNodeState,
-  INFINITY,
-  isFailbackAllowed,
-  type NodeExclusionReason,
-  type NodeName,
-  type ResourceConfig,
-  type ResourceId,
-  type ResourceReport,
-  type Score,
-  type Unit,
-} from "../../../../model/mod.ts";
-import type { Primitive, Resource } from "../../state/resource.ts";
-import type { WorkingSet } from "../../state/working_set.ts";
+/** Lists the node chosen for each unit, and the scores of all nodes, for the status and for moves. */
+import { addScores, type ClusterNodeState, INFINITY, type Score } from "../../../../model/mod.ts";
+import type { Reason } from "../../problem.ts";
+import { type Copy, NONE, type Schedule, type ScorePart, type Service } from "../../terms.ts";
 import type {
   NodeScoreContribution,
   PlacementCandidateNode,
   PlacementDecision,
 } from "../../transition_plan.ts";
-import { doesNodeConfigPreventStart } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
+import { doesNodeConfigPreventStart } from "../rules/other_config.ts";
 
-export const unitPlacementsWithScores = (
-  working: WorkingSet,
-  input: ScheduleInput,
-): readonly PlacementDecision[] =>
-  input.units.map((unit) => {
-    const instance = firstInstance(working, unit);
-    const stickiness = stickinessName(input);
-    const candidates = input.nodes.map((node) =>
-      evaluateCandidate(unit, instance, node, stickiness, standbyOnFail(working, node))
-    );
-    const node = input.quorum ? assignedNodeOf(instance) : nodeWithoutQuorum(instance);
-    return { unit: unit.name, node, candidates };
-  });
-
-/**
- * Returns the scheduler's primitives for a resource, group or clone. For a clone, it uses only one
- * instance, preferably a promoted one.
- */
-export function unitPrimitivesIn(working: WorkingSet, unit: Unit): readonly Primitive[] {
-  const instance = firstInstance(working, unit);
-  if (instance === undefined || instance.kind === "clone") return [];
-  return instance.kind === "group" ? instance.children : [instance];
-}
-
-function firstInstance(working: WorkingSet, unit: Unit): Resource | undefined {
-  const top = working.byId.get(unit.name);
-  if (top?.kind !== "clone") return top;
-  const promoted = top.children.find((one) => one.nextRole === "promoted");
-  return promoted ?? top.children.find((one) => assignedNodeOf(one) !== null) ?? top.children[0];
-}
-
-const firstMember = (instance: Resource | undefined): Resource | undefined =>
-  instance?.kind === "group" ? instance.children[0] : instance;
-
-const assignedNodeOf = (instance: Resource | undefined): NodeName | null =>
-  (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
-
-/**
- * Returns the node that will run a resource or group in a partition without quorum. Returns null if
- * it would need a start, because starts are blocked without quorum.
- */
-function nodeWithoutQuorum(instance: Resource | undefined): NodeName | null {
-  const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>
-    task === "start" && !runnable
-  );
-  return isHeld ? null : assignedNodeOf(instance);
-}
-
-function stickinessName(input: ScheduleInput): string {
-  if (isFailbackAllowed(input)) return "stickiness";
-  return input.config.autoFailback ? "stays (failback_delay)" : "stays (auto_failback = false)";
-}
-
-function standbyOnFail(
-  working: WorkingSet,
-  { name }: ClusterNodeState,
-): NodeExclusionReason | null {
-  if (!working.nodeByName.get(name)?.standbyOnFail) return null;
-  const fact = working.input.facts.find((one) => one.node === name && one.reaction === "standby");
-  if (fact === undefined) return null;
-  return { kind: "held", resource: fact.resource as ResourceId, node: name, policy: "standby" };
-}
-
-function evaluateCandidate(
-  unit: Unit,
-  instance: Resource | undefined,
-  node: ClusterNodeState,
-  stickiness: string,
-  standby: NodeExclusionReason | null,
-): PlacementCandidateNode {
-  const members = instance?.kind === "group" ? instance.children : instance ? [instance] : [];
-  let against: PlacementCandidateNode["against"] = null;
-  let room = 0;
-  for (const member of unit.members) {
-    const resource = members.find(({ baseId }) => baseId === member.id);
-    against = standby ?? objectionTo(member, resource, node);
-    if (against !== null) break;
-    room += 1;
-  }
-  const parts = members[0] === undefined ? [] : partsOf(members[0], node.name, stickiness);
+/** For a clone, the decision describes one instance, preferably a promoted one. */
+export function placementOf(
+  services: readonly Service[],
+  schedule: Schedule,
+  { nodes }: ScheduleInput,
+): PlacementDecision {
+  const members = services.filter(({ roleOf }) => roleOf === null);
+  const [first] = members as [Service];
+  const chosenOf = (service: Service | undefined): Copy | undefined =>
+    service?.copies.find((copy) => schedule.chosen.has(copy));
+  const shown = chosenOf(services.find(({ roleOf }) => roleOf === first)) ?? chosenOf(first);
+  const { hosts } = schedule.problem;
+  const offset = shown === undefined ? 0 : shown.at - shown.at % hosts.length;
+  const positions = new Map(hosts.map(({ name }, at) => [name, offset + at]));
+  const cannotStart = shown?.isUp === false && shown.wait?.reason.kind === "noQuorum";
   return {
-    node: node.name,
-    room,
-    against,
-    total: parts.reduce<Score>((sum, { score }) => addScores(sum, score), 0),
-    parts,
+    unit: first.unit.name,
+    node: cannotStart ? null : shown?.host.name ?? null,
+    candidates: nodes.map((node) => {
+      const at = positions.get(node.name) ?? -1;
+      return candidateOf(node, members.flatMap(({ copies }) => copies[at] ?? []), schedule);
+    }),
   };
 }
 
-/**
- * Breaks down a resource's score on a node into one total per cause, such as a constraint or
- * stickiness. Causes are named as in cluster.toml. Scores that come from other group members are
- * omitted, because those members list them.
- */
-function partsOf(
-  resource: Resource,
-  node: NodeName,
-  stickiness: string,
-): readonly NodeScoreContribution[] {
+function candidateOf(
+  node: ClusterNodeState,
+  copies: readonly Copy[],
+  schedule: Schedule,
+): PlacementCandidateNode {
+  const { name, standing } = node;
+  let against: Reason | null = standing === "online"
+    ? null
+    : { kind: "standing", node: name, standing };
+  let room = 0;
+  for (const copy of copies) {
+    against ??= objectionTo(copy, node, schedule);
+    if (against !== null) break;
+    room += 1;
+  }
+  const parts = copies[0] === undefined ? NONE : summed(partsOf(copies[0], schedule));
+  const total = parts.reduce<Score>((sum, { score }) => addScores(sum, score), 0);
+  return { node: name, room, against, total, parts };
+}
+
+/** A member's colocation with its own group is no objection, because it only follows the first. */
+const partsOf = (copy: Copy, { primariesOf, verdictOf }: Schedule): readonly ScorePart[] =>
+  primariesOf(copy.service).some(({ primary }) => primary.unit !== copy.service.unit)
+    ? verdictOf(copy).parts.filter(({ kind }) => kind !== "member")
+    : copy.parts;
+
+function objectionTo(copy: Copy, on: ClusterNodeState, schedule: Schedule): Reason | null {
+  const [resource, node] = [copy.service.member.id, on.name];
+  if (doesNodeConfigPreventStart(on, resource)) return { kind: "otherConfig", node };
+  // The loss of quorum says nothing about a node, and must not end a move.
+  const { banned } = copy;
+  if (banned !== null && banned.kind !== "noQuorum" && banned.kind !== "runtimeBan") return banned;
+  const ban = partsOf(copy, schedule).find(({ score }) => score <= -INFINITY);
+  return ban === undefined ? null : { kind: "constraint", resource, node, name: ban.name };
+}
+
+function summed(parts: readonly ScorePart[]): readonly NodeScoreContribution[] {
+  if (parts.length === 0) return NONE;
   const sums = new Map<string, NodeScoreContribution>();
-  for (const { node: where, kind = "other", name: cause, score } of resource.parts ?? []) {
-    if (where !== node || score === 0 || kind === "group") continue;
-    const name = cause === "stickiness" ? stickiness : configuredName(cause);
+  for (const { name, score, kind: own } of parts.filter(({ score }) => score !== 0)) {
+    const kind = own === "move" ? own : "other";
     const key = `${kind} ${name}`;
     sums.set(key, { kind, name, score: addScores(sums.get(key)?.score ?? 0, score) });
   }
   return [...sums.values()];
 }
-
-/** Returns the reason why the resource `member` cannot run on the node, or null if it can. */
-function objectionTo(
-  member: ResourceConfig,
-  resource: Resource | undefined,
-  node: ClusterNodeState,
-): NodeExclusionReason | null {
-  const { name, standing } = node;
-  if (standing !== "online") return { kind: "standing", node: name, standing };
-  if (doesNodeConfigPreventStart(node, member.id)) return { kind: "otherConfig", node: name };
-  const report = node.resources?.[member.id];
-  const failed = report === undefined ? null : failuresAgainst(member, report, name);
-  if (failed !== null) return failed;
-  const ban = resource?.parts?.find((part) =>
-    part.node === name && part.score <= -INFINITY && part.kind !== "group"
-  );
-  return ban === undefined
-    ? null
-    : { kind: "constraint", resource: member.id, node: name, name: configuredName(ban.name) };
-}
-
-function failuresAgainst(
-  { id: resource, migrationThreshold: threshold }: ResourceConfig,
-  { failcount: count, lastFailure }: ResourceReport,
-  node: NodeName,
-): NodeExclusionReason | null {
-  if (count === 0 || count < threshold) return null;
-  if (count < INFINITY) return { kind: "failures", resource, node, count, threshold };
-  const last = lastFailure && { action: lastFailure.action, meaning: lastFailure.meaning };
-  return { kind: "cannotRun", resource, node, last, said: lastFailure?.reason ?? "" };
-}
-
-/**
- * Removes the redundant prefix `location ` or `colocation ` that the scheduler adds to a
- * constraint's name.
- */
-const configuredName = (name: string): string =>
-  name.replace(/^location /, "").replace(/^colocation colocation-/, "colocation-");

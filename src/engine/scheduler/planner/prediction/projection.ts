@@ -5,7 +5,7 @@
 import type { ClusterState } from "../../../../model/mod.ts";
 import type { TransitionPlan } from "../../transition_plan.ts";
 import { predictClusterStateAfterActions } from "./state_after_plan.ts";
-import { assumePendingHealthChecksPass } from "../rules/pending_checks.ts";
+import { assumePendingHealthChecksPass } from "./pending_checks.ts";
 import { computePlanInStages } from "../schedule.ts";
 import { initialScheduleInput } from "../input/schedule_input.ts";
 

@@ -11,17 +11,20 @@ import {
   type ResourceReport,
 } from "../../../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
-import type { SimulatedNodeOrFailureEvent } from "../../input.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
+
+export type SimulatedEvent =
+  | { readonly kind: "down" | "up" | "standby"; readonly node: string }
+  | { readonly kind: "failed"; readonly resource: string; readonly node: string };
 
 export const withSimulatedEvents = (
   input: ScheduleInput,
-  changes: readonly SimulatedNodeOrFailureEvent[],
+  changes: readonly SimulatedEvent[],
 ): ScheduleInput => changes.reduce(withSimulatedEvent, input);
 
 function withSimulatedEvent(
   input: ScheduleInput,
-  change: SimulatedNodeOrFailureEvent,
+  change: SimulatedEvent,
 ): ScheduleInput {
   const nodes = input.nodes.map((node) =>
     node.name === change.node ? changed(node, change, input) : node
@@ -32,7 +35,7 @@ function withSimulatedEvent(
 
 function changed(
   node: ClusterNodeState,
-  change: SimulatedNodeOrFailureEvent,
+  change: SimulatedEvent,
   input: ScheduleInput,
 ): ClusterNodeState {
   if (node.standing === "witness") return node;

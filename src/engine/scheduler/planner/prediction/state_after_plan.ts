@@ -3,23 +3,14 @@ import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import type {
   AgentAction,
   ClusterNodeState,
-  NodeName,
   ResourceId,
   ResourceReport,
-  UnitName,
 } from "../../../../model/mod.ts";
-import type { PlannedAction, TransitionPlan } from "../../transition_plan.ts";
-import {
-  configuredInstancesOf,
-  type ConfiguredResourceInstance,
-} from "../input/configured_input.ts";
+import type { PlannedAction } from "../../transition_plan.ts";
+import type { ConfiguredResourceInstance } from "../input/configured_input.ts";
 import { lastActiveNodesAfterActions } from "../input/last_active.ts";
-import {
-  isActiveFailedOrChanging,
-  type PlannerResourceStatus,
-  resourceStatusOn,
-} from "../input/resource_status.ts";
-import type { ScheduleInput, UnitTargetNodes } from "../input/schedule_input.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
  * Predicts the cluster state after the operations in progress have succeeded, followed by
@@ -114,69 +105,6 @@ function reportAfter(
       return report;
   }
 }
-
-/**
- * Finds each resource, group or clone that `actions` affect, and returns the nodes on which it runs
- * in the given cluster state. Each instance of a globally unique clone has its own entry.
- */
-export function currentNodesOfAffectedUnits(
-  actions: readonly PlannedAction[],
-  { config, units, nodes }: ScheduleInput,
-): readonly UnitTargetNodes[] {
-  const touched = new Set<string>(
-    actions.filter((one) => !isNotificationAction(one)).map(({ resource }) =>
-      resourceIdWithoutInstanceNumber(resource)
-    ),
-  );
-  const instances = Map.groupBy(
-    configuredInstancesOf(config).map(({ resource }) => resource.id),
-    resourceIdWithoutInstanceNumber,
-  );
-  const nodesWhere = (
-    ids: readonly ResourceId[],
-    holds: (status: PlannerResourceStatus) => boolean,
-  ): ReadonlySet<NodeName> =>
-    new Set(
-      nodes.flatMap((node) =>
-        ids.some((id) => holds(resourceStatusOn(node, { id }))) ? node.name : []
-      ),
-    );
-  const targetOf = (
-    unit: UnitName,
-    ids: readonly ResourceId[],
-    resources: UnitTargetNodes["resources"],
-  ): UnitTargetNodes => ({
-    unit,
-    resources,
-    nodes: nodesWhere(ids, isActiveFailedOrChanging),
-    promoted: nodesWhere(ids, ({ promoted }) => promoted),
-  });
-  return units.filter(({ members }) => members.some(({ id }) => touched.has(id))).flatMap(
-    ({ name, members }) => {
-      const ids = members.map(({ id }) => id);
-      const named = ids.flatMap((id) => instances.get(id) ?? []);
-      if (named.every((id) => resourceIdWithoutInstanceNumber(id) === id)) {
-        return targetOf(name, ids, [name]);
-      }
-      const byNumber = Map.groupBy(
-        named,
-        (id) => id.slice(resourceIdWithoutInstanceNumber(id).length),
-      );
-      return [...byNumber.values()].map((instance) => targetOf(name, instance, instance));
-    },
-  );
-}
-
-/** Whether the action is a notification or gratuitous ARP, which changes no resource state. */
-export const isNotificationAction = ({ kind }: PlannedAction): boolean =>
-  kind === "notify" || kind === "announce";
-
-/**
- * Returns true if the plan changes no resource's state. It may still send notifications and
- * gratuitous ARP.
- */
-export const planChangesNothing = ({ actions }: TransitionPlan): boolean =>
-  actions.every(isNotificationAction);
 
 /** The number of resources that run on the node. A promoted instance counts twice. */
 export const runningResourceCountOn = (

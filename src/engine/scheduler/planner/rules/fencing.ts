@@ -4,7 +4,6 @@
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
-  type ClusterDecisionReason,
   type ClusterNodeState,
   effectiveMetaAttributes,
   isFencingEnabled,
@@ -14,26 +13,16 @@ import {
   powerFenceDevicesOf,
   resourceHierarchyByName,
   type ResourceId,
-  type ResourceMetaAttributes,
 } from "../../../../model/mod.ts";
-import type { BlockedActionReason, SchedulerInput } from "../../input.ts";
-import type { WorkingSet } from "../../state/working_set.ts";
-import type { BlockedUnit, PlannedFencing } from "../../transition_plan.ts";
-import { type ActionAwaitingFencing, isFencingActionInPlan } from "../output/read_plan.ts";
 import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
-import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export interface FencingRequirements {
   /** Whether a failure of the resource on the node may cause the node to be fenced. */
   readonly mayFenceFor: (id: ResourceId, node: ClusterNodeState) => boolean;
   /** Whether this unclean node must be fenced before any node may start or promote the resource. */
   readonly isAwaited: (id: ResourceId, node: ClusterNodeState) => boolean;
-  /**
-   * Returns the value of the resource's `requires` meta attribute for the scheduler's input. hb
-   * chooses a value that delays the resource's start for fencing only if that is necessary.
-   */
-  readonly requiresOf: (id: ResourceId) => ResourceMetaAttributes["requires"];
 }
 
 /**
@@ -45,7 +34,7 @@ export interface FencingRequirements {
  *   nodes.
  */
 export function fencingRequirementsOf(input: ScheduleInput): FencingRequirements {
-  const { config, wishes, nodes } = input;
+  const { config, wishes } = input;
   const clones = new Set<string>(config.clones.map(({ name }) => name));
   const parts = resourceHierarchyByName(config);
   const metas = new Map(config.resources.map(({ id }) => {
@@ -54,7 +43,6 @@ export function fencingRequirementsOf(input: ScheduleInput): FencingRequirements
     const meta = part === undefined ? {} : effectiveMetaAttributes(part, config.defaults, wishes);
     return [id, { ...meta, cloned }] as const;
   }));
-  const unclean = nodes.filter(({ standing }) => standing === "unclean");
   const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
   const isAwaited = (id: ResourceId, node: ClusterNodeState): boolean => {
     const { requires, cloned } = metas.get(resourceIdWithoutInstanceNumber(id)) ??
@@ -69,11 +57,6 @@ export function fencingRequirementsOf(input: ScheduleInput): FencingRequirements
         metas.get(resourceIdWithoutInstanceNumber(id)) ?? {};
       return managed && !untouched && node.standing !== "maintenance" &&
         isFenceable(input, node.name);
-    },
-    requiresOf: (id) => {
-      const { requires } = metas.get(id) ?? {};
-      if (requires !== undefined || unclean.length === 0) return requires;
-      return unclean.some((node) => isAwaited(id, node)) ? undefined : "quorum";
     },
   };
 }
@@ -104,78 +87,6 @@ export const effectiveNoQuorumPolicy = ({ config, hadQuorum }: ScheduleInput) =>
     : config.noQuorum;
 
 /**
- * Builds the explanation for a resource that is blocked because it may still be running on this
- * unclean node.
- */
-export const uncleanNodeBlockReason = (
-  { name, unclean, fenceProblem }: ClusterNodeState,
-  because: ClusterDecisionReason | null = unclean,
-): BlockedActionReason => ({
-  reason: { kind: "unclean", node: name, because, problem: fenceProblem },
-  passing: fenceProblem === null,
-});
-
-/** The nodes that the plan fences. They are fenced concurrently, except that the DC goes last. */
-export const plannedFencingsOf = (
-  working: WorkingSet,
-  live: SchedulerInput,
-  input: ScheduleInput,
-): readonly PlannedFencing[] =>
-  working.actions.filter(isFencingActionInPlan).flatMap((action): readonly PlannedFencing[] => {
-    const node = input.nodes.find(({ name }) => name === action.node?.name);
-    if (node === undefined) return [];
-    return [{
-      node: node.name,
-      action: input.config.fencing.action,
-      because: whyFenced(node, live),
-      delay: Number(action.meta.get("priority_fencing_delay") ?? 0) || evenSplitDelay(node, input),
-      waits: action.before.some((edge) =>
-        edge.state === "inPlan" && isFencingActionInPlan(edge.action)
-      ),
-    }];
-  });
-
-/**
- * The reason for fencing a node: it is unclean, has lost quorum, or has a failure that requires
- * fencing.
- */
-function whyFenced(
-  { name, unclean, resources }: ClusterNodeState,
-  live: SchedulerInput,
-): ClusterDecisionReason {
-  if (unclean !== null) return unclean;
-  const withoutQuorum = live.nodes.find((node) => node.name === name)?.unclean ?? null;
-  if (withoutQuorum !== null) return { kind: "quorumLost" };
-  const resource = live.facts.find(({ node, reaction }) => node === name && reaction === "fence")
-    ?.resource as ResourceId;
-  const isStuck = resources?.[resource]?.state === "stopFailed";
-  return { kind: isStuck ? "notStoppedThere" : "failedThere", resource };
-}
-
-/**
- * Returns the units whose start or promotion waits for fencing. Those actions appear in the first
- * plan after the fencing has succeeded.
- */
-export const unitsBlockedByFencing = (
-  postponed: readonly ActionAwaitingFencing[],
-  live: SchedulerInput,
-  input: ScheduleInput,
-): readonly BlockedUnit[] => {
-  const unitOf = unitsByResourceId(input);
-  return postponed.flatMap(
-    ({ action: { kind, resource, node }, fenced }): readonly BlockedUnit[] => {
-      const unit = unitOf.get(resource);
-      const first = input.nodes.find(({ name }) => name === fenced);
-      const role = kind === "start" ? "started" : kind === "promote" ? "promoted" : null;
-      if (unit === undefined || first === undefined || role === null) return [];
-      const { reason: because, passing } = uncleanNodeBlockReason(first, whyFenced(first, live));
-      const reason = { kind: "unrunnable", resource, role, node, because } as const;
-      return [{ unit: unit.name, reason, passing }];
-    },
-  );
-};
-
-/**
  * Returns how long to wait before fencing `target` when the cluster has split into equal halves.
  * Both halves try to fence each other, and the half that waits loses.
  *
@@ -184,7 +95,7 @@ export const unitsBlockedByFencing = (
  * priorities, this returns 0 and the scheduler computes the delay (Pacemaker:
  * priority-fencing-delay).
  */
-function evenSplitDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
+export function evenSplitDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
   const { nodes, config: { fencing: { priorityDelay } } } = input;
   const members = nodes.filter(isMember);
   const isHalf = members.length * 2 <= nodes.length && target.standing === "unclean";

@@ -1,4 +1,4 @@
-/** Derives each node's flaws (`model/flaw.ts`) from its report. `assign/ranking.ts` uses them. */
+/** Derives each node's flaws (`model/flaw.ts`) from its report. `ranks.ts` uses them. */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
@@ -10,29 +10,28 @@ import {
   type Unit,
   virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
-import type { PlannerLocationConstraint, SchedulerInput } from "../../input.ts";
 import { mayShareFailure } from "../input/check_comparison.ts";
-import { colocationClosureOf, configuredInstancesOf } from "../input/configured_input.ts";
+import { configuredInstancesOf } from "../input/configured_input.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
+import { isRetryDue } from "./retries.ts";
 
-/** The flaws by resource. Omits resources that must stay on their node, whatever its rank. */
-export function flawsByResource(
-  input: ScheduleInput,
-  locations: readonly PlannerLocationConstraint[],
-): NonNullable<SchedulerInput["flaws"]> {
-  const nodes = input.nodes.filter(({ standing }) => standing === "online");
-  const flaws = input.units.flatMap((unit) => nodes.flatMap((node) => flawsOf(unit, node, input)));
-  if (flaws.length === 0) return new Map();
-  const pinned = colocationClosureOf(input.config, [
-    ...Object.keys(input.kept),
-    ...locations.flatMap(({ aim, resource }) => aim === "stay" ? resource : []),
-  ]);
-  return Map.groupBy(flaws.filter(({ resource }) => !pinned.has(resource)), (one) => one.resource);
+export function flawsByResource(input: ScheduleInput): ReadonlyMap<string, readonly Flaw[]> {
+  const flaws = input.nodes.filter(({ standing }) => standing === "online").flatMap((node) => {
+    const isRetried = (id: ResourceId): boolean => isRetryDue(id, node, input);
+    return input.units.flatMap((unit) => flawsOf(unit, node, input, isRetried));
+  });
+  return Map.groupBy(flaws, ({ resource }) => resource);
 }
 
-export function flawsOf(unit: Unit, node: ClusterNodeState, state: ClusterState): readonly Flaw[] {
+/** @param isRetried true if the resource's fail count no longer bans the node. */
+export function flawsOf(
+  unit: Unit,
+  node: ClusterNodeState,
+  state: ClusterState,
+  isRetried = (_: ResourceId): boolean => false,
+): readonly Flaw[] {
   const flaws: Flaw[] = [];
   const pings = pingFlaw(node, state.nodes);
   for (const { id: resource } of unit.members) {
@@ -43,7 +42,7 @@ export function flawsOf(unit: Unit, node: ClusterNodeState, state: ClusterState)
       const report = node.resources?.[id];
       if (report === undefined) continue;
       add(checkFlaw(id, report, unit, node, state));
-      add(failureFlaw(report, unit, node.ordered[id] === "start"));
+      add(failureFlaw(report, unit, node.ordered[id] === "start", isRetried(id)));
     }
     add(readinessFlaw(resource, node, state));
     if (unit.clone === null) add(CONNECTIVITY[virtualIpConnectivityOf(resource, node.attributes)]);
@@ -67,12 +66,13 @@ function failureFlaw(
   report: ResourceReport,
   { clone }: Unit,
   isStarting: boolean,
+  isRetried: boolean,
 ): Flaw["kind"] | null {
   const { retry, failcount, failures, lastFailure, state } = report;
-  if (failcount > 0) {
+  if (failcount > 0 && !isRetried) {
     return failures.some(({ action }) => action === "promote") ? "failedEarlier" : null;
   }
-  // `retries.ts` has hidden the fail count, or the retry has begun and has reset it.
+  // A retry is due, or has begun and has reset the fail count.
   if (clone !== null) {
     if (lastFailure === null || lastFailure.checkInterval !== undefined) return null;
     // An instance is retried while its dependents work elsewhere, and must not attract them.

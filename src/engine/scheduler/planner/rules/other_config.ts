@@ -19,8 +19,6 @@ import {
   STOPPED_RESOURCE_REPORT,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { BlockedResourceAction } from "../../input.ts";
-import type { ConfiguredResourceInstance } from "../input/configured_input.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -38,20 +36,6 @@ export const doesNodeConfigLackResource = (
 export const doesNodeConfigPreventStart = (node: ClusterNodeState, id: ResourceId): boolean =>
   doesNodeConfigLackResource(node, id) ||
   (node.outdated === "failed" && !isActiveFailedOrChanging(resourceStatusOn(node, { id })));
-
-export const startsBlockedByOutdatedConfig = (
-  { nodes }: ScheduleInput,
-  instances: readonly ConfiguredResourceInstance[],
-): readonly BlockedResourceAction[] =>
-  nodes.flatMap(({ name: node, outdated }) =>
-    outdated === undefined ? [] : instances.map(({ resource }): BlockedResourceAction => ({
-      resource: resource.id,
-      task: "start",
-      node,
-      reason: { kind: "otherConfig", node },
-      passing: outdated === "installing",
-    }))
-  );
 
 /**
  * Whether the DC can expect the node to probe its resources. The node must be online or joining,
@@ -114,8 +98,8 @@ function translate(
  * differs from the DC's. A member is banned if the node's file does not allow the node to start it.
  *
  * A newly added resource is not banned. Otherwise its group and colocated resources would move away
- * while the nodes are still loading the new file. `obstacles.ts` prevents its start on such a node
- * instead.
+ * while the nodes are still loading the new file. Its unknown state prevents its start on such a
+ * node instead.
  */
 export function membersBannedByConfigMismatch(
   { members }: Unit,

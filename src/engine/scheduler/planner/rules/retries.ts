@@ -1,9 +1,9 @@
 /**
  * Decides when a resource may start again on a node from which its fail count has banned it.
  *
- * The node times the back-off. When it has ended and a retry can help, the planner hides the fail
- * count from the scheduler, which turns the ban into a flaw (`flaws.ts`). The node resets the count
- * when the start begins. Other bans, constraints and promotion scores still apply.
+ * The node times the back-off. When it has ended and a retry can help, the fail count is a flaw
+ * (`flaws.ts`) instead of a ban. The node resets the count when the start begins. Other bans,
+ * constraints and promotion scores still apply.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
@@ -14,7 +14,6 @@ import {
   DependencyGraph,
   effectiveMetaAttributes,
   findOutdatedReplica,
-  INFINITY,
   isHealthCheckFailing,
   isIpAddressAgent,
   resourceHierarchyByName,
@@ -22,27 +21,17 @@ import {
   type Unit,
 } from "../../../../model/mod.ts";
 import { promotionScoreOf } from "../../score_text.ts";
-import { topLevelResourceOf } from "../../state/resource.ts";
-import type { WorkingSet } from "../../state/working_set.ts";
 import { colocationClosureOf, configuredInstancesOf } from "../input/configured_input.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
-export function withFailCountsHiddenForRetry(input: ScheduleInput): ScheduleInput {
-  if (!input.config.retryFailed) return input;
-  const nodes = input.nodes.map((node) => {
-    const due = (Object.keys(node.resources ?? {}) as ResourceId[]).filter((id) => {
-      const retry = node.resources?.[id]?.retry;
-      if (retry?.cause !== "failures" || retry.stage === "waiting") return false;
-      if (node.ordered[id] === "start") return true;
-      const from = retryStageOf(id, node, input);
-      return from === "due" || from === retry.stage;
-    });
-    if (due.length === 0) return node;
-    const hidden = due.map((id) => [id, { ...node.resources?.[id], failcount: 0 }]);
-    return { ...node, resources: { ...node.resources, ...Object.fromEntries(hidden) } };
-  });
-  return nodes.every((node, at) => node === input.nodes[at]) ? input : { ...input, nodes };
+export function isRetryDue(id: ResourceId, node: ClusterNodeState, input: ScheduleInput): boolean {
+  if (!input.config.retryFailed) return false;
+  const retry = node.resources?.[id]?.retry;
+  if (retry?.cause !== "failures" || retry.stage === "waiting") return false;
+  if (node.ordered[id] === "start") return true;
+  const from = retryStageOf(id, node, input);
+  return from === "due" || from === retry.stage;
 }
 
 /** The stage of the back-off at which hb retries on `node`, or null if a retry would not help. */
@@ -172,30 +161,16 @@ function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput
 /** Adds the time of the next attempt, if `reason` is a ban by a fail count. */
 export function reasonWithNextRetryTime(
   reason: ClusterDecisionReason,
-  working: WorkingSet,
   input: ScheduleInput,
 ): ClusterDecisionReason {
   if (reason.kind !== "failures" && reason.kind !== "cannotRun") return reason;
   const { resource: id } = reason;
   const node = input.nodes.find(({ name }) => name === reason.node);
   const retry = node?.resources?.[id]?.retry;
-  if (!node || !retry || !input.config.retryFailed || isForbidden(id, node, working)) return reason;
+  if (!node || !retry || !input.config.retryFailed) return reason;
   const stage = retry.cause === "failures" ? retryStageOf(id, node, input) : "due";
   const at = stage && retry[`${stage}At`];
   return at === null ? reason : { ...reason, retryAt: at };
-}
-
-/** True if a location constraint bans the resource from the node. */
-function isForbidden(
-  id: ResourceId,
-  { name }: ClusterNodeState,
-  { byId, nodeByName }: WorkingSet,
-): boolean {
-  const index = nodeByName.get(name)?.index ?? -1;
-  const resource = byId.get(id) ?? byId.get(`${id}:0`);
-  return resource !== undefined &&
-    [...resource.locations, ...topLevelResourceOf(resource).locations]
-      .some(({ role, scores }) => role !== "promoted" && (scores.get(index) ?? 0) <= -INFINITY);
 }
 
 interface Index {

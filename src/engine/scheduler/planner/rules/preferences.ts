@@ -1,0 +1,188 @@
+/** The bans, moves and obstacles of a running cluster that no constraint states. One rule each. */
+import {
+  banAppliesToNode,
+  type ClusterNodeState,
+  describeOutdatedReplica,
+  formatClearBanCommand,
+  INFINITY,
+  type NodeName,
+  type ResourceId,
+  type Score,
+  statelessClonesOf,
+  stripInstanceSuffix,
+  type Unit,
+} from "../../../../model/mod.ts";
+import type { Obstacle, Preference } from "../../problem.ts";
+import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+import { membersBannedByConfigMismatch } from "./other_config.ts";
+import { excludedReplicas } from "./outdated_replicas.ts";
+
+type Rule = (unit: Unit, input: ScheduleInput) => readonly Preference[];
+
+export const preferencesOf = (input: ScheduleInput): readonly Preference[] => [
+  ...runtimeBans(input),
+  ...input.units.flatMap((unit) => RULES.flatMap((rule) => rule(unit, input))),
+];
+
+const ban = (
+  resource: string,
+  node: NodeName,
+  name: string,
+  more?: Partial<Preference>,
+): Preference => (
+  { resource, node, name, score: -INFINITY, promoted: false, ...more }
+);
+
+/** The name includes the command that lifts the ban, because explanations show it. */
+const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly Preference[] =>
+  bans.flatMap((one) =>
+    nodes.filter(({ name }) => banAppliesToNode(one, name)).map(({ name }) =>
+      ban(one.resource, name, `${one.id} (${formatClearBanCommand(one)})`, {
+        promoted: one.promoted,
+        reason: { kind: "runtimeBan", ban: one },
+      })
+    )
+  );
+
+/** It exceeds any ordinary preference, but other scores can still break a tie. */
+const MOVE_SCORE: Score = INFINITY / 2;
+
+/** A move away raises the other nodes instead of banning one, so the resource can stay. */
+const moves: Rule = (unit, { moves, nodes }) => {
+  const move = moves[unit.name];
+  if (move === undefined) return [];
+  const promoted = unit.clone?.meta.promotable === true;
+  const active = nodesWithActiveUnitMember(unit, nodes);
+  const isSource = ({ name, resources }: ClusterNodeState): boolean =>
+    promoted ? unit.members.some(({ id }) => resources?.[id]?.promoted) : active.includes(name);
+  return nodes.filter((node) => move.to === null ? !isSource(node) : node.name === move.to)
+    .map(({ name: node }) => (
+      { resource: unit.name, node, promoted, name: "move", score: MOVE_SCORE, kind: "move" }
+    ));
+};
+
+const promotionBackoffs: Rule = ({ name, clone, members }, { nodes }) =>
+  nodes.filter(({ resources }) =>
+    clone?.meta.promotable &&
+    Object.entries(resources ?? {}).some(([id, one]) =>
+      one.promotionBackoff && members.some((member) => member.id === stripInstanceSuffix(id))
+    )
+  ).map((node) => ban(name, node.name, "back-off after a failed promotion", { promoted: true }));
+
+const outdatedReplicas: Rule = (unit, input) =>
+  excludedReplicas(unit, input)
+    .map((one) => ban(one.unit, one.node, describeOutdatedReplica(one), { promoted: true }));
+
+const otherConfigs: Rule = (unit, input) =>
+  input.nodes.filter(({ sameConfig }) => !sameConfig).flatMap((node) =>
+    membersBannedByConfigMismatch(unit, node, input).map((id) =>
+      ban(id, node.name, `${node.name} has a different configuration`, {
+        reason: { kind: "otherConfig", node: node.name },
+      })
+    )
+  );
+
+/**
+ * Unfencing restores a node's access to shared storage. While it is pending, a stopped resource
+ * waits for it, so that it can start on its preferred node.
+ */
+const missingUnfencing: Rule = (unit, { nodes }) =>
+  nodes.filter(({ name, unfencing }) => {
+    if (unfencing === undefined) return false;
+    const active = nodesWithActiveUnitMember(unit, nodes);
+    return !active.includes(name) && (unfencing === "blocked" || active.length > 0);
+  }).map(({ name }) => ban(unit.name, name, `${name} is not unfenced`));
+
+/** Bans the nodes that reach no ping node if another node reaches one, like Heartbeat's ipfail. */
+const missingPings: Rule = (unit, { nodes }) => {
+  const better = nodes.find(({ standing, reach }) => standing === "online" && reach);
+  if (better === undefined || unit.members.every(({ stateless }) => stateless)) return [];
+  const why = `reaches no ping node, ${better.name} reaches ${better.reach}`;
+  return nodes.filter(({ standing, reach }) => standing === "online" && reach === 0)
+    .map(({ name }) => ban(unit.name, name, why, { kind: "soft" }));
+};
+
+/**
+ * A group follows its stateless members. The colocation alone accepts a node whose instance has yet
+ * to start. While another node can serve, the group leaves an instance that has failed, and does not
+ * move to one that is still starting. A first start waits for the preferred node.
+ */
+const missingInstances: Rule = (unit, { config, nodes }) => {
+  const ids = statelessClonesOf(config, unit.name).map(({ of }) => of as ResourceId);
+  if (ids.length === 0) return [];
+  const missingOn = (node: ClusterNodeState): readonly ResourceId[] =>
+    ids.filter((id) => {
+      const { state, changing } = resourceStatusOn(node, { id });
+      return state !== "on" || changing;
+    });
+  const online = nodes.filter(({ standing }) => standing === "online");
+  if (online.every((node) => missingOn(node).length > 0)) return [];
+  const active = nodesWithActiveUnitMember(unit, nodes);
+  return online.flatMap((node) => {
+    const wouldMoveHere = active.length > 0 && !active.includes(node.name);
+    return missingOn(node).filter((id) => wouldMoveHere || isRecovering(id, node))
+      .map((id) => ban(unit.name, node.name, `${id} is not running`, { kind: "soft" }));
+  });
+};
+
+function isRecovering(id: ResourceId, node: ClusterNodeState): boolean {
+  const { state } = resourceStatusOn(node, { id });
+  return state !== "on" && state !== "unknown" && (node.resources?.[id]?.failcount ?? 0) > 0;
+}
+
+const RULES: readonly Rule[] = [
+  moves,
+  promotionBackoffs,
+  outdatedReplicas,
+  otherConfigs,
+  missingUnfencing,
+  missingPings,
+  missingInstances,
+];
+
+export const obstaclesOf = ({ nodes, units }: ScheduleInput): readonly Obstacle[] => [
+  ...units.flatMap((unit) => rejoinObstacles(unit, nodes)),
+  ...nodes.flatMap(({ name: node, unfencing, outdated }): Obstacle[] => [
+    ...unfencing === undefined ? [] : [
+      {
+        resource: null,
+        node,
+        tasks: ["start", "promote"],
+        reason: { kind: "notUnfenced", node },
+        passing: unfencing === "pending",
+      } as const,
+    ],
+    // The node's definitions are known to be outdated.
+    ...outdated === undefined ? [] : [
+      {
+        resource: null,
+        node,
+        tasks: ["start"],
+        reason: { kind: "otherConfig", node },
+        passing: outdated === "installing",
+      } as const,
+    ],
+  ]),
+];
+
+/** Lets a node that has just lost its lease rejoin before its resources start elsewhere. */
+function rejoinObstacles(
+  { clone, members }: Unit,
+  nodes: readonly ClusterNodeState[],
+): readonly Obstacle[] {
+  const node = nodes.find(({ standing, resources }) =>
+    members.some(({ id }) => {
+      const mark = resources?.[id]?.interrupted;
+      if (standing === "joining") return mark === "noLease" || mark === "rejoining";
+      return standing === "online" && mark === "noLease";
+    })
+  );
+  return clone !== null || node === undefined ? [] : members.map(({ id }) => ({
+    resource: id,
+    node: null,
+    tasks: ["start"],
+    reason: { kind: "operation", resource: id, node: node.name },
+    passing: true,
+  }));
+}
