@@ -1,6 +1,6 @@
 /** Parses scores from node attributes and CIBs. */
 import { INFINITY, type Score, type Unit } from "../../model/mod.ts";
-import type { SchedulerClusterProperties } from "./input.ts";
+import type { Policy } from "./problem.ts";
 
 /** The score of each node health colour. */
 export interface NodeHealthColorScores {
@@ -33,7 +33,7 @@ export function parseScoreText(text: string, health: NodeHealthColorScores | nul
 
 /** The score of each health colour under this node-health-strategy. Source: Pacemaker Explained. */
 export function nodeHealthColorScoresFor(
-  { strategy, red, yellow, green }: SchedulerClusterProperties["nodeHealth"],
+  { strategy, red, yellow, green }: Policy["nodeHealth"],
 ): NodeHealthColorScores {
   switch (strategy) {
     case "none":

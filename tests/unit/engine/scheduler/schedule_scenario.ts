@@ -44,7 +44,11 @@ import {
   type UnitName,
 } from "../../../../src/model/mod.ts";
 import { fenceDevice } from "../../../support/fence_device.ts";
-import { type ScheduleInput, type TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
+import {
+  prerequisitesOf,
+  type ScheduleInput,
+  type TransitionPlan,
+} from "../../../../src/engine/scheduler/mod.ts";
 import { DEFAULT_CLUSTER_STATE } from "./default_cluster_state.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 
@@ -368,10 +372,16 @@ export function formatPlan({ actions, fences, blocked, placements }: TransitionP
       }${why}`;
     }),
   ]);
-  const actionLines = actions.flatMap(({ id, after, because }) => [
-    `${id}${after.length === 0 ? "" : ` after ${after.join(", ")}`}`,
-    `    because ${formatReasonClause(because)}`,
-  ]);
+  const byId = new Map(actions.map((action) => [action.id, action]));
+  const actionLines = actions.flatMap(({ id, after, because }) => {
+    const direct = after.filter((first) =>
+      !after.some((other) => prerequisitesOf(byId.get(other)!, byId).has(first))
+    );
+    return [
+      `${id}${direct.length === 0 ? "" : ` after ${direct.join(", ")}`}`,
+      `    because ${formatReasonClause(because)}`,
+    ];
+  });
   const fenced = fences.flatMap(({ node, action, because, delay, waits }) => [
     `fence (${action}) ${node}${waits ? ", after others" : ""}${
       delay > 0 ? ` in ${delay} ms` : ""
