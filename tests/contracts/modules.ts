@@ -49,7 +49,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   "views/crm_mon": ["model"],
   "views/simulation": ["model", "crm_mon", "scheduler"],
   "views/status": ["model", "config", "crm_mon", "node", "failover"],
-  "interop/cib": ["model", "xml", "scheduler"],
+  "interop/cib": ["model", "xml", "scheduler", "simulation"],
   "interop/convert": ["model", "config", "executor", "cib"],
   "interop/heartbeat3/protocol": ["model"],
   "interop/heartbeat3/member": ["model", "wire", "executor", "protocol", "node"],

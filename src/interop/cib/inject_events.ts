@@ -3,12 +3,8 @@
  * similar options.
  */
 import { stripInstanceSuffix } from "../../model/mod.ts";
-import type {
-  SchedulerInput,
-  SchedulerPrimitiveInput,
-  SchedulerResourceInput,
-  SimulatedNodeOrFailureEvent,
-} from "../../engine/scheduler/mod.ts";
+import type { Host, SimulatedEvent } from "../../engine/scheduler/mod.ts";
+import type { Scene } from "../../views/simulation/mod.ts";
 import {
   childElementsNamed,
   descendantsOf,
@@ -20,20 +16,20 @@ import { readCibInteger } from "./value.ts";
 /**
  * Returns a copy of the CIB with the simulated events added to its status section.
  *
- * @param known the scheduler input that was parsed from the original CIB.
+ * @param known the scene that was read from the original CIB.
  */
-export const injectSimulatedEvents = (
+export const injectEvents = (
   cib: XmlElement,
-  changes: readonly SimulatedNodeOrFailureEvent[],
-  known: SchedulerInput,
+  changes: readonly SimulatedEvent[],
+  known: Scene,
 ): XmlElement => changes.reduce((before, change) => injectEvent(before, change, known), cib);
 
 function injectEvent(
   cib: XmlElement,
-  change: SimulatedNodeOrFailureEvent,
-  known: SchedulerInput,
+  change: SimulatedEvent,
+  known: Scene,
 ): XmlElement {
-  const id = known.nodes.find(({ name }) => name === change.node)?.id ?? change.node;
+  const id = hostOf(known, change.node)?.attributes.get("#id") ?? change.node;
   const there = childElementsNamed(firstChildElementNamed(cib, "status"), "node_state").find((
     { attributes },
   ) => attributes["uname"] === change.node || attributes["id"] === id);
@@ -60,21 +56,25 @@ const MEMBER = { crmd: "online", join: "member", expected: "member" };
  */
 function withFailure(
   state: XmlElement,
-  { resource, node }: SimulatedNodeOrFailureEvent & { readonly kind: "failed" },
-  known: SchedulerInput,
+  { resource, node }: SimulatedEvent & { readonly kind: "failed" },
+  known: Scene,
 ): XmlElement {
-  const promoted = known.facts.some((fact) =>
-    fact.resource === resource && fact.node === node && fact.role === "promoted"
-  );
-  const interval = monitorOf(known.resources, resource, promoted);
+  const promoted = hostOf(known, node)?.sightings.get(resource)?.state === "promoted";
+  const interval = known.resources.get(stripInstanceSuffix(resource))?.monitors
+    .find(({ role }) => role === (promoted ? "promoted" : "started"))?.interval ?? 0;
   const operation = `${resource}#monitor_${interval}`;
   const counted = withTransient(
-    withTransient(state, `last-failure-${operation}`, () => String(known.now)),
+    withTransient(state, `last-failure-${operation}`, () => String(known.problem.now)),
     `fail-count-${operation}`,
     (before) => before === "INFINITY" ? before : String((readCibInteger(before) ?? 0) + 1),
   );
   const id = `${resource}_last_failure_0`;
-  const path: Path = [["lrm"], ["lrm_resources"], ["lrm_resource", { id: resource }]];
+  // Old versions of Pacemaker number the instances of anonymous clones too.
+  const recorded =
+    [...descendantsOf(state)].find(({ name, attributes }) =>
+      name === "lrm_resource" && stripInstanceSuffix(attributes["id"] ?? "") === resource
+    )?.attributes["id"] ?? resource;
+  const path: Path = [["lrm"], ["lrm_resources"], ["lrm_resource", { id: recorded }]];
   return updateAtPath(counted, [...path, ["lrm_rsc_op", { id }]], (entry) => ({
     ...entry,
     attributes: {
@@ -85,7 +85,7 @@ function withFailure(
       "call-id": String(1 + latestCall(state)),
       "rc-code": "1",
       "op-status": "0",
-      "last-rc-change": String(known.now),
+      "last-rc-change": String(known.problem.now),
       "transition-key": `1:-1:0:${SUPPOSED}`,
       "transition-magic": `0:1;1:-1:0:${SUPPOSED}`,
     },
@@ -100,31 +100,8 @@ const latestCall = (state: XmlElement): number =>
     0,
   );
 
-/** Returns the interval of the monitor for the resource's current role, or 0 if there is none. */
-function monitorOf(
-  resources: readonly SchedulerResourceInput[],
-  recorded: string,
-  promoted: boolean,
-): number {
-  const id = stripInstanceSuffix(recorded);
-  const primitive = resources.flatMap(partsOf).find((one) => one.id === recorded || one.id === id);
-  const monitor = primitive?.operations.find(({ name, interval, role, enabled }) =>
-    name === "monitor" && interval > 0 && enabled !== false && role !== "stopped" &&
-    (role === "promoted") === promoted
-  );
-  return monitor?.interval ?? 0;
-}
-
-function partsOf(resource: SchedulerResourceInput): readonly SchedulerPrimitiveInput[] {
-  switch (resource.kind) {
-    case "primitive":
-      return [resource];
-    case "group":
-      return resource.members;
-    case "clone":
-      return partsOf(resource.child);
-  }
-}
+const hostOf = ({ problem }: Scene, node: string): Host | undefined =>
+  problem.hosts.find(({ name }) => name === node);
 
 const withTransient = (
   state: XmlElement,

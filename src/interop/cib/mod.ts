@@ -1,9 +1,9 @@
 /**
- * Reads the configuration and status sections of a Pacemaker CIB as Pacemaker's scheduler does.
+ * Reads the configuration and status sections of a Pacemaker CIB.
  *
- * The result is a `SchedulerInput`. The configuration section supplies the options, nodes,
- * resources and constraints. The operation histories in the status section supply each resource's
- * state on each node.
+ * The result is a `Scene`, which contains the scheduler's `Problem`. The configuration section
+ * supplies the options, nodes, resources and constraints. `status/` derives each resource's state
+ * on each node from its operation history, and `scene.ts` joins the two.
  *
  * Invariants
  * - The module makes no scheduling decisions. The same text and time give the same result.
@@ -29,7 +29,7 @@ export { upgradeLegacyCibSchema } from "./legacy.ts";
 export { readResourceMeta } from "./meta.ts";
 export { nvpairElementsOf, sortedNvSets } from "./nvpairs.ts";
 export { parseOnFailKeyword } from "./operation.ts";
-export { readCib, type SchedulerInputFromCib } from "./read_cib.ts";
+export { type CibScene, readCib } from "./read_cib.ts";
 export { type CibProblem, CibReadContext } from "./reading.ts";
 export { readCibRule } from "./rule_element.ts";
 export { expandTemplate } from "./template.ts";

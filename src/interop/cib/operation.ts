@@ -2,10 +2,10 @@
 import {
   type Millis,
   type OnFail,
-  type OperationOptions,
   parsePacemakerBoolean,
+  type ResourceRole,
 } from "../../model/mod.ts";
-import { type AgentClassProviderType, compareVersions } from "../../engine/scheduler/mod.ts";
+import type { AgentClassProviderType } from "../../engine/scheduler/mod.ts";
 import {
   childElementsNamed,
   elementAtPath,
@@ -16,12 +16,12 @@ import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
 import { parseCibDurationMillis, readCibEnumValue, readCibInterval, readCibRole } from "./value.ts";
 
-/** An `op` element with its parsed name, interval and enabled flag. */
+/** An enabled `op` element with its parsed attributes. */
 export interface CibOperation {
   readonly element: XmlElement;
   readonly name: string;
   readonly interval: Millis;
-  readonly enabled: boolean;
+  readonly role: ResourceRole | null;
 }
 
 export function findCibOperations(
@@ -33,28 +33,11 @@ export function findCibOperations(
   return childElementsNamed(operations, "op").flatMap((reference): readonly CibOperation[] => {
     const element = reading.resolve(reference);
     if (element === null) return [];
-    const { name, interval, enabled } = element.attributes;
-    if (name === undefined) return [];
-    return [{
-      element,
-      name,
-      interval: readCibInterval(interval),
-      enabled: parsePacemakerBoolean(enabled) ?? true,
-    }];
+    const { name, interval, role, enabled } = element.attributes;
+    if (name === undefined || parsePacemakerBoolean(enabled) === false) return [];
+    return [{ element, name, interval: readCibInterval(interval), role: readCibRole(role) }];
   });
 }
-
-/** Returns the operations with `on-fail=block`. As in Pacemaker, `id-ref` is not followed here. */
-export const operationsWithOnFailBlock = (
-  primitive: XmlElement,
-): readonly Pick<CibOperation, "name" | "interval">[] =>
-  childElementsNamed(primitive, "operations").flatMap((operations) =>
-    childElementsNamed(operations, "op")
-  )
-    .filter(({ attributes }) => attributes["on-fail"] === "block")
-    .flatMap(({ attributes: { name, interval } }) =>
-      name === undefined ? [] : [{ name, interval: readCibInterval(interval) }]
-    );
 
 /**
  * Returns the effective settings of an operation. Its XML attributes override its meta attributes,
@@ -78,31 +61,6 @@ export function effectiveOperationSettings(
   return settings;
 }
 
-/** Converts an operation to the scheduler's input format. */
-export function toSchedulerOperationOptions(
-  reading: CibReadContext,
-  agent: AgentClassProviderType,
-  operation: CibOperation,
-): OperationOptions {
-  const { name, interval, enabled, element } = operation;
-  return {
-    name,
-    interval,
-    role: readCibRole(element.attributes["role"]),
-    enabled,
-    ...extractOnFailOption(effectiveOperationSettings(reading, agent, operation, name, interval)),
-  };
-}
-
-/** Extracts the only operation setting that affects scheduling, `on-fail`. */
-export function extractOnFailOption(settings: NvPairs): Pick<OperationOptions, "onFail"> {
-  const onFail = parseOnFailKeyword(settings.get("on-fail"));
-  if (onFail === null) return {};
-  // Treat the `on-fail` values `ban` and `restart-container` as `restart`. The difference matters
-  // only to the code that reads failures from the operation history.
-  return { onFail: onFail === "ban" || onFail === "restart-container" ? "restart" : onFail };
-}
-
 /** Parses a timeout. A missing or invalid value gives Pacemaker's default of 20 s. */
 export function parseOperationTimeout(text: string | undefined): Millis {
   const timeout = parseCibDurationMillis(text);
@@ -121,10 +79,3 @@ const ON_FAIL = [
   ...["block", "fence", "standby", "ignore", "stop", "restart", "demote"] as const,
   ...["restart-container", "migrate", "nothing"] as const,
 ];
-
-/**
- * True if the CIB comes from Pacemaker before 1.1.17, which keeps one fail count per resource
- * instead of one per operation.
- */
-export const usesLegacyPerResourceFailcounts = (cib: XmlElement): boolean =>
-  compareVersions(cib.attributes["crm_feature_set"] ?? null, "3.0.13") < 0;

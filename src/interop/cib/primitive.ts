@@ -1,79 +1,44 @@
 /** A parsed primitive, with the context needed to interpret its operation history. */
-import type {
-  AgentClassProviderType,
-  NodeHealthColorScores,
-  SchedulerPrimitiveInput,
-} from "../../engine/scheduler/mod.ts";
+import type { AgentClassProviderType, Member } from "../../engine/scheduler/mod.ts";
 import { elementAtPath, type XmlElement } from "./element.ts";
-import { readResourceMeta } from "./meta.ts";
-import { mergeNvSets, type NvPairs, type NvSetRuleContext } from "./nvpairs.ts";
+import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibOperation } from "./operation.ts";
 import type { CibReadContext } from "./reading.ts";
+import { readCibInteger } from "./value.ts";
 
 export interface CibPrimitive {
-  readonly element: XmlElement;
-  readonly input: SchedulerPrimitiveInput;
+  readonly member: Member;
+  readonly agent: AgentClassProviderType;
   readonly operations: readonly CibOperation[];
-  /** The operations with `on-fail=block`. */
-  readonly blocking: readonly Pick<CibOperation, "name" | "interval">[];
-  /** The enclosing group and clone, innermost first. */
-  readonly parents: readonly XmlElement[];
+  /** The primitive, then its group and its clone. */
+  readonly elements: readonly XmlElement[];
   /** The enclosing clone, or null. */
   readonly clone: CibClone | null;
-  /** The effective meta attributes: the primitive's own, then its parents', then `rsc_defaults`. */
-  readonly meta: NvPairs;
-  /** True if the resource has a history but is no longer configured. */
-  readonly orphan: boolean;
+  /** The resource that this one runs in, such as the virtual machine of a Nagios plugin. */
+  readonly container: string | null;
+  /** It is a fence device that must unfence a node before the node runs resources. */
+  readonly unfences: boolean;
 }
 
 export interface CibClone {
   readonly id: string;
   readonly promotable: boolean;
   readonly unique: boolean;
-  /** The value of `clone-max`. Null means one instance per node. */
-  readonly max: number | null;
+  readonly max: number;
 }
 
-/**
- * Builds a primitive for an orphan, which exists only in the history. Its meta attributes are the
- * `rsc_defaults` for its agent.
- */
-export function readOrphanPrimitive(
-  reading: CibReadContext,
-  health: NodeHealthColorScores,
-  record: XmlElement,
-): CibPrimitive {
-  const { id = "" } = record.attributes;
-  const agent = readAgentClassProviderType(record);
-  const defaults = elementAtPath(reading.configuration, "rsc_defaults");
-  const meta = mergeNvSets(
-    reading,
-    defaults,
-    META_ATTRIBUTES_SET_SELECTOR,
-    new Map(),
-    ruleContextForAgent(agent),
-  );
-  const element = { name: "primitive", attributes: record.attributes, children: [] };
-  const input: SchedulerPrimitiveInput = {
-    kind: "primitive",
-    id,
-    agent,
-    meta: {},
-    defaults: readResourceMeta(meta, health),
-    operations: [],
-    operationDefaults: () => ({}),
-    utilization: new Map(),
-    params: new Map(),
-  };
-  const none = { operations: [], blocking: [], parents: [], clone: null };
-  return { element, input, ...none, meta, orphan: true };
-}
-
-export const readAgentClassProviderType = ({ attributes }: XmlElement): AgentClassProviderType => ({
+export const readAgent = ({ attributes }: XmlElement): AgentClassProviderType => ({
   class: attributes["class"] ?? "",
   provider: attributes["provider"] ?? null,
   type: attributes["type"] ?? "",
 });
+
+export const isFenceDevice = ({ agent }: Pick<CibPrimitive, "agent">): boolean =>
+  agent.class.toLowerCase() === "stonith";
+
+/** The ids that a node may know the primitive by. Only unique instances have numbers. */
+export const instanceIdsOf = ({ member: { id }, clone }: CibPrimitive): readonly string[] =>
+  clone?.unique ? Array.from({ length: clone.max }, (_, index) => `${id}:${index}`) : [id];
 
 /**
  * Returns the effective parameters of a resource. The resource's own values have the highest
@@ -82,7 +47,7 @@ export const readAgentClassProviderType = ({ attributes }: XmlElement): AgentCla
 export function effectiveResourceParams(
   reading: CibReadContext,
   elements: readonly XmlElement[],
-  attributes: NvPairs | null,
+  attributes: ReadonlyMap<string, string> | null,
 ): NvPairs {
   const params: NvPairs = new Map();
   const defaults = elementAtPath(reading.configuration, "rsc_defaults");
@@ -92,7 +57,12 @@ export function effectiveResourceParams(
   return params;
 }
 
-export const META_ATTRIBUTES_SET_SELECTOR = { sets: "meta_attributes" };
-
-export const ruleContextForAgent = (agent: AgentClassProviderType | null): NvSetRuleContext =>
-  agent === null ? { attributes: null } : { attributes: null, agent };
+/** The capacity of a node, or the demand of a resource. */
+export function readUtilization(
+  reading: CibReadContext,
+  elements: readonly XmlElement[],
+): ReadonlyMap<string, number> {
+  const pairs: NvPairs = new Map();
+  for (const element of elements) mergeNvSets(reading, element, { sets: "utilization" }, pairs);
+  return new Map([...pairs].map(([name, value]) => [name, readCibInteger(value) ?? 0]));
+}

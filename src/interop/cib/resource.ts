@@ -1,57 +1,54 @@
 /** Reads primitives, groups and clones, expanding templates and resolving defaults. */
-import { type ResourceMetaAttributes, supportsUniqueClones } from "../../model/mod.ts";
-import type {
-  AgentClassProviderType,
-  SchedulerCloneInput,
-  SchedulerClusterProperties,
-  SchedulerGroupInput,
-  SchedulerPrimitiveInput,
-  SchedulerResourceInput,
-} from "../../engine/scheduler/mod.ts";
+import {
+  asResourceId,
+  asUnitName,
+  type ResourceMetaAttributes,
+  supportsUniqueClones,
+} from "../../model/mod.ts";
+import type { AgentClassProviderType, UnitSpec } from "../../engine/scheduler/mod.ts";
+import type { CibOptions } from "./cluster_options.ts";
 import { descendantsOf, elementAtPath, type XmlElement } from "./element.ts";
 import { readResourceMeta } from "./meta.ts";
-import { readUtilization } from "./node.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
-import {
-  effectiveOperationSettings,
-  extractOnFailOption,
-  findCibOperations,
-  operationsWithOnFailBlock,
-  toSchedulerOperationOptions,
-} from "./operation.ts";
+import { findCibOperations } from "./operation.ts";
 import {
   type CibClone,
   type CibPrimitive,
   effectiveResourceParams,
-  META_ATTRIBUTES_SET_SELECTOR,
-  readAgentClassProviderType,
-  ruleContextForAgent,
+  isFenceDevice,
+  readAgent,
+  readUtilization,
 } from "./primitive.ts";
 import type { CibReadContext } from "./reading.ts";
 import { expandTemplate } from "./template.ts";
 
 export interface CibResources {
-  readonly inputs: readonly SchedulerResourceInput[];
+  readonly units: readonly UnitSpec[];
   /** All primitives by id, including those in groups and clones. */
   readonly primitives: ReadonlyMap<string, CibPrimitive>;
-  /** The ids of the resources that use each template, by template id. */
-  readonly derived: ReadonlyMap<string, readonly string[]>;
-  /** Returns the default meta attributes for an agent, which orphaned resources need. */
-  readonly defaultsOf: (agent: AgentClassProviderType) => ResourceMetaAttributes;
 }
 
+/** @param nodes the number of nodes, which is the default of `clone-max`. */
 export function readCibResources(
   reading: CibReadContext,
-  options: SchedulerClusterProperties,
+  options: CibOptions,
+  nodes: number,
 ): CibResources {
-  const reader = new ResourceReader(reading, options);
-  return {
-    inputs: reader.readAll(),
-    primitives: reader.primitives,
-    derived: reader.derived,
-    defaultsOf: (agent) => reader.metaDefaults(agent),
-  };
+  const reader = new ResourceReader(reading, options, nodes);
+  return { units: reader.readAll(), primitives: reader.primitives };
 }
+
+/** Describes a resource that exists only in the history. It has the defaults for its agent. */
+export const readOrphan = (
+  reading: CibReadContext,
+  options: CibOptions,
+  record: XmlElement,
+): CibPrimitive => {
+  const primitive = primitiveOf(reading, options, [{ ...record, children: [] }], null);
+  const { member } = primitive;
+  const meta = options.stopsOrphans ? member.meta : { ...member.meta, managed: false };
+  return { ...primitive, member: { ...member, meta } };
+};
 
 interface Ancestry {
   readonly parents: readonly XmlElement[];
@@ -62,39 +59,31 @@ const TOP_LEVEL: Ancestry = { parents: [], clone: null };
 
 class ResourceReader {
   readonly primitives = new Map<string, CibPrimitive>();
-  readonly derived = new Map<string, string[]>();
   readonly #resources: XmlElement | null;
-  readonly #defaults: XmlElement | null;
 
-  constructor(readonly reading: CibReadContext, readonly options: SchedulerClusterProperties) {
+  constructor(
+    readonly reading: CibReadContext,
+    readonly options: CibOptions,
+    readonly nodes: number,
+  ) {
     this.#resources = elementAtPath(reading.configuration, "resources");
-    this.#defaults = elementAtPath(reading.configuration, "rsc_defaults");
   }
 
-  readAll(): readonly SchedulerResourceInput[] {
-    return (this.#resources?.children ?? []).flatMap(
-      (element): readonly SchedulerResourceInput[] => {
-        if (element.name === "template") {
-          const { id } = element.attributes;
-          if (id !== undefined && !this.derived.has(id)) this.derived.set(id, []);
-          return [];
-        }
-        const input = this.#readResource(element);
-        return input === null ? [] : [input];
-      },
-    );
+  readAll(): readonly UnitSpec[] {
+    return (this.#resources?.children ?? []).filter(({ name }) => name !== "template")
+      .flatMap((element) => this.#readResource(element, TOP_LEVEL) ?? []);
   }
 
-  #readResource(element: XmlElement): SchedulerResourceInput | null {
+  #readResource(element: XmlElement, ancestry: Ancestry): UnitSpec | null {
     if (element.attributes["id"] === undefined) {
       this.reading.warn(element, "has no id and is ignored");
       return null;
     }
     switch (element.name) {
       case "primitive":
-        return this.#readPrimitive(element, TOP_LEVEL);
+        return this.#readPrimitive(element, ancestry);
       case "group":
-        return this.#readGroup(element, TOP_LEVEL);
+        return this.#readGroup(element, ancestry);
       case "clone":
       case "master":
         return this.#readClone(element);
@@ -107,30 +96,35 @@ class ResourceReader {
     }
   }
 
-  #readClone(element: XmlElement): SchedulerCloneInput | null {
-    const legacy = element.name === "master";
-    const own = this.#resolvedMeta(element, NO_AGENT, []);
-    const defaults = this.metaDefaults(NO_AGENT);
-    const effective: ResourceMetaAttributes = { ...defaults, ...own };
+  #readClone(element: XmlElement): UnitSpec | null {
+    const meta = this.#metaOf([element]);
     const clone: CibClone = {
       id: idOf(element),
-      promotable: legacy || (effective.promotable ?? false),
-      unique: (effective.globallyUnique ?? false) && this.#canBeUnique(element),
-      max: effective.cloneMax ?? null,
+      promotable: element.name === "master" || (meta.promotable ?? false),
+      unique: (meta.globallyUnique ?? false) && this.#canBeUnique(element),
+      max: meta.cloneMax ?? Math.max(1, this.nodes),
     };
-    const inside: Ancestry = { parents: [element], clone };
     const found = element.children.find(({ name }) => name === "primitive" || name === "group");
-    const child = found === undefined
-      ? null
-      : found.name === "primitive"
-      ? this.#readPrimitive(found, inside)
-      : this.#readGroup(found, inside);
-    if (child === null) {
+    const child = found && this.#readResource(found, { parents: [element], clone });
+    if (!child) {
       this.reading.warn(element, "has nothing to clone and is ignored");
       return null;
     }
-    const meta = legacy ? { ...own, promotable: true } : own;
-    return { kind: "clone", id: clone.id, meta, defaults, child };
+    const promoted = { max: meta.promotedMax ?? 1, nodeMax: meta.promotedNodeMax ?? 1 };
+    return {
+      ...child,
+      name: asUnitName(clone.id),
+      clone: {
+        max: clone.max,
+        nodeMax: meta.cloneNodeMax ?? 1,
+        min: meta.cloneMin ?? 0,
+        isUnique: clone.unique,
+        isOrdered: meta.ordered ?? false,
+        interleaves: meta.interleave ?? false,
+        notifies: meta.notify ?? false,
+        promoted: clone.promotable ? promoted : null,
+      },
+    };
   }
 
   /**
@@ -145,41 +139,28 @@ class ResourceReader {
     });
   }
 
-  #readGroup(element: XmlElement, { parents, clone }: Ancestry): SchedulerGroupInput | null {
+  #readGroup(element: XmlElement, { parents, clone }: Ancestry): UnitSpec | null {
     const inside: Ancestry = { parents: [element, ...parents], clone };
     const members = element.children.flatMap((child) =>
-      child.name === "primitive" ? this.#readPrimitive(child, inside) ?? [] : []
+      child.name === "primitive" ? this.#readPrimitive(child, inside)?.members ?? [] : []
     );
     if (members.length === 0) {
       this.reading.warn(element, "is a group without members and is ignored");
       return null;
     }
-    return {
-      kind: "group",
-      id: idOf(element),
-      meta: this.#resolvedMeta(element, NO_AGENT, parents),
-      defaults: this.metaDefaults(NO_AGENT),
-      members,
-    };
+    const { ordered = true, colocated = true } = this.#metaOf(inside.parents);
+    const group = { name: idOf(element), isOrdered: ordered, isColocated: colocated };
+    return { name: asUnitName(group.name), group, clone: null, members };
   }
 
-  #readPrimitive(
-    original: XmlElement,
-    { parents, clone }: Ancestry,
-  ): SchedulerPrimitiveInput | null {
+  #readPrimitive(original: XmlElement, { parents, clone }: Ancestry): UnitSpec | null {
     const { reading } = this;
     const element = expandTemplate(reading, original, this.#resources);
     if (element === null) return null;
-    const id = idOf(element);
-    const agent = readAgentClassProviderType(element);
+    const primitive = primitiveOf(reading, this.options, [element, ...parents], clone);
+    const { agent, member } = primitive;
     if (agent.type === "remote" && agent.provider === "pacemaker") {
       reading.refuse(element, "defines a remote node, which hb does not support");
-    }
-    this.#noteDerived(original, id);
-    const operations = findCibOperations(reading, element);
-    const meta = this.#pairsOf(element, agent, parents);
-    if (meta.has("remote-node")) {
-      reading.refuse(element, "defines a guest node, which hb does not support");
     }
     if (clone?.promotable && agent.class.toLowerCase() !== "ocf") {
       reading.refuse(
@@ -188,107 +169,72 @@ class ResourceReader {
           `${agent.class} agents do not support promotion`,
       );
     }
-    const input: SchedulerPrimitiveInput = {
-      kind: "primitive",
-      id,
-      agent,
-      meta: this.#resolvedMeta(element, agent, parents),
-      defaults: this.metaDefaults(agent),
-      operations: operations.map((one) => toSchedulerOperationOptions(reading, agent, one)),
-      operationDefaults: (name, interval) =>
-        extractOnFailOption(effectiveOperationSettings(reading, agent, null, name, interval)),
-      utilization: readUtilization(
-        mergeNvSets(reading, element, { sets: "utilization" }, new Map()),
-      ),
-      params: effectiveResourceParams(reading, [element, ...parents], null),
-      ...containerOf(id, meta, clone),
-      ...(meta.has("target-role") ? { targetRoleText: meta.get("target-role") as string } : {}),
-    };
-    const blocking = operationsWithOnFailBlock(element);
-    const read = { element, input, operations, blocking, parents, clone, meta, orphan: false };
-    this.primitives.set(id, read);
-    return input;
+    this.primitives.set(member.id, primitive);
+    return { name: asUnitName(member.id), group: null, clone: null, members: [member] };
   }
 
-  #noteDerived(original: XmlElement, id: string): void {
-    const template = original.attributes["template"];
-    if (template === undefined) return;
-    const ids = this.derived.get(template) ?? [];
-    this.derived.set(template, [...ids, id]);
-  }
-
-  metaDefaults(agent: AgentClassProviderType): ResourceMetaAttributes {
-    const pairs = mergeNvSets(
-      this.reading,
-      this.#defaults,
-      META_ATTRIBUTES_SET_SELECTOR,
-      new Map(),
-      ruleContextForAgent(agent),
-    );
-    return readResourceMeta(pairs, this.options.nodeHealth);
-  }
-
-  /**
-   * Returns a resource's meta attributes. A member of a group or clone also inherits its parents'
-   * values and the `rsc_defaults`. The defaults are evaluated for the member's own agent, so that
-   * `rsc_expression` rules apply to each member separately.
-   */
-  #resolvedMeta(
-    element: XmlElement,
-    agent: AgentClassProviderType,
-    parents: readonly XmlElement[],
-  ): ResourceMetaAttributes {
-    const pairs = parents.length === 0
-      ? this.#explicitPairs(element, agent, [])
-      : this.#pairsOf(element, agent, parents);
-    return readResourceMeta(pairs, this.options.nodeHealth);
-  }
-
-  #pairsOf(
-    element: XmlElement,
-    agent: AgentClassProviderType,
-    parents: readonly XmlElement[],
-  ): NvPairs {
-    const pairs = this.#explicitPairs(element, agent, parents);
-    return mergeNvSets(
-      this.reading,
-      this.#defaults,
-      META_ATTRIBUTES_SET_SELECTOR,
-      pairs,
-      ruleContextForAgent(agent),
-    );
-  }
-
-  #explicitPairs(
-    element: XmlElement,
-    agent: AgentClassProviderType,
-    parents: readonly XmlElement[],
-  ): NvPairs {
-    const pairs: NvPairs = new Map();
-    for (const one of [element, ...parents]) {
-      mergeNvSets(
-        this.reading,
-        one,
-        META_ATTRIBUTES_SET_SELECTOR,
-        pairs,
-        ruleContextForAgent(agent),
-      );
-    }
-    return pairs;
+  #metaOf(elements: readonly XmlElement[]): ResourceMetaAttributes {
+    const pairs = metaPairsOf(this.reading, elements, NO_AGENT);
+    return readResourceMeta(pairs, this.options.policy.nodeHealth);
   }
 }
 
-/**
- * Reads the `container` meta attribute, meant for Nagios plugins that monitor a virtual machine.
- * Cloned resources ignore it.
- */
-function containerOf(
-  id: string,
-  meta: NvPairs,
+function primitiveOf(
+  reading: CibReadContext,
+  options: CibOptions,
+  elements: readonly [XmlElement, ...XmlElement[]],
   clone: CibClone | null,
-): Pick<SchedulerPrimitiveInput, "container"> {
-  const container = meta.get("container");
-  return container === undefined || container === id || clone !== null ? {} : { container };
+): CibPrimitive {
+  const [element] = elements;
+  const [id, agent] = [idOf(element), readAgent(element)];
+  const pairs = metaPairsOf(reading, elements, agent);
+  if (pairs.has("remote-node")) {
+    reading.refuse(element, "defines a guest node, which hb does not support");
+  }
+  const meta = readResourceMeta(pairs, options.policy.nodeHealth);
+  const isDevice = isFenceDevice({ agent });
+  const container = pairs.get("container") ?? id;
+  return {
+    member: {
+      id: asResourceId(id),
+      meta: { ...meta, requires: requirementOf(meta, isDevice, options) },
+      params: effectiveResourceParams(reading, elements, null),
+      utilization: readUtilization(reading, [element]),
+    },
+    agent,
+    operations: findCibOperations(reading, element),
+    elements,
+    clone,
+    container: container === id || clone !== null ? null : container,
+    unfences: isDevice && pairs.get("provides") === "unfencing",
+  };
+}
+
+function requirementOf(
+  { requires }: ResourceMetaAttributes,
+  isDevice: boolean,
+  { policy, usesUnfencing }: CibOptions,
+): NonNullable<ResourceMetaAttributes["requires"]> {
+  if (requires === "nothing" || requires === "quorum") return requires;
+  if (policy.fencing === null || (isDevice && requires !== "fencing")) return "quorum";
+  return requires ?? (usesUnfencing ? "unfencing" : "fencing");
+}
+
+/**
+ * Merges the meta attributes of a resource, its parents and `rsc_defaults`, in that priority. All
+ * rules are evaluated for the resource's own agent, so an `rsc_expression` applies to each member
+ * of a group separately.
+ */
+function metaPairsOf(
+  reading: CibReadContext,
+  elements: readonly XmlElement[],
+  agent: AgentClassProviderType,
+): NvPairs {
+  const pairs: NvPairs = new Map();
+  for (const one of [...elements, elementAtPath(reading.configuration, "rsc_defaults")]) {
+    mergeNvSets(reading, one, { sets: "meta_attributes" }, pairs, { attributes: null, agent });
+  }
+  return pairs;
 }
 
 /**

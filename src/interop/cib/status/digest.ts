@@ -1,0 +1,47 @@
+/**
+ * Compares the digests in an operation history with the current parameters. A digest is the MD5 sum
+ * of an XML element that has the parameters as attributes, sorted by name.
+ */
+import { createHash } from "node:crypto";
+import type { XmlElement } from "../element.ts";
+
+type Params = ReadonlyMap<string, string>;
+
+const ESCAPES: Readonly<Record<string, string>> = {
+  "<": "&lt;",
+  ">": "&gt;",
+  "&": "&amp;",
+  '"': "&quot;",
+  "'": "&apos;",
+  "\t": "    ",
+  "\n": "\\n",
+  "\r": "\\r",
+};
+
+/** The names that Pacemaker uses itself. Of these, only the timeout of a monitor counts. */
+const RESERVED =
+  /^(id|crm_feature_set|op-digest|on_node|on_node_uuid|pcmk_external_ip|CRM_meta_(?!timeout$).*)$/;
+
+export function digestOf(params: Params, includes = (_name: string): boolean => true): string {
+  const attributes = [...params].filter(([name]) => !RESERVED.test(name) && includes(name))
+    .sort(([a], [b]) => a < b ? -1 : 1)
+    .map(([name, value]) =>
+      ` ${name}="${value.replace(/[<>&"'\t\n\r]/g, (c) => ESCAPES[c] ?? c)}"`
+    );
+  return createHash("md5").update(` <parameters${attributes.join("")}/>\n`).digest("hex");
+}
+
+/** What it takes to apply the parameters, given the attributes of an `lrm_rsc_op`. */
+export function changeOf(
+  recorded: XmlElement["attributes"],
+  params: Params,
+): "reload" | "restart" | null {
+  const listed = (list: string, name: string): boolean =>
+    recorded[list]?.split(" ").includes(name) ?? false;
+  if (recorded["op-digest"] === digestOf(params)) return null;
+  // A CIB from a bug report has its passwords replaced, which is no change.
+  const isPublic = (name: string): boolean => !listed("op-secure-params", name);
+  if (recorded["op-secure-digest"] === digestOf(params, isPublic)) return null;
+  const fixed = digestOf(params, (name) => listed("op-force-restart", name));
+  return recorded["op-restart-digest"] === fixed ? "reload" : "restart";
+}

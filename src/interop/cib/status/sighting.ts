@@ -1,0 +1,83 @@
+/** States a history in the scheduler's terms. A live migration involves two nodes' histories. */
+import { asResourceId, type NodeName } from "../../../model/mod.ts";
+import type { Failure, Reason, Sighting } from "../../../engine/scheduler/mod.ts";
+import { type Call, meaningOf } from "./calls.ts";
+import type { History } from "./history.ts";
+import { isActive } from "./replay.ts";
+
+/** The histories of one resource, by node. */
+export type Histories = ReadonlyMap<NodeName, History>;
+
+const BUSY = ["start", "stop", "promote", "demote", "migrate_to", "migrate_from"] as const;
+
+export const failureReason = (resource: string, node: NodeName, call: Call): Reason => (
+  { kind: "failed", resource, node, meaning: meaningOf(call) }
+);
+
+export function sightingOf(id: string, node: NodeName, histories: Histories): Sighting {
+  const history = histories.get(node) as History;
+  const { state, failure, pending, change, primitive } = history;
+  const busy = BUSY.find((task) => task === pending?.task);
+  const ban = banOf(id, node, histories);
+  const isMisplaced = state === "promoted" && !primitive.clone?.promotable;
+  return {
+    state: state === "unknown" ? "stopped" : state,
+    ...busy && { busy },
+    ...ban && { ban },
+    ...isActive(history) && change && { change },
+    ...isMisplaced && { change: "restart" },
+    ...migrationOf(id, node, histories),
+    ...failure && {
+      failure: {
+        reaction: failure.reaction === "restart-container" ? "restart" : failure.reaction,
+        reason: failureReason(id, node, failure.call),
+      },
+    },
+  };
+}
+
+function banOf(id: string, here: NodeName, histories: Histories): Reason | null {
+  const resource = asResourceId(id);
+  for (const [node, { exclusions }] of histories) {
+    const call = exclusions.find(({ excludes }) => node === here || excludes === "cluster");
+    if (call === undefined) continue;
+    const last = { action: call.task, meaning: meaningOf(call) };
+    return { kind: "cannotRun", resource, node, last, said: call.attributes["exit-reason"] ?? "" };
+  }
+  const excess = histories.get(here)?.excess;
+  return excess ? { kind: "failures", resource, node: here, ...excess } : null;
+}
+
+/** What the unfinished live migrations from and to the node add to its own history. */
+function migrationOf(id: string, here: NodeName, histories: Histories): Partial<Sighting> {
+  for (const [source, { calls }] of histories) {
+    const call = calls.findLast(({ task }) => task === "migrate_to");
+    const target = call?.attributes["migrate_target"] as NodeName;
+    if (call === undefined || call.outcome === "pending") continue;
+    if (source === target || (here !== source && here !== target)) continue;
+    const later = calls.slice(calls.indexOf(call) + 1).filter(isDecisive);
+    if (later.some(({ task }) => task !== "stop")) continue;
+    const hasLeft = later.length > 0;
+    const there = histories.get(target)?.calls ?? [];
+    const arrival = there.findLast(({ task, at, attributes }) =>
+      task === "migrate_from" && attributes["migrate_source"] === source && at >= call.at
+    );
+    const isOvertaken = there.some((one) => one !== arrival && isDecisive(one) && one.at > call.at);
+    const failure: Failure = { reaction: "restart", reason: failureReason(id, source, call) };
+
+    if (here === source) {
+      if (hasLeft || call.outcome === "failed") continue;
+      if (arrival?.outcome === "done") return { state: "stopped", isRemnant: true };
+      if (arrival?.outcome === "failed" || isOvertaken) return { failure };
+    } else if (there.length > 0 && !isOvertaken && (arrival?.outcome ?? "pending") === "pending") {
+      // The target has not reported since, so it may have received the resource.
+      if (call.outcome === "failed") return { state: "started", failure };
+      return hasLeft ? { state: "started" } : { state: "stopped", arrivesFrom: source };
+    }
+  }
+  return {};
+}
+
+/** True if the call establishes whether the resource is running. */
+const isDecisive = ({ task, outcome }: Call): boolean =>
+  outcome !== "pending" && ["start", "stop", "probe", "migrate_from"].includes(task);
