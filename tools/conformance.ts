@@ -1,6 +1,6 @@
 /**
  * `deno task conformance DIR`: simulates a directory of Pacemaker's regression cases with hb, and
- * counts how many results match in each group of cases (the `tier` column of INDEX.csv).
+ * counts in how many the decisions agree, for each group of cases (the `tier` column of INDEX.csv).
  *
  *     DIR/INDEX.csv      case,tier,description,crm_simulate arguments (optional; default: one tier)
  *     DIR/NAME.xml       a CIB
@@ -24,11 +24,12 @@ import {
 import { featureFrequencies, fuzzAgainstPacemaker } from "../tests/contracts/conformance/fuzz.ts";
 import { compareWithPcs, PCS_SCRIPTS } from "../tests/contracts/conformance/pcs_oracle.ts";
 import {
-  compareSections,
-  diffSections,
-  parseSections,
-  type SimulationSections,
-} from "../tests/contracts/conformance/sections.ts";
+  ASPECTS,
+  type Decisions,
+  decisionsIn,
+  diffDecisions,
+  differingAspects,
+} from "../tests/contracts/conformance/decisions.ts";
 import { formatXmlTree } from "../tests/contracts/conformance/tree.ts";
 import { exitWithError } from "./command.ts";
 
@@ -70,45 +71,36 @@ if (cases.length === 0) exitWithError(`Cannot compare: no matching case in ${dir
 Deno.exit(await compareAll(directory, cases));
 
 async function compareAll(directory: string, cases: readonly Case[]): Promise<number> {
-  const tiers = new Map<string, { all: number; plan: number; revised: number; current: number }>();
+  const results: { tier: string; differing: readonly string[] }[] = [];
   const wrong: string[] = [];
   for (const one of cases) {
-    const counts = tiers.get(one.tier) ?? { all: 0, plan: 0, revised: 0, current: 0 };
-    tiers.set(one.tier, counts);
-    counts.all += 1;
+    const { name, tier } = one;
     const found = await compareOne(directory, one);
-    if (typeof found === "string") {
-      wrong.push(`${one.name} (${one.tier}): ${found.split("\n")[0]}`);
-      if (only !== null) console.log(found);
-      continue;
-    }
-    const verdict = compareSections(...found);
-    if (verdict.current) counts.current += 1;
-    if (verdict.plan) counts.plan += 1;
-    if (verdict.revised) counts.revised += 1;
-    const parts = (["current", "plan", "revised"] as const).filter((part) => !verdict[part]);
-    if (parts.length > 0) wrong.push(`${one.name} (${one.tier}): ${parts.join(", ")}`);
-    if (only !== null) console.log(diffSections(...found).join("\n"));
+    const differing = typeof found === "string" ? ASPECTS : differingAspects(...found);
+    results.push({ tier, differing });
+    const why = typeof found === "string" ? found.split("\n")[0] : differing.join(", ");
+    if (differing.length > 0) wrong.push(`${name} (${tier}): ${why}`);
+    if (only === null) continue;
+    console.log(typeof found === "string" ? found : diffDecisions(...found).join("\n"));
   }
-  if (only === null) {
-    for (const [tier, { all, plan, revised, current }] of tiers) {
-      console.log(
-        `${tier}: ${all} cases; plan ${plan}, revised status ${revised}, current status ${current}`,
-      );
-    }
+  for (const [tier, all] of only === null ? Map.groupBy(results, ({ tier }) => tier) : []) {
+    const agreeing = (aspects: readonly string[]): number =>
+      all.filter(({ differing }) => !differing.some((one) => aspects.includes(one))).length;
+    const details = ASPECTS.map((aspect) => `${aspect} ${agreeing([aspect])}`).join(", ");
+    console.log(`${tier}: ${agreeing(ASPECTS)} of ${all.length} cases agree (${details})`);
   }
   if (wrong.length > 0) console.log(`\ndiffering:\n${wrong.join("\n")}`);
   return wrong.length === 0 ? 0 : 1;
 }
 
 /**
- * Simulates one test case. Returns hb's output and Pacemaker's expected output, or an error message
+ * Simulates one test case. Returns the decisions of hb and of Pacemaker, or an error message
  * if either is unavailable.
  */
 async function compareOne(
   directory: string,
   { name, now }: Case,
-): Promise<readonly [SimulationSections, SimulationSections] | string> {
+): Promise<readonly [Decisions, Decisions] | string> {
   const file = `${directory}/${name}.xml`;
   const expected = given.oracle === true
     ? await runCrmSimulate(file, now)
@@ -116,7 +108,7 @@ async function compareOne(
   if (expected.kind === "none") return `no reference output: ${expected.why}`;
   const actual = await ours(file, now);
   if (actual.kind === "none") return actual.why;
-  return [parseSections(actual.text), parseSections(expected.text)];
+  return [decisionsIn(actual.text), decisionsIn(expected.text)];
 }
 
 async function readIndex(directory: string): Promise<readonly Case[]> {

@@ -28,7 +28,7 @@ export const simulateInProcess: CibSimulator = async (file, now) => {
     if (!read.ok) return { kind: "none", why: read.problem.map(({ text }) => text).join("; ") };
     return {
       kind: "text",
-      text: renderSimulationLines(simulatePacemakerCluster(read.value)).join("\n"),
+      text: renderSimulationLines(simulatePacemakerCluster(read.value.scene)).join("\n"),
     };
   } catch (error) {
     return { kind: "none", why: (error as Error).stack ?? String(error) };

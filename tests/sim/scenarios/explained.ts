@@ -5,8 +5,11 @@
 import { assertEquals } from "@std/assert";
 import type { ClusterState, Instant } from "../../../src/model/mod.ts";
 import type { Node } from "../../../src/engine/node/mod.ts";
-import { forecastPlan, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
-import { unitPlacementsWithScores } from "../../../src/engine/scheduler/planner/output/placements.ts";
+import {
+  computePlan,
+  initialScheduleInput,
+  type TransitionPlan,
+} from "../../../src/engine/scheduler/mod.ts";
 
 /**
  * Returns the placement scores that `hb explain` would compute for each resource and node. The
@@ -14,10 +17,10 @@ import { unitPlacementsWithScores } from "../../../src/engine/scheduler/planner/
  */
 function explained(state: ClusterState): readonly string[] {
   const known = initialScheduleInput(JSON.parse(JSON.stringify(state)));
-  return scoresOf(unitPlacementsWithScores(forecastPlan(known).graph, known));
+  return scoresOf(computePlan(known).placements);
 }
 
-const scoresOf = (placements: ReturnType<typeof unitPlacementsWithScores>): readonly string[] =>
+const scoresOf = (placements: TransitionPlan["placements"]): readonly string[] =>
   placements.flatMap(({ unit, candidates }) =>
     candidates.map(({ node, total }) => `${unit} on ${node}: ${total}`)
   );

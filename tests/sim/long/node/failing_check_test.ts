@@ -9,8 +9,8 @@ import {
   type NodeName,
 } from "../../../../src/model/mod.ts";
 import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
-import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
+import { initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { explainPlacement, simulateHbCluster } from "../../../../src/views/simulation/mod.ts";
 import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
 import { evaluateNodeHealthEndpoint } from "../../../../src/views/status/http/health_endpoints.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
@@ -104,10 +104,10 @@ Deno.test("if a health check failed on the preferred node, hb explain gives that
   const rig = cluster({ cluster: ["auto_failback = true"] });
   failOn(rig, [n1]);
   rig.during(5000);
-  const { graph } = forecastPlan(
+  const simulation = simulateHbCluster(
     initialScheduleInput(rig.daemons.get(n1)!.node.clusterState(rig.now)),
   );
-  const place = explainPlacement(graph, "vip")[0]?.places.find(({ node }) => node === n1);
+  const place = explainPlacement(simulation, "vip")[0]?.places.find(({ node }) => node === n1);
   assertEquals([place?.against, place?.takes], [
     ["n1 is a last resort: the last health check of nginx on n1 failed"],
     ["a better rank (fix the cause, then run: hb cleanup nginx --node n1)"],

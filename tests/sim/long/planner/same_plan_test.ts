@@ -14,7 +14,7 @@ import {
   buildSimulationResultJson,
   explainPlacement,
   renderSimulationLines,
-  type SimulatedTransition,
+  type Simulation,
 } from "../../../../src/views/simulation/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { arbitraryScheduleInput } from "../../../unit/engine/scheduler/arbitrary_input.ts";
@@ -24,8 +24,8 @@ import {
   STOPPED,
 } from "../../../unit/engine/scheduler/schedule_scenario.ts";
 
-const simulated = (input: ScheduleInput): SimulatedTransition =>
-  simulatedClusterFromState(input).simulate([], true);
+const simulated = (input: ScheduleInput): Simulation =>
+  simulatedClusterFromState(input).simulate([]);
 
 const line = (action: string, earlier: readonly string[]): string =>
   `${action} after [${earlier.toSorted().join(", ")}]`;
@@ -45,14 +45,14 @@ function daemonOrder(input: ScheduleInput): readonly string[] {
  * Lists each simulated action with its predecessors. Monitors are omitted, because the DC does not
  * dispatch them.
  */
-function simulatedOrder(simulation: SimulatedTransition): readonly string[] {
+function simulatedOrder(simulation: Simulation): readonly string[] {
   const earlier = new Map<number, ReadonlySet<number>>();
   const names = new Map<number, string>();
   return buildSimulationResultJson(simulation).actions.flatMap(
-    ({ id, after, task, resource, node, pseudo }) => {
+    ({ id, after, task, resource, node }) => {
       const all = new Set(after.flatMap((one) => [one, ...earlier.get(one)!]));
       earlier.set(id, all);
-      if (pseudo || resource === null || task === "monitor" || task === "cancel") return [];
+      if (resource === null || task === "monitor" || task === "cancel") return [];
       names.set(id, `${task.replace("-agent", "")} ${stripInstanceSuffix(resource)} on ${node}`);
       return line(names.get(id)!, [...all].flatMap((one) => names.get(one) ?? []));
     },
@@ -79,7 +79,7 @@ function assertSamePlan(input: ScheduleInput, known = input): number {
   const fenced = fences.map(({ node }) => node as string);
   for (const name of fenced) {
     assert(
-      simulation.order.some(({ task, node }) => task === "stonith" && node?.name === name),
+      simulation.actions.some(({ kind, node }) => kind === "fence" && node === name),
       `fence ${name}`,
     );
   }
@@ -89,7 +89,7 @@ function assertSamePlan(input: ScheduleInput, known = input): number {
   }
   assertEquals(simulatedOrder(simulation), daemonOrder(known));
   for (const { id, resource, node } of actions.filter(({ kind }) => kind === "start")) {
-    const explained = explainPlacement(simulation.plan, resource);
+    const explained = explainPlacement(simulation, resource);
     assert(
       explained.some((one) => one.node === node && one.change !== null),
       `hb explain lacks: ${id}`,

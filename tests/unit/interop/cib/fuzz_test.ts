@@ -82,7 +82,7 @@ Deno.test("if a CIB is randomly mutated, readCib either reports errors or return
         return assert(read.problem.every(({ where, text }) => where !== "" && text !== ""));
       }
       good += 1;
-      const simulation = simulatePacemakerCluster(read.value, true);
+      const simulation = simulatePacemakerCluster(read.value.scene);
       assert(renderSimulationLines(simulation, { date: null }).length > 0);
       JSON.stringify(buildSimulationResultJson(simulation));
     }),
