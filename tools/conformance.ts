@@ -9,7 +9,9 @@
  *     --binary PATH   runs hb as a process (dist/hb or main.ts) instead of calling its modules
  *     --oracle        runs crm_simulate instead of reading the .summary files
  *     --diff NAME     prints the differences in one case
- *     --fuzz SEEDS    uses random CIBs instead of a directory: `100` or `500-600`
+ *     --fuzz SEEDS    uses random CIBs instead of a directory: `100` or `500-600`. Only a violation
+ *                     fails the run (see tests/contracts/conformance/fuzz.ts).
+ *     --whole         with --fuzz, does not shrink the CIBs that have a violation
  *     --keep DIR      with --fuzz, saves the CIBs that differ
  *     --pcs [SCRIPT]  compares the scripts in tests/contracts/conformance/pcs with the real pcs
  *                     and crm_simulate
@@ -21,7 +23,7 @@ import {
   runCrmSimulate,
   simulateInProcess,
 } from "../tests/contracts/conformance/cib_simulators.ts";
-import { featureFrequencies, fuzzAgainstPacemaker } from "../tests/contracts/conformance/fuzz.ts";
+import { describeMismatch, featureFrequencies, fuzzAgainstPacemaker } from "../tests/contracts/conformance/fuzz.ts";
 import { compareWithPcs, PCS_SCRIPTS } from "../tests/contracts/conformance/pcs_oracle.ts";
 import {
   ASPECTS,
@@ -142,13 +144,9 @@ async function fuzzAll(range: string): Promise<number> {
     ? range.split("-").map(Number)
     : [1, Number(range)];
   const seeds = Array.from({ length: high - low + 1 }, (_, at) => low + at);
-  const { compared, skipped, mismatches } = await fuzzAgainstPacemaker(
-    seeds,
-    given.whole !== true,
-    (line) => {
-      console.log(`${line}\n`);
-    },
-  );
+  const { compared, skipped, mismatches } = await fuzzAgainstPacemaker(seeds, given.whole !== true);
+  for (const mismatch of mismatches) console.log(`${describeMismatch(mismatch)}\n`);
+  const violating = mismatches.filter(({ violations }) => violations.length > 0).length;
   const keep = text("keep");
   if (keep !== null) {
     await Deno.mkdir(keep, { recursive: true });
@@ -157,12 +155,13 @@ async function fuzzAll(range: string): Promise<number> {
     }
   }
   console.log(
-    `${compared} compared, ${skipped} skipped (no reference plan), ${mismatches.length} differ`,
+    `${compared} compared, ${skipped} skipped (no reference plan), ${mismatches.length} differ, ` +
+ `${violating} of them with a violation`,
   );
   for (const [feature, count] of featureFrequencies(mismatches).slice(0, 30)) {
     console.log(`  ${count} ${feature}`);
   }
-  return mismatches.length === 0 ? 0 : 1;
+  return violating === 0 ? 0 : 1;
 }
 
 async function comparePcs(scripts: readonly string[]): Promise<number> {

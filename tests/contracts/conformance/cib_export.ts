@@ -22,15 +22,9 @@ import {
   type ResourceMetaAttributes,
   type ResourceRole,
 } from "../../../src/model/mod.ts";
-import {
-  initialScheduleInput,
-  schedulerInputOfCurrentState,
-} from "../../../src/engine/scheduler/mod.ts";
-import {
-  renderSimulationLines,
-  simulateHbCluster,
-  simulatePacemakerCluster,
-} from "../../../src/views/simulation/mod.ts";
+import { initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
+import { renderSimulationLines, simulateHbCluster } from "../../../src/views/simulation/mod.ts";
+import { decisionsIn } from "./decisions.ts";
 
 const NOW = "2026-03-04T10:00:00Z";
 
@@ -74,16 +68,11 @@ export async function crmVerifyProblems(cib: string): Promise<readonly string[]>
   return code === 0 ? [] : lines;
 }
 
-/**
- * Extracts the planned resource changes from a simulation's output, omitting fence devices and the
- * numbers of clone instances.
- */
-function changesIn(simulation: string, config: ClusterConfig): readonly string[] {
-  const summary = /Transition Summary:\n(.*?)\nExecuting/s.exec(simulation)?.[1] ?? "";
-  return [...summary.matchAll(/^ +\* (\w+) +([^\s:]+)\S* +\( *(.*?) *\)(.*blocked)?/gm)]
-    .filter(([, , id, , blocked]) => !blocked && config.resources.some((one) => one.id === id))
-    .map(([, change, id, where = ""]) => `${change} ${id} ${where.replace(/ +/g, " ")}`).toSorted();
-}
+/** The real actions in a simulation's output, without those of fence devices. */
+const changesIn = (simulation: string, config: ClusterConfig): readonly string[] =>
+  decisionsIn(simulation).actions.filter((action) =>
+    config.resources.some(({ id }) => id === action.split(/[ :]/)[1])
+  );
 
 /**
  * Returns the changes that crm_simulate plans for a cold start. Returns null if the order
@@ -105,19 +94,6 @@ const inputOf = (config: ClusterConfig) =>
 
 export const plannedByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(renderSimulationLines(simulateHbCluster(inputOf(config))).join("\n"), config);
-
-/**
- * Returns the resource changes that hb's scheduler plans for a cluster in which no resource runs
- * yet. It calls the scheduler directly, without the probes and planning rules that the daemon adds.
- */
-export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
-  changesIn(
-    renderSimulationLines(simulatePacemakerCluster(schedulerInputOfCurrentState(inputOf(config))))
-      .join(
-        "\n",
-      ),
-    config,
-  );
 
 /** Exports the configuration as a CIB, and converts that CIB back as `hb convert` does. */
 export function convertExportedCib(config: ClusterConfig): ClusterConfig {

@@ -1,18 +1,24 @@
 /**
- * Differential fuzzing: compares hb with crm_simulate on random CIBs, and shrinks the CIBs on which
- * they differ.
+ * Differential fuzzing: compares the decisions of hb and crm_simulate on random CIBs.
+ *
+ * hb has its own scheduler, so the two may break ties differently, and one different choice changes
+ * others. Such a difference is only counted. A violation is a difference that no choice explains.
  */
-import { type CibSimulator, runCrmSimulate, simulateInProcess } from "./cib_simulators.ts";
+import { runCrmSimulate, simulateInProcess } from "./cib_simulators.ts";
 import { randomCib } from "./random_cib.ts";
-import { allSectionsMatch, compareSections, diffSections, parseSections } from "./sections.ts";
+import { type Decisions, decisionsIn, diffDecisions } from "./decisions.ts";
 import { shrinkCib } from "./shrink.ts";
 import { formatXmlTree, walkXmlTree, type XmlTree } from "./tree.ts";
 
-export interface PlanMismatch {
+interface Comparison {
+  /** The decisions that only one of the two simulators made. */
+  readonly lines: readonly string[];
+  readonly violations: readonly string[];
+}
+
+export interface PlanMismatch extends Comparison {
   readonly seed: number;
   readonly cib: XmlTree;
-  /** The output lines that only one of the two simulators printed. */
-  readonly lines: readonly string[];
 }
 
 export interface FuzzReport {
@@ -22,24 +28,24 @@ export interface FuzzReport {
   readonly mismatches: readonly PlanMismatch[];
 }
 
+/** With `shrinks`, each CIB with a violation is reduced to a small one that still has one. */
 export async function fuzzAgainstPacemaker(
   seeds: readonly number[],
   shrinks: boolean,
-  print: (line: string) => void,
 ): Promise<FuzzReport> {
   const directory = await Deno.makeTempDir({ prefix: "hb-fuzz-" });
   const file = `${directory}/cib.xml`;
+  const violates = async (cib: XmlTree) => Boolean((await compare(cib, file))?.violations.length);
   const mismatches: PlanMismatch[] = [];
   let skipped = 0;
   try {
     for (const seed of seeds) {
-      const found = await difference(randomCib(seed), file, runCrmSimulate);
+      const whole = randomCib(seed);
+      const found = await compare(whole, file);
       if (found === null) skipped += 1;
-      if (found === null || found.length === 0) continue;
-      const cib = shrinks ? await smallest(seed, file) : randomCib(seed);
-      const lines = await difference(cib, file, runCrmSimulate) ?? found;
-      mismatches.push({ seed, cib, lines });
-      print(`seed ${seed}: ${cibFeaturesOf(cib).join(" ")}\n${lines.join("\n")}`);
+      if (found === null || found.lines.length + found.violations.length === 0) continue;
+      const cib = shrinks && found.violations.length > 0 ? await shrinkCib(whole, violates) : whole;
+      mismatches.push({ seed, cib, ...cib === whole ? found : await compare(cib, file) ?? found });
     }
   } finally {
     await Deno.remove(directory, { recursive: true });
@@ -47,28 +53,38 @@ export async function fuzzAgainstPacemaker(
   return { compared: seeds.length - skipped, skipped, mismatches };
 }
 
-const smallest = (seed: number, file: string): Promise<XmlTree> =>
-  shrinkCib(
-    randomCib(seed),
-    async (cib) => ((await difference(cib, file, runCrmSimulate)) ?? []).length > 0,
-  );
+export const describeMismatch = ({ seed, cib, lines, violations }: PlanMismatch): string =>
+  [
+    `seed ${seed}: ${cibFeaturesOf(cib).join(" ")}`,
+    ...violations.map((violation) => `VIOLATION: ${violation}`),
+    ...lines,
+  ].join("\n");
 
-/**
- * Simulates a CIB with hb and with the simulator `other`, and returns the output lines that differ.
- * Returns null if `other` produced no plan.
- */
-async function difference(
-  cib: XmlTree,
-  file: string,
-  other: CibSimulator,
-): Promise<readonly string[] | null> {
+/** Returns null if crm_simulate produced no plan. */
+async function compare(cib: XmlTree, file: string): Promise<Comparison | null> {
   await Deno.writeTextFile(file, formatXmlTree(cib));
-  const theirs = await other(file, null);
+  const theirs = await runCrmSimulate(file, null);
   if (theirs.kind === "none") return null;
   const ours = await simulateInProcess(file, null);
-  if (ours.kind === "none") return [ours.why];
-  const sections = [parseSections(ours.text), parseSections(theirs.text)] as const;
-  return allSectionsMatch(compareSections(...sections)) ? [] : diffSections(...sections);
+  if (ours.kind === "none") return { lines: [], violations: [`hb has no plan: ${ours.why}`] };
+  const both = [decisionsIn(ours.text), decisionsIn(theirs.text)] as const;
+  return { lines: diffDecisions(...both), violations: violationsOf(...both) };
+}
+
+export function violationsOf(ours: Decisions, theirs: Decisions): readonly string[] {
+  const fenced = ({ fencing }: Decisions) => fencing.filter((one) => !one.startsWith("on "));
+  const nodesOf = (id: string): readonly string[] =>
+    ours.placement.filter((line) => line.startsWith(`${id} `));
+  return [
+    ...`${ours.current}` === `${theirs.current}` ? [] : ["hb reads another state from the history"],
+    ...`${fenced(ours)}` === `${fenced(theirs)}` ? [] : ["hb fences other nodes"],
+    ...ours.actions.flatMap((action) => {
+      const [task, id = "", node] = action.split(" ");
+      if (fenced(ours).some((one) => one.endsWith(` ${node}`))) return `${action}: node is fenced`;
+      const arrives = task === "start" || task === "migrate_from";
+      return arrives && nodesOf(id).length > 1 ? `${action}: it also runs on another node` : [];
+    }),
+  ];
 }
 
 /**

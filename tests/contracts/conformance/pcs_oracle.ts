@@ -8,8 +8,8 @@ import { productionCliIo } from "../../../src/cli/production_io.ts";
 import { withControlCharsEscapedInOutput } from "../../../src/cli/io.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { agentNamesInPcsScripts, convertConfigFiles } from "../../../src/interop/convert/mod.ts";
-import { planOfConfig } from "../../unit/interop/convert/pacemaker/plans.ts";
-import { parseSections } from "./sections.ts";
+import { simulationsOfConfig } from "../../unit/interop/convert/pacemaker/plans.ts";
+import { decisionsIn } from "./decisions.ts";
 
 const FOLDER = new URL("pcs/", import.meta.url);
 const NODES = ["n1", "n2", "n3"];
@@ -101,22 +101,14 @@ export async function compareWithPcs(name: string): Promise<void> {
     assertEquals(settingsOf(ours), settingsOf(theirs));
     // Fence devices are not resources in hb.
     const devices = [...script.matchAll(/stonith create (\S+)/g)].map(([, id]) => id);
-    for (
-      const [stage, input] of [["start", "cib.xml -O started.xml"], [
-        "loss",
-        "started.xml --node-down n1",
-      ]]
-    ) {
-      const { summary, executed } = parseSections(
-        await shell(`crm_simulate -S -x ${input}`, directory),
-      );
-      assert(summary.length > 0, `${name} plans nothing at ${stage}`);
+    const stages = [["start", "cib.xml -O started.xml"], ["loss", "started.xml --node-down n1"]];
+    for (const [index, [stage, input]] of stages.entries()) {
+      const { actions } = decisionsIn(await shell(`crm_simulate -S -x ${input}`, directory));
+      assert(actions.length > 0, `${name} plans nothing at ${stage}`);
       assertEquals(
-        planOfConfig(ours).filter((line) => line.startsWith(`${stage}: `)),
-        [...summary, ...executed].filter((line) =>
-          !line.split(" ").some((word) => devices.includes(word))
-        )
-          .map((line) => `${stage}: ${line}`).sort(),
+        decisionsIn(simulationsOfConfig(ours)[index] ?? "").actions,
+        actions.filter((line) => !line.split(" ").some((word) => devices.includes(word))),
+        `${name} at ${stage}`,
       );
     }
   } finally {

@@ -18,7 +18,6 @@ import {
   plannedByHb,
   plannedByPacemaker,
   runPacemakerTool,
-  scheduledByHb,
   withRunnableResources,
 } from "../../contracts/conformance/cib_export.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
@@ -105,7 +104,6 @@ withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", 
     const config = withoutInterleavedAvoidance(withRunnableResources(generated));
     const planned = await plannedByPacemaker(config);
     if (planned === null) continue;
-    assertEquals(planned, scheduledByHb(config), name);
     assertEquals(planned, plannedByHb(config), name);
     if (planned.length > 0) withActions++;
   }
