@@ -54,7 +54,7 @@ function placementIn(status: string): readonly string[] {
         ? undefined
         : /Clone Set: (\S+)/.exec(line)?.[1];
     }
-    const [, id, state] = /\* (\S+)\s+\(\S+\):\s+(?:ORPHANED )?(.*)/.exec(line) ??
+    const [, id, state] = /\* (\S+)\s+\(\S+:\S+\):\s+(?:ORPHANED )?(.*)/.exec(line) ??
       /\* ()(\w+(?: \(.*\))?: \[.*)/.exec(line) ?? [];
     if (state === undefined || state.startsWith("Stopped")) continue;
     const words = state.replace(/\(.*?\)|[[\]]/g, " ").replace(/^(\w+) *:/, "$1").trim().split(/\s+/);
