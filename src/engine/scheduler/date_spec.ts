@@ -37,7 +37,7 @@ const FIELDS: Readonly<Record<string, (date: Date) => number>> = {
 
 /** `range` is "5", "5-9", "5-" or "-9". Any other text restricts nothing. */
 function isInRange(value: number, range: string): boolean {
-  const match = /^(\d*)(?:-(\d*))?$/.exec(range.trim());
+  const match = /^(\d*)(?:\s*-\s*(\d*))?$/.exec(range.trim());
   if (match === null) return true;
   const [, low, high] = match;
   if (high === undefined) return value === Number(low);

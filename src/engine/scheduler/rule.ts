@@ -32,8 +32,9 @@ export function evaluateRule(rule: Rule, context: RuleEvaluationContext): boolea
     case "date":
       return matchesDate(rule, context.now);
     case "agent":
-      return agent !== undefined && (["class", "provider", "type"] as const)
-        .every((part) => rule[part] === undefined || rule[part] === agent[part]);
+      // An omitted class or type matches any. An omitted provider matches only an agent without one.
+      return agent !== undefined && (rule.provider ?? null) === agent.provider &&
+        (rule.class ?? agent.class) === agent.class && (rule.type ?? agent.type) === agent.type;
     case "operation":
       return operation?.name === rule.name &&
         (rule.interval === undefined || rule.interval === operation.interval);
@@ -94,7 +95,8 @@ const compareParsed = (parse: (text: string) => number): Compare => (one, other)
 const COMPARE: Record<NonNullable<AttributeRule["type"]>, Compare> = {
   string: compareTexts,
   integer: compareParsed((text) => parseInt(text, 10)),
-  number: compareParsed(parseFloat),
+  // `parseFloat` would read the score "Infinity" as a number, but not "INFINITY".
+  number: compareParsed((text) => parseFloat(text.toLowerCase())),
   version: compareVersions,
 };
 
@@ -103,6 +105,6 @@ export function compareVersions(one: string | null, other: string | null): numbe
   const parts = (version: string | null): number[] =>
     version?.split(".").map((part) => parseInt(part, 10) || 0) ?? [];
   const [a, b] = [parts(one), parts(other)];
-  const signs = a.map((part, index) => sign(part, b[index] ?? part));
-  return signs.find((each) => each !== 0) ?? sign(a.length, b.length);
+  const signs = (a.length > b.length ? a : b).map((_, at) => sign(a[at] ?? -1, b[at] ?? -1));
+  return signs.find((each) => each !== 0) ?? 0;
 }
