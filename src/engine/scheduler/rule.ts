@@ -102,8 +102,8 @@ const COMPARE: Record<NonNullable<AttributeRule["type"]>, Compare> = {
 
 /** Returns -1, 0 or 1. Null is older than any version, and "1" is older than "1.0". */
 export function compareVersions(one: string | null, other: string | null): number {
-  const parts = (version: string | null): number[] =>
-    version?.split(".").map((part) => parseInt(part, 10) || 0) ?? [];
+  if (one === null || other === null) return sign(one !== null, other !== null);
+  const parts = (version: string) => version.split(".").map((part) => parseInt(part, 10) || 0);
   const [a, b] = [parts(one), parts(other)];
   const signs = (a.length > b.length ? a : b).map((_, at) => sign(a[at] ?? -1, b[at] ?? -1));
   return signs.find((each) => each !== 0) ?? 0;
