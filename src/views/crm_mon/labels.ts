@@ -1,7 +1,4 @@
-/**
- * The labels for the states of nodes and resources, in crm_mon's wording and order. Source:
- * Pacemaker 2.1.5, lib/pengine.
- */
+/** The labels for the states of nodes and resources, as crm_mon prints them. */
 import type { ResourceRole } from "../../model/mod.ts";
 import type { CloneRow, CrmMonRowSeverity, GroupRow, NodeRow, ResourceRow } from "./rows.ts";
 

@@ -205,7 +205,6 @@ function isPlain(instance: Instance): boolean {
     row.active && !row.failed && !row.orphaned && !row.unclean && row.unmanaged === null;
   return instance.unmanaged === null && resources.every(isHealthy) &&
     new Set(resources.flatMap(({ nodes }) => nodes)).size === 1 &&
-    // As in Pacemaker, a pending operation gives an instance its own line, unless the instance is a
-    // group.
+    // crm_mon prints a pending operation only for an instance that is not a group.
     (instance.kind === "group" || instance.pending === null);
 }
