@@ -1,85 +1,67 @@
-/**
- * Merges sets of name-value pairs (`instance_attributes`, `meta_attributes`, …) in order of
- * precedence.
- */
+/** Reads attribute sets, such as `meta_attributes`, which give values to names. */
 import { evaluateRule, type RuleEvaluationContext } from "../../engine/scheduler/mod.ts";
-import { childElementsNamed, type XmlElement } from "./element.ts";
+import { childElementsNamed, firstChildElementNamed, type XmlElement } from "./element.ts";
 import type { CibReadContext } from "./reading.ts";
 import { readCibRules } from "./rule_element.ts";
 import { readCibScore } from "./value.ts";
 
 export type NvPairs = Map<string, string>;
 
+/** The node, resource and operation that the rules of a set can test. */
+export type NvSetRuleContext = Omit<RuleEvaluationContext, "now">;
+
 export interface NvSetSelector {
-  /** The element name of the sets, such as `meta_attributes`. */
+  /** The element name of the sets. */
   readonly sets: string;
-  /** If true, a value replaces an existing value of the same name. */
+  /** The last value of a name counts, instead of the first. */
   readonly overwrite?: boolean;
-  /** The id of the attribute set to process first, regardless of its score. */
+  /** The id of a set that is read first, whatever its score. */
   readonly first?: string;
 }
 
-/** The node, resource and operation that the rules of a set are evaluated against. */
-export type NvSetRuleContext = Omit<RuleEvaluationContext, "now">;
-const NOTHING: NvSetRuleContext = { attributes: null };
+/** Very old CIBs wrap the pairs in an `attributes` element. */
+export const nvpairElementsOf = (set: XmlElement): readonly XmlElement[] =>
+  childElementsNamed(firstChildElementNamed(set, "attributes") ?? set, "nvpair");
 
-/**
- * Merges the name-value pairs from the attribute sets of `element` into the map `into`. Processes
- * the sets by descending score, and sets with equal scores in reverse document order. A name that
- * is already in the map keeps its value, unless `spec.overwrite` is set. The value `#default`
- * removes the name.
- */
+/** The sets in reading order: the highest score wins, and equal scores are read from the end. */
+export function sortedNvSets(
+  reading: CibReadContext,
+  element: XmlElement | null,
+  { sets, first, overwrite }: NvSetSelector,
+): readonly XmlElement[] {
+  const rank = ({ attributes: { id, score } }: XmlElement): number =>
+    id !== undefined && id === first
+      ? -Number.MAX_VALUE
+      : readCibScore(score) * (overwrite ? 1 : -1);
+  return childElementsNamed(element, sets).flatMap((set) => reading.resolve(set) ?? [])
+    .reverse().sort((one, other) => rank(one) - rank(other));
+}
+
+/** Adds the pairs of the sets whose rules hold to `into`. The value `#default` removes a name. */
 export function mergeNvSets(
   reading: CibReadContext,
   element: XmlElement | null,
   spec: NvSetSelector,
   into: NvPairs,
-  context: NvSetRuleContext = NOTHING,
+  context: NvSetRuleContext = { attributes: null },
 ): NvPairs {
-  for (const set of sortedNvSets(reading, element, spec)) {
-    const rule = readCibRules(reading, set);
-    if (rule !== null && !evaluateRule(rule, { ...context, now: reading.now })) continue;
-    for (const pair of nvpairElementsOf(set)) addPair(reading, pair, into, spec.overwrite ?? false);
+  const pairs = sortedNvSets(reading, element, spec)
+    .filter((set) => rulesHold(reading, set, context)).flatMap(nvpairElementsOf);
+  for (const pair of pairs) {
+    const { name, value } = { ...reading.resolve(pair)?.attributes, ...pair.attributes };
+    if (name === undefined || value === undefined) continue;
+    if (value.toLowerCase() === "#default") into.delete(name);
+    else if (spec.overwrite || !into.has(name)) into.set(name, value);
   }
   return into;
 }
 
-/** Returns the sets of `element` in processing order, without evaluating their rules. */
-export function sortedNvSets(
+/** True if the element has no rules, or if one of them is true. */
+export function rulesHold(
   reading: CibReadContext,
-  element: XmlElement | null,
-  { sets, first, overwrite = false }: NvSetSelector,
-): readonly XmlElement[] {
-  const found = childElementsNamed(element, sets).flatMap((set) => reading.resolve(set) ?? []);
-  if (found.length < 2) return found;
-  const scored = found.reverse().map((set) => ({
-    set,
-    score: readCibScore(set.attributes["score"]),
-  }));
-  const direction = overwrite ? -1 : 1;
-  scored.sort((one, other) => direction * (other.score - one.score));
-  const sorted = scored.map(({ set }) => set);
-  const leader = sorted.findIndex((set) => first !== undefined && set.attributes["id"] === first);
-  if (leader > 0) sorted.unshift(...sorted.splice(leader, 1));
-  return sorted;
-}
-
-/** Returns the `nvpair` elements of a set. Very old CIBs wrap them in an `attributes` element. */
-export function nvpairElementsOf(set: XmlElement): readonly XmlElement[] {
-  const inner = set.children[0]?.name === "attributes" ? set.children[0] : set;
-  return childElementsNamed(inner, "nvpair");
-}
-
-function addPair(
-  reading: CibReadContext,
-  pair: XmlElement,
-  into: NvPairs,
-  overwrite: boolean,
-): void {
-  const source = reading.resolve(pair);
-  const name = pair.attributes["name"] ?? source?.attributes["name"];
-  const value = pair.attributes["value"] ?? source?.attributes["value"];
-  if (name === undefined || value === undefined) return;
-  if (value.toLowerCase() === "#default") into.delete(name);
-  else if (overwrite || !into.has(name)) into.set(name, value);
+  element: XmlElement,
+  context: NvSetRuleContext,
+): boolean {
+  const rule = readCibRules(reading, element);
+  return rule === null || evaluateRule(rule, { ...context, now: reading.now });
 }

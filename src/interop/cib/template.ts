@@ -1,58 +1,44 @@
-/**
- * Expands resources that refer to a `template`. The template's children come first, followed by the
- * resource's own.
- */
+/** Completes a primitive with the definition of its resource template. */
 import { childElementsNamed, firstChildElementNamed, type XmlElement } from "./element.ts";
 import type { CibReadContext } from "./reading.ts";
+import { readCibRole } from "./value.ts";
 
-/**
- * Returns the resource merged with its template, if it has one. Null if the template does not
- * exist.
- */
+/** Returns a primitive without a template unchanged. Null if the template does not exist. */
 export function expandTemplate(
   reading: CibReadContext,
   element: XmlElement,
   resources: XmlElement | null,
 ): XmlElement | null {
-  const name = element.attributes["template"];
+  const { id = "", template: name } = element.attributes;
   if (name === undefined) return element;
-  const template = childElementsNamed(resources, "template").find(({ attributes }) =>
-    attributes["id"] === name
-  );
-  if (template === undefined || name === element.attributes["id"]) {
+  const template = childElementsNamed(resources, "template")
+    .find(({ attributes }) => attributes["id"] === name);
+  if (template === undefined) {
     reading.warn(element, `is ignored: template ${name} does not exist`, "unknownReference");
     return null;
   }
-  const operations = mergeOperations(
-    firstChildElementNamed(template, "operations"),
-    firstChildElementNamed(element, "operations"),
-  );
+  // The primitive's attribute sets come last, so they win at equal scores.
+  const children = [...template.children, ...element.children];
+  const own = firstChildElementNamed(element, "operations");
+  const inherited = firstChildElementNamed(template, "operations");
   return {
     name: element.name,
-    attributes: { ...template.attributes, id: element.attributes["id"] ?? "" },
-    children: [
-      ...template.children.filter((child) => child.name !== "operations"),
-      ...element.children.filter((child) => child.name !== "operations"),
-      ...(operations === null ? [] : [operations]),
+    attributes: { ...template.attributes, id },
+    children: own === null || inherited === null ? children : [
+      ...children.filter((child) => child !== own && child !== inherited),
+      withInherited(own, inherited),
     ],
   };
 }
 
-/**
- * Merges the operations of a template and a resource. If both define an operation with the same
- * name and role, the resource's applies.
- */
-function mergeOperations(theirs: XmlElement | null, own: XmlElement | null): XmlElement | null {
-  if (theirs === null || own === null) return own ?? theirs;
-  const taken = new Set(own.children.map(keyOf));
-  return {
-    ...own,
-    children: [...own.children, ...theirs.children.filter((one) => !taken.has(keyOf(one)))],
-  };
+/** An operation of the primitive replaces those of the template with the same name and role. */
+function withInherited(own: XmlElement, inherited: XmlElement): XmlElement {
+  const replaced = new Set(own.children.map(purposeOf));
+  const kept = inherited.children.filter((operation) => !replaced.has(purposeOf(operation)));
+  return { ...own, children: [...own.children, ...kept] };
 }
 
-function keyOf({ attributes }: XmlElement): string {
-  const role = attributes["role"]?.toLowerCase() ?? "started";
-  const plain = ["started", "unpromoted", "slave"].includes(role);
-  return `${attributes["name"]} ${plain ? "" : attributes["role"]}`;
+function purposeOf({ attributes: { name, role = "Started" } }: XmlElement): string {
+  const isPlain = ["started", "unpromoted"].includes(readCibRole(role) ?? "");
+  return `${name} ${isPlain ? "" : role}`;
 }

@@ -72,11 +72,7 @@ export interface ConstraintResourceSet {
   readonly id: string;
   readonly resources: readonly string[];
   readonly sequential: boolean;
-  /**
-   * Applies only to order constraints. If true, the next set waits only for the last member of this
-   * set, instead of for every member. Pacemaker behaves this way if the CIB explicitly sets
-   * `sequential` to true.
-   */
+  /** Never set. It remains because the released type of the control API has it. */
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;
   readonly action: OrderConstraintAction | null;
@@ -87,11 +83,7 @@ export interface ConstraintResourceSet {
 
 export interface OrderSetConstraint {
   readonly id: string;
-  /**
-   * This constraint's position among the plain order constraints (those without resource sets): the
-   * number of them that precede it. If absent, it follows them all. The position matters because
-   * the first constraint wins if several order the same two actions.
-   */
+  /** Never set. It remains because the released type of the control API has it. */
   readonly ordersBefore?: number;
   readonly sets: readonly ConstraintResourceSet[];
   readonly kind: "mandatory" | "optional" | "serialize";

@@ -1,147 +1,100 @@
-/**
- * Reads `rsc_colocation` constraints. Resource sets are expanded into pairs, in Pacemaker's order.
- */
+/** Reads `rsc_colocation` as colocations between pairs of resources. */
 import {
   type ColocationConstraint,
   parsePacemakerBoolean,
-  type ResourceRole,
+  parsesAsBooleanTrue,
   type Score,
 } from "../../../model/mod.ts";
 import type { XmlElement } from "../element.ts";
-import type { CibReadContext } from "../reading.ts";
 import { readCibScore } from "../value.ts";
-import type { ConstraintResourceIdResolver } from "./names.ts";
 import {
-  type ParsedResourceSet,
+  type CibConstraintReadContext,
   readConstraintRoleFilter,
-  readResourceSets,
-  resolveConstraintReference,
-  toResourceSet,
+  readSets,
+  readSide,
+  type ResourceSet,
+  untilGap,
 } from "./resource_set.ts";
 
-/** The settings shared by all pairs that one constraint expands to. */
-interface ColocationSettings {
+/** Each of `resources` is colocated with each of `others`. */
+interface Link {
   readonly id: string;
   readonly score: Score;
-  readonly influence: boolean | null;
+  readonly resources: readonly string[];
+  readonly others: readonly string[];
+  readonly roles: readonly [string | undefined, string | undefined];
+  readonly attribute?: string | undefined;
 }
 
-export function readColocation(
-  reading: CibReadContext,
-  names: ConstraintResourceIdResolver,
+export function readColocations(
+  context: CibConstraintReadContext,
   element: XmlElement,
 ): readonly ColocationConstraint[] {
-  const { id = "", score, influence, rsc } = element.attributes;
-  const tie: ColocationSettings = {
-    id,
-    score: readCibScore(score),
-    influence: parsePacemakerBoolean(influence),
-  };
-  const sets = readResourceSets(reading, names, element);
-  if (sets === null) return [];
-  if (sets.length > 0) return colocateSets(tie, sets);
-  const withRsc = element.attributes["with-rsc"];
-  const role = readConstraintRoleFilter(element.attributes["rsc-role"]);
-  const withRole = readConstraintRoleFilter(element.attributes["with-rsc-role"]);
-  const dependent = resolveConstraintReference(names, rsc, { role });
-  const primary = resolveConstraintReference(names, withRsc, { role: withRole });
-  if (dependent === null || primary === null) {
-    const missing = dependent === null ? rsc : withRsc;
-    reading.warn(
-      element,
-      `is ignored: ${missing} is not a resource, template or tag`,
-      "unknownReference",
-    );
-    return [];
-  }
-  if (dependent.kind === "several" && primary.kind === "several") {
-    reading.warn(element, "is ignored: two templates or tags cannot be colocated");
-    return [];
-  }
-  if (dependent.kind === "several" || primary.kind === "several") {
-    return colocateSets(tie, [
-      toResourceSet(dependent, { role }),
-      toResourceSet(primary, { role: withRole }),
-    ]);
-  }
-  const nodeAttribute = element.attributes["node-attribute"] ?? "#uname";
-  return pair(tie, dependent.resource, role, primary.resource, withRole, nodeAttribute);
-}
-
-function colocateSets(
-  tie: ColocationSettings,
-  sets: readonly ParsedResourceSet[],
-): readonly ColocationConstraint[] {
-  return sets.flatMap((set, index) => {
-    const before = sets[index - 1];
-    return [
-      ...colocateWithinSet(tie, set),
-      ...(before === undefined ? [] : colocateBetweenSets(tie, before, set)),
-    ];
-  });
-}
-
-/**
- * Creates the colocations within a sequential resource set. Normally, each pair of adjacent members
- * gets one. If the score is negative, every pair of members gets one.
- */
-function colocateWithinSet(
-  tie: ColocationSettings,
-  set: ParsedResourceSet,
-): readonly ColocationConstraint[] {
-  if (!set.sequential) return [];
-  const own = { ...tie, id: set.id, score: set.score ?? tie.score };
-  const { resources, role } = set;
-  if (own.score < 0) {
-    return resources.flatMap((one, index) =>
-      resources.slice(0, resources.indexOf(one) === index ? index : resources.indexOf(one))
-        .flatMap((other) => pair(own, one, role, other, role))
-    );
-  }
-  return resources.slice(1).flatMap((one, index) => {
-    const before = resources[index] as string;
-    return set.ordering === "group"
-      ? pair(own, one, role, before, role)
-      : pair(own, before, role, one, role);
-  });
-}
-
-/**
- * Colocates two adjacent resource sets. If the first set is sequential, only its first member is
- * used. If the second set is sequential, only its last member is used. A set that is not sequential
- * uses all its members.
- */
-function colocateBetweenSets(
-  tie: ColocationSettings,
-  first: ParsedResourceSet,
-  second: ParsedResourceSet,
-): readonly ColocationConstraint[] {
-  const dependents = first.sequential ? first.resources.slice(0, 1) : first.resources;
-  const primaries = second.sequential ? lastOf(second) : second.resources;
-  return dependents.flatMap((one) =>
-    primaries.flatMap((other) => pair(tie, one, first.role, other, second.role))
+  const { id = "", score, influence } = element.attributes;
+  const whole = { id, score: readCibScore(score) };
+  const links = readSets(context, element)?.flatMap((set, index, sets) => [
+    ...linksWithin(set, whole.score),
+    ...index === 0 ? [] : [{ ...whole, ...linkBetween(sets[index - 1] as ResourceSet, set) }],
+  ]) ?? plainLinks(context, element).map((link) => ({ ...whole, ...link }));
+  return links.filter(({ score }) => score !== 0).flatMap((link: Link) =>
+    link.resources.flatMap((resource) =>
+      link.others.map((other) => ({
+        id: link.id,
+        resource,
+        resourceRole: readConstraintRoleFilter(link.roles[0]),
+        with: other,
+        withRole: readConstraintRoleFilter(link.roles[1]),
+        score: link.score,
+        nodeAttribute: link.attribute ?? "#uname",
+        influence: parsePacemakerBoolean(influence),
+      }))
+    )
   );
 }
 
-const lastOf = ({ last }: ParsedResourceSet): readonly string[] => last === null ? [] : [last];
+type Ends = Omit<Link, "id" | "score">;
 
-function pair(
-  { id, score, influence }: ColocationSettings,
-  resource: string,
-  resourceRole: ResourceRole | null,
-  withResource: string,
-  withRole: ResourceRole | null,
-  nodeAttribute = "#uname",
-): readonly ColocationConstraint[] {
-  if (score === 0) return [];
+function plainLinks(context: CibConstraintReadContext, element: XmlElement): readonly Ends[] {
+  const dependent = readSide(context, element, "rsc");
+  const primary = dependent && readSide(context, element, "with-rsc");
+  if (dependent === null || primary === null) return [];
+  if (dependent.isList && primary.isList) {
+    context.reading.warn(element, "is ignored: two templates or tags cannot be colocated");
+    return [];
+  }
+  const { attributes } = element;
   return [{
-    id,
-    resource,
-    resourceRole,
-    with: withResource,
-    withRole,
-    score,
-    nodeAttribute,
-    influence,
+    resources: dependent.resources,
+    others: primary.resources,
+    roles: [attributes["rsc-role"], attributes["with-rsc-role"]],
+    attribute: dependent.isList || primary.isList ? undefined : attributes["node-attribute"],
   }];
 }
+
+const isSequential = ({ attributes }: ResourceSet): boolean =>
+  parsesAsBooleanTrue(attributes["sequential"] ?? "true");
+
+/**
+ * A member follows its predecessor, or its successor with `ordering="listed"`. With a negative
+ * score, it avoids all earlier members.
+ */
+function linksWithin(set: ResourceSet, fallback: Score): readonly Link[] {
+  if (!isSequential(set)) return [];
+  const { role, ordering = "group", score: own } = set.attributes;
+  const score = own === undefined ? fallback : readCibScore(own);
+  const isReversed = score > 0 && ordering.toLowerCase() !== "group";
+  return untilGap(set.members).map((member, index, members) => {
+    const earlier = score < 0
+      ? members.slice(0, members.indexOf(member))
+      : members.slice(Math.max(0, index - 1), index);
+    const [resources, others] = isReversed ? [earlier, [member]] : [[member], earlier];
+    return { id: set.id, score, resources, others, roles: [role, role] };
+  });
+}
+
+/** A set follows the next set. A sequential set takes part only with the member at that end. */
+const linkBetween = (set: ResourceSet, next: ResourceSet): Ends => ({
+  resources: untilGap(isSequential(set) ? set.members.slice(0, 1) : set.members),
+  others: untilGap(isSequential(next) ? next.members.slice(-1) : next.members),
+  roles: [set.attributes["role"], next.attributes["role"]],
+});

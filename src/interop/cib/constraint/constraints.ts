@@ -1,59 +1,56 @@
-/** Reads all constraints of a CIB, in document order. */
-import type {
-  ColocationConstraint,
-  LocationConstraint,
-  OrderConstraint,
-  OrderSetConstraint,
-  TicketConstraint,
-} from "../../../model/mod.ts";
-import { evaluateRule, type SchedulerConstraints } from "../../../engine/scheduler/mod.ts";
-import { firstChildElementNamed, type XmlElement } from "../element.ts";
-import { readCibRules } from "../rule_element.ts";
-import { readColocation } from "./colocation.ts";
-import { type CibConstraintReadContext, readLocationConstraints } from "./location.ts";
-import { readOrderConstraint } from "./order.ts";
-import { readTicketConstraint } from "./ticket.ts";
+/** Reads the `constraints` section. */
+import type { Constraints } from "../../../engine/scheduler/mod.ts";
+import type { TicketConstraint } from "../../../model/mod.ts";
+import { elementAtPath, firstChildElementNamed } from "../element.ts";
+import { rulesHold } from "../nvpairs.ts";
+import { readColocations } from "./colocation.ts";
+import { readLocations } from "./location.ts";
+import { readOrder } from "./order.ts";
+import type { CibConstraintReadContext } from "./resource_set.ts";
+import { readTickets } from "./ticket.ts";
 
-export function readCibConstraints(spec: CibConstraintReadContext): SchedulerConstraints {
-  const locations: LocationConstraint[] = [];
-  const colocations: ColocationConstraint[] = [];
-  const orders: OrderConstraint[] = [];
-  const orderSets: OrderSetConstraint[] = [];
-  const tickets: TicketConstraint[] = [];
-  const { reading, names } = spec;
-  for (
-    const element of firstChildElementNamed(reading.configuration, "constraints")?.children ?? []
-  ) {
-    if (!isActiveConstraint(spec, element)) continue;
+export interface CibConstraints extends Constraints {
+  readonly tickets: readonly TicketConstraint[];
+}
+
+/** Colocation sets are returned as pairs, so `colocationSets` is empty. */
+export function readCibConstraints(context: CibConstraintReadContext): CibConstraints {
+  const { reading } = context;
+  const all: { [Kind in keyof CibConstraints]: CibConstraints[Kind][number][] } = {
+    locations: [],
+    colocations: [],
+    colocationSets: [],
+    orders: [],
+    orderSets: [],
+    tickets: [],
+  };
+  for (const element of elementAtPath(reading.configuration, "constraints")?.children ?? []) {
+    if (element.attributes["id"] === undefined) {
+      reading.warn(element, "has no id and is ignored");
+      continue;
+    }
+    const lifetime = firstChildElementNamed(element, "lifetime");
+    if (lifetime !== null && !rulesHold(reading, lifetime, { attributes: null })) continue;
     switch (element.name) {
       case "rsc_location":
-        locations.push(...readLocationConstraints(spec, element));
+        for (const one of readLocations(context, element)) all.locations.push(one);
         break;
       case "rsc_colocation":
-        colocations.push(...readColocation(reading, names, element));
+        for (const one of readColocations(context, element)) all.colocations.push(one);
+        break;
+      case "rsc_ticket":
+        for (const one of readTickets(context, element)) all.tickets.push(one);
         break;
       case "rsc_order": {
-        const read = readOrderConstraint(reading, names, element);
-        if (read?.kind === "simple") orders.push(read.order);
-        else if (read !== null) orderSets.push({ ...read.sets, ordersBefore: orders.length });
+        const order = readOrder(context, element);
+        if (order === null) break;
+        if ("sets" in order) all.orderSets.push(order);
+        else all.orders.push(order);
         break;
       }
-      case "rsc_ticket":
-        tickets.push(...readTicketConstraint(reading, names, element));
-        break;
       default:
         reading.warn(element, "is an unknown type of constraint and is ignored");
     }
   }
-  return { locations, colocations, colocationSets: [], orders, orderSets, tickets };
-}
-
-function isActiveConstraint({ reading }: CibConstraintReadContext, element: XmlElement): boolean {
-  if (element.attributes["id"] === undefined) {
-    reading.warn(element, "has no id and is ignored");
-    return false;
-  }
-  const lifetime = firstChildElementNamed(element, "lifetime");
-  const rule = lifetime === null ? null : readCibRules(reading, lifetime);
-  return rule === null || evaluateRule(rule, { attributes: null, now: reading.now });
+  return all;
 }

@@ -1,82 +1,65 @@
-/**
- * Resolves the ids that constraints refer to: resources, and templates and tags, which expand to
- * several resources.
- */
+/** The names that a constraint may use: resources, clone instances, templates and tags. */
 import { stripInstanceSuffix } from "../../../model/mod.ts";
-import { childElementsNamed, firstChildElementNamed, type XmlElement } from "../element.ts";
-import type { SchedulerResourceInput } from "../../../engine/scheduler/mod.ts";
-import type { CibResources } from "../resource.ts";
+import { childElementsNamed, descendantsOf, elementAtPath, type XmlElement } from "../element.ts";
+
+const idOf = ({ attributes }: XmlElement): string => attributes["id"] ?? "";
 
 export class ConstraintResourceIdResolver {
-  readonly #known = new Map<string, string>();
-  readonly #cloned = new Set<string>();
-  readonly #expansions = new Map<string, readonly string[]>();
+  /** The resources that are in no group or clone. Only they can match an `rsc-pattern`. */
   readonly topLevel: readonly string[];
+  readonly #resources = new Map<string, string>();
+  /** The ids inside clones, which a constraint can name with an instance number. */
+  readonly #cloned = new Set<string>();
+  readonly #lists = new Map<string, string[]>();
 
-  /**
-   * Indexes the resources, templates and tags that the CIB's constraints can refer to.
-   *
-   * @param recorded the resource ids that appear in the CIB's operation history.
-   */
+  /** `recorded` has the ids in the operation history, including those of removed resources. */
   constructor(
     configuration: XmlElement,
-    { inputs, primitives, derived }: CibResources,
+    { primitives }: { readonly primitives: ReadonlyMap<string, unknown> },
     recorded: ReadonlySet<string>,
   ) {
-    this.topLevel = inputs.map(({ id }) => id);
-    for (const input of inputs) this.#note(input);
-    for (const [id, { clone }] of primitives) {
-      if (clone === null) continue;
-      this.#cloned.add(id);
-      // A constraint may name the primitive inside an anonymous clone, and then applies to the
-      // clone. Pacemaker allows this only if the primitive appears in a node's operation history.
-      if (!clone.unique && recorded.has(id)) this.#known.set(id, clone.id);
-    }
-    for (const id of recorded) {
-      if (!this.#known.has(id) && !this.#cloned.has(stripInstanceSuffix(id))) {
-        this.#known.set(id, id);
+    // The reader has dropped invalid primitives, and the groups and clones that this left empty.
+    const exists = (element: XmlElement): boolean =>
+      element.name === "primitive"
+        ? primitives.has(idOf(element))
+        : "id" in element.attributes && element.name !== "template" &&
+          element.children.some(exists);
+    const units = elementAtPath(configuration, "resources")?.children.filter(exists) ?? [];
+    this.topLevel = units.map(idOf);
+    for (const id of recorded) this.#resources.set(id, id);
+    for (const unit of units) {
+      const isClone = unit.name === "clone" || unit.name === "master";
+      for (const element of [unit, ...descendantsOf(unit)].filter(exists)) {
+        const id = idOf(element);
+        if (element === unit || !isClone) this.#resources.set(id, id);
+        else {
+          this.#cloned.add(id);
+          if (!primitives.has(id)) this.#resources.delete(id);
+          else if (recorded.has(id)) this.#resources.set(id, idOf(unit));
+        }
+        this.#list(element.attributes["template"], id);
       }
     }
-    for (const tag of childElementsNamed(firstChildElementNamed(configuration, "tags"), "tag")) {
-      const ids = childElementsNamed(tag, "obj_ref").flatMap(({ attributes }) =>
-        attributes["id"] ?? []
-      );
-      const { id } = tag.attributes;
-      if (id !== undefined && ids.length > 0) {
-        this.#expansions.set(id, [...new Set([...this.#expansions.get(id) ?? [], ...ids])]);
-      }
-    }
-    for (const [id, ids] of derived) {
-      if (ids.length > 0) this.#expansions.set(id, ids);
-      else this.#expansions.delete(id);
+    for (const tag of childElementsNamed(elementAtPath(configuration, "tags"), "tag")) {
+      for (const member of childElementsNamed(tag, "obj_ref")) this.#list(idOf(tag), idOf(member));
     }
   }
 
-  #note(input: SchedulerResourceInput): void {
-    this.#known.set(input.id, input.id);
-    if (input.kind === "group") {
-      for (const member of input.members) this.#known.set(member.id, member.id);
-    }
-    if (input.kind === "clone") {
-      const { child } = input;
-      this.#cloned.add(child.id);
-      if (child.kind === "group") {
-        for (const member of child.members) this.#cloned.add(member.id);
-      }
-    }
+  #list(name: string | undefined, id: string): void {
+    if (name === undefined) return;
+    const ids = this.#lists.get(name) ?? [];
+    if (!ids.includes(id)) ids.push(id);
+    this.#lists.set(name, ids);
   }
 
-  /** Returns the id of the resource that `name` refers to, or null if there is none. */
-  resource(name: string | undefined): string | null {
-    if (name === undefined) return null;
-    const known = this.#known.get(name);
-    if (known !== undefined) return known;
+  /** A cloned primitive without an instance number stands for its clone, once it has a history. */
+  resource(name = ""): string | null {
     const base = stripInstanceSuffix(name);
-    return base !== name && this.#cloned.has(base) ? name : null;
+    return this.#resources.get(name) ?? (base !== name && this.#cloned.has(base) ? name : null);
   }
 
-  /** Returns the ids that a template or tag expands to, or null if `name` is neither. */
-  expand(name: string | undefined): readonly string[] | null {
-    return name === undefined ? null : this.#expansions.get(name) ?? null;
+  /** The members of a template or tag, with null for each that is no resource. Null if it has none. */
+  expand(name = ""): readonly (string | null)[] | null {
+    return this.#lists.get(name)?.map((id) => this.resource(id)) ?? null;
   }
 }

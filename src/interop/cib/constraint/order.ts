@@ -1,95 +1,83 @@
-/** Reads `rsc_order` constraints, between two resources or between resource sets. */
+/** Reads `rsc_order`. */
 import {
+  type ConstraintResourceSet,
   type OrderConstraint,
   type OrderSetConstraint,
   parsesAsBooleanTrue,
 } from "../../../model/mod.ts";
 import type { XmlElement } from "../element.ts";
-import type { CibReadContext } from "../reading.ts";
 import { readCibEnumValue, readCibScore } from "../value.ts";
-import type { ConstraintResourceIdResolver } from "./names.ts";
 import {
+  type CibConstraintReadContext,
+  readConstraintRoleFilter,
   readOrderConstraintAction,
-  readResourceSets,
-  resolveConstraintReference,
-  toResourceSet,
-  truncateAfterIncompleteResourceSet,
+  readSets,
+  readSide,
+  type ResourceSet,
+  type Side,
+  untilGap,
 } from "./resource_set.ts";
 
-export type ParsedOrderConstraint =
-  | { readonly kind: "simple"; readonly order: OrderConstraint }
-  | { readonly kind: "sets"; readonly sets: OrderSetConstraint };
+const isOn = (text = "true"): boolean => parsesAsBooleanTrue(text);
 
-/**
- * Parses an `rsc_order` element. If the constraint must be ignored, records a warning and returns
- * null.
- */
-export function readOrderConstraint(
-  reading: CibReadContext,
-  names: ConstraintResourceIdResolver,
+/** A constraint that names a template or tag becomes an order between two sets. */
+export function readOrder(
+  context: CibConstraintReadContext,
   element: XmlElement,
-): ParsedOrderConstraint | null {
-  const { id = "", first, then } = element.attributes;
-  const kind = readKind(reading, element);
-  const symmetrical = readSymmetry(element, kind);
-  const sets = readResourceSets(reading, names, element);
-  if (sets === null) return null;
-  if (sets.length > 0) {
-    const known = truncateAfterIncompleteResourceSet(sets).filter(({ complete }) => complete);
-    return { kind: "sets", sets: { id, sets: known, kind, symmetrical } };
-  }
-  const firstAction = readOrderConstraintAction(element.attributes["first-action"]);
-  const thenAction = readOrderConstraintAction(element.attributes["then-action"]);
-  const former = resolveConstraintReference(names, first, { action: firstAction });
-  const latter = resolveConstraintReference(names, then, { action: thenAction });
-  if (former === null || latter === null) {
-    const missing = former === null ? first : then;
-    reading.warn(
-      element,
-      `is ignored: ${missing} is not a resource, template or tag`,
-      "unknownReference",
-    );
-    return null;
-  }
-  if (former.kind === "several" || latter.kind === "several") {
-    const both = [
-      toResourceSet(former, { action: firstAction }),
-      toResourceSet(latter, { action: thenAction }),
+): OrderConstraint | OrderSetConstraint | null {
+  const { attributes } = element;
+  const kind = kindOf(context, element);
+  const symmetrical = kind !== "serialize" && isOn(attributes["symmetrical"]);
+  const common = { id: attributes["id"] ?? "", kind, symmetrical };
+  const sets = readSets(context, element);
+  if (sets !== null) return { ...common, sets: untilGap(sets.map(completeSet)) };
+  const first = readSide(context, element, "first");
+  const then = first && readSide(context, element, "then");
+  if (first === null || then === null) return null;
+  if (first.isList || then.isList) {
+    const sides = [
+      asSet(first, attributes["first-action"]),
+      asSet(then, attributes["then-action"]),
     ];
-    return { kind: "sets", sets: { id, sets: both, kind, symmetrical } };
+    return { ...common, sets: untilGap(sides.map(completeSet)) };
   }
-  const requireAll = element.attributes["require-all"];
+  const firstAction = readOrderConstraintAction(attributes["first-action"]) ?? "start";
   return {
-    kind: "simple",
-    order: {
-      id,
-      first: former.resource,
-      firstAction: firstAction ?? "start",
-      then: latter.resource,
-      thenAction: thenAction ?? firstAction ?? "start",
-      kind,
-      symmetrical,
-      requireAll: requireAll === undefined || parsesAsBooleanTrue(requireAll),
-    },
+    ...common,
+    first: first.resources[0] as string,
+    firstAction,
+    then: then.resources[0] as string,
+    thenAction: readOrderConstraintAction(attributes["then-action"]) ?? firstAction,
+    requireAll: isOn(attributes["require-all"]),
   };
 }
 
-/**
- * Reads the `kind` of an order constraint. Legacy configurations have no `kind` and mark an order
- * as optional with a score of 0.
- */
-function readKind(reading: CibReadContext, element: XmlElement): OrderConstraint["kind"] {
-  const { kind, score } = element.attributes;
-  if (kind === undefined) {
-    return score !== undefined && readCibScore(score) === 0 ? "optional" : "mandatory";
-  }
+/** Older CIBs have a score instead of a kind. */
+function kindOf(
+  { reading }: CibConstraintReadContext,
+  element: XmlElement,
+): OrderConstraint["kind"] {
+  const { kind, score = "INFINITY" } = element.attributes;
+  if (kind === undefined) return readCibScore(score) === 0 ? "optional" : "mandatory";
   const known = readCibEnumValue(kind, ["mandatory", "optional", "serialize"]);
-  if (known !== null) return known;
-  reading.warn(element, `has unknown kind ${kind}; assuming Mandatory`);
-  return "mandatory";
+  if (known === null) reading.warn(element, `has unknown kind ${kind}; assuming Mandatory`);
+  return known ?? "mandatory";
 }
 
-const readSymmetry = (element: XmlElement, kind: OrderConstraint["kind"]): boolean =>
-  kind !== "serialize" &&
-  (element.attributes["symmetrical"] === undefined ||
-    parsesAsBooleanTrue(element.attributes["symmetrical"]));
+const asSet = ({ name, resources, isList }: Side, action = ""): ResourceSet => ({
+  id: name,
+  attributes: { action, sequential: String(!isList) },
+  members: resources,
+});
+
+/** Null if the set names something that is no resource. */
+const completeSet = ({ id, attributes, members }: ResourceSet): ConstraintResourceSet | null =>
+  members.includes(null) ? null : {
+    id,
+    resources: untilGap(members),
+    sequential: isOn(attributes["sequential"]),
+    requireAll: isOn(attributes["require-all"]),
+    action: readOrderConstraintAction(attributes["action"]),
+    role: readConstraintRoleFilter(attributes["role"]),
+    score: null,
+  };

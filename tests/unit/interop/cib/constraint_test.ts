@@ -99,3 +99,14 @@ Deno.test("a CIB constraint on a cloned primitive applies to the clone if the pr
   assertEquals(named(""), []);
   assertEquals(named(onlineNodeXml(1, historyXml("i", { task: "start" }))), ["cl"]);
 });
+
+Deno.test("a resource set overrides the score of a location constraint, which ends at an unknown name", () => {
+  const { locations } = constraintsOf(`<rsc_location id="l" node="node1" score="5">
+    <resource_set id="s1" score="7"><resource_ref id="a"/></resource_set>
+    <resource_set id="s2"><resource_ref id="b"/><resource_ref id="ghost"/><resource_ref id="c"/>
+    </resource_set></rsc_location>`);
+  assertEquals(locations.map(({ resource, where }) => [resource, where.score]), [["a", 7], [
+    "b",
+    5,
+  ]]);
+});

@@ -59,3 +59,19 @@ Deno.test("ISO 8601 calendar, ordinal and week dates are parsed, with optional t
   assertEquals(parseIsoDateTime("2023-11-14 12:30Z"), day + 12.5 * 3600);
   assertEquals(parseIsoDateTime("soon"), null);
 });
+
+const matches = (day: string, spec: Record<string, string>): boolean =>
+  evaluateRule(
+    { kind: "date", operation: "date_spec", spec },
+    { now: Date.parse(day) / 1000, attributes: null },
+  );
+
+Deno.test("an ISO week can belong to the previous or the next year", () => {
+  assert(matches("2021-01-03", { weekyears: "2020", weeks: "53", weekdays: "7", yeardays: "3" }));
+  assert(matches("2024-12-30", { weekyears: "2025", weeks: "1", years: "2024" }));
+});
+
+Deno.test("the moon is new at a solar eclipse and full at a lunar eclipse", () => {
+  for (const day of ["1999-08-11", "2024-04-08"]) assert(matches(day, { moon: "0" }), day);
+  assert(matches("2018-07-27", { moon: "4" }) && !matches("2018-07-27", { moon: "0-3" }));
+});
