@@ -1,5 +1,5 @@
 /** The scheduler decides about copies. The output lists instances, which can change their node. */
-import { type Copy, numberedId, type Schedule, type Service } from "../../engine/scheduler/mod.ts";
+import { type Copy, numberedId, type Schedule, type Service, type UnitSpec } from "../../engine/scheduler/mod.ts";
 
 /** A resource, or one instance of a cloned resource. */
 export interface Instance {
@@ -12,8 +12,17 @@ export interface Instance {
   readonly copies: readonly Copy[];
 }
 
-export function instancesOf({ services, chosen }: Schedule): readonly Instance[] {
-  return [...Map.groupBy(services, ({ unit }) => unit)].flatMap(([{ clone }, all]) => {
+/** The units in the order of the output: by priority, then as configured. */
+export const listedUnits = ({ problem }: Schedule): readonly UnitSpec[] =>
+  problem.units.toSorted((a, b) => priorityOf(b) - priorityOf(a));
+
+const priorityOf = ({ members }: UnitSpec): number => members[0]?.meta.priority ?? 0;
+
+export function instancesOf(schedule: Schedule): readonly Instance[] {
+  const { services, chosen } = schedule;
+  const servicesOf = Map.groupBy(services, ({ unit }) => unit);
+  return listedUnits(schedule).flatMap((unit) => {
+    const [{ clone }, all] = [unit, servicesOf.get(unit) ?? []];
     const roles = new Map(all.map((service) => [service.roleOf, service]));
     const members = all.filter(({ roleOf }) => roleOf === null);
     const slots = clone === null || clone.isUnique

@@ -9,7 +9,7 @@ import type {
   ResourceInstanceCounts,
   ResourceRow,
 } from "../crm_mon/mod.ts";
-import { type Instance, isBlocked, isDisabled, isUnmanaged } from "./instances.ts";
+import { type Instance, isBlocked, isDisabled, isUnmanaged, listedUnits } from "./instances.ts";
 import { activeCopies, type Hosts, isActive, roleOf, sightingOf } from "./outcome.ts";
 import type { Simulation } from "./simulation.ts";
 
@@ -51,7 +51,7 @@ function healthOf({ attributes }: Host): NodeRow["health"] {
 
 export function unitRows(simulation: Simulation, hosts: Hosts): readonly CrmMonUnitRow[] {
   const instancesOf = Map.groupBy(simulation.instances, ({ service }) => service.unit);
-  return simulation.schedule.problem.units.flatMap((unit): readonly CrmMonUnitRow[] => {
+  return listedUnits(simulation.schedule).flatMap((unit): readonly CrmMonUnitRow[] => {
     const own = instancesOf.get(unit) ?? [];
     const rows = own.map((instance) => resourceRow(instance, simulation, hosts));
     if (unit.clone !== null) return [cloneRow(unit, own, rows, simulation, hosts)];

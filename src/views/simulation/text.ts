@@ -91,10 +91,9 @@ function summaryLines({ actions, instances, planned, blocked }: Simulation): rea
     [...effectsOf(planned(instance), false), ...effectsOf(blocked(instance), true)]
       .map((effect) => ({ id: instance.id, effect, route: routeOf(effect) }))
   );
-  const widest = (texts: readonly string[]) => texts.reduce((n, one) => Math.max(n, one.length), 0);
-  const longest = widest(rows.map(({ id }) => id));
-  const idWidth = longest > 5 ? longest + 5 : 8;
-  const routeWidth = widest(rows.map(({ route }) => route));
+  // The column grows by two spare characters whenever a name does not fit.
+  const idWidth = rows.reduce((width, { id }) => id.length > width ? id.length + 2 : width, 5) + 3;
+  const routeWidth = rows.reduce((width, { route }) => Math.max(width, route.length), 0);
   return [
     ...actions.filter(({ kind }) => kind === "fence")
       .map(({ task, node, because }) => `Fence (${task}) ${node} '${because}'`),
