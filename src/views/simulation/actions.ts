@@ -114,6 +114,7 @@ export function actionsOf(
     const { name: node } = host;
     for (const chore of choresOf(host)) {
       if (chore.task !== "delete") continue;
+      if (isActive(after.get(node)?.sightings.get(chore.resource) ?? { state: "stopped" })) continue;
       const stops = actionsOn(node).filter(({ name }) => name === chore.resource);
       onResource("delete", chore.resource, node, { after: stops });
     }

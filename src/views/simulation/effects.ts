@@ -55,11 +55,13 @@ export function blockedTasks({ deferred, limits, chosen }: Schedule): Tasks {
   const deferredOf = byInstance(deferred);
   const stuck = (copy: Copy): Reason | undefined =>
     copy.held?.reason.kind === "unclean" ? copy.held.reason : limits.pinned.get(copy)?.reason;
-  const thwarted = (copy: Copy): Reason | undefined =>
-    copy.banned?.kind === "noQuorum" && copy.host.standing === "online" && copy.score >= 0 &&
-      copy.held === null && copy.service.member.meta.targetRole !== "stopped"
-      ? copy.banned
-      : limits.vetoed.get(copy)?.reason;
+  function thwarted(copy: Copy): Reason | undefined {
+    const { banned, held, host, score, service: { member } } = copy;
+    const isWanted = member.meta.targetRole !== "stopped" && held === null;
+    if (!isWanted || host.standing !== "online" || score < 0) return undefined;
+    if (banned === null) return limits.vetoed.get(copy)?.reason;
+    return banned.kind === "noQuorum" && copy.service.roleOf === null ? banned : undefined;
+  }
 
   function givenUp(copies: readonly Copy[], up: Task["task"], down: Task["task"]): readonly Task[] {
     const tasks = (task: Task["task"], some: readonly Copy[], why: typeof stuck): Task[] =>

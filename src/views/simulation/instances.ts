@@ -10,6 +10,8 @@ export interface Instance {
   readonly role: Service | null;
   /** Its copies. An anonymous instance has only those on the nodes that it leaves and gets. */
   readonly copies: readonly Copy[];
+  /** The configuration has no room for it. */
+  readonly isOrphan: boolean;
 }
 
 /** The units in the order of the output: by priority, then as configured. */
@@ -34,6 +36,7 @@ export function instancesOf(schedule: Schedule): readonly Instance[] {
         service,
         role: roles.get(service) ?? null,
         copies: slot.map(({ at }) => service.copies[at] as Copy),
+ isOrphan: unit.removed !== undefined || Number(number.slice(1)) >= service.max,
       }))
     );
   });

@@ -1,5 +1,5 @@
 /** Describes the nodes and instances at one moment as rows for `crm_mon`. */
-import type { Copy, Host, UnitSpec } from "../../engine/scheduler/mod.ts";
+import type { Copy, Host, Sighting, UnitSpec } from "../../engine/scheduler/mod.ts";
 import { compareNames, isMember, isNodePending } from "../../model/mod.ts";
 import type {
   CloneRow,
@@ -78,19 +78,22 @@ function resourceRow(instance: Instance, simulation: Simulation, hosts: Hosts): 
     role: roleOf(active, hosts),
     active: active.length > 0,
     nodes: (active.length > 0 ? active : locks).map(({ host }) => host.name),
-    pending: hosts === before ? seen.find(({ busy }) => busy)?.busy ?? null : null,
+    pending: hosts === before ? seen.map(pendingOf).find(Boolean) ?? null : null,
     failed: seen.some(({ failure }) => failure),
     blocked: isBlocked(instance),
     unmanaged: isUnmanaged(instance, schedule) ? "unmanaged" : null,
     targetRole: isDisabled(instance) ? "stopped" : null,
     ...isLimited && { limited: "Unpromoted" },
-    orphaned: unit.removed !== undefined,
+    orphaned: instance.isOrphan,
     failureIgnored: instance.copies.some((copy) => detailsOf(copy)?.ignoredFailures.has(copy.id)),
     unclean: active.some(({ host }) => host.unclean !== null && !isMember(host)),
     locked: locks.length > 0,
     probeFailure,
   };
 }
+
+const pendingOf = ({ busy }: Sighting): string | null =>
+  busy === undefined || ["probe", "notify", "announce"].includes(busy) ? null : busy;
 
 /** A group or clone has the flags that all its resources have. */
 const sharedFlags = (rows: readonly ResourceRow[]): Pick<GroupRow, "unmanaged" | "disabled"> => ({
