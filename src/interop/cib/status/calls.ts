@@ -23,7 +23,7 @@ const [INVALID, UNIMPLEMENTED, FORBIDDEN, NOT_INSTALLED, NOT_CONFIGURED] = [2, 3
 const DEGRADED: Readonly<Record<number, number>> = { 190: EXIT.ok, 191: EXIT.promoted };
 
 /** The values of `op-status`, which reports whether the agent ran to its end. */
-const STATUS = { pending: -1, done: 0, cancelled: 1, fatal: 6, noAgent: 7 } as const;
+const STATUS = { pending: -1, done: 0, cancelled: 1, error: 4, fatal: 6, noAgent: 7 } as const;
 const HARD_STATUSES: readonly number[] = [5, STATUS.noAgent, 10, 11];
 
 /** The calls in the order in which they happened. */
@@ -51,7 +51,8 @@ function callOf({ attributes }: XmlElement): Call | null {
   const call = { task, interval, exit, at, attributes, excludes: null };
   if (status === STATUS.pending) return { ...call, outcome: "pending" };
 
-  const hasEnded = (status ?? STATUS.done) === STATUS.done;
+  // Old versions of Pacemaker record every exit status other than 0 as an error.
+  const hasEnded = status === null || status === STATUS.done || status === STATUS.error;
   if (task === "probe") {
     // A resource cannot be running where its software is missing.
     if (status === STATUS.noAgent || (hasEnded && [INVALID, NOT_INSTALLED].includes(exit))) {

@@ -31,17 +31,22 @@ export function digestOf(params: Params, includes = (_name: string): boolean => 
   return createHash("md5").update(` <parameters${attributes.join("")}/>\n`).digest("hex");
 }
 
+/**
+ * A CIB from a bug report has its passwords replaced, which is no change. This digest omits them,
+ * and also the timeout and the `pcmk_…` options of a fence device.
+ */
+export const secureDigestOf = (params: Params, secrets: readonly string[]): string =>
+  digestOf(params, (name) => !secrets.includes(name) && !/^(pcmk|CRM_meta)_/.test(name));
+
 /** What it takes to apply the parameters, given the attributes of an `lrm_rsc_op`. */
 export function changeOf(
   recorded: XmlElement["attributes"],
   params: Params,
 ): "reload" | "restart" | null {
-  const listed = (list: string, name: string): boolean =>
-    recorded[list]?.split(" ").includes(name) ?? false;
   if (recorded["op-digest"] === digestOf(params)) return null;
-  // A CIB from a bug report has its passwords replaced, which is no change.
-  const isPublic = (name: string): boolean => !listed("op-secure-params", name);
-  if (recorded["op-secure-digest"] === digestOf(params, isPublic)) return null;
-  const fixed = digestOf(params, (name) => listed("op-force-restart", name));
-  return recorded["op-restart-digest"] === fixed ? "reload" : "restart";
+  const secrets = recorded["op-secure-params"]?.split(" ") ?? [];
+  if (recorded["op-secure-digest"] === secureDigestOf(params, secrets)) return null;
+  const fixed = recorded["op-force-restart"]?.split(" ") ?? [];
+  const digest = digestOf(params, (name) => fixed.includes(name));
+  return recorded["op-restart-digest"] === digest ? "reload" : "restart";
 }

@@ -2,7 +2,7 @@
 import type { CibNode } from "../nodes.ts";
 import { type CibPrimitive, effectiveResourceParams } from "../primitive.ts";
 import type { CibReadContext } from "../reading.ts";
-import { digestOf } from "./digest.ts";
+import { digestOf, secureDigestOf } from "./digest.ts";
 
 /** Why the node must be unfenced, or null. */
 export function whyUnfence(
@@ -16,7 +16,7 @@ export function whyUnfence(
     .flatMap((name) => attributes.get(name)?.split(",") ?? []);
   const hasChanged = ({ member, agent, elements }: CibPrimitive): boolean => {
     const params = effectiveResourceParams(reading, elements, attributes);
-    return ![digestOf(params), digestOf(params, (name) => !SECRETS.includes(name))]
+    return ![digestOf(params), secureDigestOf(params, SECRETS)]
       .some((digest) => recorded.includes(`${member.id}:${agent.type}:${digest}`));
   };
   const device = primitives.find((one) => one.unfences && recorded.length > 0 && hasChanged(one));
