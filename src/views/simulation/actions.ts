@@ -114,7 +114,9 @@ export function actionsOf(
     const { name: node } = host;
     for (const chore of choresOf(host)) {
       if (chore.task !== "delete") continue;
-      if (isActive(after.get(node)?.sightings.get(chore.resource) ?? { state: "stopped" })) continue;
+      if (isActive(after.get(node)?.sightings.get(chore.resource) ?? { state: "stopped" })) {
+        continue;
+      }
       const stops = actionsOn(node).filter(({ name }) => name === chore.resource);
       onResource("delete", chore.resource, node, { after: stops });
     }
@@ -134,10 +136,10 @@ function monitorChanges(
   { problem, resources, nodes }: Scene,
   after: Hosts,
 ): Readonly<Record<"cancelled" | "started", readonly Millis[]>> {
-  const { host, id, service: { member } } = copy;
+  const { host, id, service: { member, unit } } = copy;
   const { state, failure } = sightingOf(copy, after);
   const isPaused = problem.policy.maintenance || member.meta.maintenance ||
-    host.standing === "maintenance";
+    host.standing === "maintenance" || (state === "stopped" && unit.clone?.isUnique === false);
   const wanted = isPaused ? [] : (resources.get(member.id)?.monitors ?? [])
     .filter(({ role }) => role === state).map(({ interval }) => interval);
   const has = (...tasks: readonly Step["task"][]) => steps.some(({ task }) => tasks.includes(task));

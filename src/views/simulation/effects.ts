@@ -1,6 +1,6 @@
 /** Sums up the steps of each instance in one word: a stop here and a start there is a `Move`. */
 import type { Copy, Reason, Schedule, Step } from "../../engine/scheduler/mod.ts";
-import { baseOf, type Instance, roleCopyOf } from "./instances.ts";
+import { baseOf, type Instance, isDisabled, roleCopyOf } from "./instances.ts";
 
 export type Verb =
   | "Start"
@@ -57,7 +57,7 @@ export function blockedTasks({ deferred, limits, chosen }: Schedule): Tasks {
     copy.held?.reason.kind === "unclean" ? copy.held.reason : limits.pinned.get(copy)?.reason;
   function thwarted(copy: Copy): Reason | undefined {
     const { banned, held, host, score, service: { member } } = copy;
-    const isWanted = member.meta.targetRole !== "stopped" && held === null;
+    const isWanted = !isDisabled(member) && held === null;
     if (!isWanted || host.standing !== "online" || score < 0) return undefined;
     if (banned === null) return limits.vetoed.get(copy)?.reason;
     return banned.kind === "noQuorum" && copy.service.roleOf === null ? banned : undefined;

@@ -131,7 +131,7 @@ const remarksOn = (simulation: Simulation, instance: Instance): readonly string[
     : isUnmanaged(instance, simulation.schedule)
     ? ["the resource is unmanaged, so hb does not start or stop it"]
     : [],
-  ...isDisabled(instance) ? ["its target-role is Stopped"] : [],
+  ...isDisabled(instance.service.member) ? ["its target-role is Stopped"] : [],
 ];
 
 /** The verdict on the promoted role on the assigned node, which the places do not include. */

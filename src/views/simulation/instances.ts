@@ -1,5 +1,13 @@
 /** The scheduler decides about copies. The output lists instances, which can change their node. */
-import { type Copy, numberedId, type Schedule, type Service, type UnitSpec } from "../../engine/scheduler/mod.ts";
+import {
+  type Copy,
+  type Member,
+  numberedId,
+  type Problem,
+  type Schedule,
+  type Service,
+  type UnitSpec,
+} from "../../engine/scheduler/mod.ts";
 
 /** A resource, or one instance of a cloned resource. */
 export interface Instance {
@@ -36,7 +44,7 @@ export function instancesOf(schedule: Schedule): readonly Instance[] {
         service,
         role: roles.get(service) ?? null,
         copies: slot.map(({ at }) => service.copies[at] as Copy),
- isOrphan: unit.removed !== undefined || Number(number.slice(1)) >= service.max,
+        isOrphan: unit.removed !== undefined || Number(number.slice(1)) >= service.max,
       }))
     );
   });
@@ -74,13 +82,15 @@ export const isBlocked = ({ copies }: Instance): boolean =>
     held !== null && !held.isWanted && !["unclean", "outOfReach"].includes(held.reason.kind)
   );
 
+export const isSetUnmanaged = ({ meta }: Member, { policy }: Problem): boolean =>
+  policy.maintenance || meta.maintenance === true || meta.managed === false;
+
 export const isUnmanaged = ({ copies, service }: Instance, { problem }: Schedule): boolean =>
-  problem.policy.maintenance || service.member.meta.maintenance === true ||
-  service.member.meta.managed === false ||
+  isSetUnmanaged(service.member, problem) ||
   copies.some(({ isUp, host }) => isUp && host.standing === "maintenance");
 
-export const isDisabled = ({ service: { member } }: Instance): boolean =>
-  member.meta.targetRole === "stopped" || member.stoppedBy !== undefined;
+export const isDisabled = ({ meta, stoppedBy }: Member): boolean =>
+  meta.targetRole === "stopped" || stoppedBy !== undefined;
 
 /** The copies that the instance could be, one on each node. */
 export const candidatesOf = ({ service, copies }: Instance): readonly Copy[] =>

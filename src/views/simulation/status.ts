@@ -1,6 +1,6 @@
 /** Describes the nodes and instances at one moment as rows for `crm_mon`. */
 import type { Copy, Host, Sighting, UnitSpec } from "../../engine/scheduler/mod.ts";
-import { compareNames, isMember, isNodePending } from "../../model/mod.ts";
+import { compareNames, INFINITY, isMember, isNodePending } from "../../model/mod.ts";
 import type {
   CloneRow,
   CrmMonUnitRow,
@@ -9,13 +9,21 @@ import type {
   ResourceInstanceCounts,
   ResourceRow,
 } from "../crm_mon/mod.ts";
-import { type Instance, isBlocked, isDisabled, isUnmanaged, listedUnits } from "./instances.ts";
+import {
+  type Instance,
+  isBlocked,
+  isDisabled,
+  isSetUnmanaged,
+  isUnmanaged,
+  listedUnits,
+} from "./instances.ts";
 import { activeCopies, type Hosts, isActive, roleOf, sightingOf } from "./outcome.ts";
+import type { Scene } from "./scene.ts";
 import type { Simulation } from "./simulation.ts";
 
 export const countInstances = ({ instances }: Simulation): ResourceInstanceCounts => ({
   instances: instances.length,
-  disabled: instances.filter(isDisabled).length,
+  disabled: instances.filter(({ service }) => isDisabled(service.member)).length,
   blocked: instances.filter(isBlocked).length,
 });
 
@@ -54,9 +62,11 @@ export function unitRows(simulation: Simulation, hosts: Hosts): readonly CrmMonU
   return listedUnits(simulation.schedule).flatMap((unit): readonly CrmMonUnitRow[] => {
     const own = instancesOf.get(unit) ?? [];
     const rows = own.map((instance) => resourceRow(instance, simulation, hosts));
-    if (unit.clone !== null) return [cloneRow(unit, own, rows, simulation, hosts)];
+    if (unit.clone !== null) return [cloneRow(unit, own, rows, simulation.scene)];
     if (unit.removed) return rows.filter(({ active }) => active);
-    return unit.group === null ? rows : [groupRow(unit.name, rows)];
+    return unit.group === null
+      ? rows
+      : [{ kind: "group", id: unit.name, members: rows, ...flagsOf(unit, simulation.scene) }];
   });
 }
 
@@ -66,10 +76,11 @@ function resourceRow(instance: Instance, simulation: Simulation, hosts: Hosts): 
   const active = activeCopies(instance, hosts);
   const seen = active.map((copy) => sightingOf(copy, hosts));
   const detailsOf = ({ host }: Copy) => scene.nodes.get(host.name);
-  const locks = instance.copies.filter((copy) => detailsOf(copy)?.locked?.has(copy.id));
-  const [probeFailure = null] = active.length > 0
-    ? []
-    : instance.copies.flatMap((copy) => detailsOf(copy)?.probeFailures?.get(copy.id) ?? []);
+  const idle = active.length > 0 ? [] : instance.copies;
+  const locks = idle.filter((copy) => detailsOf(copy)?.locked?.has(copy.id));
+  const [probeFailure = null] = idle.flatMap((copy) =>
+    detailsOf(copy)?.probeFailures?.get(copy.id) ?? []
+  );
   const isLimited = unit.clone?.promoted && member.meta.targetRole === "unpromoted";
   return {
     kind: "resource",
@@ -77,12 +88,12 @@ function resourceRow(instance: Instance, simulation: Simulation, hosts: Hosts): 
     agent: scene.resources.get(member.id)?.agent ?? "unknown",
     role: roleOf(active, hosts),
     active: active.length > 0,
-    nodes: (active.length > 0 ? active : locks).map(({ host }) => host.name),
+    nodes: [...active, ...locks].map(({ host }) => host.name),
     pending: hosts === before ? seen.map(pendingOf).find(Boolean) ?? null : null,
     failed: seen.some(({ failure }) => failure),
     blocked: isBlocked(instance),
     unmanaged: isUnmanaged(instance, schedule) ? "unmanaged" : null,
-    targetRole: isDisabled(instance) ? "stopped" : null,
+    targetRole: isDisabled(member) ? "stopped" : null,
     ...isLimited && { limited: "Unpromoted" },
     orphaned: instance.isOrphan,
     failureIgnored: instance.copies.some((copy) => detailsOf(copy)?.ignoredFailures.has(copy.id)),
@@ -95,34 +106,34 @@ function resourceRow(instance: Instance, simulation: Simulation, hosts: Hosts): 
 const pendingOf = ({ busy }: Sighting): string | null =>
   busy === undefined || ["probe", "notify", "announce"].includes(busy) ? null : busy;
 
-/** A group or clone has the flags that all its resources have. */
-const sharedFlags = (rows: readonly ResourceRow[]): Pick<GroupRow, "unmanaged" | "disabled"> => ({
-  unmanaged: rows.every(({ unmanaged }) => unmanaged) ? rows[0]?.unmanaged ?? null : null,
-  disabled: rows.length > 0 && rows.every(({ targetRole }) => targetRole === "stopped"),
+type Flags = Pick<GroupRow, "unmanaged" | "disabled">;
+
+/** A group or clone has the settings that all its resources have. */
+const flagsOf = ({ members }: UnitSpec, { problem }: Scene): Flags => ({
+  unmanaged: members.every((member) => isSetUnmanaged(member, problem)) ? "unmanaged" : null,
+  disabled: members.every(isDisabled),
 });
 
-const groupRow = (id: string, members: readonly ResourceRow[]): GroupRow => (
-  { kind: "group", id, members, ...sharedFlags(members) }
-);
-
 function cloneRow(
-  { name, group, members, clone }: UnitSpec,
+  unit: UnitSpec,
   own: readonly Instance[],
   rows: readonly ResourceRow[],
-  { scene }: Simulation,
-  hosts: Hosts,
+  scene: Scene,
 ): CloneRow {
+  const { name, group, members, clone } = unit;
   const { isUnique = false, max = 0, promoted = null } = clone ?? {};
-  const flags = sharedFlags(rows);
+  const flags = flagsOf(unit, scene);
   const instances = [...Map.groupBy(rows, (_, at) => Math.floor(at / members.length))]
     .filter(([, some]) => isUnique || some.some(({ active }) => active))
     .flatMap(([number, some]): CloneRow["instances"] =>
-      group === null ? some : [groupRow(`${group.name}:${number}`, some)]
+      group === null
+        ? some
+        : [{ kind: "group", id: `${group.name}:${number}`, members: some, ...flags }]
     );
   const busy = new Set(rows.flatMap(({ nodes }) => nodes));
-  const idle = (isUnique ? [] : own[0]?.service.copies ?? []).filter(({ host, parts }) =>
-    !busy.has(host.name) && hosts.has(host.name) &&
-    !parts.some(({ name }) => name.startsWith("symmetric = false"))
+  // An opt-in cluster lists only the nodes that may run the clone.
+  const idle = (isUnique ? [] : own[0]?.service.copies ?? []).filter(({ host, score }) =>
+    !busy.has(host.name) && (scene.problem.policy.symmetric || score > -INFINITY)
   );
   const without = Map.groupBy(idle, ({ host, id }) => {
     const why = scene.nodes.get(host.name)?.probeFailures?.get(id) ??

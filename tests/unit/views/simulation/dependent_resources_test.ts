@@ -20,7 +20,7 @@ import {
 
 /** Returns the simulation's lines for the current resources and the planned actions. */
 function simulatedLines(parts: CibParts): readonly string[] {
-  const text = renderSimulationLines(simulatePacemakerCluster(readSmallCib(parts))).join("\n")
+  const text = renderSimulationLines(simulatePacemakerCluster(readSmallCib(parts).scene)).join("\n")
     .replaceAll(
       /[ \t]+/g,
       " ",

@@ -202,7 +202,7 @@ Deno.test("hb explain shows how to move a resource whose current node has a scor
         `<constraints/>${sticky}`,
         "hb move web node2",
       ],
-      [prefer("INFINITY"), "removing the INFINITY preference “location home”"],
+      [prefer("INFINITY"), "removing the INFINITY preference “home”"],
       [prefer("50"), "a score above 50 on this node"],
     ] as const
   ) assertEquals(await explained(CIB.replace("<constraints/>", section)), remedy);

@@ -79,10 +79,13 @@ function after({ scene, after }: Simulation, change: Partial<Host>): Scene {
   return { ...scene, problem: { ...scene.problem, hosts } };
 }
 
-/** Returns the actions of each event, sorted so that their order does not matter. */
+/**
+ * Returns the actions of each event, sorted so that their order does not matter. Probes are left
+ * out, because hb probes regardless of `resource-discovery`.
+ */
 const planIn = (outputs: readonly string[]): readonly string[] =>
   outputs.map(parseSections).flatMap(({ summary, executed }, stage) =>
     // A reason can name a constraint, and resource sets have no ids in cluster.toml.
-    [...summary, ...executed].map((line) => line.replace(/(?<= condition): .*(?= \(blocked)/, ""))
+    [...summary, ...executed].filter((line) => !line.includes(" monitor on ")).map((line) => line.replace(/(?<= condition): .*(?= \(blocked)/, ""))
       .sort().map((line) => `${["start", "loss", "return"][stage]}: ${line}`)
   );
