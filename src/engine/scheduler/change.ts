@@ -7,6 +7,7 @@ import {
   type Copy,
   type Direction,
   firstsOf,
+  isWorking,
   type Limits,
   mayBeUp,
   type Order,
@@ -19,6 +20,8 @@ import {
 export interface Change extends Readonly<Record<Direction, ReadonlySet<Copy>>> {
   /** The support for whose sake a chosen copy restarts. */
   readonly causes: ReadonlyMap<Copy, Copy>;
+  /** The source of each copy that goes up by a live migration. */
+  readonly migrations: ReadonlyMap<Copy, Copy>;
 }
 
 export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limits): Change {
@@ -33,6 +36,20 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
     ),
   );
   const causes = new Map<Copy, Copy>();
+  const migrations = new Map(
+    [...down].filter((source) => mayMigrate(source, limits) && !chosen.has(source)).flatMap(
+      (source) => {
+        const peers = peersOf(source);
+        const [target, ...more] = peers.filter((one) => chosen.has(one) && !one.isUp);
+        const isAlone = more.length === 0 && peers.filter((one) => down.has(one)).length === 1;
+        return target && isAlone ? [[target, source] as const] : [];
+      },
+    ),
+  );
+  // A resource keeps serving its dependents throughout a live migration.
+  const isInFlight = (copy: Copy): boolean =>
+    migrations.has(copy) || copy.seen.busy === "migrate_to" ||
+    (copy.seen.arrivesFrom !== undefined && chosen.has(copy));
   const stays = (copy: Copy): boolean => copy.isUp ? !down.has(copy) : mayBeUp(copy);
 
   /** A copy cannot stay up if its support has yet to come up. */
@@ -46,13 +63,14 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
       const [first] = order.first;
       if (member.overlaps && first?.unit === unit && !first.member.overlaps) continue;
       const firsts = firstsOf(order, copy);
+      if (firsts.some(isInFlight)) continue;
       const rises = (one: Copy): boolean => chosen.has(one) && !stays(one);
       // While some instances stay, a single resource relies only on the one on its own node.
       const lost = !firsts.some(stays)
         ? firsts.find((one) => one.isUp || chosen.has(one))
         : firsts.find((one) =>
           rises(one) && (unit.clone !== null || one.host === copy.host) &&
-          (one.isUp || !limits.spared.has(copy))
+          (one.isUp || (order.scope === "cluster" && !limits.spared.has(copy)))
         );
       if (lost !== undefined) return lost;
     }
@@ -68,10 +86,15 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
   const up = new Set(
     chosen.values().filter((copy) => !copy.isUp || down.has(copy) || copy.going === "up"),
   );
-  return { down, up, causes };
+  return { down, up, causes, migrations };
 }
 
-export const ails = (copy: Copy, { spared }: Limits): boolean =>
+const mayMigrate = (source: Copy, limits: Limits): boolean =>
+  source.service.member.meta.allowMigrate === true && !source.service.unit.clone?.promoted &&
+  isWorking(source) && source.seen.state === "started" && source.host.unclean === null &&
+  !ails(source, limits) && !limits.grounded.has(source);
+
+const ails = (copy: Copy, { spared }: Limits): boolean =>
   copy.seen.ailment !== undefined && copy.service.roleOf === null && !spared.has(copy);
 
 /** True if a live migration has left something here that no `migrate_from` will complete. */
@@ -81,7 +104,9 @@ const isLeftover = (copy: Copy, chosen: ReadonlySet<Copy>): boolean =>
 
 /** True if `dependent` cannot do without `copy`: it is on the same node, or no peer stays up. */
 export const reliesOn = (dependent: Copy, copy: Copy, { down }: Change): boolean =>
-  dependent.host === copy.host || !copy.service.copies.some((one) => one.isUp && !down.has(one));
+  dependent.host === copy.host ||
+  (!(dependent.service.unit === copy.service.unit && copy.service.unit.group?.isColocated) &&
+    !copy.service.copies.some((one) => one.isUp && !down.has(one)));
 
 /** The limits that this change violates. If there are none, every step of it can run. */
 export function violationsOf(

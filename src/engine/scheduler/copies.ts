@@ -166,12 +166,12 @@ function copiesOf(service: Service, instance: string, context: Context): readonl
     const own = context.scorer(service, instance, host);
     const parts = roleOf
       ? [...merits, ...own, ...context.scorer(roleOf, instance, host).filter(isPlain)]
-      : withStickiness(own, isUp && !isLoser, host.name, service, problem);
+      : withBans(withStickiness(own, isUp && !isLoser, host.name, service, problem), seen, service);
     const merit = totalOf(merits);
     const isEligible = roleOf === null || service.position > 0 ||
       (merits.length + own.filter(isPlain).length > 0 && merit >= 0 &&
         totalOf([...merits, ...own.filter(isPlain)]) >= 0);
-    const blocked = block ?? (failure?.reaction === "block" ? failure.reason : undefined);
+    const blocked = failure?.reaction === "block" ? failure.reason : isUp ? undefined : block;
     const isThere = isUp || seen.isRemnant === true;
 
     return {
@@ -202,7 +202,7 @@ function copiesOf(service: Service, instance: string, context: Context): readonl
         duplicate === "stop_start" && DUPLICATE,
         going === "down" && STOPPING,
       ),
-      banned: ban ?? context.hostBans[at] ?? seen.ban ??
+      banned: ban ?? context.hostBans[at] ?? seen.ban ?? instanceBan(service, instance, host) ??
         (failure?.reaction === "stop" ? failure.reason : null) ??
         banIn(parts, false, member.id, host.name) ?? (isEligible ? null : INELIGIBLE),
       avoided: banIn(parts, true, member.id, host.name),
@@ -227,6 +227,16 @@ function isUpOn(host: Host, seen: Sighting, { unit, roleOf }: Service): boolean 
   return seen.isProbing === true && unit.clone === null &&
     unit.members.some(({ id }) => isActive(host.sightings.get(id) ?? STOPPED));
 }
+
+/** An instance of a cloned group is of no use without the member that has failed there. */
+const instanceBan = (
+  { unit, position }: Service,
+  instance: string,
+  host: Host,
+): Reason | undefined =>
+  unit.clone === null || position > 0
+    ? undefined
+    : unit.members.values().map(({ id }) => host.sightings.get(id + instance)?.ban).find(Boolean);
 
 /** Why the service must be down on every node. */
 function serviceBan({ unit, member, roleOf }: Service, problem: Problem): Reason | null {
@@ -290,6 +300,16 @@ function withStickiness(
   const score = member.meta.stickiness ?? (unit.clone ? 1 : 0);
   const name = isUp ? policy.stickinessName : "last active node";
   return score === 0 ? parts : [...parts, { name, score, kind: "stay" }];
+}
+
+/** Scripts read these two bans as scores. */
+function withBans(
+  parts: readonly ScorePart[],
+  { ban }: Sighting,
+  { member }: Service,
+): readonly ScorePart[] {
+  const name = member.meta.targetRole === "stopped" ? "target-role" : ban && "failures";
+  return name === undefined ? parts : [...parts, { name, score: -INFINITY }];
 }
 
 function banIn(

@@ -4,7 +4,15 @@
  * its own best choice.
  */
 import { addScores, type Flaw, INFINITY, rankOfFlaws, type Score } from "../../model/mod.ts";
-import { type Cluster, type Colocation, type Copy, NONE, placeOf, type Service } from "./terms.ts";
+import {
+  type Cluster,
+  type Colocation,
+  type Copy,
+  isLimited,
+  NONE,
+  placeOf,
+  type Service,
+} from "./terms.ts";
 
 export interface Outlook {
   /** The number of copies that should or must stay where they are, and can. */
@@ -47,7 +55,7 @@ export interface Turn {
   readonly alone: (copy: Copy) => Outlook;
 }
 
-/** The outlooks of the options of `root`. A negative score excludes an option. */
+/** The outlooks of the options of `root`. */
 export function outlooksOf(root: Service, turn: Turn): ReadonlyMap<Copy, Outlook> {
   const seen = new Set([root]);
   const visit = (service: Service): ReadonlyMap<Copy, Outlook> => {
@@ -55,17 +63,12 @@ export function outlooksOf(root: Service, turn: Turn): ReadonlyMap<Copy, Outlook
     const pulls = turn.cluster.dependentsOf(service).flatMap((link) => {
       if (turn.isPlaced(link.dependent) || seen.has(link.dependent)) return [];
       seen.add(link.dependent);
-      return [pullsOf(link, options, visit(link.dependent))];
+      return [pullsOf(link, options, visit(link.dependent), turn.cluster)];
     });
-    const outlooks = new Map<Copy, Outlook>();
-    for (const [at, copy] of options.entries()) {
-      const own = turn.alone(copy);
-      // Dependents can make up for a negative score, but cannot cause one.
-      const credit = pulls.reduce((sum, all) => sum + Math.max(0, all[at]?.score ?? 0), own.score);
-      if (credit < 0 && copy.score < 0 && own.spared === 0 && service.roleOf === null) continue;
-      outlooks.set(copy, pulls.reduce((sum, all) => add(sum, all[at] ?? NOTHING), own));
-    }
-    return outlooks;
+    return new Map(options.map((copy, at) => [
+      copy,
+      pulls.reduce((sum, all) => add(sum, all[at] ?? NOTHING), turn.alone(copy)),
+    ]));
   };
   return visit(root);
 }
@@ -75,6 +78,7 @@ function pullsOf(
   link: Colocation,
   options: readonly Copy[],
   outlooks: ReadonlyMap<Copy, Outlook>,
+  { problem }: Cluster,
 ): readonly Outlook[] {
   const { dependent, primary, score } = link;
   const best = new Map<unknown, Outlook>();
@@ -86,24 +90,37 @@ function pullsOf(
     const place = placeOf(link, copy);
     const here = best.get(place);
     if (score >= INFINITY) {
-      if (here === undefined || link.attribute === "#uname") return here ?? NOTHING;
-      return { ...here, flaws: NONE, company: NONE };
+      if (here === undefined) return NOTHING;
+      // A promotion score matters to an instance only if the clone must leave out a node.
+      if (dependent.roleOf === primary && !isLimited(primary, problem)) {
+        return { ...here, score: 0 };
+      }
+      return link.attribute === "#uname" ? here : { ...here, flaws: NONE, company: NONE };
     }
     // The weaker the colocation, the less the dependent's own wishes count.
-    const weighed = Math.round((here?.score ?? 0) * score / INFINITY);
-    const wish = { score: Math.max(1 - INFINITY, weighed) };
+    const wish = { score: Math.round((here?.score ?? 0) * score / INFINITY) };
     if (score > -INFINITY) return { ...NOTHING, ...wish };
     const { spared, targets, running } = best.entries().filter(([other]) => other !== place)
       .reduce<Outlook | undefined>((found, [, one]) => better(found, one), undefined) ?? NOTHING;
     return { ...NOTHING, ...wish, spared, targets, running, displaces: (here?.stable ?? 0) > 0 };
   });
-  // A dependent without influence, or a stopped one that would only push, moves nothing that is up.
-  const mayMove = link.influence && (score > 0 || dependent.copies.some(({ isUp }) => isUp)) &&
-    (primary.max === 1 || primary.unit === dependent.unit);
-  if (mayMove) return pulls;
+  if (mayMove(link)) return pulls;
   const top = pulls.reduce<Outlook | undefined>(better, undefined) ?? NOTHING;
   return pulls.map((pull, at) =>
-    options[at]?.isUp ? { ...top, stable: pull.stable, company: pull.company } : pull
+    options[at]?.isUp ? { ...top, stable: pull.stable, company: NONE } : pull
+  );
+}
+
+/** True if the dependent is reason enough to move a running primary. */
+function mayMove(link: Colocation): boolean {
+  const { dependent, primary, influence, score } = link;
+  if (!influence || dependent.unit === primary.unit) return influence;
+  // One instance more or less is not worth an interruption, and neither is a mere dislike.
+  if (primary.max > 1) return false;
+  const active = dependent.copies.filter(({ isUp }) => isUp);
+  if (score > 0) return dependent.unit.clone === null || active.length > 0;
+  return primary.copies.some((one) =>
+    one.isUp && active.some((other) => placeOf(link, one) === placeOf(link, other))
   );
 }
 

@@ -16,6 +16,7 @@ import {
   type Limits,
   nameOf,
   NONE,
+  peersOf,
   placeOf,
   type ScorePart,
   type Service,
@@ -59,19 +60,21 @@ function better(one: Candidate, other: Candidate): Candidate {
   return cost !== undefined && cost(other) < cost(one) ? other : one;
 }
 
-const NO_ROOM: Reason = { kind: "told", text: "the node lacks the capacity" };
-const NEGATIVE: Reason = { kind: "told", text: "its score there is negative" };
+/** The exclusions that show only during a turn. */
+const NO_ROOM: ScorePart = { name: "insufficient capacity", score: -INFINITY };
+const NEGATIVE: ScorePart = { name: "a negative score", score: -INFINITY };
 
 export function* place(cluster: Cluster, limits: Limits): Generator<void, Placement> {
   const { problem, primariesOf } = cluster;
   const priorities = turnsOf(cluster);
   const stays = (copy: Copy): boolean =>
     copy.isUp && (copy.held !== null || limits.pinned.has(copy));
+  const isSpared = (copy: Copy): boolean => limits.spared.has(copy) || isAnchored(copy);
   // These grow as the services take their turns. Nothing in them is ever revised.
   const capacity = new Capacity(cluster, priorities, stays);
   const placed = new Map<Service, readonly Copy[]>();
   const places = new Map<Colocation, ReadonlySet<unknown>>();
-  const records = new Map<Copy, Reason | readonly [own: Candidate, best: Candidate]>();
+  const records = new Map<Copy, ScorePart | readonly [own: Candidate, best: Candidate]>();
 
   /** The effect of each colocation whose primary has had its turn. */
   function following(copy: Copy): readonly ScorePart[] {
@@ -93,7 +96,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
   }
 
   const ownExclusion = (copy: Copy): Reason | null =>
-    copy.banned ?? copy.held?.reason ?? (limits.spared.has(copy) ? null : copy.avoided) ??
+    copy.banned ?? copy.held?.reason ?? (isSpared(copy) ? null : copy.avoided) ??
       limits.vetoed.get(copy)?.reason ?? null;
   const separation = (copy: Copy) => following(copy).find(({ score }) => score <= -INFINITY);
 
@@ -103,7 +106,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     optionsOf: ({ copies }) =>
       copies.filter((copy) => stays(copy) || (!ownExclusion(copy) && !separation(copy))),
     alone: (copy) => ({
-      spared: stays(copy) ? INFINITY : Number(limits.spared.has(copy) || isAnchored(copy)),
+      spared: stays(copy) ? INFINITY : Number(isSpared(copy)),
       targets: Number(problem.targets.size > 0 && problem.targets.has(nameOf(copy))),
       running: 1,
       flaws: problem.flaws.size === 0 ? NONE : flawsOf(copy, cluster),
@@ -121,10 +124,15 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     const isForced =
       options.length <= Math.min(service.max, service.unit.clone?.isUnique ? 1 : Infinity) &&
       options.every(({ score }) => score >= 0);
-    const outlooks = isForced
-      ? new Map(options.map((copy) => [copy, turn.alone(copy)]))
-      : outlooksOf(service, turn);
-    for (const copy of options) if (!outlooks.has(copy)) records.set(copy, NEGATIVE);
+    const outlooks = new Map(
+      isForced ? options.map((copy) => [copy, turn.alone(copy)]) : outlooksOf(service, turn),
+    );
+    // A negative score excludes a node, unless colocations make up for it.
+    for (const [copy, { score, spared }] of service.roleOf ? [] : outlooks) {
+      if (copy.score >= 0 || score >= 0 || spared > 0) continue;
+      outlooks.delete(copy);
+      records.set(copy, NEGATIVE);
+    }
     const rankOf = ranksOf(outlooks);
     const chosen: Copy[] = [];
     const siblings = new Map<unknown, number>();
@@ -150,14 +158,24 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     const hasRoom = (copy: Copy): boolean => {
       if ((siblings.get(copy.host) ?? 0) >= service.nodeMax) return false;
       // A copy that hb cannot reach keeps others from going up, but displaces none.
-      const rivals = copy.isUp && chosen.some(stays) ? chosen.filter(isPresent) : chosen;
+      const rivals = copy.isUp && isPresent(copy) && chosen.some(stays)
+        ? chosen.filter(isPresent)
+        : chosen;
       return rivals.length < service.max &&
         (copy.instance === "" || !siblings.has(copy.instance) ||
           !rivals.some(({ instance }) => instance === copy.instance));
     };
     /** Takes the best copy of the pool, if it passes the test. */
     const pick = (pool: readonly Copy[], accepts = (_: Copy) => true): boolean => {
-      const candidates = pool.filter(hasRoom).flatMap((copy) => candidateFor(copy) ?? []);
+      const free = pool.filter(hasRoom);
+      const fitting = free.flatMap((copy) => candidateFor(copy) ?? []);
+      // A lack of capacity elsewhere is no reason to displace a dependent that is running.
+      const isCrowded = free.some((copy) =>
+        records.get(copy) === NO_ROOM && !outlooks.get(copy)?.displaces
+      );
+      const candidates = fitting.filter(({ copy, outlook }) =>
+        !isCrowded || copy.isUp || !outlook.displaces
+      );
       const best = candidates.length === 0 ? null : candidates.reduce(better);
       if (best === null || !accepts(best.copy)) return false;
       for (const candidate of candidates) records.set(candidate.copy, [candidate, best]);
@@ -169,13 +187,17 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     options.filter(stays).forEach(take);
     const open = [...outlooks.keys()].filter((copy) => !stays(copy));
     if (service.unit.clone?.isUnique && service.roleOf === null) {
-      // The instances that want to stay go first, so that no other takes their place.
-      const pools = [...Map.groupBy(open, ({ instance }) => instance).values()];
-      const rest = pools.filter((pool) => !pick(pool, ({ isUp }) => isUp));
-      const [running, stopped] = [true, false].map((isUp) =>
-        rest.filter((pool) => pool.some((copy) => copy.isUp) === isUp)
+      // An instance keeps its node if it can, and moves to a better one only if no other is free.
+      let pools = [...Map.groupBy(open, ({ instance }) => instance).values()];
+      const isActive = ([copy]: readonly Copy[]) => peersOf(copy as Copy).some(({ isUp }) => isUp);
+      const canStay = (pool: readonly Copy[]): boolean => pool.some(({ isUp }) => isUp);
+      pools = pools.filter((pool) => !(canStay(pool) && pick(pool, ({ isUp }) => isUp)));
+      const homes = new Set(pools.flat().filter(({ isUp }) => isUp).map(({ host }) => host));
+      const away = pools.filter((pool) => !canStay(pool)).sort((a, b) =>
+        Number(isActive(b)) - Number(isActive(a))
       );
-      for (const pool of [...running ?? [], ...stopped ?? []]) pick(pool);
+      const late = away.filter((pool) => !pick(pool, ({ host }) => !homes.has(host)));
+      for (const pool of [...pools.filter(canStay), ...late]) pick(pool);
     } else while (pick(open));
     return chosen;
   }
@@ -188,12 +210,17 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
   const chosen = new Set([...placed.values()].flat());
 
   function verdictOf(copy: Copy): Verdict {
-    const parts = [...copy.parts, ...following(copy)];
-    const record = records.get(copy);
-    const against = chosen.has(copy) ? null : ownExclusion(copy) ?? separationOf(copy) ??
-      (record !== undefined && "kind" in record ? record : null);
+    const record = chosen.has(copy) && !Array.isArray(records.get(copy))
+      ? undefined
+      : records.get(copy);
+    const late = record !== undefined && "name" in record ? [record] : NONE;
+    const parts = [...copy.parts, ...following(copy), ...late];
+    const { name } = separation(copy) ?? late[0] ?? {};
+    const [resource, node] = [copy.service.member.id, copy.host.name];
+    const against: Reason | null = chosen.has(copy) ? null : ownExclusion(copy) ??
+      (name === undefined ? null : { kind: "constraint", resource, node, name });
     if (against !== null) return { score: -INFINITY, parts, against, lost: null };
-    if (record === undefined || "kind" in record) {
+    if (record === undefined || "name" in record) {
       const [to] = chosen.has(copy) ? [] : placed.get(copy.service) ?? [];
       const lost = to ? { to, by: "spared", flaw: null } as const : null;
       return { score: totalOf(parts), parts, against, lost };
@@ -204,12 +231,6 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     const flaw = decidingFlaw(flaws(own), flaws(best));
     const lost = chosen.has(copy) ? null : { to: best.copy, by, flaw };
     return { score: own.outlook.score, parts, against, lost };
-  }
-
-  function separationOf(copy: Copy): Reason | null {
-    const { name } = separation(copy) ?? {};
-    const [resource, node] = [copy.service.member.id, copy.host.name];
-    return name === undefined ? null : { kind: "constraint", resource, node, name };
   }
 
   return { chosen, verdictOf };

@@ -31,12 +31,27 @@ export function reasonsFor(cluster: Cluster, placement: Placement, change: Chang
     }
     if (against?.kind === "unrunnable") return against.because;
     if (against !== null) return against;
+    const dependent = lost?.by === "dependents" ? strandedBy(copy) : null;
+    if (dependent !== null) return dependent;
     if (lost?.flaw) return { kind: "flaw", flaw: lost.flaw };
     if (roleOf !== null && lost !== null) return { kind: "otherPromoted", of: unit.name };
     const successor = peersOf(copy).find((one) => chosen.has(one) && !one.isUp) ??
       (isAnonymous(copy.service) ? undefined : lost?.to);
     if (successor !== undefined) return { kind: "placed", node: successor.host.name };
     return unit.clone === null ? { kind: "noPlace" } : { kind: "tooMany", of: unit.name };
+  }
+
+  /** The ban that would keep a dependent down if its primary stayed on this node. */
+  function strandedBy({ service, host }: Copy): Reason | null {
+    const tied = new Set([service]);
+    for (const one of tied) {
+      const ban = one.copies.find((copy) => copy.host === host)?.banned;
+      if (ban && one.copies.some((copy) => chosen.has(copy))) return ban;
+      for (const link of cluster.dependentsOf(one)) {
+        if (link.score >= INFINITY) tied.add(link.dependent);
+      }
+    }
+    return null;
   }
 
   function down(copy: Copy): Reason {

@@ -50,7 +50,7 @@ export function* solveInStages(problem: Problem): Generator<void, Schedule> {
     const change = changeFor(cluster, placement, limits);
     if (learn(violationsOf(cluster, placement, change, limits))) continue;
     yield;
-    const drafts = draftsFor(cluster, placement, change, limits);
+    const drafts = draftsFor(cluster, placement, change);
     const sorted = inRunOrder(drafts.all);
     if ("cycle" in sorted) {
       if (!sorted.cycle.some(isMigration)) cycle = sorted.cycle;

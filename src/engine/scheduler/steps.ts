@@ -1,6 +1,6 @@
 /** Turns a change into steps, and links each to the steps that go before it. */
 import { INFINITY, isMember } from "../../model/mod.ts";
-import { ails, type Change, reliesOn } from "./change.ts";
+import { type Change, reliesOn } from "./change.ts";
 import { type Draft, draftOf, link } from "./graph.ts";
 import { type Overlap, overlapsIn } from "./overlap.ts";
 import type { Placement } from "./place.ts";
@@ -12,7 +12,6 @@ import {
   firstsOf,
   indexBy,
   isLimited,
-  type Limits,
   peersOf,
   placeOf,
 } from "./terms.ts";
@@ -31,9 +30,8 @@ export function draftsFor(
   cluster: Cluster,
   placement: Placement,
   change: Change,
-  limits: Limits,
 ): Drafts {
-  const drafts = unlinked(cluster, placement, change, limits);
+  const drafts = unlinked(cluster, placement, change);
   const overlap = overlapsIn(change);
   linkOrders(cluster, change, drafts, overlap);
   linkReplacements(cluster, change, drafts, overlap);
@@ -47,7 +45,7 @@ export function draftsFor(
 }
 
 /** On a node that is fenced, the fencing stands for every step. */
-function unlinked(cluster: Cluster, placement: Placement, change: Change, limits: Limits): Drafts {
+function unlinked(cluster: Cluster, placement: Placement, change: Change): Drafts {
   const fenced = new Set(cluster.fences.map(({ host }) => host));
   const reasons = reasonsFor(cluster, placement, change);
   const [down, up] = [new Map<Copy, Passage>(), new Map<Copy, Passage>()];
@@ -73,13 +71,13 @@ function unlinked(cluster: Cluster, placement: Placement, change: Change, limits
   }
   for (const copy of change.up) {
     const { service, host, seen } = copy;
-    const [source, ...more] = peersOf(copy).filter((one) => change.down.has(one));
+    const source = peersOf(copy).find((one) => change.down.has(one));
     const stop = source && down.get(source)?.last;
     if (seen.arrivesFrom !== undefined && service.roleOf === null && !change.down.has(copy)) {
       const arrival = migrate("migrate_from", copy, seen.arrivesFrom, host.name);
       if (stop) link(arrival.last, stop, true);
       up.set(copy, arrival);
-    } else if (source && stop && more.length === 0 && mayMigrate(source, copy, change, limits)) {
+    } else if (source && stop && change.migrations.has(copy)) {
       const { first } = migrate("migrate_to", source, source.host.name, host.name);
       const { last } = migrate("migrate_from", copy, source.host.name, host.name);
       link(first, last, true);
@@ -97,13 +95,6 @@ function unlinked(cluster: Cluster, placement: Placement, change: Change, limits
   }
   return { down, up, all };
 }
-
-const mayMigrate = (source: Copy, target: Copy, change: Change, limits: Limits): boolean =>
-  source.service.member.meta.allowMigrate === true && !source.service.unit.clone?.promoted &&
-  source.service.roleOf === null && source.isUp && source.broken === null &&
-  source.going === null && source.seen.state !== "unknown" && !ails(source, limits) &&
-  !limits.grounded.has(source) && !target.isUp && !change.up.has(source) &&
-  peersOf(target).filter((one) => change.up.has(one)).length === 1;
 
 const migrates = (passage: Passage | undefined): boolean => passage?.first.task === "migrate_to";
 
@@ -180,7 +171,9 @@ function linkReplacements(
     const arrives = step.task === "migrate_from";
     for (const other of arrives ? [] : service.copies) {
       const isPeer = other.instance === copy.instance || service.roleOf !== null;
-      const isInTheWay = other.host === host || (isExclusive && isPeer && drafts.down.has(other));
+      // Whether a lost node is in the way depends on `requires`, which `awaits` has applied.
+      const isInTheWay = other.host === host ||
+        (isExclusive && isPeer && other.host.standing !== "unclean");
       if (isInTheWay && !overlap.skips(other, "down", copy, "up")) after(other, true);
     }
     for (const one of [...primariesOf(service), ...dependentsOf(service)]) {

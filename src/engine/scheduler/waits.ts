@@ -31,7 +31,7 @@ export function heldSteps(cluster: Cluster, drafts: Drafts, order: readonly Draf
     const fence = problem.assumes.fencing
       ? undefined
       : fences.find(({ host }) => step.fences.has(host.name));
-    const wait = (isGain(step) ? step.copy.wait : null) ??
+    const wait = (isGain(step) ? step.copy.wait ?? surplusWait(step.copy, drafts) : null) ??
       (fence && fencingWait(fence.host, fence.reason)) ??
       (problem.quorum && interrupts(step) ? probeFor(step.copy) : undefined);
     if (wait) held.set(step, wait);
@@ -48,6 +48,18 @@ export function heldSteps(cluster: Cluster, drafts: Drafts, order: readonly Draf
   const more = spread(new Map([...waits, ...checks.waits]), order, false);
   // Nothing waits for a check whose own start would then have to wait.
   return checks.starts.some((start) => more.has(start)) ? waits : more;
+}
+
+/** A copy may stay up beside one that hb cannot stop, but it must not go up again. */
+function surplusWait(copy: Copy, { down }: Drafts): Wait | undefined {
+  const { service, instance } = copy;
+  if (service.member.overlaps || !service.copies.some(({ isUp, held }) => isUp && held)) return;
+  const isSingle = instance !== "" && service.roleOf === null;
+  const others = (isSingle ? peersOf(copy) : service.copies)
+    .filter((one) => one !== copy && one.isUp && !down.has(one) && one.host.standing !== "unclean");
+  if (others.length >= (isSingle ? 1 : service.max)) {
+    return others.find(({ held }) => held)?.held ?? undefined;
+  }
 }
 
 /** The steps that follow a running operation. */

@@ -115,10 +115,9 @@ function cloneSpecOf(unit: Unit, { config }: ScheduleInput, hosts: number): Clon
 }
 
 function stoppedBy(part: ResourceHierarchyEntry, { wishes }: ScheduleInput): Reason | undefined {
-  for (const { name } of [part, ...part.parents]) {
-    const what = name === part.name ? "it" : name;
-    if (wishes.restarting.includes(name)) return { kind: "operator", does: "restarts", what };
-    if (wishes.targetRoles[name] === "stopped") {
+  for (const { name: what } of [part, ...part.parents]) {
+    if (wishes.restarting.includes(what)) return { kind: "operator", does: "restarts", what };
+    if (wishes.targetRoles[what] === "stopped") {
       return { kind: "operator", does: "has stopped", what };
     }
   }

@@ -29,11 +29,13 @@ export function blockedUnits(
   const vetoesOf = indexBy(limits.vetoed, ([copy]) => unitOf(copy));
   // While the cluster is changing, a constraint may only be waiting for another resource.
   const isChanging = steps.length > 0 || deferred.some(({ passing }) => passing);
-  const runs = ({ copies }: Service): boolean => copies.some((copy) => chosen.has(copy));
+  const isLost = ({ host }: Copy): boolean => host.unclean !== null;
 
   /** The waits that the facts of a copy imply. */
-  function problemsOf({ held, host, seen: { failure }, service }: Copy): readonly Wait[] {
+  function problemsOf(copy: Copy): readonly Wait[] {
+    const { held, host, seen: { failure, state }, service, wait } = copy;
     if (held?.isWanted === false) return [held];
+    if (state === "unknown" && wait !== null && chosen.has(copy)) return [wait];
     if (service.roleOf !== null) return [];
     if (failure?.reaction === "stop") return [{ reason: failure.reason, passing: false }];
     const isFenced = failure?.reaction === "fence" && fences.some((one) => one.host === host);
@@ -52,7 +54,9 @@ export function blockedUnits(
       meta.managed !== false && !meta.maintenance && max > 0 &&
       !(roleOf && meta.targetRole === "unpromoted")
     );
-    const service = wanted.find((one) => !runs(one));
+    const service = wanted.find(({ copies }) =>
+      !copies.some((copy) => chosen.has(copy) && (hasQuorum(problem) || !isLost(copy)))
+    );
     if (service === undefined) return [];
     if (!hasQuorum(problem) && service.roleOf === null) {
       return [{ reason: { kind: "noQuorum", policy: input.config.noQuorum }, passing: false }];

@@ -57,7 +57,8 @@ function candidateOf(
 
 /** A member's colocation with its own group is no objection, because it only follows the first. */
 const partsOf = (copy: Copy, { primariesOf, verdictOf }: Schedule): readonly ScorePart[] =>
-  primariesOf(copy.service).some(({ primary }) => primary.unit !== copy.service.unit)
+  copy.score < 0 || copy.service.member.utilization.size > 0 ||
+    primariesOf(copy.service).some(({ primary }) => primary.unit !== copy.service.unit)
     ? verdictOf(copy).parts.filter(({ kind }) => kind !== "member")
     : copy.parts;
 
