@@ -7,7 +7,7 @@
  */
 import { INFINITY } from "../../model/mod.ts";
 import type { Host } from "./problem.ts";
-import type { Cluster, Copy, Service } from "./terms.ts";
+import { type Cluster, type Copy, isSticky, type Service } from "./terms.ts";
 
 export class Capacity {
   /** The copies on each node: true if chosen, and false if they only hold a share so far. */
@@ -23,7 +23,8 @@ export class Capacity {
     this.#residents = new Map(problem.hosts.map((host) => [host, new Map()]));
     for (const { copies, roleOf, member } of services) {
       for (const copy of roleOf ? [] : copies) {
-        const isHere = copy.isUp || member.lastNode === copy.host.name;
+        const isHere = (this.matters ? copy.isUp : isSticky(copy)) ||
+          member.lastNode === copy.host.name;
         if (stays(copy) || (isHere && !copy.banned)) this.#on(copy.host).set(copy, stays(copy));
       }
     }

@@ -69,8 +69,9 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
       const lost = !firsts.some(stays)
         ? firsts.find((one) => one.isUp || chosen.has(one))
         : firsts.find((one) =>
+          (one.isUp && down.has(one) && (one.host === copy.host || isUnexpected(one))) ||
           rises(one) && (unit.clone !== null || one.host === copy.host) &&
-          (one.isUp || (order.scope === "cluster" && !limits.spared.has(copy)))
+            (one.isUp || (order.scope === "cluster" && !limits.spared.has(copy)))
         );
       if (lost !== undefined) return lost;
     }
@@ -88,6 +89,10 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
   );
   return { down, up, causes, migrations };
 }
+
+/** `stop_unexpected` spares one copy of a duplicate, but not the resources that depend on it. */
+const isUnexpected = ({ service }: Copy): boolean =>
+  service.member.meta.multipleActive === "stop_unexpected" && service.unit.clone === null;
 
 const mayMigrate = (source: Copy, limits: Limits): boolean =>
   source.service.member.meta.allowMigrate === true && !source.service.unit.clone?.promoted &&

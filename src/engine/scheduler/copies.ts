@@ -242,7 +242,7 @@ const instanceBan = (
 function serviceBan({ unit, member, roleOf }: Service, problem: Problem): Reason | null {
   const { noQuorum, stopAllResources } = problem.policy;
   const { targetRole } = member.meta;
-  const outlastsQuorum = noQuorum === "freeze" ||
+  const outlastsQuorum = noQuorum === "freeze" || member.meta.requires === "nothing" ||
     (noQuorum === "demote" && Boolean(unit.clone?.promoted) && roleOf === null);
   return first<Reason>(
     unit.removed,

@@ -57,18 +57,22 @@ export interface Turn {
 
 /** The outlooks of the options of `root`. */
 export function outlooksOf(root: Service, turn: Turn): ReadonlyMap<Copy, Outlook> {
-  const seen = new Set([root]);
+  // Null while a service is being visited, which ends a circle of colocations.
+  const known = new Map<Service, ReadonlyMap<Copy, Outlook> | null>();
   const visit = (service: Service): ReadonlyMap<Copy, Outlook> => {
+    known.set(service, null);
     const options = turn.optionsOf(service);
-    const pulls = turn.cluster.dependentsOf(service).flatMap((link) => {
-      if (turn.isPlaced(link.dependent) || seen.has(link.dependent)) return [];
-      seen.add(link.dependent);
-      return [pullsOf(link, options, visit(link.dependent), turn.cluster)];
-    });
-    return new Map(options.map((copy, at) => [
+    const pulls = turn.cluster.dependentsOf(service)
+      .filter(({ dependent }) => !turn.isPlaced(dependent) && known.get(dependent) !== null)
+      .map((link) =>
+        pullsOf(link, options, known.get(link.dependent) ?? visit(link.dependent), turn.cluster)
+      );
+    const outlooks = new Map(options.map((copy, at) => [
       copy,
       pulls.reduce((sum, all) => add(sum, all[at] ?? NOTHING), turn.alone(copy)),
     ]));
+    known.set(service, outlooks);
+    return outlooks;
   };
   return visit(root);
 }
@@ -132,7 +136,7 @@ const better = (one: Outlook | undefined, other: Outlook): Outlook =>
     : other;
 
 const joined = <Item>(one: readonly Item[], other: readonly Item[]): readonly Item[] =>
-  other.length === 0 ? one : one.length === 0 ? other : [...one, ...other];
+  other.length === 0 ? one : one.length === 0 ? other : [...new Set([...one, ...other])];
 
 const add = (one: Outlook, other: Outlook): Outlook => ({
   spared: one.spared + other.spared,

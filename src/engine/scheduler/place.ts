@@ -13,6 +13,7 @@ import {
   type Colocation,
   type Copy,
   type Criterion,
+  isSticky,
   type Limits,
   nameOf,
   NONE,
@@ -46,10 +47,11 @@ const CRITERIA: readonly (readonly [Criterion, (candidate: Candidate) => number]
   ["dependents", ({ running }) => -running],
   ["rank", ({ rank }) => rank],
   ["score", ({ outlook }) => -outlook.score],
-  ["stability", ({ copy }) => copy.isUp ? (copy.seen.state === "promoted" ? -1 : 0) : 1],
+  ["stability", ({ copy }) => !isSticky(copy) ? 1 : copy.seen.state === "promoted" ? -1 : 0],
   ["stability", ({ outlook }) => -outlook.stable],
-  ["stability", ({ copy }) => copy.broken ? 1 : 0],
+  ["stability", ({ copy }) => isSticky(copy) && copy.broken ? 1 : 0],
   ["load", ({ load }) => load],
+  ["stability", ({ copy }) => copy.isUp ? 0 : 1],
 ];
 
 const deciding = (one: Candidate, other: Candidate) =>
@@ -111,7 +113,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
       running: 1,
       flaws: problem.flaws.size === 0 ? NONE : flawsOf(copy, cluster),
       score: addScores(copy.score, totalOf(following(copy))),
-      stable: Number(copy.isUp),
+      stable: Number(isSticky(copy)),
       isMove: copy.parts.some(({ kind }) => kind === "move"),
       displaces: false,
       company: capacity.matters && copy.service.roleOf === null ? [copy] : NONE,
@@ -123,7 +125,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     // Most members of a group, and most instances, have no choice and need no look-ahead.
     const isForced =
       options.length <= Math.min(service.max, service.unit.clone?.isUnique ? 1 : Infinity) &&
-      options.every(({ score }) => score >= 0);
+      options.every(({ score }) => score >= 0) && !(capacity.matters && options.length > 1);
     const outlooks = new Map(
       isForced ? options.map((copy) => [copy, turn.alone(copy)]) : outlooksOf(service, turn),
     );

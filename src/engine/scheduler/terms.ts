@@ -229,6 +229,10 @@ export const nameOf = ({ service, id, host }: Copy): string =>
 export const isAnonymous = ({ unit: { clone } }: Service): boolean =>
   clone !== null && !clone.isUnique;
 
+/** True if the copy is up and wants to stay. Without stickiness, it moves to even out the load. */
+export const isSticky = ({ isUp, service, parts }: Copy): boolean =>
+  isUp && (service.roleOf !== null || parts.some(({ kind }) => kind === "stay"));
+
 /** True if the copy serves, and nothing is changing that. */
 export const isWorking = ({ isUp, broken, going }: Copy): boolean =>
   isUp && broken === null && going === null;

@@ -54,9 +54,12 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
     // At least 1, so that the resource does not move to an equally good node.
     const usual = failsBack ? Math.max(1, resource.stickiness) : INFINITY;
     const stickiness = loose.has(id) ? Math.min(usual, LOW_STICKINESS) : usual;
+    const meta = effectiveMetaAttributes(part, config.defaults, wishes);
+    // A node that loses its lease stops its resources, whatever they require.
+    const needsLease = meta.requires === "nothing" && config.noQuorum !== "freeze";
     return {
       id,
-      meta: { ...effectiveMetaAttributes(part, config.defaults, wishes), stickiness },
+      meta: { ...meta, stickiness, ...needsLease && { requires: "quorum" } },
       params: new Map(Object.entries(resource.params)),
       utilization: new Map(Object.entries(resource.utilization)),
       stoppedBy: stoppedBy(part, input),
