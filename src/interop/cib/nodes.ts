@@ -87,10 +87,10 @@ function readNode(
     capacity: readUtilization(reading, [element]),
     isStandby,
     isInMaintenance,
-    records: childElementsNamed(
-      isTrusted ? elementAtPath(state, "lrm", "lrm_resources") : null,
-      "lrm_resource",
-    ).filter(({ attributes }) => attributes["id"] !== undefined),
+    records: childElementsNamed(elementAtPath(state, "lrm", "lrm_resources"), "lrm_resource")
+      .filter(({ attributes }) =>
+        "id" in attributes && (isTrusted || "shutdown-lock" in attributes)
+      ),
   };
 }
 

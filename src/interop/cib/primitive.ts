@@ -1,5 +1,6 @@
 /** A parsed primitive, with the context needed to interpret its operation history. */
 import type { AgentClassProviderType, Member } from "../../engine/scheduler/mod.ts";
+import type { CibOptions } from "./cluster_options.ts";
 import { elementAtPath, type XmlElement } from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibOperation } from "./operation.ts";
@@ -35,6 +36,9 @@ export const readAgent = ({ attributes }: XmlElement): AgentClassProviderType =>
 
 export const isFenceDevice = ({ agent }: Pick<CibPrimitive, "agent">): boolean =>
   agent.class.toLowerCase() === "stonith";
+
+export const isManagedIn = ({ policy }: CibOptions, { member: { meta } }: CibPrimitive): boolean =>
+  meta.managed !== false && !meta.maintenance && !policy.maintenance;
 
 /** The ids that a node may know the primitive by. Only unique instances have numbers. */
 export const instanceIdsOf = ({ member: { id }, clone }: CibPrimitive): readonly string[] =>

@@ -26,7 +26,7 @@ import type { CibNode } from "./nodes.ts";
 import { type CibPrimitive, instanceIdsOf, isFenceDevice } from "./primitive.ts";
 import type { CibReadContext } from "./reading.ts";
 import type { CibResources } from "./resource.ts";
-import { detailsOf, historiesOf, hostOf, type SurveyedNode } from "./status/hosts.ts";
+import { detailsOf, historiesOf, hostOf, lockedTo, type SurveyedNode } from "./status/hosts.ts";
 import { isActive } from "./status/replay.ts";
 import { surveyOf } from "./status/survey.ts";
 import { ticketLosses } from "./status/tickets.ts";
@@ -92,7 +92,13 @@ export function sceneOf(parts: CibParts): Scene {
       preferences: [
         ...losses.flatMap(({ ban }) => ban ?? []),
         ...nodes.flatMap(failedPromotions),
-        ...shutdownLocks(nodes),
+        ...nodes.flatMap((node) =>
+          lockedTo(node, histories).flatMap((id) =>
+            nodes.filter((other) => other !== node).map(({ name }) =>
+              ban(id, name, "shutdown lock")
+            )
+          )
+        ),
       ],
       obstacles: [],
       flaws: new Map(),
@@ -104,7 +110,7 @@ export function sceneOf(parts: CibParts): Scene {
     ),
     nodes: new Map(nodes.map((node) => {
       const isDiscovered = discoveryOn(node, constraints.locations, reading.now);
-      return [node.name, detailsOf(node, options, isDiscovered)];
+      return [node.name, detailsOf(node, histories, options, isDiscovered)];
     })),
     fenceAction: options.fenceAction,
   };
@@ -196,16 +202,6 @@ const ban = (resource: string, node: NodeName, name: string, promoted = false): 
 const failedPromotions = ({ name, configured }: SurveyedNode): readonly Preference[] =>
   [...configured].filter(([, { failure }]) => failure?.call.task === "promote")
     .map(([id]) => ban(stripInstanceSuffix(id), name, "failed promotion", true));
-
-/** A resource waits for the node that was shut down, unless it already runs elsewhere. */
-const shutdownLocks = (nodes: readonly SurveyedNode[]): readonly Preference[] =>
-  nodes.flatMap((node) =>
-    [...node.configured].filter(([, { lock }]) => lock === "held").flatMap(([id, history]) => {
-      const others = nodes.filter((other) => other !== node);
-      const hasMoved = others.some(({ configured }) => isActive(configured.get(id) ?? history));
-      return hasMoved ? [] : others.map(({ name }) => ban(id, name, "shutdown lock"));
-    })
-  );
 
 /** Applies `resource-discovery`. Returns a test for the resources that the node probes. */
 function discoveryOn(

@@ -15,10 +15,11 @@ import {
   type CibPrimitive,
   effectiveResourceParams,
   isFenceDevice,
+  isManagedIn,
   readAgent,
 } from "../primitive.ts";
 import type { CibReadContext } from "../reading.ts";
-import { type Call, callsOf, isTrouble } from "./calls.ts";
+import { type Call, callsOf, EXIT, isTrouble } from "./calls.ts";
 import { changeOf } from "./digest.ts";
 import type { FailCount } from "./fail_count.ts";
 import { isActive, type Reaction, type Replay, replay } from "./replay.ts";
@@ -51,7 +52,13 @@ export interface History extends Omit<Replay, "launches" | "monitors"> {
 export function historyOf(subject: Subject, record: XmlElement | null, fails: FailCount): History {
   const { reading: { now }, primitive } = subject;
   const { failureTimeout = 0, migrationThreshold = INFINITY } = primitive.member.meta;
-  const all = record === null ? [] : callsOf(record);
+  // An administrator may stop an unmanaged resource, so that is no failure.
+  const isManaged = isManagedIn(subject.options, primitive);
+  const all = (record === null ? [] : callsOf(record)).map((call): Call =>
+    !isManaged && call.task === "monitor" && call.exit === EXIT.notRunning
+      ? { ...call, outcome: "done" }
+      : call
+  );
   const reactionTo = (call: Call): Reaction => reactionOf(subject, call);
 
   // A failure that blocks the resource waits for an administrator.

@@ -4,7 +4,7 @@ import type { Host, Sighting } from "../../../engine/scheduler/mod.ts";
 import type { Chore, NodeDetails } from "../../../views/simulation/mod.ts";
 import type { CibOptions } from "../cluster_options.ts";
 import type { CibNode } from "../nodes.ts";
-import type { CibPrimitive } from "../primitive.ts";
+import { type CibPrimitive, isManagedIn } from "../primitive.ts";
 import { meaningOf } from "./calls.ts";
 import type { History } from "./history.ts";
 import { isActive } from "./replay.ts";
@@ -48,7 +48,7 @@ export function hostOf(
     });
     if (standing !== "offline" || !isActive(seen)) continue;
     if (node.isInMaintenance) standing = "left";
-    else if (meta.managed !== false && !meta.maintenance && !options.policy.maintenance) {
+    else if (isManagedIn(options, history.primitive)) {
       [standing, unclean] = ["unclean", {
         kind: "told",
         text: `${id} is thought to be active there`,
@@ -65,9 +65,20 @@ export function hostOf(
   return { name, standing, unclean, fenceProblem, isDc, score, attributes, capacity, sightings };
 }
 
+/** The resources that wait for the node after its shutdown, and do not already run elsewhere. */
+export const lockedTo = (
+  { name, configured }: SurveyedNode,
+  histories: ReadonlyMap<string, Histories>,
+): readonly string[] =>
+  [...configured].filter(([id, { lock }]) =>
+    lock === "held" &&
+    ![...histories.get(id) ?? []].some(([node, history]) => node !== name && isActive(history))
+  ).map(([id]) => id);
+
 /** @param isDiscovered false if the location constraints exempt the node from the probe. */
 export function detailsOf(
   node: SurveyedNode,
+  histories: ReadonlyMap<string, Histories>,
   options: CibOptions,
   isDiscovered: (primitive: CibPrimitive) => boolean,
 ): NodeDetails {
@@ -77,12 +88,13 @@ export function detailsOf(
   const idsOf = (some: typeof all, test: (history: History) => boolean): readonly string[] =>
     some.filter(([, history]) => test(history)).map(([id]) => id);
   const isDropped = ({ primitive, calls }: History): boolean =>
-    calls.length > 0 && primitive.clone === null && primitive.member.meta.managed !== false;
+    calls.length > 0 && primitive.clone === null && isManagedIn(options, primitive);
+  const isReplaced = ({ isForeign }: History): boolean => isForeign && node.standing !== "leaving";
   const chores: readonly Chore[] = [
     ...unfencing === null ? [] : [{ task: "unfence", because: unfencing } as const],
     ...idsOf(all, ({ clearsFailCount }) => clearsFailCount)
       .map((resource) => ({ task: "clear_failcount", resource } as const)),
-    ...[...idsOf([...configured], ({ isForeign }) => isForeign), ...idsOf([...orphans], isDropped)]
+    ...[...idsOf([...configured], isReplaced), ...idsOf([...orphans], isDropped)]
       .map((resource) => ({ task: "delete", resource } as const)),
   ];
   const needsProbe = ({ state, primitive }: History): boolean =>
@@ -98,7 +110,9 @@ export function detailsOf(
         exclusions.filter(({ outcome }) => outcome === "done").map((call) => [id, meaningOf(call)])
       ),
     ),
-    locked: new Set(idsOf(all, (history) => history.lock === "held" && !isActive(history))),
+    locked: new Set(
+      lockedTo(node, histories).filter((id) => !isActive(configured.get(id) as History)),
+    ),
     chores: [
       ...isReachable ? chores : [],
       ...idsOf(all, (history) => history.lock === "expired" && !isActive(history))

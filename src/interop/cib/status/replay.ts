@@ -53,7 +53,8 @@ const atLeastStarted = ({ state }: Replay): Replay["state"] =>
   state === "promoted" ? state : "started";
 
 function begun(before: Replay, call: Call): Replay {
-  if (call.task === "probe" || call.task === "monitor") return before;
+  if (call.task === "probe") return before;
+  if (call.task === "monitor") return { ...before, pending: before.pending ?? call };
   const isPromoted = call.task === "promote" || call.task === "demote";
   return { ...before, pending: call, state: isPromoted ? "promoted" : atLeastStarted(before) };
 }

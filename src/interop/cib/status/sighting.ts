@@ -8,7 +8,15 @@ import { isActive } from "./replay.ts";
 /** The histories of one resource, by node. */
 export type Histories = ReadonlyMap<NodeName, History>;
 
-const BUSY = ["start", "stop", "promote", "demote", "migrate_to", "migrate_from"] as const;
+const BUSY = [
+  "monitor",
+  "start",
+  "stop",
+  "promote",
+  "demote",
+  "migrate_to",
+  "migrate_from",
+] as const;
 
 export const failureReason = (resource: string, node: NodeName, call: Call): Reason => (
   { kind: "failed", resource, node, meaning: meaningOf(call) }
@@ -59,8 +67,10 @@ function migrationOf(id: string, here: NodeName, histories: Histories): Partial<
     if (later.some(({ task }) => task !== "stop")) continue;
     const hasLeft = later.length > 0;
     const there = histories.get(target)?.calls ?? [];
-    const arrival = there.findLast(({ task, at, attributes }) =>
-      task === "migrate_from" && attributes["migrate_source"] === source && at >= call.at
+    // The nodes' clocks may differ. An arrival is an earlier one only if the target has stopped it.
+    const since = there.findLastIndex(({ task, at }) => task === "stop" && at < call.at);
+    const arrival = there.slice(since + 1).findLast(({ task, attributes }) =>
+      task === "migrate_from" && attributes["migrate_source"] === source
     );
     const isOvertaken = there.some((one) => one !== arrival && isDecisive(one) && one.at > call.at);
     const failure: Failure = { reaction: "restart", reason: failureReason(id, source, call) };

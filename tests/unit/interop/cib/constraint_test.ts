@@ -14,7 +14,8 @@ const RESOURCES = `<template id="T" class="ocf" provider="pacemaker" type="Dummy
 const TAGS = '<tags><tag id="tag"><obj_ref id="b"/><obj_ref id="c"/></tag></tags>';
 
 const constraintsOf = (constraints: string, status = "") =>
-  readSmallCib({ resources: RESOURCES, sections: TAGS, constraints, status }).constraints;
+  readSmallCib({ resources: RESOURCES, sections: TAGS, constraints, status }).scene.problem
+    .constraints;
 
 Deno.test("a location constraint on a resource template or a tag applies to every resource that uses the template or has the tag", () => {
   const { locations } = constraintsOf(

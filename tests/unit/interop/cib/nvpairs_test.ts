@@ -7,8 +7,8 @@ const set = (content: string, more = "") =>
 const pair = (value: string) => `<nvpair id="n-${value}" name="x" value="${value}"/>`;
 
 function paramOf(content: string): string | undefined {
-  const [a] = readSmallCib({ resources: dummyPrimitiveXml("a", content) }).resources;
-  return a?.kind === "primitive" ? a.params.get("x") : undefined;
+  const [a] = readSmallCib({ resources: dummyPrimitiveXml("a", content) }).scene.problem.units;
+  return a?.members[0]?.params.get("x");
 }
 
 Deno.test("the attribute set with the higher score wins, or the later set if the scores are equal", () => {
@@ -36,8 +36,6 @@ Deno.test("a group member inherits its group's meta attributes, and the rsc_defa
     sections: `<rsc_defaults><meta_attributes id="d"><rule id="r"><rsc_expression id="e"
       class="ocf" provider="pacemaker" type="Dummy"/></rule>
       <nvpair id="dp" name="resource-stickiness" value="7"/></meta_attributes></rsc_defaults>`,
-  }).resources;
-  const member = group?.kind === "group" ? group.members[0] : undefined;
-  assertEquals(member?.meta, { priority: 5, stickiness: 7 });
-  assertEquals(group?.defaults, {});
+  }).scene.problem.units;
+  assertEquals(group?.members[0]?.meta, { priority: 5, stickiness: 7, requires: "quorum" });
 });

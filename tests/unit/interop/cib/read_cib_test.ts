@@ -29,8 +29,8 @@ Deno.test("predefined and numeric XML entities are decoded, and undefined entiti
     '<instance_attributes id="p"><nvpair id="n" name="x" ' +
       'value="&lt;&quot;&amp;&#65;&#x42;"/></instance_attributes>',
   );
-  const [a] = readSmallCib({ resources }).resources;
-  assertEquals(a?.kind === "primitive" && a.params.get("x"), '<"&AB');
+  const [a] = readSmallCib({ resources }).scene.problem.units;
+  assertEquals(a?.members[0]?.params.get("x"), '<"&AB');
   assertEquals(texts('<cib a="&evil;"/>'), [
     "Cannot read the CIB: line 1:15: undefined entity",
   ]);
@@ -44,11 +44,11 @@ Deno.test("a document without <cib> or <configuration> is rejected", () => {
 });
 
 Deno.test("if a CIB element refers to a missing template or resource, hb ignores the element and warns", () => {
-  const { resources, warnings } = readSmallCib({
+  const { scene, warnings } = readSmallCib({
     resources: '<primitive id="t" template="none"/>' + dummyPrimitiveXml("a"),
     constraints: '<rsc_location id="l" rsc="ghost" node="node1" score="1"/>',
   });
-  assertEquals(resources.map(({ id }) => id), ["a"]);
+  assertEquals([...scene.resources.keys()], ["a"]);
   assertEquals(warnings, [
     {
       where: "primitive t",

@@ -1,10 +1,7 @@
 /** Builds minimal CIBs for tests. Omitted parts are empty or have small defaults. */
-import {
-  type CibProblem,
-  readCib,
-  type SchedulerInputFromCib,
-} from "../../../../src/interop/cib/mod.ts";
-import type { ResourceStateOnNode } from "../../../../src/engine/scheduler/mod.ts";
+import { type CibProblem, type CibScene, readCib } from "../../../../src/interop/cib/mod.ts";
+import type { Sighting } from "../../../../src/engine/scheduler/mod.ts";
+import type { Scene } from "../../../../src/views/simulation/mod.ts";
 
 export interface CibParts {
   /** The cluster properties as `name=value`, separated by spaces. */
@@ -49,7 +46,7 @@ export const cibXml = (parts: CibParts): string =>
     <status>${parts.status ?? ""}</status>
   </cib>`;
 
-export function readSmallCib(parts: CibParts): SchedulerInputFromCib {
+export function readSmallCib(parts: CibParts): CibScene {
   const result = readCib(cibXml(parts));
   if (!result.ok) throw new Error(JSON.stringify(result.problem));
   return result.value;
@@ -124,18 +121,28 @@ export const nodeState = (
     <lrm id="${node}"><lrm_resources>${histories}</lrm_resources></lrm>
   </node_state>`;
 
-/**
- * Returns the state (`ResourceStateOnNode`) that `readCib` derives from the given operations of
- * resource "a" on node1.
- */
-export function factFromHistory(
+type HistoryParts = CibParts & { readonly transient?: string };
+
+/** Reads a CIB in which resource "a" has these operations on node1. */
+export function sceneFromHistory(
   resources: string,
   operations: readonly HistoryOperation[],
-  parts: CibParts & { readonly transient?: string } = {},
-): ResourceStateOnNode {
+  parts: HistoryParts = {},
+): Scene {
   const status = onlineNodeXml(1, historyXml("a", ...operations), parts.transient) +
     onlineNodeXml(2);
-  const fact = readSmallCib({ resources, status, ...parts }).facts[0];
-  if (fact === undefined) throw new Error("no fact has been read");
-  return fact;
+  return readSmallCib({ resources, status, ...parts }).scene;
 }
+
+/** What the scene knows about resource "a" on a node. */
+export function sightingIn({ problem }: Scene, node = "node1"): Sighting {
+  const seen = problem.hosts.find(({ name }) => name === node)?.sightings.get("a");
+  if (seen === undefined) throw new Error(`no sighting on ${node}`);
+  return seen;
+}
+
+export const sightingFromHistory = (
+  resources: string,
+  operations: readonly HistoryOperation[],
+  parts: HistoryParts = {},
+): Sighting => sightingIn(sceneFromHistory(resources, operations, parts));
