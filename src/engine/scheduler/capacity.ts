@@ -12,6 +12,7 @@ import { type Cluster, type Copy, isSticky, type Service } from "./terms.ts";
 export class Capacity {
   /** The copies on each node: true if chosen, and false if they only hold a share so far. */
   readonly #residents: ReadonlyMap<Host, Map<Copy, boolean>>;
+  readonly #chosen = new Map<Host, number>();
   readonly #strategy: Cluster["problem"]["policy"]["placementStrategy"];
 
   constructor(
@@ -44,7 +45,9 @@ export class Capacity {
   }
 
   take(copy: Copy): void {
-    if (copy.service.roleOf === null) this.#on(copy.host).set(copy, true);
+    if (copy.service.roleOf !== null) return;
+    this.#on(copy.host).set(copy, true);
+    this.#chosen.set(copy.host, (this.#chosen.get(copy.host) ?? 0) + 1);
   }
 
   /** How many of `company` fit on the node of `copy`, in their order. */
@@ -63,12 +66,13 @@ export class Capacity {
     return misfit < 0 ? company.length : misfit;
   }
 
-  /** The cost of the node under the placement strategy. */
-  loadOn(host: Host): number {
+  /** The cost of the node. A running service yields only to those that have had their turn. */
+  loadOn(host: Host, isRunning: boolean): number {
     if (this.#strategy === "minimal") return 0;
-    const count = this.#on(host).size;
+    const counts = (_: Copy, isChosen: boolean): boolean => isChosen || !isRunning;
+    const count = isRunning ? this.#chosen.get(host) ?? 0 : this.#on(host).size;
     if (this.#strategy !== "balanced") return count;
-    return this.#freeOn(host, () => true).values().reduce(
+    return this.#freeOn(host, counts).values().reduce(
       (sum, free) => sum - free,
       count / INFINITY,
     );

@@ -82,7 +82,7 @@ function pullsOf(
   link: Colocation,
   options: readonly Copy[],
   outlooks: ReadonlyMap<Copy, Outlook>,
-  { problem }: Cluster,
+  cluster: Cluster,
 ): readonly Outlook[] {
   const { dependent, primary, score } = link;
   const best = new Map<unknown, Outlook>();
@@ -96,7 +96,7 @@ function pullsOf(
     if (score >= INFINITY) {
       if (here === undefined) return NOTHING;
       // A promotion score matters to an instance only if the clone must leave out a node.
-      if (dependent.roleOf === primary && !isLimited(primary, problem)) {
+      if (dependent.roleOf === primary && !isLimited(primary, cluster.problem)) {
         return { ...here, score: 0 };
       }
       return link.attribute === "#uname" ? here : { ...here, flaws: NONE, company: NONE };
@@ -108,21 +108,34 @@ function pullsOf(
       .reduce<Outlook | undefined>((found, [, one]) => better(found, one), undefined) ?? NOTHING;
     return { ...NOTHING, ...wish, spared, targets, running, displaces: (here?.stable ?? 0) > 0 };
   });
-  if (mayMove(link)) return pulls;
+  const isMoved = pulls.some(({ isMove }) => isMove);
+  const isForeignClone = dependent.unit.clone !== null && dependent.unit !== primary.unit &&
+    dependent.roleOf === null;
+  const moves = mayMove(link, cluster);
+  if (moves && (isMoved || !isForeignClone || score < 0)) return pulls;
   const top = pulls.reduce<Outlook | undefined>(better, undefined) ?? NOTHING;
   return pulls.map((pull, at) =>
-    options[at]?.isUp ? { ...top, stable: pull.stable, company: NONE } : pull
+    !options[at]?.isUp
+      ? pull
+      // The instances of a clone each have their own wishes, so only their bans count.
+      : moves
+      ? { ...pull, score: Math.max(...pulls.map(({ score }) => score)) }
+      : { ...top, stable: pull.stable, company: NONE }
   );
 }
 
 /** True if the dependent is reason enough to move a running primary. */
-function mayMove(link: Colocation): boolean {
+function mayMove(link: Colocation, { primariesOf, problem }: Cluster): boolean {
   const { dependent, primary, influence, score } = link;
   if (!influence || dependent.unit === primary.unit) return influence;
   // One instance more or less is not worth an interruption, and neither is a mere dislike.
   if (primary.max > 1) return false;
   const active = dependent.copies.filter(({ isUp }) => isUp);
-  if (score > 0) return dependent.unit.clone === null || active.length > 0;
+  // For a stopped dependent, the move must be certain to let it start.
+  const isOnlyNeed = primariesOf(dependent).every((other) =>
+    other === link || other.score < INFINITY || !isLimited(other.primary, problem)
+  );
+  if (score > 0) return active.length > 0 || (dependent.unit.clone === null && isOnlyNeed);
   return primary.copies.some((one) =>
     one.isUp && active.some((other) => placeOf(link, one) === placeOf(link, other))
   );

@@ -2,7 +2,7 @@
  * Chooses the copies that should be up. Services take turns, primaries before their dependents.
  * Each takes its best copies by one comparison, `CRITERIA`.
  */
-import { addScores, type Flaw, INFINITY, isMember } from "../../model/mod.ts";
+import { addScores, type Flaw, INFINITY, isMember, type Score } from "../../model/mod.ts";
 import { Capacity } from "./capacity.ts";
 import { NOTHING, type Outlook, outlooksOf, type Turn } from "./outlook.ts";
 import type { Reason } from "./problem.ts";
@@ -64,6 +64,7 @@ function better(one: Candidate, other: Candidate): Candidate {
 
 /** The exclusions that show only during a turn. */
 const NO_ROOM: ScorePart = { name: "insufficient capacity", score: -INFINITY };
+const TAKEN: ScorePart = { name: "an anti-colocated resource runs there", score: -INFINITY };
 const NEGATIVE: ScorePart = { name: "a negative score", score: -INFINITY };
 
 export function* place(cluster: Cluster, limits: Limits): Generator<void, Placement> {
@@ -112,7 +113,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
       targets: Number(problem.targets.size > 0 && problem.targets.has(nameOf(copy))),
       running: 1,
       flaws: problem.flaws.size === 0 ? NONE : flawsOf(copy, cluster),
-      score: addScores(copy.score, totalOf(following(copy))),
+      score: addScores(addScores(copy.score, totalOf(following(copy))), anchorOf(copy, cluster)),
       stable: Number(isSticky(copy)),
       isMove: copy.parts.some(({ kind }) => kind === "move"),
       displaces: false,
@@ -125,17 +126,22 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     // Most members of a group, and most instances, have no choice and need no look-ahead.
     const isForced =
       options.length <= Math.min(service.max, service.unit.clone?.isUnique ? 1 : Infinity) &&
-      options.every(({ score }) => score >= 0) && !(capacity.matters && options.length > 1);
+      options.every(({ score }) => score >= 0) &&
+      cluster.dependentsOf(service).every(({ score }) => score > -INFINITY);
     const outlooks = new Map(
       isForced ? options.map((copy) => [copy, turn.alone(copy)]) : outlooksOf(service, turn),
     );
-    // A negative score excludes a node, unless colocations make up for it.
-    for (const [copy, { score, spared }] of service.roleOf ? [] : outlooks) {
-      if (copy.score >= 0 || score >= 0 || spared > 0) continue;
-      outlooks.delete(copy);
-      records.set(copy, NEGATIVE);
+    for (const [copy, { score, spared, displaces }] of service.roleOf ? [] : outlooks) {
+      // Colocations can make up for a negative score.
+      const isNegative = copy.score < 0 && score < 0 && spared === 0;
+      // One more instance is not worth stopping a dependent.
+      const intrudes = displaces && service.unit.clone !== null && !copy.isUp;
+      if (isNegative || intrudes) {
+        outlooks.delete(copy), records.set(copy, isNegative ? NEGATIVE : TAKEN);
+      }
     }
     const rankOf = ranksOf(outlooks);
+    const isRunning = service.max === 1 && options.some(({ isUp }) => isUp);
     const chosen: Copy[] = [];
     const siblings = new Map<unknown, number>();
     const take = (copy: Copy): void => {
@@ -154,7 +160,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
         running: outlook.running - (company.length - fitting),
         rank: rankOf(copy),
         siblings: siblings.get(copy.host) ?? 0,
-        load: capacity.loadOn(copy.host),
+        load: capacity.loadOn(copy.host, isRunning),
       };
     };
     const hasRoom = (copy: Copy): boolean => {
@@ -169,15 +175,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     };
     /** Takes the best copy of the pool, if it passes the test. */
     const pick = (pool: readonly Copy[], accepts = (_: Copy) => true): boolean => {
-      const free = pool.filter(hasRoom);
-      const fitting = free.flatMap((copy) => candidateFor(copy) ?? []);
-      // A lack of capacity elsewhere is no reason to displace a dependent that is running.
-      const isCrowded = free.some((copy) =>
-        records.get(copy) === NO_ROOM && !outlooks.get(copy)?.displaces
-      );
-      const candidates = fitting.filter(({ copy, outlook }) =>
-        !isCrowded || copy.isUp || !outlook.displaces
-      );
+      const candidates = pool.filter(hasRoom).flatMap((copy) => candidateFor(copy) ?? []);
       const best = candidates.length === 0 ? null : candidates.reduce(better);
       if (best === null || !accepts(best.copy)) return false;
       for (const candidate of candidates) records.set(candidate.copy, [candidate, best]);
@@ -241,6 +239,24 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
 /** True for the keeper of a split brain, and for the target of a half-finished live migration. */
 const isAnchored = ({ service, host, seen, isUp }: Copy): boolean =>
   (isUp && service.unit.keeper === host.name) || seen.arrivesFrom !== undefined;
+
+/** A demotion disturbs the dependents of the whole clone on that node, so they hold the primary. */
+function anchorOf(
+  { service: { roleOf }, service, isUp, host }: Copy,
+  { dependentsOf }: Cluster,
+): Score {
+  if (roleOf === null || !isUp) return 0;
+  const weights = [...dependentsOf(roleOf), ...dependentsOf(service)].filter((
+    { dependent, score },
+  ) =>
+    score > 0 && dependent.unit !== service.unit &&
+    dependent.copies.some((one) => one.isUp && one.host === host)
+  ).flatMap(({ dependent: { unit }, score }) =>
+    score < INFINITY ? score : unit.members.map(({ meta }) => meta.stickiness ?? 0)
+  );
+  // An administrator's move must still win.
+  return Math.min(INFINITY / 10, weights.reduce((sum, weight) => sum + weight, 0));
+}
 
 const isPresent = ({ host, broken }: Copy): boolean => isMember(host) && broken?.kind !== "kept";
 

@@ -375,7 +375,7 @@ export function formatPlan({ actions, fences, blocked, placements }: TransitionP
   const byId = new Map(actions.map((action) => [action.id, action]));
   const actionLines = actions.flatMap(({ id, after, because }) => {
     const direct = after.filter((first) =>
-      !after.some((other) => prerequisitesOf(byId.get(other)!, byId).has(first))
+      !after.some((other) => byId.has(other) && prerequisitesOf(byId.get(other)!, byId).has(first))
     );
     return [
       `${id}${direct.length === 0 ? "" : ` after ${direct.join(", ")}`}`,
