@@ -47,8 +47,10 @@ export function hostOf(
       ...restarts && { change: "restart" },
     });
     if (standing !== "offline" || !isActive(seen)) continue;
-    if (node.isInMaintenance) standing = "left";
-    else if (isManagedIn(options, history.primitive)) {
+    if (node.isInMaintenance) {
+      // Other resources become unmanaged, but a clone must keep running its other instances.
+      if (history.primitive.clone !== null) standing = "left";
+    } else if (isManagedIn(options, history.primitive)) {
       [standing, unclean] = ["unclean", {
         kind: "told",
         text: `${id} is thought to be active there`,

@@ -100,6 +100,10 @@ function failed(before: Replay, call: Call, reaction: Reaction): Replay {
     const after = succeeded(before, { ...call, exit: EXIT.ok, excludes: null });
     return { ...after, hasIgnoredFailure: true };
   }
+  // The restart of the container completes the stop.
+  if (reaction === "restart-container" && task === "stop") {
+    return { ...succeeded(before, call), failure: { call, reaction } };
+  }
   const isPromoted = task === "promote" || exit === EXIT.promoted || exit === EXIT.failedPromoted;
   // A failed demotion is not repeated. The stop that follows ends the promoted role.
   const demoted = reaction === "block" ? "promoted" : "started";

@@ -79,7 +79,9 @@ function migrationOf(id: string, here: NodeName, histories: Histories): Partial<
       if (hasLeft || call.outcome === "failed") continue;
       if (arrival?.outcome === "done") return { state: "stopped", isRemnant: true };
       if (arrival?.outcome === "failed" || isOvertaken) return { failure };
-    } else if (there.length > 0 && !isOvertaken && (arrival?.outcome ?? "pending") === "pending") {
+    } else if (
+      there.some(isDecisive) && !isOvertaken && (arrival?.outcome ?? "pending") === "pending"
+    ) {
       // The target has not reported since, so it may have received the resource.
       if (call.outcome === "failed") return { state: "started", failure };
       return hasLeft ? { state: "started" } : { state: "stopped", arrivesFrom: source };

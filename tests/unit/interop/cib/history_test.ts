@@ -1,5 +1,6 @@
 /** Tests how a resource's state on a node is derived from its operation history. */
 import { assertEquals } from "@std/assert";
+import { solve } from "../../../../src/engine/scheduler/mod.ts";
 import { asNodeName, asResourceId } from "../../../../src/model/mod.ts";
 import {
   dummyPrimitiveXml,
@@ -207,4 +208,22 @@ Deno.test("a supposed failure changes a copy of the CIB, and leaves the original
   const event = { kind: "failed", resource: asResourceId("a"), node: asNodeName("node1") } as const;
   assertEquals(sightingIn(supposing([event])).failure?.reaction, "restart");
   assertEquals(sightingIn(supposing([])), { state: "started" });
+});
+
+Deno.test("if the stop of a resource in a container fails, the container restarts on the same node", () => {
+  const resources = dummyPrimitiveXml("a") +
+    dummyPrimitiveXml("inner", metaAttributesXml("container=a"));
+  const histories = historyXml("a", START) + historyXml("inner", START, { task: "stop", exit: 1 });
+  const { problem } = readSmallCib({
+    resources,
+    status: onlineNodeXml(1, histories) + onlineNodeXml(2),
+  }).scene;
+  assertEquals(
+    solve(problem).steps.map(({ task, copy }) => `${task} ${copy.id} on ${copy.host.name}`),
+    [
+      "stop a on node1",
+      "start a on node1",
+      "start inner on node1",
+    ],
+  );
 });
