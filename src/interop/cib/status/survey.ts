@@ -40,8 +40,10 @@ export function surveyOf(
       rival?.primitive ?? cloned ?? readOrphan(reading, options, record),
       record,
     );
-    if (rival === undefined) orphans.set(recorded, history);
-    else if (!isActive(rival)) {
+    if (rival === undefined) {
+      const hasFailed = failCountOf(id, history.primitive).count > 0;
+      orphans.set(recorded, { ...history, clearsFailCount: hasFailed && options.stopsOrphans });
+    } else if (!isActive(rival)) {
       if (isActive(history) || weightOf(history) > weightOf(rival)) configured.set(id, history);
     } else if (isActive(history)) orphans.set(recorded === id ? `${id}:0` : recorded, history);
   }
