@@ -71,12 +71,15 @@ async function compare(cib: XmlTree, file: string): Promise<Comparison | null> {
   return { lines: diffDecisions(...both), violations: violationsOf(...both) };
 }
 
-export function violationsOf(ours: Decisions, theirs: Decisions): readonly string[] {
+function violationsOf(ours: Decisions, theirs: Decisions): readonly string[] {
   const fenced = ({ fencing }: Decisions) => fencing.filter((one) => !one.startsWith("on "));
+  const anyRole = (line: string) => line.replace(" promoted ", " started ");
+  const seen = new Set(ours.current.map(anyRole));
   const nodesOf = (id: string): readonly string[] =>
     ours.placement.filter((line) => line.startsWith(`${id} `));
   return [
-    ...`${ours.current}` === `${theirs.current}` ? [] : ["hb reads another state from the history"],
+    // hb may count more as active, such as a failed resource that it has not stopped.
+    ...theirs.current.filter((line) => !seen.has(anyRole(line))).map((line) => `hb overlooks ${line}`),
     ...`${fenced(ours)}` === `${fenced(theirs)}` ? [] : ["hb fences other nodes"],
     ...ours.actions.flatMap((action) => {
       const [task, id = "", node] = action.split(" ");
