@@ -86,6 +86,13 @@ export function blockedTasks({ deferred, limits, chosen }: Schedule): Tasks {
   };
 }
 
+/** A container restarts for the failure of a resource in it, but has not failed itself. */
+function hasFailed({ seen, service: { member }, id }: Copy): boolean {
+  const { reason } = seen.failure ?? {};
+  if (reason?.kind !== "failed") return reason !== undefined;
+  return reason.resource === id || reason.resource === member.id;
+}
+
 /** The effects of one instance's tasks. There are several only if it stops on several nodes. */
 export function effectsOf(tasks: readonly Task[], isBlocked: boolean): readonly Effect[] {
   const find = (...names: readonly Task["task"][]) =>
@@ -113,7 +120,7 @@ export function effectsOf(tasks: readonly Task[], isBlocked: boolean): readonly 
     }
     const verb = start.task === "migrate_from"
       ? "Migrate"
-      : stops.some(({ copy }) => copy.seen.failure)
+      : stops.some(({ copy }) => hasFailed(copy))
       ? "Recover"
       : stop.copy === start.copy
       ? "Restart"

@@ -34,8 +34,9 @@ export function hostsAfter({ problem, steps, fences }: Schedule): Hosts {
 export const sightingOf = ({ id, host }: Copy, hosts: Hosts): Sighting =>
   hosts.get(host.name)?.sightings.get(id) ?? { state: "stopped" };
 
-export const isActive = ({ state }: Sighting): boolean =>
-  state === "started" || state === "promoted";
+/** A failed live migration may have left the resource running on its target. */
+export const isActive = ({ state, isRemnant, failure }: Sighting): boolean =>
+  state === "started" || state === "promoted" || (isRemnant === true && failure !== undefined);
 
 export const activeCopies = ({ copies }: Instance, hosts: Hosts): readonly Copy[] =>
   copies.filter((copy) => isActive(sightingOf(copy, hosts)));

@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { decisionsIn, diffDecisions } from "./decisions.ts";
+import { violationsOf } from "./fuzz.ts";
 
 const text = (actions: readonly string[], resources: readonly string[]) =>
   [
@@ -57,5 +58,22 @@ Deno.test("diffDecisions lists the differing decisions under their aspect", () =
     "  -start a n1",
     "placement:",
     "  -a started n1",
+  ]);
+});
+
+Deno.test("another node is no violation, but a second copy, other fencing or an overlooked resource is", () => {
+  const theirs = {
+    current: ["a started n1"],
+    fencing: ["reboot n1"],
+    actions: ["start a n2"],
+    placement: ["a started n2"],
+  };
+  const found = (ours: Partial<typeof theirs>) => violationsOf({ ...theirs, ...ours }, theirs);
+  assertEquals(found({ actions: ["start a n3"], placement: ["a started n3"] }), []);
+  assertEquals(found({ current: [] }), ["hb overlooks a started n1"]);
+  assertEquals(found({ fencing: [] }), ["hb fences other nodes"]);
+  assertEquals(found({ actions: ["stop a n1"] }), ["stop a n1: node is fenced"]);
+  assertEquals(found({ placement: ["a started n2", "a started n3"] }), [
+    "start a n2: it also runs on another node",
   ]);
 });

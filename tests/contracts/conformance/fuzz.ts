@@ -71,7 +71,7 @@ async function compare(cib: XmlTree, file: string): Promise<Comparison | null> {
   return { lines: diffDecisions(...both), violations: violationsOf(...both) };
 }
 
-function violationsOf(ours: Decisions, theirs: Decisions): readonly string[] {
+export function violationsOf(ours: Decisions, theirs: Decisions): readonly string[] {
   const fenced = ({ fencing }: Decisions) => fencing.filter((one) => !one.startsWith("on "));
   const anyRole = (line: string) => line.replace(" promoted ", " started ");
   const seen = new Set(ours.current.map(anyRole));

@@ -66,7 +66,7 @@ Deno.test("with restart-type=restart, a resource restarts when its predecessor i
   });
   const restarted = (type: string) =>
     simulatedLines(parts(type)).filter((line) => /^Re.* b /.test(line));
-  assertEquals(restarted("restart").slice(0, 1), ["Restart b ( node1 ) due to required a start"]);
+  assertEquals(restarted("restart").slice(0, 1), ["Restart b ( node1 ) due to the restart of a dependency"]);
   assertEquals(restarted("ignore"), []);
 });
 

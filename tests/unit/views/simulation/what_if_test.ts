@@ -207,3 +207,18 @@ Deno.test("hb explain shows how to move a resource whose current node has a scor
     ] as const
   ) assertEquals(await explained(CIB.replace("<constraints/>", section)), remedy);
 });
+
+Deno.test("hb simulate --scores prints each resource's score on each node", async () => {
+  const { text } = await ask("simulate", "--cib", "/cib.xml", "--scores", "--node-standby", "node2");
+  assertEquals(/Allocation Scores:\n([^]*?)\n\n/.exec(text)?.[1]?.split("\n"), [
+    "  * pcmk__primitive_assign: web allocation score on node1: 0",
+    "  * pcmk__primitive_assign: web allocation score on node2: -INFINITY",
+  ]);
+});
+
+Deno.test("hb simulate --json gives the scheduler's reason, and no pseudo action", async () => {
+  const { text } = await ask("simulate", "--cib", "/cib.xml", "--json", "--node-standby", "node1");
+  const { resources: [web], actions: [stop] } = JSON.parse(text);
+  assertEquals(web.because, "node1 is in standby");
+  assertEquals([stop.because, stop.pseudo], [web.because, false]);
+});
