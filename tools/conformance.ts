@@ -23,7 +23,11 @@ import {
   runCrmSimulate,
   simulateInProcess,
 } from "../tests/contracts/conformance/cib_simulators.ts";
-import { describeMismatch, featureFrequencies, fuzzAgainstPacemaker } from "../tests/contracts/conformance/fuzz.ts";
+import {
+  describeMismatch,
+  featureFrequencies,
+  fuzzAgainstPacemaker,
+} from "../tests/contracts/conformance/fuzz.ts";
 import { compareWithPcs, PCS_SCRIPTS } from "../tests/contracts/conformance/pcs_oracle.ts";
 import {
   ASPECTS,
@@ -156,7 +160,7 @@ async function fuzzAll(range: string): Promise<number> {
   }
   console.log(
     `${compared} compared, ${skipped} skipped (no reference plan), ${mismatches.length} differ, ` +
- `${violating} of them with a violation`,
+      `${violating} of them with a violation`,
   );
   for (const [feature, count] of featureFrequencies(mismatches).slice(0, 30)) {
     console.log(`  ${count} ${feature}`);

@@ -38,7 +38,9 @@ export function decisionsIn(text: string): Decisions {
     }).sort(),
     actions: executed.flatMap((line) => {
       const [, id, task, node] = ACTION.exec(line) ?? [];
-      return id === undefined ? [] : `${task} ${isUnique(id) ? id : id.replace(/:\d+$/, "")} ${node}`;
+      return id === undefined
+        ? []
+        : `${task} ${isUnique(id) ? id : id.replace(/:\d+$/, "")} ${node}`;
     }).filter((action) => !pending.includes(action)).sort(),
     placement: placementIn(text.split("Revised Cluster Status:")[1] ?? ""),
   };
@@ -57,7 +59,9 @@ function placementIn(status: string): readonly string[] {
     const [, id, state] = /\* (\S+)\s+\(\S+:\S+\):\s+(?:ORPHANED )?(.*)/.exec(line) ??
       /\* ()(\w+(?: \(.*\))?: \[.*)/.exec(line) ?? [];
     if (state === undefined || state.startsWith("Stopped")) continue;
-    const words = state.replace(/\(.*?\)|[[\]]/g, " ").replace(/^(\w+) *:/, "$1").trim().split(/\s+/);
+    const words = state.replace(/\(.*?\)|[[\]]/g, " ").replace(/^(\w+) *:/, "$1").trim().split(
+      /\s+/,
+    );
     const role = words.some((word) => /^(Promot|Demoting)/.test(word)) ? "promoted" : "started";
     for (const node of words.slice(1).filter((word) => word !== "Promoted")) {
       found.add(`${anonymous ?? id} ${role} ${node}`);

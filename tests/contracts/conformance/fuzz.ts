@@ -79,7 +79,9 @@ export function violationsOf(ours: Decisions, theirs: Decisions): readonly strin
     ours.placement.filter((line) => line.startsWith(`${id} `));
   return [
     // hb may count more as active, such as a failed resource that it has not stopped.
-    ...theirs.current.filter((line) => !seen.has(anyRole(line))).map((line) => `hb overlooks ${line}`),
+    ...theirs.current.filter((line) => !seen.has(anyRole(line))).map((line) =>
+      `hb overlooks ${line}`
+    ),
     ...`${fenced(ours)}` === `${fenced(theirs)}` ? [] : ["hb fences other nodes"],
     ...ours.actions.flatMap((action) => {
       const [task, id = "", node] = action.split(" ");

@@ -13,7 +13,7 @@ import { HAS_CRM_SIMULATE } from "./installed.ts";
 const SEEDS = Array.from({ length: 150 }, (_, at) => at + 1);
 
 /** The number of these clusters in which all decisions must agree. */
-const FLOOR = 75;
+const FLOOR = 85;
 
 Deno.test({
   name:

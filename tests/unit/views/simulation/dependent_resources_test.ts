@@ -44,8 +44,8 @@ Deno.test("shutdown-lock keeps a resource stopped until shutdown-lock-limit expi
   assertEquals(simulatedLines({ properties: expired, resources, status }), [
     "a (ocf:pacemaker:Dummy): Stopped",
     "Start a ( node2 )",
-    "Resource action: a start on node2",
     "Cluster action: lrm_delete for a on node1",
+    "Resource action: a start on node2",
   ]);
   assertEquals(simulatedLines({ resources, status })[1], "Start a ( node2 )");
 });
@@ -66,7 +66,9 @@ Deno.test("with restart-type=restart, a resource restarts when its predecessor i
   });
   const restarted = (type: string) =>
     simulatedLines(parts(type)).filter((line) => /^Re.* b /.test(line));
-  assertEquals(restarted("restart").slice(0, 1), ["Restart b ( node1 ) due to the restart of a dependency"]);
+  assertEquals(restarted("restart").slice(0, 1), [
+    "Restart b ( node1 ) due to the restart of a dependency",
+  ]);
   assertEquals(restarted("ignore"), []);
 });
 

@@ -209,7 +209,14 @@ Deno.test("hb explain shows how to move a resource whose current node has a scor
 });
 
 Deno.test("hb simulate --scores prints each resource's score on each node", async () => {
-  const { text } = await ask("simulate", "--cib", "/cib.xml", "--scores", "--node-standby", "node2");
+  const { text } = await ask(
+    "simulate",
+    "--cib",
+    "/cib.xml",
+    "--scores",
+    "--node-standby",
+    "node2",
+  );
   assertEquals(/Allocation Scores:\n([^]*?)\n\n/.exec(text)?.[1]?.split("\n"), [
     "  * pcmk__primitive_assign: web allocation score on node1: 0",
     "  * pcmk__primitive_assign: web allocation score on node2: -INFINITY",

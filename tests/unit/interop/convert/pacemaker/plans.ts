@@ -44,7 +44,9 @@ export function planOfCib(xml: string): readonly string[] {
       hosts: hosts.map((host) => (
         { ...host, isDc: false, attributes: new Map([...host.attributes, ["#is_dc", "false"]]) }
       )),
-      units: converted.filter(({ members }) => members.length > 0).sort((a, b) => rank(a) - rank(b)),
+      units: converted.filter(({ members }) => members.length > 0).sort((a, b) =>
+        rank(a) - rank(b)
+      ),
     },
   }));
 }
@@ -56,7 +58,10 @@ export function simulationsOfConfig(toml: string): readonly string[] {
   if (config === null) throw new Error(JSON.stringify(problems));
   const state = clusterStateFromStatus(config, null, NOW);
   const { scene, schedule: { problem } } = simulatedClusterFromState(state).simulate([]);
-  return simulationsOf({ ...scene, problem: { ...problem, assumes: { fencing: true, operations: true } } });
+  return simulationsOf({
+    ...scene,
+    problem: { ...problem, assumes: { fencing: true, operations: true } },
+  });
 }
 
 /**
@@ -86,6 +91,8 @@ function after({ scene, after }: Simulation, change: Partial<Host>): Scene {
 const planIn = (outputs: readonly string[]): readonly string[] =>
   outputs.map(parseSections).flatMap(({ summary, executed }, stage) =>
     // A reason can name a constraint, and resource sets have no ids in cluster.toml.
-    [...summary, ...executed].filter((line) => !line.includes(" monitor on ")).map((line) => line.replace(/(?<= condition): .*(?= \(blocked)/, ""))
+    [...summary, ...executed].filter((line) => !line.includes(" monitor on ")).map((line) =>
+      line.replace(/(?<= condition): .*(?= \(blocked)/, "")
+    )
       .sort().map((line) => `${["start", "loss", "return"][stage]}: ${line}`)
   );
