@@ -3,28 +3,15 @@
  * pair of groups has a colocation, an order and a location constraint. The states are:
  * - `started`: every group runs on its preferred node;
  * - `failed`: the same, but the first node has just failed;
- * - `cold`: no resource runs or has been probed.
+ * - `cold`: no resource runs.
  */
 import { INFINITY } from "../../src/model/mod.ts";
-import type {
-  ResourceStateOnNode,
-  ScheduleInput,
-  SchedulerConstraints,
-  SchedulerInput,
-} from "../../src/engine/scheduler/mod.ts";
-import {
-  aCluster,
-  aFact,
-  aNode,
-  aPrimitive,
-  DEFAULT_CLUSTER_OPTIONS,
-} from "../unit/engine/scheduler/small_cluster.ts";
+import type { ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "../unit/engine/scheduler/schedule_scenario.ts";
 
 export type BigClusterState = "started" | "failed" | "cold";
 
 const GROUP = 3;
-const MONITOR = 10_000;
 
 export interface BigClusterLayout {
   readonly nodes: readonly string[];
@@ -33,13 +20,17 @@ export interface BigClusterLayout {
   readonly homes: readonly string[];
 }
 
-export function bigClusterLayout(nodeCount: number, resourceCount: number): BigClusterLayout {
+export function bigClusterLayout(
+  nodeCount: number,
+  resourceCount: number,
+  size = GROUP,
+): BigClusterLayout {
   const nodes = Array.from({ length: nodeCount }, (_, index) => `n${pad(index + 1, 3)}`);
-  const groups = Array.from({ length: Math.ceil(resourceCount / GROUP) }, (_, index) => ({
+  const groups = Array.from({ length: Math.ceil(resourceCount / size) }, (_, index) => ({
     name: `g${pad(index, 5)}`,
     members: Array.from(
-      { length: Math.min(GROUP, resourceCount - index * GROUP) },
-      (_, part) => `r${pad(index * GROUP + part, 5)}`,
+      { length: Math.min(size, resourceCount - index * size) },
+      (_, part) => `r${pad(index * size + part, 5)}`,
     ),
   }));
   const homes = groups.map((_, index) => nodes[Math.floor(index / 2) % nodeCount] as string);
@@ -48,39 +39,14 @@ export function bigClusterLayout(nodeCount: number, resourceCount: number): BigC
 
 const pad = (value: number, width: number) => String(value).padStart(width, "0");
 
-export function bigSchedulerInput(
-  nodes: number,
-  resources: number,
-  state: BigClusterState,
-): SchedulerInput {
-  const shape = bigClusterLayout(nodes, resources);
-  const up = (index: number) => state !== "failed" || index > 0;
-  return aCluster(
-    shape.nodes.map((name, index) => aNode(name, { online: up(index) })),
-    shape.groups.map(({ name, members }) => ({
-      kind: "group",
-      id: name,
-      meta: {},
-      defaults: {},
-      members: members.map((id) =>
-        aPrimitive(id, {}, [{ name: "monitor", interval: MONITOR, role: null }])
-      ),
-    })),
-    state === "cold" ? [] : factsOf(shape),
-    {
-      options: { ...DEFAULT_CLUSTER_OPTIONS, noQuorumPolicy: "ignore" },
-      constraints: constraintsOf(shape),
-    },
-  );
-}
-
-/** Builds the same large cluster as `bigSchedulerInput`, as input for the DC's planner. */
+/** `size` is the number of resources in each group. */
 export function bigPlannerInput(
   nodes: number,
   resources: number,
   state: BigClusterState,
+  size = GROUP,
 ): ScheduleInput {
-  const shape = bigClusterLayout(nodes, resources);
+  const shape = bigClusterLayout(nodes, resources, size);
   const input = parseScheduleScenario([
     ...shape.groups.map(({ name, members }) => `group ${name}: ${members.join(" ")}`),
     ...shape.nodes.map((name, index) => {
@@ -91,24 +57,12 @@ export function bigPlannerInput(
       return `${name}${gone ? " offline" : ""}: ${runs.join(" ")}`;
     }),
   ]);
-  const { locations, colocations, orders } = constraintsOf(shape);
-  return { ...input, config: { ...input.config, locations, colocations, orders } };
+  return { ...input, config: { ...input.config, ...constraintsOf(shape) } };
 }
 
-const factsOf = ({ nodes, groups, homes }: BigClusterLayout): readonly ResourceStateOnNode[] =>
-  nodes.flatMap((node) =>
-    groups.flatMap(({ members }, index) =>
-      members.map((id) =>
-        homes[index] === node
-          ? aFact(id, node, {
-            recurring: [{ name: "monitor", interval: MONITOR, same: true, expects: 0 }],
-          })
-          : aFact(id, node, { role: "stopped" })
-      )
-    )
-  );
-
-function constraintsOf({ groups, homes }: BigClusterLayout): SchedulerConstraints {
+function constraintsOf(
+  { groups, homes }: BigClusterLayout,
+): Pick<ScheduleInput["config"], "locations" | "colocations" | "orders"> {
   const pairs = groups.flatMap(({ name }, index) => {
     const partner = groups[index + 1];
     return index % 2 === 0 && partner !== undefined ? [[name, partner.name] as const] : [];
@@ -131,7 +85,6 @@ function constraintsOf({ groups, homes }: BigClusterLayout): SchedulerConstraint
       nodeAttribute: "#uname",
       influence: null,
     })),
-    colocationSets: [],
     orders: pairs.map(([first, second]) => ({
       id: `ord-${first}`,
       first,
@@ -142,7 +95,5 @@ function constraintsOf({ groups, homes }: BigClusterLayout): SchedulerConstraint
       symmetrical: true,
       requireAll: true,
     })),
-    orderSets: [],
-    tickets: [],
   };
 }

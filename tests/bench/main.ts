@@ -25,11 +25,7 @@ import { measureEngine } from "./engine_time.ts";
 import { measureIdleCost } from "./idle.ts";
 import { compareIncidents } from "./incidents/compare.ts";
 import { BENCHMARK_CASES } from "./cases.ts";
-import {
-  measureLongestPlanningStages,
-  measureScheduler,
-  measureSimulateCommand,
-} from "./scheduler.ts";
+import { measureScheduler, measureSimulateCommand } from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
 import { measureOverload } from "./overload.ts";
 import { comparePlannedMoves } from "./planned_moves.ts";
@@ -140,7 +136,6 @@ rows.push(...await measureSpawnDelay(rounds));
 note("the scheduler");
 rows.push(
   ...measureScheduler(rounds),
-  ...measureLongestPlanningStages(rounds),
   ...measureSimulateCommand(HB, rounds),
 );
 note("");
