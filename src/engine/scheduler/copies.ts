@@ -309,7 +309,7 @@ function withBans(
   { member }: Service,
 ): readonly ScorePart[] {
   const name = member.meta.targetRole === "stopped" ? "target-role" : ban && "failures";
-  return name === undefined ? parts : [...parts, { name, score: -INFINITY }];
+  return name === undefined ? parts : [...parts, { name, score: -INFINITY, reason: ban }];
 }
 
 function banIn(

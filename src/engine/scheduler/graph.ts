@@ -1,7 +1,7 @@
 /** The steps of a plan while it is built, and their order. */
 import type { DispatchedActionName, NodeName } from "../../model/mod.ts";
 import type { Reason } from "./problem.ts";
-import type { Copy } from "./terms.ts";
+import type { Copy, Direction } from "./terms.ts";
 
 export interface Draft {
   readonly task: DispatchedActionName;
@@ -14,6 +14,16 @@ export interface Draft {
   /** Sets of steps of which `count` must be in the plan, in any order. */
   readonly needs: { readonly of: readonly Draft[]; readonly count: number }[];
   readonly fences: Set<NodeName>;
+}
+
+/** The first and the last step that take a copy down or up. They differ in a live migration. */
+export interface Passage {
+  readonly first: Draft;
+  readonly last: Draft;
+}
+
+export interface Drafts extends Readonly<Record<Direction, ReadonlyMap<Copy, Passage>>> {
+  readonly all: readonly Draft[];
 }
 
 export const draftOf = (

@@ -7,9 +7,8 @@
  * another cause remains.
  */
 import type { Change } from "./change.ts";
-import type { Draft } from "./graph.ts";
+import type { Draft, Drafts } from "./graph.ts";
 import type { Wait } from "./problem.ts";
-import type { Drafts } from "./steps.ts";
 import { type Copy, isWorking, peersOf } from "./terms.ts";
 import type { Waits } from "./waits.ts";
 

@@ -8,8 +8,7 @@
  * Its start is early, and its stop is late. If the early start fails, the old node still serves.
  */
 import type { Change } from "./change.ts";
-import { type Draft, link } from "./graph.ts";
-import type { Drafts } from "./steps.ts";
+import { type Draft, type Drafts, link } from "./graph.ts";
 import { type Copy, type Direction, isWorking } from "./terms.ts";
 
 export interface Overlap {

@@ -62,7 +62,7 @@ export function* solveInStages(problem: Problem): Generator<void, Schedule> {
     if (learn({ spared: copiesToSpare(change, drafts, sorted.order, held) })) continue;
     yield;
     const planned = without(held, sorted.order);
-    const behind: Waits = problem.assumes.operations ? new Map() : stepsBehindOperations(planned);
+    const behind = stepsBehindOperations(cluster, planned);
     const due = without(behind, planned);
     const notices = notificationsFor(cluster, placement.chosen, due, planned);
     const all = notices.length === 0 ? { order: due } : inRunOrder([...due, ...notices]);

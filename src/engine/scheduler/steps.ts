@@ -1,7 +1,7 @@
 /** Turns a change into steps, and links each to the steps that go before it. */
 import { INFINITY, isMember } from "../../model/mod.ts";
 import { type Change, reliesOn } from "./change.ts";
-import { type Draft, draftOf, link } from "./graph.ts";
+import { type Draft, draftOf, type Drafts, link, type Passage } from "./graph.ts";
 import { type Overlap, overlapsIn } from "./overlap.ts";
 import type { Placement } from "./place.ts";
 import { reasonsFor } from "./reasons.ts";
@@ -15,16 +15,6 @@ import {
   peersOf,
   placeOf,
 } from "./terms.ts";
-
-/** The first and the last step that take a copy down or up. They differ in a live migration. */
-export interface Passage {
-  readonly first: Draft;
-  readonly last: Draft;
-}
-
-export interface Drafts extends Readonly<Record<Direction, ReadonlyMap<Copy, Passage>>> {
-  readonly all: readonly Draft[];
-}
 
 export function draftsFor(
   cluster: Cluster,
@@ -62,7 +52,7 @@ function unlinked(cluster: Cluster, placement: Placement, change: Change): Draft
       if (!change.down.has(copy) || fenced.has(copy.host)) continue;
       const stop = roleOf && down.get(roleOf.copies[copy.at] as Copy);
       const endsWithStop = stop && (copy.seen.cannotDemote || stop.last.isUnderWay);
-      const task = roleOf ? "demote" : "stop";
+      const task = roleOf ? "demote" : copy.seen.busy === "migrate_to" ? "migrate_to" : "stop";
       down.set(
         copy,
         endsWithStop ? stop : add(draftOf(task, copy, reasons.down(copy), copy.going === "down")),

@@ -237,10 +237,6 @@ export const isSticky = ({ isUp, service, parts }: Copy): boolean =>
 export const isWorking = ({ isUp, broken, going }: Copy): boolean =>
   isUp && broken === null && going === null;
 
-export const inScope = (scope: Scope, one: Copy, other: Copy): boolean =>
-  scope === "cluster" ||
-  (one.host === other.host && (scope === "node" || one.instance === other.instance));
-
 /** The copies of `first` that the order makes `copy` wait for. */
 export function firstsOf({ first, scope }: Order, copy: Copy): readonly Copy[] {
   const [only] = first;

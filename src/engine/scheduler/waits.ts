@@ -4,9 +4,8 @@
  */
 import { DRAIN_MARK } from "../../model/mod.ts";
 import { fencingWait } from "./fences.ts";
-import type { Draft } from "./graph.ts";
+import type { Draft, Drafts } from "./graph.ts";
 import type { Host, Wait } from "./problem.ts";
-import type { Drafts } from "./steps.ts";
 import { type Cluster, type Copy, indexBy, mayBeUp, peersOf, type Service } from "./terms.ts";
 
 /** A drain is no problem, so its wait has no reason to show. */
@@ -62,11 +61,13 @@ function surplusWait(copy: Copy, { down }: Drafts): Wait | undefined {
   }
 }
 
-/** The steps that follow a running operation. */
-export function stepsBehindOperations(order: readonly Draft[]): Waits {
+/** The steps that follow a running operation. Not even a simulation knows where a migration ends. */
+export function stepsBehindOperations({ problem }: Cluster, order: readonly Draft[]): Waits {
+  const isOpen = ({ isUnderWay, copy }: Draft): boolean =>
+    isUnderWay && (!problem.assumes.operations || copy.seen.busy === "migrate_to");
   const behind = new Map<Draft, Wait | null>();
   for (const step of order) {
-    const { copy } = step.after.keys().find(({ isUnderWay }) => isUnderWay) ?? {};
+    const { copy } = step.after.keys().find(isOpen) ?? {};
     if (copy === undefined) continue;
     const reason = { kind: "operation", resource: copy.id, node: copy.host.name } as const;
     behind.set(step, { reason, passing: true });

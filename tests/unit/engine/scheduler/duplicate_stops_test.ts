@@ -63,10 +63,10 @@ Deno.test("after a split brain, hb stops a duplicate instance only after the res
     const config = { ...input.config, orders: [order("disk", "db")] };
     const overrides = { ...input.wishes, targetRoles: { db: "stopped" as const } };
     const { actions } = computePlan({ ...input, config, wishes: overrides });
-    assertEquals(actions.map(({ id, after }) => `${id} after ${after}`), [
-      "stop db on n2 after ",
-      "stop disk on n2 after stop db on n2",
-    ]);
+    assertEquals(
+      actions.map(({ id, after }) => `${id} after ${after}`),
+      db === "db" ? ["stop db on n2 after ", "stop disk on n2 after stop db on n2"] : [],
+    );
   }
 });
 

@@ -7,6 +7,7 @@ import {
   type LiveMigrationReport,
   type ResourceConfig,
   type ResourceReport,
+  unitsOf,
 } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
@@ -105,7 +106,7 @@ Deno.test("if a live migration fails and the target already runs the resource, t
   const input = moved({ ...LEFT, state: "failed" }, RUNS);
   const kept = { ...input, kept: { [asUnitName("vm")]: N1 } };
   assertEquals(planViolations(computePlan(kept), kept), []);
-  assertEquals(plan(kept), ["stop n2", "stop n1", "start n1 after 2"]);
+  assertEquals(plan(kept), ["stop n1", "stop n2", "start n1 after 2"]);
 });
 
 Deno.test("if the migration target is lost, the resource stops on the source and starts again", () => {
@@ -124,7 +125,7 @@ Deno.test("if a migrating resource occupies capacity that its prerequisite needs
   const input = moved(RUNS, STOPPED);
   const scenario = parseScheduleScenario([
     "resource vm",
-    "resource web: web prefer n1",
+    "resource web prefer n1",
     "n1",
     "n2",
     "move vm n2",
@@ -132,7 +133,7 @@ Deno.test("if a migrating resource occupies capacity that its prerequisite needs
   const cpu = { cpu: 2 };
   const full = (one: ResourceConfig): ResourceConfig => ({ ...one, utilization: cpu });
   const { config } = input;
-  const tight: ScheduleInput = {
+  const crowded: ScheduleInput = {
     ...scenario,
     config: {
       ...config,
@@ -150,12 +151,13 @@ Deno.test("if a migrating resource occupies capacity that its prerequisite needs
         thenAction: "start",
       }],
     },
-    units: [...input.units, ...scenario.units.slice(1)],
+
     nodes: input.nodes.slice(0, 2).map((node) => ({
       ...node,
       resources: { ...node.resources, [asResourceId("web")]: STOPPED },
     })),
   };
+  const tight = { ...crowded, units: unitsOf(crowded.config) };
   const transition = computePlan(tight);
   assertEquals(planViolations(transition, tight), []);
   assertEquals(transition.actions.map(({ id, after }) => [id, ...after].join(" after ")), [

@@ -16,10 +16,7 @@ import {
   type ScheduleInput,
   type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
-import {
-  extraInstancesDuringMoves,
-  unitsAllowingMoveOverlap,
-} from "../../../../src/engine/scheduler/planner/rules/overlap.ts";
+
 import { planViolations } from "./verify.ts";
 import { arbitraryHealthyInput, arbitraryScheduleInput } from "./arbitrary_input.ts";
 import { formatPlan, STOPPED } from "./schedule_scenario.ts";
@@ -157,13 +154,6 @@ Deno.test("after a plan is executed completely, the scheduler computes no furthe
       // Skip inputs with both a split brain and a requested move. One plan is not enough for them,
       // because the move begins only after the extra copies have stopped.
       fc.pre(sizeOf(input.kept) === 0 || sizeOf(input.moves) === 0);
-      // Skip inputs with both an unclean node and a move of a resource with `overlap = true`. Such
-      // a move starts a second copy of the resource. That start may have to wait for a node that
-      // cannot be fenced, so one plan is not enough. The next test checks that repeated plans
-      // converge.
-      const hasCopies =
-        extraInstancesDuringMoves(input, unitsAllowingMoveOverlap(input)).length > 0;
-      fc.pre(!hasCopies || input.nodes.every(({ standing }) => standing !== "unclean"));
       const plan = computePlan(input);
       const actions = prefix(plan, order);
       assertEquals(actions.length, plan.actions.length);

@@ -56,8 +56,5 @@ export function needsRestartForCheck(
   return areAllFailing && first?.name === node.name;
 }
 
-export const passesAnywhere = (id: ResourceId, nodes: Nodes): boolean =>
-  nodes.some((node) => checkOn(node, id) === "passing");
-
-export const hasHealthyPrimary = (id: ResourceId, nodes: Nodes): boolean =>
-  passesAnywhere(id, nodes.filter((node) => resourceStatusOn(node, { id }).promoted));
+const hasHealthyPrimary = (id: ResourceId, nodes: Nodes): boolean =>
+  nodes.some((node) => resourceStatusOn(node, { id }).promoted && checkOn(node, id) === "passing");

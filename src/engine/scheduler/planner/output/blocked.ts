@@ -1,5 +1,10 @@
 /** Picks, for each unit that the plan cannot bring to its desired state, the reason to show. */
-import { createStoppedDependencyLookup, INFINITY, type Unit } from "../../../../model/mod.ts";
+import {
+  createStoppedDependencyLookup,
+  INFINITY,
+  isNodePending,
+  type Unit,
+} from "../../../../model/mod.ts";
 import { fencingWait, hasQuorum } from "../../fences.ts";
 import type { Wait } from "../../problem.ts";
 import { type Copy, indexBy, type Lookup, type Schedule, type Service } from "../../terms.ts";
@@ -28,7 +33,8 @@ export function blockedUnits(
   );
   const vetoesOf = indexBy(limits.vetoed, ([copy]) => unitOf(copy));
   // While the cluster is changing, a constraint may only be waiting for another resource.
-  const isChanging = steps.length > 0 || deferred.some(({ passing }) => passing);
+  const isChanging = steps.length > 0 || deferred.some(({ passing }) => passing) ||
+    problem.hosts.some(isNodePending);
   const isLost = ({ host }: Copy): boolean => host.unclean !== null;
 
   /** The waits that the facts of a copy imply. */
@@ -62,6 +68,10 @@ export function blockedUnits(
       return [{ reason: { kind: "noQuorum", policy: input.config.noQuorum }, passing: false }];
     }
     if (problem.policy.stopAllResources) return [{ reason: { kind: "stopAll" }, passing: false }];
+    // The rest of a unit only follows the copy that hb cannot move.
+    if (
+      all.some(({ copies }) => copies.some(({ isUp, held }) => isUp && held?.isWanted === false))
+    ) return [];
     const instances = all[0]?.copies.filter((copy) => chosen.has(copy)) ?? [];
     const outdated = onlyOutdatedReplicas(unit, instances, input);
     const [, veto] = vetoesOf(unit.name).find(([copy]) => copy.service === service) ?? [];
@@ -69,7 +79,12 @@ export function blockedUnits(
     if (service.roleOf !== null) return outdated;
     const objections = candidates.flatMap(({ node, against }) => {
       const isForbidden = all.some(({ copies, roleOf }) =>
-        !roleOf && copies.some(({ host, score }) => host.name === node && score <= -INFINITY)
+        !roleOf &&
+        copies.some(({ host, parts, seen }) =>
+          host.name === node && parts.some(({ score, kind, reason }) =>
+            score <= -INFINITY && kind !== "soft" && !(reason && reason === seen.ban)
+          )
+        )
       );
       return against === null || isForbidden
         ? against ?? []
