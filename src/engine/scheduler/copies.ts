@@ -27,8 +27,10 @@ import {
 } from "./terms.ts";
 
 /** The first value that is neither null nor false. */
-const first = <Value>(...values: readonly (Value | false | null | undefined)[]): Value | null =>
-  (values.find((value) => value) ?? null) as Value | null;
+function first<Value>(...values: readonly (Value | false | null | undefined)[]): Value | null {
+  for (const value of values) if (value) return value;
+  return null;
+}
 
 const told = (text: string): Reason => ({ kind: "told", text });
 const STOPPED: Sighting = { state: "stopped" };
@@ -56,6 +58,8 @@ interface Context {
   readonly fenced: ReadonlySet<Host>;
   /** Why a node runs nothing, in the order of the hosts. */
   readonly hostBans: readonly (Reason | null)[];
+  /** The nodes on which the state of a resource is unknown. For unclean ones, fencing decides. */
+  readonly doubtful: ReadonlySet<Host>;
   readonly scorer: Scorer;
   readonly obstaclesOf: (service: Service) => Problem["obstacles"];
 }
@@ -73,6 +77,11 @@ export function* servicesOf(
     unclean,
     fenced: new Set(fences.map(({ host }) => host)),
     hostBans: problem.hosts.map((host) => hostBan(host, unclean.has(host))),
+    doubtful: new Set(
+      problem.hosts.filter(({ unclean, sightings }) =>
+        unclean === null && sightings.values().some(({ state }) => state === "unknown")
+      ),
+    ),
     scorer: scorerFor(problem, resolve),
     obstaclesOf: ({ unit, member, roleOf }) =>
       [...named(member.id), ...named(unit.name), ...named(null)]
@@ -150,11 +159,11 @@ function copiesOf(service: Service, instance: string, context: Context): readonl
     ),
     quorumWait(service, ups.includes(true), problem),
     isLimited(service, problem) &&
-      first(...hosts.map((host) => host.unclean === null && doubtOn(host, [id], service, true))),
+      first(...[...context.doubtful].map((host) => doubtOn(host, [id], service, true))),
   );
   const obstacles = context.obstaclesOf(service);
   const flaws = problem.flaws.get(member.id);
-  const neighbors = neighborsOf(service, instance);
+  const neighbors = context.doubtful.size === 0 ? NONE : neighborsOf(service, instance);
 
   return hosts.map((host, at): Copy => {
     const seen = sightings[at] as Sighting;
@@ -206,7 +215,8 @@ function copiesOf(service: Service, instance: string, context: Context): readonl
         (failure?.reaction === "stop" ? failure.reason : null) ??
         banIn(parts, false, member.id, host.name) ?? (isEligible ? null : INELIGIBLE),
       avoided: banIn(parts, true, member.id, host.name),
-      wait: wait ?? doubtOn(host, neighbors, service, false) ??
+      wait: wait ??
+        (context.doubtful.has(host) ? doubtOn(host, neighbors, service, false) : null) ??
         obstacles.find(({ node }) => (node ?? host.name) === host.name) ?? null,
       awaits,
       flaws: flaws?.filter(({ node }) => node === host.name) ?? NONE,

@@ -2,6 +2,7 @@
  * Chooses the copies that should be up. Services take turns, primaries before their dependents.
  * Each takes its best copies by one comparison, `CRITERIA`.
  */
+import { getOrInsertComputed } from "../../base/mod.ts";
 import { addScores, type Flaw, INFINITY, isMember, type Score } from "../../model/mod.ts";
 import { Capacity } from "./capacity.ts";
 import { NOTHING, type Outlook, outlooksOf, type Turn } from "./outlook.ts";
@@ -79,41 +80,36 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
   const places = new Map<Colocation, ReadonlySet<unknown>>();
   const records = new Map<Copy, ScorePart | readonly [own: Candidate, best: Candidate]>();
 
-  /** The effect of each colocation whose primary has had its turn. */
-  function following(copy: Copy): readonly ScorePart[] {
-    const links = primariesOf(copy.service);
-    return links.length === 0 ? NONE : links.flatMap((link) => {
-      const primaries = placed.get(link.primary);
-      if (primaries === undefined) return [];
+  /** The score that a colocation gives the copy, once its primary has had its turn. */
+  function effectOf(link: Colocation, copy: Copy): Score {
+    const primaries = placed.get(link.primary);
+    if (primaries === undefined) return 0;
+    const taken = getOrInsertComputed(places, link, () => {
       const promoted = link.unless && placed.get(link.unless) || NONE;
-      const taken = places.get(link) ?? new Set(
-        primaries.filter((one) => !promoted.some(({ at }) => at === one.at))
-          .map((one) => placeOf(link, one)),
-      );
-      places.set(link, taken);
-      const isWith = taken.has(placeOf(link, copy));
-      const score = link.score >= INFINITY ? (isWith ? 0 : -INFINITY) : isWith ? link.score : 0;
-      const kind = link.primary.unit === link.dependent.unit ? "member" : "follow";
-      return score === 0 ? [] : [{ name: link.name, score, kind } as const];
+      const counted = primaries.filter((one) => !promoted.some(({ at }) => at === one.at));
+      return new Set(counted.map((one) => placeOf(link, one)));
     });
+    const isWith = taken.has(placeOf(link, copy));
+    return link.score >= INFINITY ? (isWith ? 0 : -INFINITY) : isWith ? link.score : 0;
   }
+  const following = (copy: Copy): Score =>
+    primariesOf(copy.service).reduce((sum, link) => addScores(sum, effectOf(link, copy)), 0);
 
   const ownExclusion = (copy: Copy): Reason | null =>
     copy.banned ?? copy.held?.reason ?? (isSpared(copy) ? null : copy.avoided) ??
       limits.vetoed.get(copy)?.reason ?? null;
-  const separation = (copy: Copy) => following(copy).find(({ score }) => score <= -INFINITY);
 
   const turn: Turn = {
     cluster,
     isPlaced: (service) => placed.has(service),
     optionsOf: ({ copies }) =>
-      copies.filter((copy) => stays(copy) || (!ownExclusion(copy) && !separation(copy))),
+      copies.filter((copy) => stays(copy) || (!ownExclusion(copy) && following(copy) > -INFINITY)),
     alone: (copy) => ({
       spared: stays(copy) ? INFINITY : Number(isSpared(copy)),
       targets: Number(problem.targets.size > 0 && problem.targets.has(nameOf(copy))),
       running: 1,
       flaws: problem.flaws.size === 0 ? NONE : flawsOf(copy, cluster),
-      score: addScores(addScores(copy.score, totalOf(following(copy))), anchorOf(copy, cluster)),
+      score: addScores(addScores(copy.score, following(copy)), anchorOf(copy, cluster)),
       stable: Number(isSticky(copy)),
       isMove: copy.parts.some(({ kind }) => kind === "move"),
       displaces: false,
@@ -214,8 +210,13 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
       ? undefined
       : records.get(copy);
     const late = record !== undefined && "name" in record ? [record] : NONE;
-    const parts = [...copy.parts, ...following(copy), ...late];
-    const { name } = separation(copy) ?? late[0] ?? {};
+    const effects = primariesOf(copy.service).map((link): ScorePart => ({
+      name: link.name,
+      score: effectOf(link, copy),
+      kind: link.primary.unit === link.dependent.unit ? "member" : "follow",
+    })).filter(({ score }) => score !== 0);
+    const parts = [...copy.parts, ...effects, ...late];
+    const { name } = effects.find(({ score }) => score <= -INFINITY) ?? late[0] ?? {};
     const [resource, node] = [copy.service.member.id, copy.host.name];
     const against: Reason | null = chosen.has(copy) ? null : ownExclusion(copy) ??
       (name === undefined ? null : { kind: "constraint", resource, node, name });

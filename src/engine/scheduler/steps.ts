@@ -12,6 +12,7 @@ import {
   firstsOf,
   indexBy,
   isLimited,
+  type Order,
   peersOf,
   placeOf,
 } from "./terms.ts";
@@ -88,50 +89,70 @@ function unlinked(cluster: Cluster, placement: Placement, change: Change): Draft
 
 const migrates = (passage: Passage | undefined): boolean => passage?.first.task === "migrate_to";
 
-/** Applies the orders. An order passes through a copy without a step. */
+/** Applies the orders. A mandatory order passes through a copy without a step. */
 function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: Overlap): void {
   function follow(copy: Copy, goes: Direction, passage: Passage): void {
     const step = passage.first;
     const seen = { up: new Set<Copy>(), down: new Set<Copy>() };
-    const open: (readonly [Copy, Direction, isNeeded: boolean])[] = [[copy, goes, true]];
-    // Whatever depends on a copy is down before that copy goes either way.
-    if (goes === "up" && copy.going !== "up") open.push([copy, "down", false]);
-    for (const [from, way, isPathNeeded] of open) {
-      for (const order of cluster.ordersOf(from.service)) {
-        if (order.thenGoes !== way || (way !== goes && from === copy && order.firstGoes === "up")) {
-          continue;
-        }
-        const { firstGoes, strength, quorum } = order;
-        const firsts = firstsOf(order, from);
-        const rising = firsts.flatMap((one) => drafts.up.get(one)?.last ?? []);
-        // Of several copies that go up, the step needs only enough.
-        const isChoice = firstGoes === "up" && strength !== "sequence" && rising.length > 0;
-        const staying = firsts.filter((one) =>
-          one.isUp && !change.down.has(one) && !change.up.has(one)
-        );
-        const count = (quorum ?? 1) - staying.length;
-        if (isChoice && isPathNeeded && count > 0 && count < rising.length) {
-          step.needs.push({ of: rising, count });
-        }
-        for (const first of firsts) {
-          if (seen[firstGoes].has(first)) continue;
-          seen[firstGoes].add(first);
-          const isNeeded = isPathNeeded && strength !== "sequence" &&
-            (firstGoes === "up" ? count >= rising.length : reliesOn(first, from, change));
-          const before = drafts[firstGoes].get(first);
-          if (!change[firstGoes].has(first) || overlap.skips(first, firstGoes, copy, goes)) {
-            if (strength !== "sequence") {
-              open.push([first, firstGoes, isPathNeeded && (firstGoes === "up" || isNeeded)]);
-            }
-          } else if (before === undefined) {
-            if (isNeeded) step.fences.add(first.host.name);
-          } // A live migration does not interrupt its dependents.
-          else if (!(firstGoes === "down" && migrates(before) && migrates(passage))) {
-            if (before.first !== step) link(before.last, step, isNeeded);
-          }
+
+    function apply(order: Order, from: Copy, isPathNeeded: boolean): void {
+      const { firstGoes, strength, quorum } = order;
+      const all = firstsOf(order, from);
+      const changing = all.filter((one) =>
+        change[firstGoes].has(one) && !overlap.skips(one, firstGoes, copy, goes)
+      );
+      const isRequired = isPathNeeded && strength !== "sequence";
+      // Of several copies that go up, the step needs only enough.
+      const missing = firstGoes === "down" ? 0 : (quorum ?? 1) -
+        all.filter((one) => one.isUp && !change.down.has(one) && !change.up.has(one)).length;
+      if (isRequired && missing > 0 && missing < changing.length) {
+        step.needs.push({
+          of: changing.flatMap((one) => drafts.up.get(one)?.last ?? []),
+          count: missing,
+        });
+      }
+      const needs = (first: Copy): boolean =>
+        isRequired &&
+        (firstGoes === "up" ? missing >= changing.length : reliesOn(first, from, change));
+      for (const first of changing) {
+        const before = drafts[firstGoes].get(first);
+        if (before === undefined) {
+          if (needs(first)) step.fences.add(first.host.name);
+        } else if (before.first !== step) {
+          // A live migration does not interrupt its dependents.
+          const areLive = firstGoes === "down" && migrates(before) && migrates(passage);
+          if (!areLive) link(before.last, step, needs(first));
         }
       }
+      if (strength === "sequence") return;
+      // The copies of a single resource all have the same orders, so one stands for the rest.
+      const isSingle = order.first.length === 1 && order.first[0]?.unit.clone === null;
+      const idle = !isSingle
+        ? all.filter((one) => !changing.includes(one))
+        : changing.length > 0
+        ? []
+        : all.filter(({ host }) => host === from.host);
+      for (const first of idle) {
+        visit(first, firstGoes, firstGoes === "up" ? isRequired : needs(first));
+      }
     }
+
+    function visit(from: Copy, way: Direction, isPathNeeded: boolean): void {
+      if (seen[way].has(from)) return;
+      seen[way].add(from);
+      for (const order of cluster.ordersOf(from.service)) {
+        const isOwn = way === goes || from !== copy || order.firstGoes === "down";
+        if (order.thenGoes === way && isOwn) apply(order, from, isPathNeeded);
+      }
+    }
+
+    visit(copy, goes, true);
+    // Whatever depends on a copy is down before that copy goes either way. A member inherits that.
+    const { unit } = copy.service;
+    const inherits = step.after.keys().some((first) =>
+      first.copy.service.unit === unit && first.task === step.task && !first.isUnderWay
+    );
+    if (goes === "up" && !inherits) visit(copy, "down", false);
   }
   for (const goes of ["down", "up"] as const) {
     for (const [copy, passage] of drafts[goes]) follow(copy, goes, passage);

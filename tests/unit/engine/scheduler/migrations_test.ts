@@ -163,6 +163,6 @@ Deno.test("if a migrating resource occupies capacity that its prerequisite needs
   assertEquals(transition.actions.map(({ id, after }) => [id, ...after].join(" after ")), [
     "stop vm on n1",
     "start web on n1 after stop vm on n1",
-    "start vm on n2 after start web on n1",
+    "start vm on n2 after start web on n1 after stop vm on n1",
   ]);
 });

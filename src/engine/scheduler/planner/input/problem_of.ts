@@ -46,6 +46,8 @@ export function* problemInStages(
   const hosts = input.nodes.filter(({ name }) => !isWitness(config, name))
     .map((node) => hostOf(node, input, context));
   yield;
+  const flaws = flawsByResource(input);
+  yield;
   const prefer = preferredNodeScoresOf(config).map((
     { resource, node, score },
   ): LocationConstraint => (
@@ -76,7 +78,7 @@ export function* problemInStages(
     constraints: { ...config, locations: [...prefer, ...config.locations] },
     preferences: preferencesOf(input),
     obstacles: obstaclesOf(input),
-    flaws: flawsByResource(input),
+    flaws,
     targets: new Set(input.targets.flatMap(({ copies }) => copies)),
     assumes: { fencing: false, operations: false },
   };

@@ -83,7 +83,7 @@ function sightingOf(
   const status = resourceStatusOn(node, { id });
   const report = node.resources?.[id];
   const own = config === undefined ? null : agentFacts(config, node);
-  const migration = migrationOf(id, node, nodes);
+  const migration = sourcesIn(nodes).has(id) ? migrationOf(id, node, nodes) : null;
   const isPlain = status.state === "off" && !status.busy && !report?.failcount && !report?.retry;
   if (isPlain && migration === null && own === null) return null;
 

@@ -56,8 +56,9 @@ function candidateOf(
 }
 
 /** A member's colocation with its own group is no objection, because it only follows the first. */
-const partsOf = (copy: Copy, { primariesOf, verdictOf }: Schedule): readonly ScorePart[] =>
-  copy.score < 0 || copy.service.member.utilization.size > 0 ||
+const partsOf = (copy: Copy, { primariesOf, verdictOf, problem }: Schedule): readonly ScorePart[] =>
+  copy.score < 0 ||
+    (problem.policy.placementStrategy !== "default" && copy.service.member.utilization.size > 0) ||
     primariesOf(copy.service).some(({ primary }) => primary.unit !== copy.service.unit)
     ? verdictOf(copy).parts.filter(({ kind }) => kind !== "member")
     : copy.parts;
