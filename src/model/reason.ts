@@ -60,8 +60,6 @@ interface WaitingReasons {
     /** Why fencing has failed so far, or null if it has not. */
     problem: string | null;
   };
-  /** The plan omits the start or promotion, because the next plan would immediately undo it. */
-  undoneNext: { resource: ResourceId; done: "stopped" | "demoted" };
   /** The resource runs on a node that cannot receive actions from the DC. */
   outOfReach: { resource: string; node: string };
   /** The resource has failed, and `on_fail` is "block". */
@@ -69,8 +67,6 @@ interface WaitingReasons {
   notStopped: { resource: ResourceId; node: NodeName };
   /** As `notStopped`, but hb has exited on the node, so a cleanup cannot reach it. */
   leftNotStopped: { resource: ResourceId; node: NodeName };
-  /** Another action in progress must finish first. */
-  before: { action: string };
   /** Only outdated replicas are left to promote. */
   outdatedReplica: { replica: OutdatedReplica };
   stopAll: null;
@@ -91,14 +87,9 @@ interface WaitingReasons {
    * node.
    */
   alone: { resource: ResourceId; without: UnitName; node: NodeName };
-  /**
-   * An anti-colocation constraint keeps the resource away from another resource, group or clone,
-   * which runs on the node.
-   */
-  together: { resource: ResourceId; with: UnitName; node: NodeName };
-  /** A later member of the resource's group still runs on the node. */
+  /** A resource that depends on this one cannot be stopped. */
   needed: { resource: ResourceId; by: ResourceId; node: NodeName };
-  active: { resource: ResourceId; node: NodeName };
+
   /** Successive plans would undo each other and return to the current state. */
   cycle: { unit: UnitName; retryAfter: Millis };
   /**

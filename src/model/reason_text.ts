@@ -31,7 +31,7 @@ const FORMATTERS: {
     const why = because === null ? "it is unclean" : formatReasonClause(because);
     return `${node} must be fenced first (${why})${failed}`;
   },
-  undoneNext: ({ resource, done }) => `${resource} would have to be ${done} again`,
+
   outOfReach: ({ resource, node }) =>
     `${resource} runs on ${node}, which cannot receive a stop request now`,
   leftFailed: ({ resource, node }) =>
@@ -45,7 +45,7 @@ const FORMATTERS: {
   leftNotStopped: ({ resource, node }) =>
     `${node} left the cluster after failing to stop ${resource}. Start hb there or, if you are ` +
     `sure that the node is powered off, run: hb fence confirm ${node}`,
-  before: ({ action }) => `another operation must finish before ${action}`,
+
   outdatedReplica: ({ replica }) =>
     `no current replica is available: ${describeOutdatedReplica(replica)}. ` +
     outdatedReplicaRemedy(replica),
@@ -56,10 +56,8 @@ const FORMATTERS: {
     `${resource} cannot be ${role} on ${node}: ${formatReasonClause(because)}`,
   waitsUntil: ({ resource, role }) => `it waits until ${resource} is ${role}`,
   alone: ({ resource, without, node }) => `${resource} waits until ${without} runs on ${node}`,
-  together: ({ resource, with: other, node }) =>
-    `${resource} waits until ${other} has stopped on ${node}`,
   needed: ({ by, node, resource }) => `${by} still runs on ${node} and depends on ${resource}`,
-  active: ({ resource, node }) => `${resource} is still active on ${node}`,
+
   cycle: ({ unit, retryAfter }) =>
     `scheduling cycle: the actions for ${unit} undo each other, so hb pauses them for ${
       formatMillis(retryAfter)

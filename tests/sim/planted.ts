@@ -234,7 +234,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "a failed start is never retried",
     file: "src/engine/scheduler/planner/rules/retries.ts",
-    guards: [["if (!input.config.retryFailed) return input;", "return input;"]],
+    guards: [["if (!input.config.retryFailed) return false;", "return false;"]],
     focus: "outages",
     seed: 2,
   },

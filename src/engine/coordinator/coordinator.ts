@@ -376,7 +376,7 @@ export class Coordinator {
  * reported as a block, because the operation's own timeout limits it.
  */
 const isUnderWay = (reason: ClusterDecisionReason, members: ReadonlySet<NodeName>): boolean =>
-  reason.kind === "operation" || reason.kind === "before" ||
+  reason.kind === "operation" ||
   (reason.kind === "unknown" && members.has(reason.node));
 
 const limitsOf = ({ options }: ClusterConfig): ConcurrentActionLimits => ({

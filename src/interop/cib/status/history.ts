@@ -131,7 +131,7 @@ const onFailOf = (subject: Subject, call: Call): ReturnType<typeof parseOnFailKe
 
 function reactionOf(subject: Subject, call: Call): Reaction {
   const { primitive, options } = subject;
-  const canFence = options.policy.fencing !== null;
+  const canFence = options.policy.fencing !== null && isManagedIn(options, primitive);
   const onFail = onFailOf(subject, call);
   if (primitive.container !== null && (onFail ?? "restart-container") === "restart-container") {
     return "restart-container";

@@ -122,7 +122,7 @@ Deno.test("if a resource would have to stop right after starting, the plan repor
     blocked.filter(({ unit }) => unit as string === "all-c").map((
       { reason, passing },
     ) => [formatReasonClause(reason), passing]),
-    [["c would have to be stopped again", false]],
+    [["c cannot be started on n1: it waits until b is promoted", false]],
   );
   executeUntilIdle(input, []);
 });

@@ -1,0 +1,101 @@
+/** Tests the rules by which placement protects a working resource, each from both sides. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { INFINITY } from "../../../../src/model/mod.ts";
+import { parseScheduleScenario } from "./schedule_scenario.ts";
+import { tableInput } from "./table_input.ts";
+import { planViolations } from "./verify.ts";
+
+const RUNS = { state: "started" } as const;
+const PRIMARY = { ...RUNS, promoted: true };
+
+function plan(input: ScheduleInput): readonly string[] {
+  const transition = computePlan(input);
+  assertEquals(planViolations(transition, input), []);
+  return transition.actions.map(({ id }) => id).sort();
+}
+
+const story = (...lines: readonly string[]) => plan(parseScheduleScenario(lines));
+
+Deno.test("a failed resource does not restart beside a copy that hb cannot stop", () => {
+  const beside = (peer: string) =>
+    story("resource db", "threshold db 3", "kept db n1", "n1: db=failed 1", peer);
+  assertEquals(beside("n2 pending: db"), ["stop db on n1"]);
+  assertEquals(beside("n2: db"), ["start db on n1", "stop db on n1", "stop db on n2"]);
+});
+
+Deno.test("after a split brain, the duplicate stops even if the keeper's stop has failed", () => {
+  assertEquals(story("resource db", "kept db n1", "n1: db=stopFailed INFINITY", "n2: db"), [
+    "stop db on n2",
+  ]);
+});
+
+Deno.test("the resources that are ordered after a resource keep running during a live migration", () => {
+  const moved = (allow_migrate: boolean) =>
+    plan(tableInput(
+      {
+        resource: [{ name: "vm", allow_migrate }, { name: "app" }],
+        order: [{ first: "vm", then: "app" }],
+      },
+      { has: { vm: RUNS }, standing: "standby" },
+      { has: { app: RUNS } },
+    )).filter((id) => id.includes("app"));
+  assertEquals([moved(true), moved(false)], [[], ["start app on n2", "stop app on n2"]]);
+});
+
+Deno.test("the resources that are colocated with a clone hold its primary", () => {
+  const scored = (score: string) =>
+    plan(tableInput(
+      {
+        resource: [{ name: "db" }, { name: "app", stickiness: 200 }],
+        clone: [{ name: "dbs", of: "db", promotable: true }],
+        colocation: [{ resource: "app", with: "dbs" }],
+      },
+      { has: { db: PRIMARY, app: RUNS }, attributes: { "master-db": "5" } },
+      { has: { db: RUNS }, attributes: { "master-db": score } },
+    ));
+  assertEquals([scored("100"), scored("1000")], [[], ["demote db on n1", "promote db on n2"]]);
+});
+
+Deno.test("a resource does not fail back if one that is ordered after it could not start again", () => {
+  const failback = (state: "unknown" | "stopped") =>
+    plan(tableInput(
+      {
+        resource: [{ name: "db", prefer: ["n2"] }, { name: "app" }],
+        order: [{ first: "db", then: "app" }],
+      },
+      { has: { db: RUNS, app: RUNS } },
+      { has: { app: { state } } },
+    ));
+  assertEquals(failback("unknown"), []);
+  assertEquals(failback("stopped").length, 4);
+});
+
+Deno.test("a running resource moves for a stopped dependent, but not for a stopped clone", () => {
+  const withDependent = (resource: string, clone: readonly { name: string; of: string }[]) =>
+    plan(tableInput(
+      {
+        resource: [{ name: "db" }, { name: "app" }],
+        clone,
+        colocation: [{ resource, with: "db" }],
+      },
+      { has: { db: RUNS, app: { failcount: INFINITY } } },
+      {},
+    ));
+  assertEquals(withDependent("app", []), ["start app on n2", "start db on n2", "stop db on n1"]);
+  assertEquals(withDependent("apps", [{ name: "apps", of: "app" }]), []);
+});
+
+Deno.test("a clone does not displace an anti-colocated resource to add an instance", () => {
+  const input = tableInput(
+    {
+      resource: [{ name: "db" }, { name: "backup" }],
+      clone: [{ name: "dbs", of: "db" }],
+      colocation: [{ resource: "backup", with: "dbs", score: "-INFINITY" }],
+    },
+    { has: { backup: RUNS } },
+    {},
+  );
+  assertEquals(plan(input), ["start db on n2"]);
+});
