@@ -62,7 +62,9 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
       if (!isSupport || order.quorum !== null) continue;
       const [first] = order.first;
       if (member.overlaps && first?.unit === unit && !first.member.overlaps) continue;
-      const firsts = firstsOf(order, copy);
+      const firsts = firstsOf(order, copy).filter((one) =>
+        one.host === copy.host || !isGrouped(one, copy)
+      );
       if (firsts.some(isInFlight)) continue;
       const rises = (one: Copy): boolean => chosen.has(one) && !stays(one);
       // While some instances stay, a single resource relies only on the one on its own node.
@@ -107,10 +109,14 @@ const isLeftover = (copy: Copy, chosen: ReadonlySet<Copy>): boolean =>
   copy.service.roleOf === null &&
   (copy.seen.isRemnant === true || (copy.seen.arrivesFrom !== undefined && !chosen.has(copy)));
 
+/** The members of a group need each other only on their own node. */
+const isGrouped = ({ service: { unit } }: Copy, other: Copy): boolean =>
+  unit === other.service.unit && unit.group?.isColocated === true;
+
 /** True if `dependent` cannot do without `copy`: it is on the same node, or no peer stays up. */
 export const reliesOn = (dependent: Copy, copy: Copy, { down }: Change): boolean =>
   dependent.host === copy.host ||
-  (!(dependent.service.unit === copy.service.unit && copy.service.unit.group?.isColocated) &&
+  (!isGrouped(dependent, copy) &&
     !copy.service.copies.some((one) => one.isUp && !down.has(one)));
 
 /** The limits that this change violates. If there are none, every step of it can run. */

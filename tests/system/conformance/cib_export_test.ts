@@ -120,17 +120,21 @@ agent = "ocf:heartbeat:Dummy"
 [[resource]]
 name = "b"
 agent = "ocf:heartbeat:Dummy"
-[[group]]
-name = "stopped"
-members = ["a"]
-target_role = "stopped"
 [[clone]]
 name = "first"
-of = "stopped"
+of = "a"
 min = 0
+[[clone]]
+name = "second"
+of = "b"
+interleave = true
+[[location]]
+resource = "first"
+node = "node2"
+score = "-INFINITY"
 [[order]]
 first = "first"
-then = "b"
+then = "second"
 require_all = false
 `);
     assertEquals(await plannedByPacemaker(config), plannedByHb(config));

@@ -68,12 +68,13 @@ Deno.test("at shutdown, a node waits for a dependent resource on another node to
 Deno.test("the last node stops all its resources at shutdown, even if order constraints prevent the DC from stopping them", () => {
   const rig = Rig.settled({
     nodes: 2,
-    alone: ["db", "front"],
+    alone: ["db", "front", "spare"],
+    resource: { spare: [...ON_N1, 'target_role = "stopped"'] },
     more: [
       '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true',
       '[[colocation]]\nresource = "front"\nwith = "dbs:promoted"',
       order("dbs:promote", "front:start", "symmetrical = false"),
-      order("dbs:demote", "front:stop", "symmetrical = false"),
+      order("spare:start", "front:stop", "symmetrical = false"),
     ],
   });
   rig.sendRequest(n1, {
