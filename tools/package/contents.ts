@@ -29,8 +29,8 @@ export const PACKAGE_DESCRIPTION: readonly string[] = [
   "hb monitors a cluster of Linux hosts, and moves virtual IPs and services to",
   "another host after a failure. It replaces Heartbeat, Pacemaker and keepalived.",
 ];
-/** An SPDX expression for hb's source. NOTICE says which parts have which license. */
-export const PACKAGE_LICENSE = "MIT AND GPL-2.0-or-later AND LGPL-2.1-or-later";
+/** An SPDX expression for hb's source. */
+export const PACKAGE_LICENSE = "MIT";
 export const MINIMUM_GLIBC = "2.27";
 
 /**

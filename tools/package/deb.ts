@@ -27,8 +27,6 @@ const COPYRIGHT = {
   path: "/usr/share/doc/hb/copyright",
   header: `License: ${PACKAGE_LICENSE}
 
-On Debian, /usr/share/common-licenses has the texts of GPL-2 and LGPL-2.1.
-
 `,
 } as const;
 

@@ -7,7 +7,7 @@ import { buildDeb } from "../../../tools/package/deb.ts";
 import { buildRpm } from "../../../tools/package/rpm.ts";
 import { ROOT } from "../../../tools/suite.ts";
 
-const LICENSES = "MIT AND GPL-2.0-or-later AND LGPL-2.1-or-later";
+const LICENSES = "MIT";
 
 const read = (path: string): string => Deno.readTextFileSync(path);
 
