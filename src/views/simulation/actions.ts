@@ -146,7 +146,9 @@ function monitorChanges(
   const running = has("stop") ? [] : nodes.get(host.name)?.monitors.get(id) ?? [];
   const kept = has("start", "promote", "demote", "reload") ? [] : running;
   return {
-    cancelled: running.filter((interval) => !wanted.includes(interval)),
+    cancelled: member.meta.managed === false && !isPaused
+      ? []
+      : running.filter((interval) => !wanted.includes(interval)),
     started: failure || host.standing === "leaving"
       ? []
       : wanted.filter((interval) => !kept.includes(interval)),
