@@ -83,7 +83,9 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
     size = down.size;
     for (const copy of free) {
       const cause = down.has(copy) ? undefined : lostSupport(copy);
-      if (cause !== undefined) causes.set(copy, cause), down.add(copy);
+      if (cause === undefined) continue;
+      causes.set(copy, cause);
+      down.add(copy);
     }
   }
   const up = new Set(
@@ -139,9 +141,12 @@ export function violationsOf(
     if (order.firstGoes === "down") {
       const first = firsts.find((one) => stuck(one) && reliesOn(one, copy, change));
       if (first === undefined) return null;
-      const by = first.service.member.id;
-      const { passing } = stuck(first) as Wait;
-      return { reason: { kind: "needed", resource, by, node: first.host.name }, passing };
+      // Name the copy at the end of the chain, because that one needs the repair.
+      const { reason, passing } = stuck(first) as Wait;
+      const cause = reason.kind === "needed"
+        ? reason
+        : { by: first.service.member.id, node: first.host.name };
+      return { reason: { ...cause, kind: "needed", resource }, passing };
     }
     const rises = order.thenGoes === "up" && change.up.has(copy) && copy.going !== "up";
     // Nothing goes up on top of a failed copy that is not recovered.

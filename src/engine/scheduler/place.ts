@@ -127,14 +127,15 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     const outlooks = new Map(
       isForced ? options.map((copy) => [copy, turn.alone(copy)]) : outlooksOf(service, turn),
     );
+    const hasFreeNode = outlooks.entries().some(([{ isUp }, { displaces }]) => isUp || !displaces);
     for (const [copy, { score, spared, displaces }] of service.roleOf ? [] : outlooks) {
       // Colocations can make up for a negative score.
       const isNegative = copy.score < 0 && score < 0 && spared === 0;
       // One more instance is not worth stopping a dependent.
-      const intrudes = displaces && service.unit.clone !== null && !copy.isUp;
-      if (isNegative || intrudes) {
-        outlooks.delete(copy), records.set(copy, isNegative ? NEGATIVE : TAKEN);
-      }
+      const intrudes = displaces && service.unit.clone !== null && !copy.isUp && hasFreeNode;
+      if (!isNegative && !intrudes) continue;
+      outlooks.delete(copy);
+      records.set(copy, isNegative ? NEGATIVE : TAKEN);
     }
     const rankOf = ranksOf(outlooks);
     const isRunning = service.max === 1 && options.some(({ isUp }) => isUp);
@@ -149,7 +150,10 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
       const outlook = outlooks.get(copy) ?? NOTHING;
       const { company, isMove } = outlook;
       const fitting = company.length === 0 ? 0 : capacity.fitting(copy, company, isMove);
-      if (fitting === 0 && company[0] === copy) return records.set(copy, NO_ROOM) && null;
+      if (fitting === 0 && company[0] === copy) {
+        records.set(copy, NO_ROOM);
+        return null;
+      }
       return {
         copy,
         outlook,

@@ -87,15 +87,17 @@ Deno.test("a running resource moves for a stopped dependent, but not for a stopp
   assertEquals(withDependent("apps", [{ name: "apps", of: "app" }]), []);
 });
 
-Deno.test("a clone does not displace an anti-colocated resource to add an instance", () => {
-  const input = tableInput(
-    {
-      resource: [{ name: "db" }, { name: "backup" }],
-      clone: [{ name: "dbs", of: "db" }],
-      colocation: [{ resource: "backup", with: "dbs", score: "-INFINITY" }],
-    },
-    { has: { backup: RUNS } },
-    {},
-  );
-  assertEquals(plan(input), ["start db on n2"]);
+Deno.test("a clone displaces an anti-colocated resource only for its first instance", () => {
+  const beside = (standing: "online" | "standby") =>
+    plan(tableInput(
+      {
+        resource: [{ name: "db" }, { name: "backup" }],
+        clone: [{ name: "dbs", of: "db" }],
+        colocation: [{ resource: "backup", with: "dbs", score: "-INFINITY" }],
+      },
+      { has: { backup: RUNS } },
+      { standing },
+    ));
+  assertEquals(beside("online"), ["start db on n2"]);
+  assertEquals(beside("standby"), ["start db on n1", "stop backup on n1"]);
 });
