@@ -2,7 +2,7 @@
  * Explains why a resource is placed on one node and not on another, and which changes would move
  * it.
  */
-import type { Copy, Reason, Verdict } from "../../engine/scheduler/mod.ts";
+import type { Copy, Reason, ScorePart, Verdict } from "../../engine/scheduler/mod.ts";
 import {
   addScores,
   describeFlaw,
@@ -189,12 +189,12 @@ function objectionsTo(copy: Copy, instance: Instance, simulation: Simulation): O
   if (isAway) object(`${node} is ${state}`, remedyOf(node, state, simulation));
   // A resource that follows another is off an absent node for the same reason.
   const bans = parts.filter(({ score, kind }) =>
-    score <= -INFINITY && !(isAway && kind === "follow")
+    score <= -INFINITY && !(isAway && isColocation(kind))
   );
   for (const { name, kind, reason } of against === null ? [] : bans) {
     object(
       `banned from this node: ${reason ? formatReasonClause(reason) : name}`,
-      kind === "follow" ? `a placement that satisfies “${name}”` : `removing the ban “${name}”`,
+      isColocation(kind) ? `a placement that satisfies “${name}”` : `removing the ban “${name}”`,
     );
   }
   if (isBlocked(instance)) object("hb does not move a blocked resource");
@@ -209,6 +209,8 @@ function objectionsTo(copy: Copy, instance: Instance, simulation: Simulation): O
   }
   return objections;
 }
+
+const isColocation = (kind: ScorePart["kind"]): boolean => kind === "follow" || kind === "member";
 
 const REMEDIES: Partial<Record<Reason["kind"], readonly string[]>> = {
   targetRole: ["a target-role other than Stopped"],
