@@ -24,7 +24,6 @@ import {
 } from "../../../src/model/mod.ts";
 import { initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
 import { renderSimulationLines, simulateHbCluster } from "../../../src/views/simulation/mod.ts";
-import { decisionsIn } from "./decisions.ts";
 
 const NOW = "2026-03-04T10:00:00Z";
 
@@ -68,11 +67,17 @@ export async function crmVerifyProblems(cib: string): Promise<readonly string[]>
   return code === 0 ? [] : lines;
 }
 
-/** The real actions in a simulation's output, without those of fence devices. */
-const changesIn = (simulation: string, config: ClusterConfig): readonly string[] =>
-  decisionsIn(simulation).actions.filter((action) =>
-    config.resources.some(({ id }) => id === action.split(/[ :]/)[1])
-  );
+/**
+ * The starts and promotions of a cold start, as `VERB RESOURCE NODE`, without fence devices and
+ * instance numbers. They come from the summary, because crm_simulate stops executing at an agent of
+ * the class `heartbeat`.
+ */
+function changesIn(simulation: string, config: ClusterConfig): readonly string[] {
+  const summary = /Transition Summary:\n(.*?)\nExecuting/s.exec(simulation)?.[1] ?? "";
+  return [...summary.matchAll(/^ +\* (\w+) +([^\s:]+)\S* +\(.*? (\S+) \)(.*blocked)?/gm)]
+    .filter(([, , id, , blocked]) => !blocked && config.resources.some((one) => one.id === id))
+    .map(([, verb, id, node]) => `${verb} ${id} ${node}`).toSorted();
+}
 
 /**
  * Returns the changes that crm_simulate plans for a cold start. Returns null if the order
