@@ -220,9 +220,6 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
  * - Removes the settings that keep resources stopped, which most generated configurations have.
  * - Removes the settings with which hb and Pacemaker choose differently between equally scored
  *   nodes.
- * - Turns off `interleave` for a clone that has a negative colocation with another clone. With
- *   `interleave`, hb deliberately differs from Pacemaker: it keeps the clone away from every
- *   instance of the other clone (see `ensureConvergence`).
  */
 export function withRunnableResources(config: ClusterConfig): ClusterConfig {
   const active = (
@@ -246,10 +243,6 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
     defaults: active(config.defaults),
     resources: config.resources.map(enabled),
     groups: config.groups.map(enabled),
-    clones: config.clones.map(enabled).map((one) =>
-      config.colocations.some(({ resource, score }) => resource === one.name && score < 0)
-        ? { ...one, meta: { ...one.meta, interleave: false } }
-        : one
-    ),
+    clones: config.clones.map(enabled),
   };
 }
