@@ -26,11 +26,12 @@ export interface ExecutionOptions {
   readonly short?: boolean;
   /** Collects how often the run reaches each rare situation. */
   readonly coverage?: CoverageCounts;
+  readonly afterStep?: SimulatedCluster["afterStep"];
 }
 
 export function executeRun(
   spec: RunSpec,
-  { logging = false, short = false, coverage }: ExecutionOptions = {},
+  { logging = false, short = false, coverage, afterStep }: ExecutionOptions = {},
 ): SimulationResult {
   const {
     seed,
@@ -80,6 +81,7 @@ export function executeRun(
     harm.afterStep();
     checker.afterStep(name, daemon);
     observer?.afterStep(name);
+    afterStep?.(name, daemon);
   };
   cluster.onAgent = (name, operation, outcome) => {
     checker.onAgent(name, operation, outcome);

@@ -2,6 +2,7 @@
  * Runs the simulation for one random seed. It first injects faults and checks safety, then stops
  * the faults and checks that the cluster recovers.
  */
+import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { InvariantChecker } from "../checks/invariants.ts";
 import { checkRecovery } from "../checks/recovery.ts";
 import type { Millis } from "../../../src/model/mod.ts";
@@ -29,19 +30,23 @@ export interface SimulateOptions {
    * generates all its faults before the run starts.
    */
   readonly coverage?: CoverageCounts;
+  readonly afterStep?: SimulatedCluster["afterStep"];
 }
 
 /** @throws {RefusedConfig} if hb refuses the configuration that the seed generates. */
 export function simulateSeed(
   seed: number,
   load: SimulatorLoad,
-  { logging = false, length = 0, coverage }: SimulateOptions = {},
+  { logging = false, length = 0, coverage, afterStep = () => {} }: SimulateOptions = {},
 ): SimulationResult {
   const named = SCHEDULED_LOADS.find((each) => each === load);
-  if (named === undefined) return executeUnscheduledRun(seed, load as UnscheduledLoad, logging);
+  if (named === undefined) {
+    return executeUnscheduledRun(seed, load as UnscheduledLoad, logging, afterStep);
+  }
   const spec = generateRun(named, seed);
   return executeRun(length > 0 ? repeatFaultsFor(spec, length) : spec, {
     logging,
+    afterStep,
     ...coverage === undefined ? {} : { coverage },
   });
 }
@@ -50,12 +55,16 @@ function executeUnscheduledRun(
   seed: number,
   load: UnscheduledLoad,
   logging: boolean,
+  afterStep: SimulatedCluster["afterStep"],
 ): SimulationResult {
   const run = generateUnscheduledRun(seed, load);
   const { cluster, config, random, summary } = run;
   cluster.logging = logging;
   const checker = new InvariantChecker(run);
-  cluster.afterStep = (name, daemon) => checker.afterStep(name, daemon);
+  cluster.afterStep = (name, daemon) => {
+    checker.afterStep(name, daemon);
+    afterStep(name, daemon);
+  };
   cluster.onAgent = (name, operation, outcome) => checker.onAgent(name, operation, outcome);
   const violation = catchViolation(() => {
     for (const name of cluster.names) {

@@ -14,9 +14,11 @@ export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
 
 export const buildLastRelease = (): Promise<string> => buildRelease(ALL_RELEASES.at(-1)!);
 
-/** Builds the release from the repository's history, once, with the release's own build script. */
-export async function buildRelease(release: Release): Promise<string> {
-  const commit = RELEASE_COMMITS[release];
+export const buildRelease = (release: Release): Promise<string> =>
+  buildCommit(RELEASE_COMMITS[release]);
+
+/** Builds a commit of the repository's history, once, with its own build script. */
+export async function buildCommit(commit: string): Promise<string> {
   const directory = `${ROOT}/.cache/release-${commit}`;
   const executable = `${directory}/dist/hb`;
   if (await Deno.stat(executable).then(() => true, () => false)) return executable;

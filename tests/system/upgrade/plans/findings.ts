@@ -1,0 +1,108 @@
+/** Judges one case. */
+import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { type ResourceId, stripInstanceSuffix } from "../../../../src/model/mod.ts";
+import { executeUntilIdle } from "../../../unit/engine/scheduler/execute_plans.ts";
+import { ACTION_CLASSES, NOTICE_CLASSES } from "./action_classes.ts";
+import {
+  type Class,
+  type Comparison,
+  lostOrders,
+  otherActions,
+  otherNotices,
+} from "./differences.ts";
+import { ORDER_CLASSES } from "./order_classes.ts";
+import { type Action, isInterruption, type Plan } from "./plan.ts";
+
+export interface Finding {
+  readonly heading: string;
+  readonly verdict: "explained" | "listed" | "failed";
+  readonly detail: string;
+}
+
+const ids = (actions: Iterable<Action>): string => [...actions].map(({ id }) => id).join(", ");
+const interruptions = (plan: Plan): string => ids(plan.values().filter(isInterruption));
+
+function classify<Difference>(
+  what: string,
+  differences: readonly Difference[],
+  classes: readonly Class<Difference>[],
+  describe: (difference: Difference) => string,
+): readonly Finding[] {
+  return differences.map((difference) => {
+    const found = classes.find(({ matches }) => matches(difference));
+    const detail = describe(difference);
+    return found === undefined
+      ? { heading: `Unexplained ${what}`, verdict: "failed", detail }
+      : { heading: `${found.name}: ${found.reason}`, verdict: "explained", detail };
+  });
+}
+
+export const differenceFindings = (comparison: Comparison): readonly Finding[] => [
+  ...classify(
+    "actions",
+    otherActions(comparison),
+    ACTION_CLASSES,
+    ({ dropped, added }) => `only 0.4.0: [${ids(dropped)}]; only now: [${ids(added)}]`,
+  ),
+  ...classify(
+    "loss of an order",
+    lostOrders(comparison),
+    ORDER_CLASSES,
+    ({ first, then }) => `${first.id} before ${then.id}`,
+  ),
+  ...classify("notification", otherNotices(comparison), NOTICE_CLASSES, ({ notice }) => notice.id),
+];
+
+export function upgradeFindings({ old, now }: Comparison): readonly Finding[] {
+  const detail = old.size === 0 ? interruptions(now) : "";
+  const heading = "An upgrade interrupts a settled cluster";
+  return detail === "" ? [] : [{ heading, verdict: "failed", detail }];
+}
+
+/** For a cluster that this checkout has settled. 0.4.0 cannot be changed, so this is no failure. */
+export function downgradeFindings({ old }: Comparison): readonly Finding[] {
+  const detail = interruptions(old);
+  const heading = "A downgrade interrupts a settled cluster";
+  return detail === "" ? [] : [{ heading, verdict: "listed", detail }];
+}
+
+/**
+ * Adapts a state to `executeUntilIdle`, in which every current definition is called "new", and no
+ * DC ends an announcement or gives a move its destination.
+ */
+function executable(state: ScheduleInput): ScheduleInput {
+  const mapValues = <Value>(
+    record: Readonly<Record<string, Value>>,
+    map: (value: Value, key: string) => Value,
+  ) => Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+  const destinationOf = (name: string) =>
+    computePlan(state).placements.find(({ unit }) => unit === name)?.node ?? null;
+  return {
+    ...state,
+    announce: [],
+    moves: mapValues(state.moves, ({ to }, name) => ({ to: to ?? destinationOf(name) })),
+    definitions: mapValues(state.definitions, () => "new"),
+    nodes: state.nodes.map((node) => ({
+      ...node,
+      resources: node.resources &&
+        mapValues(
+          node.resources,
+          (report, id) =>
+            report.definition === state.definitions[stripInstanceSuffix(id) as ResourceId]
+              ? { ...report, definition: "new" }
+              : report,
+        ),
+    })),
+  };
+}
+
+/** Executes the daemon's plans as a whole, and one action at a time. Each plan is verified. */
+export function executionFindings(state: ScheduleInput): readonly Finding[] {
+  try {
+    for (const picks of [[], [2, 1]]) executeUntilIdle(executable(state), picks);
+    return [];
+  } catch (error) {
+    const detail = (error as Error).message.replaceAll(/\s+/g, " ").slice(0, 300);
+    return [{ heading: "A plan is invalid or does not settle", verdict: "failed", detail }];
+  }
+}
