@@ -24,11 +24,19 @@ export function gainsOf({ state, old, now, units }: OtherActions) {
 
 type Gains = ReturnType<typeof gainsOf>;
 
+/** True if a resource that 0.4.0 migrates live now stops and starts. */
+const losesMigration = ({ now, dropped }: OtherActions): boolean =>
+  dropped.some(({ task, resource }) =>
+    task === "migrate_to" &&
+    now.values().some((one) => one.task === "start" && one.resource === resource)
+  );
+
 /** No class accepts other fencing, or one more interruption of a working resource. */
 const ifHarmless =
   (test: (gains: Gains, difference: OtherActions) => boolean) => (difference: OtherActions) => {
     const gains = gainsOf(difference);
-    return difference.units.length > 0 && gains.disturbed.length === 0 && test(gains, difference);
+    return difference.units.length > 0 && gains.disturbed.length === 0 &&
+      !losesMigration(difference) && test(gains, difference);
   };
 
 /** The highest priority among the services. */

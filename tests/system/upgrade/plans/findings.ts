@@ -1,6 +1,6 @@
 /** Judges one case. */
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { type ResourceId, stripInstanceSuffix } from "../../../../src/model/mod.ts";
+import { onFailOf, type ResourceId, stripInstanceSuffix } from "../../../../src/model/mod.ts";
 import { executeUntilIdle } from "../../../unit/engine/scheduler/execute_plans.ts";
 import { ACTION_CLASSES, NOTICE_CLASSES } from "./action_classes.ts";
 import {
@@ -66,15 +66,32 @@ export function downgradeFindings({ old }: Comparison): readonly Finding[] {
   return detail === "" ? [] : [{ heading, verdict: "listed", detail }];
 }
 
+const mapValues = <Value>(
+  record: Readonly<Record<string, Value>>,
+  map: (value: Value, key: string) => Value,
+) => Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+
+/** With `on_fail = "demote"`, a node reports the instance as healthy after the demotion. */
+const withRecoveredDemotions = (state: ScheduleInput): ScheduleInput => ({
+  ...state,
+  nodes: state.nodes.map((node) => ({
+    ...node,
+    resources: node.resources && mapValues(node.resources, (report, id) => {
+      const { instruction, lastFailure } = report;
+      const config = state.config.resources.find((one) => one.id === stripInstanceSuffix(id));
+      return report.state === "failed" && instruction !== null && lastFailure !== null &&
+          onFailOf(config, lastFailure) === "demote"
+        ? { ...report, state: "started" as const }
+        : report;
+    }),
+  })),
+});
+
 /**
  * Adapts a state to `executeUntilIdle`, in which every current definition is called "new", and no
  * DC ends an announcement or gives a move its destination.
  */
 function executable(state: ScheduleInput): ScheduleInput {
-  const mapValues = <Value>(
-    record: Readonly<Record<string, Value>>,
-    map: (value: Value, key: string) => Value,
-  ) => Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
   const destinationOf = (name: string) =>
     computePlan(state).placements.find(({ unit }) => unit === name)?.node ?? null;
   return {
@@ -98,8 +115,9 @@ function executable(state: ScheduleInput): ScheduleInput {
 
 /** Executes the daemon's plans as a whole, and one action at a time. Each plan is verified. */
 export function executionFindings(state: ScheduleInput): readonly Finding[] {
+  const hooks = { beforePlan: withRecoveredDemotions, planned: () => {} };
   try {
-    for (const picks of [[], [2, 1]]) executeUntilIdle(executable(state), picks);
+    for (const picks of [[], [2, 1]]) executeUntilIdle(executable(state), picks, hooks);
     return [];
   } catch (error) {
     const detail = (error as Error).message.replaceAll(/\s+/g, " ").slice(0, 300);
