@@ -66,6 +66,15 @@ export class Capacity {
     return misfit < 0 ? company.length : misfit;
   }
 
+  /** True if the copy fits only if another leaves. */
+  crowds({ isUp, host, service }: Copy): boolean {
+    if (isUp || !this.matters || service.roleOf !== null) return false;
+    const free = this.#freeOn(host, (other) => other.service !== service);
+    return service.member.utilization.entries().some(([name, need]) =>
+      need > (free.get(name) ?? 0)
+    );
+  }
+
   /** The cost of the node. A running service yields only to those that have had their turn. */
   loadOn(host: Host, isRunning: boolean): number {
     if (this.#strategy === "minimal") return 0;

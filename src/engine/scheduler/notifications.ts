@@ -4,6 +4,8 @@
  * OCF agents read.
  */
 import { getOrInsertComputed } from "../../base/mod.ts";
+import type { NodeName } from "../../model/mod.ts";
+import type { Change } from "./change.ts";
 import { type Draft, draftOf, link } from "./graph.ts";
 import { PHASES } from "./steps.ts";
 import { type Cluster, type Copy, indexBy, isAnonymous, type Service } from "./terms.ts";
@@ -18,14 +20,22 @@ const DONE = { demote: "demoted", stop: "stopped", start: "running", promote: "p
 export function notificationsFor(
   cluster: Cluster,
   chosen: ReadonlySet<Copy>,
+  { down }: Change,
   due: readonly Draft[],
   all: readonly Draft[],
 ): readonly Draft[] {
   const notifies = ({ copy }: Draft): boolean => copy.service.unit.clone?.notifies === true;
-  const units = Map.groupBy(due.filter(notifies), ({ copy }) => copy.service.unit);
+  // The other instances also learn of the steps that fencing stands for.
+  const lost = [...down].filter(({ host }) => cluster.fences.some((one) => one.host === host)).map((
+    copy,
+  ) => ({
+    ...draftOf(copy.service.roleOf ? "demote" : "stop", copy, { kind: "plan" }),
+    fences: new Set([copy.host.name]),
+  }));
+  const units = Map.groupBy([...due, ...lost].filter(notifies), ({ copy }) => copy.service.unit);
   if (units.size === 0) return [];
   const servicesOf = indexBy(cluster.services, ({ unit }) => unit);
-  const stepsOf = indexBy(all, ({ copy }) => copy.service.unit);
+  const stepsOf = indexBy([...all, ...lost], ({ copy }) => copy.service.unit);
   const postsAfter = new Map<Draft, readonly Draft[]>();
   const notices = [...units].flatMap(([unit, own]) => {
     const instances = servicesOf(unit).filter(({ roleOf }) => roleOf === null);
@@ -38,9 +48,15 @@ export function notificationsFor(
       ),
     );
     let earlier: readonly Draft[] = [];
+    const fences = new Set<NodeName>();
     return PHASES.flatMap((operation) => {
-      const steps = own.filter(({ task, isUnderWay }) => task === operation && !isUnderWay);
-      if (steps.length === 0) return [];
+      const phase = own.filter(({ task, isUnderWay }) => task === operation && !isUnderWay);
+      const steps = phase.filter((step) => !lost.includes(step));
+      // The DC does not plan beyond fencing.
+      const isBeyond = (): boolean =>
+        steps.length === 0 && fences.size > 0 && !cluster.problem.assumes.fencing;
+      if (phase.length === 0 || isBeyond()) return [];
+      for (const step of steps) for (const name of step.fences) fences.add(name);
       const round = (type: "pre" | "post"): Draft[] =>
         [...active].map((copy) => {
           const reason = { kind: "notice", when: type, operation, of: unit.name } as const;
@@ -51,14 +67,18 @@ export function notificationsFor(
             notify_operation: operation,
             ...lists,
           };
-          return { ...draftOf("notify", copy, reason), meta };
+          return { ...draftOf("notify", copy, reason), meta, fences: new Set(fences) };
         });
       const pre = round("pre");
       for (const { copy } of steps) {
         if (operation === "stop") active.delete(copy);
         if (operation === "start") active.add(copy);
       }
-      const post = round("post");
+      for (const step of phase) for (const name of step.fences) fences.add(name);
+      const post = isBeyond() ? [] : round("post");
+      if (steps.length === 0) {
+        for (const notice of post) for (const one of pre) link(one, notice, true);
+      }
       const outside = steps.flatMap(({ after }) => [...after.keys()])
         .filter(({ copy }) => copy.service.unit !== unit);
       for (const notice of pre) {
@@ -70,7 +90,7 @@ export function notificationsFor(
         for (const notice of post) link(step, notice, true);
         postsAfter.set(step, post);
       }
-      earlier = post.length > 0 ? post : steps;
+      earlier = [post, steps, pre].find(({ length }) => length > 0) ?? earlier;
       return [...pre, ...post];
     });
   });

@@ -129,15 +129,16 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     );
     const hasFreeNode = outlooks.entries().some(([{ isUp }, { displaces }]) => isUp || !displaces);
     for (const [copy, { score, spared, displaces }] of service.roleOf ? [] : outlooks) {
-      // Colocations can make up for a negative score.
-      const isNegative = copy.score < 0 && score < 0 && spared === 0;
+      // Colocations can make up for the negative score of a single resource.
+      const isNegative = copy.score < 0 && spared === 0 &&
+        (score < 0 || service.unit.clone !== null);
       // One more instance is not worth stopping a dependent.
       const intrudes = displaces && service.unit.clone !== null && !copy.isUp && hasFreeNode;
       if (!isNegative && !intrudes) continue;
       outlooks.delete(copy);
       records.set(copy, isNegative ? NEGATIVE : TAKEN);
     }
-    const rankOf = ranksOf(outlooks);
+    const rankOf = ranksOf(outlooks, (copy) => capacity.crowds(copy));
     const isRunning = service.max === 1 && options.some(({ isUp }) => isUp);
     const chosen: Copy[] = [];
     const siblings = new Map<unknown, number>();
@@ -189,7 +190,10 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     if (service.unit.clone?.isUnique && service.roleOf === null) {
       // An instance keeps its node if it can, and moves to a better one only if no other is free.
       let pools = [...Map.groupBy(open, ({ instance }) => instance).values()];
-      const isActive = ([copy]: readonly Copy[]) => peersOf(copy as Copy).some(({ isUp }) => isUp);
+      const isActive = ([copy]: readonly Copy[]) =>
+        peersOf(copy as Copy).some(({ isUp, host }) =>
+          isUp && !cluster.fences.some((one) => one.host === host)
+        );
       const canStay = (pool: readonly Copy[]): boolean => pool.some(({ isUp }) => isUp);
       pools = pools.filter((pool) => !(canStay(pool) && pick(pool, ({ isUp }) => isUp)));
       const homes = new Set(pools.flat().filter(({ isUp }) => isUp).map(({ host }) => host));

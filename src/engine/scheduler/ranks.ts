@@ -22,7 +22,10 @@ export function flawsAgainst(copy: Copy, { flaws }: Outlook): readonly Flaw[] {
 }
 
 /** The rank of each option. 0 is best. */
-export function ranksOf(outlooks: ReadonlyMap<Copy, Outlook>): (copy: Copy) => number {
+export function ranksOf(
+  outlooks: ReadonlyMap<Copy, Outlook>,
+  crowds: (copy: Copy) => boolean,
+): (copy: Copy) => number {
   if (outlooks.values().every(({ flaws }) => flaws.length === 0)) return () => 0;
   const flawed = [...outlooks].map(([copy, outlook]) => (
     { copy, ...outlook, flaws: flawsAgainst(copy, outlook) }
@@ -30,7 +33,10 @@ export function ranksOf(outlooks: ReadonlyMap<Copy, Outlook>): (copy: Copy) => n
   // A hint is no reason to displace a running resource, so an occupied node shares the hints.
   const hints = flawed.flatMap(({ flaws }) => flaws).filter(({ kind }) => FLAWS[kind].isHint);
   const options = flawed.map((one) => (
-    { ...one, rank: rankOfFlaws(one.displaces ? [...one.flaws, ...hints] : one.flaws) }
+    {
+      ...one,
+      rank: rankOfFlaws(one.displaces || crowds(one.copy) ? [...one.flaws, ...hints] : one.flaws),
+    }
   ));
   const most = Math.max(...options.map(({ running }) => running));
   const able = options.filter(({ running }) => running === most);

@@ -200,9 +200,14 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
         .map((then) => ({ first, firstGoes, then, thenGoes, scope, strength, quorum }))
     );
   };
-  const directions = ["down", "up"] as const;
+
   const orders = one.kind === "serialize"
-    ? directions.flatMap((a) => directions.flatMap((b) => link(firsts, a, thens, b, false, null)))
+    ? [
+      ...link(firsts, "down", thens, "down", false, null),
+      ...link(firsts, "down", thens, "up", false, null),
+      ...link([thens], "down", firsts.flat(), "up", false, null),
+      ...link(firsts, "up", thens, "up", false, null),
+    ]
     : [
       ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum),
       ...!one.symmetrical ? [] : firsts.flatMap((members) =>

@@ -64,7 +64,7 @@ export function* solveInStages(problem: Problem): Generator<void, Schedule> {
     const planned = without(held, sorted.order);
     const behind = stepsBehindOperations(cluster, planned);
     const due = without(behind, planned);
-    const notices = notificationsFor(cluster, placement.chosen, due, planned);
+    const notices = notificationsFor(cluster, placement.chosen, change, due, planned);
     const all = notices.length === 0 ? { order: due } : inRunOrder([...due, ...notices]);
     if ("cycle" in all) {
       learn(limitsOfCycle(all.cycle));

@@ -31,7 +31,9 @@ export function draftsFor(
   const others = [...placement.chosen].filter((copy) =>
     copy.service.roleOf === null && !change.up.has(copy) && !change.down.has(copy)
   );
-  const extras = others.flatMap((copy) => [...reloadOf(copy), ...announcementOf(copy, drafts)]);
+  const extras = others.flatMap((
+    copy,
+  ) => [...reloadOf(copy), ...announcementOf(copy, drafts, cluster)]);
   return { ...drafts, all: [...drafts.all, ...extras] };
 }
 
@@ -141,8 +143,9 @@ function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: O
       if (seen[way].has(from)) return;
       seen[way].add(from);
       for (const order of cluster.ordersOf(from.service)) {
-        const isOwn = way === goes || from !== copy || order.firstGoes === "down";
-        if (order.thenGoes === way && isOwn) apply(order, from, isPathNeeded);
+        const isOwn = from === copy && way === goes;
+        const passes = order.firstGoes === way && order.strength !== "sequence";
+        if (order.thenGoes === way && (isOwn || passes)) apply(order, from, isPathNeeded);
       }
     }
 
@@ -168,6 +171,7 @@ function linkReplacements(
 ): void {
   const { problem, primariesOf, dependentsOf } = cluster;
   const leaving = indexBy(drafts.down.keys(), ({ host }) => host);
+  const leavers = indexBy(change.down, ({ service }) => service.unit);
   for (const [copy, { first: step }] of drafts.up) {
     const { service, host } = copy;
     const after = (other: Copy, isNeeded: boolean): void => {
@@ -189,8 +193,9 @@ function linkReplacements(
     }
     for (const one of [...primariesOf(service), ...dependentsOf(service)]) {
       const enemy = one.dependent === service ? one.primary : one.dependent;
-      for (const other of one.score <= -INFINITY ? enemy.copies : []) {
-        if (placeOf(one, other) === placeOf(one, copy)) after(other, true);
+      for (const other of one.score <= -INFINITY ? leavers(enemy.unit) : []) {
+        const counts = other.service === enemy || (enemy.position === 0 && !enemy.roleOf);
+        if (counts && placeOf(one, other) === placeOf(one, copy)) after(other, true);
       }
     }
     // A dependent does not go up while the start or promotion of its primary is deferred.
@@ -243,12 +248,20 @@ const reloadOf = (copy: Copy): readonly Draft[] =>
     : [];
 
 /** After a split brain, the remaining virtual IP sends gratuitous ARP once it is alone. */
-function announcementOf(copy: Copy, { down }: Drafts): readonly Draft[] {
+function announcementOf(
+  copy: Copy,
+  { down }: Drafts,
+  { problem, fences }: Cluster,
+): readonly Draft[] {
   const { service: { unit, member }, host, seen } = copy;
   if (!unit.needsAnnouncement || !member.isVirtualIp) return [];
   if (!isMember(host) || host.standing === "maintenance" || host.unclean !== null) return [];
   if (seen.state !== "started" || seen.busy || seen.failure || seen.change === "reload") return [];
-  const others = peersOf(copy).filter((one) => one !== copy && one.seen.state !== "stopped");
+  const isGone = (one: Copy): boolean =>
+    problem.assumes.fencing && fences.some(({ host }) => host === one.host);
+  const others = peersOf(copy).filter((one) =>
+    one !== copy && one.seen.state !== "stopped" && !isGone(one)
+  );
   if (!others.every((one) => down.has(one))) return [];
   const step = draftOf("announce", copy, { kind: "wasDoubled" });
   for (const other of others) link(down.get(other)?.last, step, true);
