@@ -630,10 +630,14 @@ export class Executor {
     readonly gone: readonly ResourceId[];
   } {
     const { records, gone } = this.#changes.since(base, this.#records.values());
-    const reports = records.map((record) =>
+    // A former name lingers until its last monitor ends. Its service has not stopped.
+    const lingers = (record: ExecutorResourceState): boolean =>
+      record.config === null && record.state === "stopped" && pendingActionOf(record) === null;
+    const reports = records.filter((record) => !lingers(record)).map((record) =>
       [record.id, resourceReportOf(record, this.#rules.agents, this.digest, now)] as const
     );
-    return { resources: Object.fromEntries(reports), gone };
+    const dropped = records.filter(lingers).map(({ id }) => id);
+    return { resources: Object.fromEntries(reports), gone: [...gone, ...dropped] };
   }
 
   /**
