@@ -71,7 +71,8 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
       const lost = !firsts.some(stays)
         ? firsts.find((one) => one.isUp || chosen.has(one))
         : firsts.find((one) =>
-          (one.isUp && down.has(one) && (one.host === copy.host || isUnexpected(one))) ||
+          (one.isUp && down.has(one) &&
+            ((one.host === copy.host && isWorking(one)) || isUnexpected(one))) ||
           rises(one) && (unit.clone !== null || one.host === copy.host) &&
             (one.isUp || (order.scope === "cluster" && !limits.spared.has(copy)))
         );

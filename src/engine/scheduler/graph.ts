@@ -46,7 +46,7 @@ export const isMigration = ({ task }: Draft): boolean =>
 
 /**
  * Sorts the steps so that each follows its predecessors. A link that is not needed gives way where
- * it would close a cycle. Returns the first cycle that has no such link, or that has a migration.
+ * it would close a cycle. Returns the first cycle that has no such link.
  */
 export function inRunOrder(
   drafts: readonly Draft[],
@@ -66,7 +66,7 @@ export function inRunOrder(
         const from = path.findIndex(({ step }) => step === first);
         const cycle = path.slice(from).map(({ step }) => step);
         const weak = cycle.findLastIndex((step, at) => !step.after.get(cycle[at + 1] ?? first));
-        if (weak < 0 || cycle.some(isMigration)) return { cycle };
+        if (weak < 0) return { cycle };
         cycle[weak]?.after.delete(cycle[weak + 1] ?? first);
         for (const { step } of path.splice(from + weak + 1)) onPath.delete(step);
       } else if (!done.has(first)) {

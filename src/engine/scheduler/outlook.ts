@@ -95,10 +95,6 @@ function pullsOf(
     const here = best.get(place);
     if (score >= INFINITY) {
       if (here === undefined) return NOTHING;
-      // A promotion score matters to an instance only if the clone must leave out a node.
-      if (dependent.roleOf === primary && !isLimited(primary, cluster.problem)) {
-        return { ...here, score: 0 };
-      }
       return link.attribute === "#uname" ? here : { ...here, flaws: NONE, company: NONE };
     }
     // The weaker the colocation, the less the dependent's own wishes count.
@@ -108,11 +104,12 @@ function pullsOf(
       .reduce<Outlook | undefined>((found, [, one]) => better(found, one), undefined) ?? NOTHING;
     return { ...NOTHING, ...wish, spared, targets, running, displaces: (here?.stable ?? 0) > 0 };
   });
-  const isMoved = pulls.some(({ isMove }) => isMove);
+  const isMoved = link.influence && outlooks.values().some(({ isMove }) => isMove);
+  if (isMoved) return pulls;
   const isForeignClone = dependent.unit.clone !== null && dependent.unit !== primary.unit &&
     dependent.roleOf === null;
   const moves = mayMove(link, cluster);
-  if (moves && (isMoved || !isForeignClone || score < 0)) return pulls;
+  if (moves && (!isForeignClone || score < 0)) return pulls;
   const top = pulls.reduce<Outlook | undefined>(better, undefined) ?? NOTHING;
   return pulls.map((pull, at) =>
     !options[at]?.isUp

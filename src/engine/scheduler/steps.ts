@@ -171,6 +171,7 @@ function linkReplacements(
 ): void {
   const { problem, primariesOf, dependentsOf } = cluster;
   const leaving = indexBy(drafts.down.keys(), ({ host }) => host);
+  const servicesOf = indexBy(cluster.services, ({ unit }) => unit);
   const leavers = indexBy(change.down, ({ service }) => service.unit);
   for (const [copy, { first: step }] of drafts.up) {
     const { service, host } = copy;
@@ -191,28 +192,34 @@ function linkReplacements(
         (isExclusive && isPeer && other.host.standing !== "unclean");
       if (isInTheWay && !overlap.skips(other, "down", copy, "up")) after(other, true);
     }
-    for (const one of [...primariesOf(service), ...dependentsOf(service)]) {
-      const enemy = one.dependent === service ? one.primary : one.dependent;
+    // The colocations of a group hold for each of its members.
+    const [leader = service] = service.unit.group?.isColocated && !service.roleOf
+      ? servicesOf(service.unit)
+      : [];
+    const links = [...new Set([service, leader])].flatMap(primariesOf);
+    for (const one of [...links, ...dependentsOf(service)]) {
+      const enemy = one.primary !== service ? one.primary : one.dependent;
       for (const other of one.score <= -INFINITY ? leavers(enemy.unit) : []) {
         const counts = other.service === enemy || (enemy.position === 0 && !enemy.roleOf);
         if (counts && placeOf(one, other) === placeOf(one, copy)) after(other, true);
       }
     }
     // A dependent does not go up while the start or promotion of its primary is deferred.
-    for (const one of primariesOf(service).filter(({ score }) => score >= INFINITY)) {
+    for (const one of links.filter(({ score }) => score >= INFINITY)) {
       const here = one.primary.copies.filter((other) => placeOf(one, other) === placeOf(one, copy));
       const of = here.flatMap((other) => drafts.up.get(other)?.first ?? []);
       const isServed = here.some((other) => other.isUp && !change.down.has(other));
       if (of.length > 0 && !isServed && !service.member.overlaps) step.needs.push({ of, count: 1 });
     }
-    if (problem.policy.placementStrategy === "default" || service.roleOf !== null) continue;
+    if (problem.policy.placementStrategy === "default" || !needsCapacity(copy)) continue;
     for (const other of leaving(host)) {
-      if (other.service !== service && other.service.member.utilization.size > 0) {
-        after(other, false);
-      }
+      if (other.service !== service && needsCapacity(other)) after(other, true);
     }
   }
 }
+
+const needsCapacity = ({ service: { roleOf, member } }: Copy): boolean =>
+  roleOf === null && member.utilization.values().some((need) => need > 0);
 
 export const PHASES = ["demote", "stop", "start", "promote"] as const;
 
