@@ -51,6 +51,12 @@ export const PLANNER_REGRESSIONS: readonly Regression[] = [
     test: ["tests/unit/engine/scheduler/replanning_test.ts", "keep their destinations"],
   },
   {
+    bug: "a destination chosen while a daemon restarted moved a healthy resource",
+    file: "src/engine/scheduler/planner/input/next_input.ts",
+    guards: [["input.nodes.some(isNodePending)", "false"]],
+    test: ["tests/unit/engine/scheduler/replanning_test.ts", "while a node's daemon restarts"],
+  },
+  {
     bug: "with on_fail = demote, a failed demotion was repeated forever",
     file: "src/model/state/on_fail.ts",
     guards: [["isLastingPolicy(inherited)", "true"]],

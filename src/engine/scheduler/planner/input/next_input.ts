@@ -48,9 +48,11 @@ export function plannerInputForNextPlan(
   // Discard the destination nodes if node attributes have changed. Promotion scores are node
   // attributes, so another instance may now be the best one to promote.
   const discardsTargets = !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
+  // A plan that lacked a node's state may have placed elsewhere what is running there.
+  const targets = input.nodes.some(isNodePending) ? input.targets : transition.targets ?? [];
   return {
     ...next,
-    targets: discardsTargets ? [] : transition.targets ?? [],
+    targets: discardsTargets || wasIdle ? [] : targets,
     history: isNewStart
       ? newPlanLoopDetectionState(next)
       : appendToPlanLoopHistory(input.history, transition, next),
