@@ -26,6 +26,12 @@ export function copiesToSpare(
     const all = successorsOf(copy).map((one) => waits.get(drafts.up.get(one)?.first as Draft));
     return all.every(Boolean) ? all[0] ?? undefined : undefined;
   };
+  /** The wait of the support for whose start the copy would restart. */
+  const delayOfCause = (copy: Copy): Wait | undefined => {
+    const cause = change.causes.get(copy);
+    const start = cause?.isUp === false ? drafts.up.get(cause)?.first : undefined;
+    return start && (waits.get(start) ?? undefined);
+  };
   const cannotRestart = (copy: Copy): boolean =>
     copy.service.roleOf === null && successorsOf(copy).every(({ seen }) => seen.isUnready);
 
@@ -36,7 +42,7 @@ export function copiesToSpare(
     const { copy } = step;
     if (drafts.down.get(copy)?.first !== step) continue;
     const before = [...step.after].filter(([, isNeeded]) => isNeeded).map(([first]) => first);
-    const gap = (isWorking(copy) ? gapAfter(copy) : undefined) ??
+    const gap = (isWorking(copy) ? gapAfter(copy) ?? delayOfCause(copy) : undefined) ??
       before.map((first) => gaps.get(first)).find(Boolean);
     if (gap !== undefined) gaps.set(step, gap);
     if ((isWorking(copy) && cannotRestart(copy)) || before.some((one) => doomed.has(one))) {

@@ -103,9 +103,11 @@ Deno.test("a cloned group with notify and max waits for the probes on other node
 });
 
 Deno.test("a clone's dependent does not restart for an instance that cannot start yet", () => {
-  const tables = { ...twoClones({}), order: [{ first: "dbs", then: "apps" }] };
-  const input = tableInput(tables, { has: { db: UNKNOWN } }, { has: { db: RUNS, app: RUNS } });
-  assertEquals(plan(input).filter((id) => id.endsWith("n2")), []);
+  const tables = { ...twoClones({ interleave: false }), order: [{ first: "dbs", then: "apps" }] };
+  for (const n1 of [{ has: { db: UNKNOWN } }, { outdated: "installing" }] as const) {
+    const input = tableInput(tables, n1, { has: { db: RUNS, app: RUNS } });
+    assertEquals(plan(input).filter((id) => id.endsWith("n2")), []);
+  }
 });
 
 Deno.test("an anti-colocation of interleaved clones applies to every instance", () => {
