@@ -246,6 +246,7 @@ Deno.test("if the active node shuts down in maintenance mode, its peer still sho
 Deno.test("every node logs each command and its user exactly once, even across a daemon restart", () => {
   const rig = settled();
   rig.sendRequest(N1, stop("web"), "alice (uid 1001)");
+  rig.run(100);
   rig.sendRequest(N1, stop("web"), "bob (uid 1002)");
   rig.run(100);
   rig.sendRequest(N2, maintenance(true, N2), "bob (uid 1002)");
