@@ -25,8 +25,11 @@ export function notificationsFor(
   all: readonly Draft[],
 ): readonly Draft[] {
   const notifies = ({ copy }: Draft): boolean => copy.service.unit.clone?.notifies === true;
-  // The other instances also learn of the steps that fencing stands for.
-  const lost = [...down].filter(({ host }) => cluster.fences.some((one) => one.host === host)).map((
+  // The other instances also learn of the steps that fencing stands for. A forecast shows the
+  // daemon's plan after the fencing, which no longer has those steps.
+  const { assumes } = cluster.problem;
+  const fenced = assumes.fencing && !assumes.operations ? [] : cluster.fences;
+  const lost = [...down].filter(({ host }) => fenced.some((one) => one.host === host)).map((
     copy,
   ) => ({
     ...draftOf(copy.service.roleOf ? "demote" : "stop", copy, { kind: "plan" }),

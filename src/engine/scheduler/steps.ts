@@ -129,9 +129,10 @@ function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: O
       if (strength === "sequence") return;
       // The copies of a single resource all have the same orders, so one stands for the rest.
       const isSingle = order.first.length === 1 && order.first[0]?.unit.clone === null;
+      const moving = changing.filter((one) => drafts[firstGoes].has(one));
       const idle = !isSingle
-        ? all.filter((one) => !changing.includes(one))
-        : changing.length > 0
+        ? all.filter((one) => !moving.includes(one))
+        : moving.length > 0
         ? []
         : all.filter(({ host }) => host === from.host);
       for (const first of idle) {

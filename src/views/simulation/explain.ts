@@ -87,7 +87,8 @@ function explainOne(simulation: Simulation, instance: Instance): PlacementExplan
   const { schedule, scene, before } = simulation;
   const { id, copies } = instance;
   const active = activeCopies(instance, before);
-  const target = copies.find((copy) => schedule.chosen.has(copy));
+  const chosen = copies.filter((copy) => schedule.chosen.has(copy));
+  const target = chosen.find(({ held }) => held === null) ?? chosen[0];
   const role = target && roleCopyOf(instance, target);
   const blocked = simulation.blocked(instance);
   const [effect] = effectsOf(simulation.planned(instance), false);
