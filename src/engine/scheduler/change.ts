@@ -63,7 +63,7 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
       const [first] = order.first;
       if (member.overlaps && first?.unit === unit && !first.member.overlaps) continue;
       const firsts = firstsOf(order, copy).filter((one) =>
-        one.host === copy.host || !isGrouped(one, copy)
+        one.host === copy.host || !isGrouped(one, copy) || isUnexpected(one)
       );
       if (firsts.some(isInFlight)) continue;
       const rises = (one: Copy): boolean => chosen.has(one) && !stays(one);

@@ -25,6 +25,8 @@ export interface Outlook {
   readonly score: Score;
   /** The number of copies that are up already. */
   readonly stable: number;
+  /** Grows with each copy, and more for an earlier turn. It decides between dependents. */
+  readonly precedence: number;
   /** An administrator has asked for a move to this node. */
   readonly isMove: boolean;
   /** A running dependent would have to leave the node. */
@@ -40,6 +42,7 @@ export const NOTHING: Outlook = {
   flaws: NONE,
   score: 0,
   stable: 0,
+  precedence: 0,
   isMove: false,
   displaces: false,
   company: NONE,
@@ -155,6 +158,7 @@ const add = (one: Outlook, other: Outlook): Outlook => ({
   flaws: joined(one.flaws, other.flaws),
   score: addScores(one.score, other.score),
   stable: one.stable + other.stable,
+  precedence: one.precedence + other.precedence,
   isMove: one.isMove || other.isMove,
   displaces: one.displaces || other.displaces,
   company: joined(one.company, other.company),

@@ -51,6 +51,7 @@ const CRITERIA: readonly (readonly [Criterion, (candidate: Candidate) => number]
   ["stability", ({ copy }) => !isSticky(copy) ? 1 : copy.seen.state === "promoted" ? -1 : 0],
   ["stability", ({ outlook }) => -outlook.stable],
   ["stability", ({ copy }) => isSticky(copy) && copy.broken ? 1 : 0],
+  ["dependents", ({ outlook }) => -outlook.precedence],
   ["load", ({ load }) => load],
   ["stability", ({ copy }) => copy.isUp ? 0 : 1],
 ];
@@ -71,6 +72,7 @@ const NEGATIVE: ScorePart = { name: "a negative score", score: -INFINITY };
 export function* place(cluster: Cluster, limits: Limits): Generator<void, Placement> {
   const { problem, primariesOf } = cluster;
   const priorities = turnsOf(cluster);
+  const precedences = new Map(priorities.keys().map((one, turn) => [one, priorities.size - turn]));
   const stays = (copy: Copy): boolean =>
     copy.isUp && (copy.held !== null || limits.pinned.has(copy));
   const isSpared = (copy: Copy): boolean => limits.spared.has(copy) || isAnchored(copy);
@@ -111,6 +113,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
       flaws: problem.flaws.size === 0 ? NONE : flawsOf(copy, cluster),
       score: addScores(addScores(copy.score, following(copy)), anchorOf(copy, cluster)),
       stable: Number(isSticky(copy)),
+      precedence: precedences.get(copy.service) ?? 0,
       isMove: copy.parts.some(({ kind }) => kind === "move"),
       displaces: false,
       company: capacity.matters && copy.service.roleOf === null ? [copy] : NONE,
@@ -194,14 +197,15 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
         peersOf(copy as Copy).some(({ isUp, host }) =>
           isUp && !cluster.fences.some((one) => one.host === host)
         );
-      const canStay = (pool: readonly Copy[]): boolean => pool.some(({ isUp }) => isUp);
+      const canStay = (pool: readonly Copy[]) => pool.some((one) => one.isUp && hasRoom(one));
       pools = pools.filter((pool) => !(canStay(pool) && pick(pool, ({ isUp }) => isUp)));
-      const homes = new Set(pools.flat().filter(({ isUp }) => isUp).map(({ host }) => host));
-      const away = pools.filter((pool) => !canStay(pool)).sort((a, b) =>
+      const staying = pools.filter(canStay);
+      const homes = new Set(staying.flat().filter(({ isUp }) => isUp).map(({ host }) => host));
+      const away = pools.filter((pool) => !staying.includes(pool)).sort((a, b) =>
         Number(isActive(b)) - Number(isActive(a))
       );
       const late = away.filter((pool) => !pick(pool, ({ host }) => !homes.has(host)));
-      for (const pool of [...pools.filter(canStay), ...late]) pick(pool);
+      for (const pool of [...staying, ...late]) pick(pool);
     } else while (pick(open));
     return chosen;
   }
