@@ -71,7 +71,7 @@ export const LOCATION_SCHEMA = {
     ROLE,
     null,
     'Limits the constraint to one role. For example, "promoted" affects only where a clone ' +
-      "is promoted.",
+      'is promoted. As in Pacemaker, a rule with "started" has no effect.',
     "every role",
   ),
   discovery: optionalKey(

@@ -18,6 +18,8 @@ export function scorerFor(problem: Problem, resolve: Resolver): Scorer {
   const { policy, now } = problem;
   const locationsOf = indexBy(
     problem.constraints.locations.flatMap((location) => {
+      // Pacemaker ignores such a rule. Applying it would move resources after a conversion.
+      if (location.role === "started" && location.where.kind === "rule") return [];
       const name = stripInstanceSuffix(location.resource);
       const instance = location.resource.slice(name.length);
       const services = resolve(name, location.role);
