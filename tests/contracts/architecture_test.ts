@@ -16,22 +16,6 @@ const VAGUE = /(^|_)(utils?|helpers?|managers?|misc|common|stuff|things?)(_|\.|$
 const MAX_GOLDEN_LINES = 150;
 
 /**
- * The allowed import cycles. To break any other cycle, move the shared code to a third file.
- * Type-only imports also count as part of a cycle, because a reader must follow them too.
- */
-const ALLOWED_CYCLES: readonly { readonly files: readonly string[]; readonly because: string }[] = [
-  {
-    files: ["action", "node", "resource"].map((name) => `src/engine/scheduler/state/${name}.ts`),
-    because: "one graph of data: a resource has actions, an action its node, a node its resources",
-  },
-  {
-    files: ["assign", "clone", "group", "primitive"]
-      .map((name) => `src/engine/scheduler/assign/${name}.ts`),
-    because: "what a colocation names gets its place first, whatever kind of resource it is",
-  },
-];
-
-/**
  * Matches code that uses unseeded randomness or its own seed variable. Random UUIDs are allowed,
  * because they only serve as unique names.
  */
@@ -184,9 +168,9 @@ Deno.test("every source file is reached from main.ts", () => {
   assertEquals(paths(dead), []);
 });
 
-Deno.test("the only import cycles are those in ALLOWED_CYCLES", () => {
-  const known = ALLOWED_CYCLES.map(({ files }) => files.join(" "));
-  assertEquals(importCycles().toSorted(), known.toSorted());
+// Type-only imports count too, because a reader must follow them.
+Deno.test("the source has no import cycle", () => {
+  assertEquals(importCycles(), []);
 });
 
 Deno.test("every export is imported by another source file or by a test", () => {

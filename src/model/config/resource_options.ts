@@ -61,18 +61,3 @@ export interface ResourceMetaAttributes {
 
 /** The consequence of a failed operation. */
 export type OnFail = "ignore" | "block" | "stop" | "restart" | "standby" | "fence" | "demote";
-
-/**
- * One `op` of a resource, without its timeout. An absent option has the cluster's or Pacemaker's
- * default.
- */
-export interface OperationOptions {
-  /** `monitor`, `start`, `stop`, `promote`, `demote`, `notify`, `migrate_to`, … */
-  readonly name: string;
-  /** 0 if the operation is not recurring. */
-  readonly interval: Millis;
-  /** The role in which a recurring monitor runs. Null means started or unpromoted. */
-  readonly role: ResourceRole | null;
-  readonly onFail?: OnFail;
-  readonly enabled?: boolean;
-}
