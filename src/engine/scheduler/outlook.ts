@@ -103,7 +103,10 @@ function pullsOf(
     // The weaker the colocation, the less the dependent's own wishes count.
     const wish = { score: Math.round((here?.score ?? 0) * score / INFINITY) };
     if (score > -INFINITY) return { ...NOTHING, ...wish };
-    const { spared, targets, running } = best.entries().filter(([other]) => other !== place)
+    // An administrator's move may evict the dependent.
+    const evicts = copy.parts.some(({ kind }) => kind === "move");
+    const { spared, targets, running } = best.entries()
+      .filter(([other]) => evicts || other !== place)
       .reduce<Outlook | undefined>((found, [, one]) => better(found, one), undefined) ?? NOTHING;
     return { ...NOTHING, ...wish, spared, targets, running, displaces: (here?.stable ?? 0) > 0 };
   });

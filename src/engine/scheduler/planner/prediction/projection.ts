@@ -22,7 +22,8 @@ export interface PredictedPlanAndOutcome {
 export function* predictPlanOutcomeInStages(
   clusterState: ClusterState,
 ): Generator<void, PredictedPlanAndOutcome> {
-  const first = initialScheduleInput(clusterState);
+  // A plan ends at a running operation, so the prediction begins after those.
+  const first = predictClusterStateAfterActions([], initialScheduleInput(clusterState));
   const planned = yield* computePlanInStages(first);
   const checked = assumePendingHealthChecksPass(planned.actions, first);
   const transition = checked === null ? planned : yield* computePlanInStages(checked);
