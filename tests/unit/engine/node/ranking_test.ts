@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { asUnitName, type NodeName } from "../../../../src/model/mod.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
+import { submitRequest } from "../../cli/simulated_cluster.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const DUMMY = 'agent = "ocf:heartbeat:Dummy"';
@@ -109,7 +110,7 @@ Deno.test("a past check failure only breaks a tie between promotion scores", () 
 
 Deno.test("a move to a replica with a negative score is refused, even with force", () => {
   const rig = replicated([100, -1000]).boot();
-  assertMatch(rig.sendRequest(n1, { ...MOVE, force: true }) ?? "", /promotion score -1000/);
+  assertMatch(submitRequest(rig, n1, { ...MOVE, force: true }) ?? "", /promotion score -1000/);
   assertEquals(rig.during(5000), []);
 });
 
