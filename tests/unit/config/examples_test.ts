@@ -28,8 +28,8 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
   "constraints.toml": [
     "web-shop node1, db-files node1, db-address node1, postgresql node1, web-admin node2, " +
     "backup node3, connected, Started [node1 node2 node3]",
-    "web-shop node2, db-files node2, db-address node2, postgresql node2, web-admin node3, " +
-    "backup node3, connected, Started [node2 node3]",
+    "web-shop node2, db-files node3, db-address node3, postgresql node3, web-admin node3, " +
+    "backup node2, connected, Started [node2 node3]",
   ],
   "fencing.toml": WEB,
   "floating-ip.toml": [
