@@ -2,7 +2,7 @@
  * The output format of Pacemaker's crm_mon: rows as plain data, and their text renderer.
  *
  * `status/text/rows.ts` builds the rows from the snapshot of a running cluster, and
- * `simulation/rows.ts` builds them from the scheduler's working set. The rows are rendered as text,
+ * `simulation/status.ts` builds them from a simulated cluster. The rows are rendered as text,
  * as tables on the status page, or as XML (`crm_mon --as-xml`).
  *
  * The wording, its order and the short form of clone sets match Pacemaker 2.1.5. `deno task

@@ -5,10 +5,10 @@ import { readSources } from "../sources.ts";
 const files = await readSources();
 const textOf = (name: string): string => files.find(({ path }) => path === name)?.text ?? "";
 
-Deno.test("the paths in NOTICE exist", () => {
-  const named = textOf("NOTICE").match(/\b(?:src|tests|docs)\/[\w/.]*[\w/]/g) ?? [];
+Deno.test("the translated files that NOTICE lists are gone", () => {
+  const named = textOf("NOTICE").match(/(?<=^ {2})src\/\S+(?=$| +except)/gm) ?? [];
   assert(named.length > 0);
-  assertEquals(named.filter((name) => !files.some(({ path }) => path.startsWith(name))), []);
+  assertEquals(named.filter((name) => files.some(({ path }) => path.startsWith(name))), []);
 });
 
 Deno.test("README.md, LICENSE and NOTICE name each license of the packages", () => {
