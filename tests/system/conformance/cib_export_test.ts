@@ -88,7 +88,15 @@ withPacemaker(
     let [withActions, agreeing] = [0, 0];
     for (const [name, generated] of GENERATED) {
       const config = withRunnableResources(generated);
-      const free = { ...config, colocations: [], colocationSets: [] };
+      const free = {
+        ...config,
+        colocations: [],
+        colocationSets: [],
+        // Unlike Pacemaker, hb starts an instance on the only node that may promote it.
+        locations: config.locations.filter(({ role }) => role !== "promoted"),
+        // Pacemaker can start `then` of such an order although no instance of `first` runs.
+        orders: config.orders.filter(({ requireAll, symmetrical }) => requireAll || symmetrical),
+      };
       const [planned, whole] = [await plannedByPacemaker(free), await plannedByPacemaker(config)];
       if (planned === null) continue;
       assertEquals(anywhere(plannedByHb(free)), anywhere(planned), name);
