@@ -23,6 +23,7 @@ const MAP_KEYS = [
   "settings",
   "unreachable",
   "utilization",
+  "versions",
   "written",
 ];
 
