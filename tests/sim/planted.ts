@@ -225,13 +225,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     seed: 7,
   },
   {
-    bug: "a move for a failed health check is abandoned when the stop ends the check",
-    file: "src/engine/scheduler/planner/rules/retries.ts",
-    guards: [["resources?.[id]?.checkFault !== undefined", "false"]],
-    focus: "outages",
-    seed: 41,
-  },
-  {
     bug: "a failed start is never retried",
     file: "src/engine/scheduler/planner/rules/retries.ts",
     guards: [["if (!input.config.retryFailed) return false;", "return false;"]],

@@ -63,6 +63,12 @@ export const PLANNER_REGRESSIONS: readonly Regression[] = [
     test: ["tests/unit/engine/scheduler/clones_test.ts", "only if its demotion fails"],
   },
   {
+    bug: "a move for a failed health check was abandoned when the stop ended the check",
+    file: "src/engine/scheduler/planner/rules/retries.ts",
+    guards: [["resources?.[id]?.checkFault !== undefined", "false"]],
+    test: ["tests/unit/engine/node/ranking_test.ts", "although the stop ends the failing check"],
+  },
+  {
     bug: "a failed promotion was repeated without a pause",
     file: "src/engine/scheduler/planner/rules/preferences.ts",
     guards: [["one.promotionBackoff", "false"]],

@@ -161,6 +161,13 @@ Deno.test("a group whose service breaks retries a node on which only its address
   assertEquals(rig.runsOn(n1), ["vip", "app"]);
 });
 
+Deno.test("a move to a retried node continues although the stop ends the failing check", () => {
+  const rig = failing(new ServiceRig(WEB), "start vip n1").boot();
+  failing(rig).during(6 * MINUTE);
+  FAULTS["a failed check"](rig, [n2]);
+  assertEquals(rig.during(20_000), ["stop app n2", "stop vip n2", "start vip n1", "start app n1"]);
+});
+
 const onStorage = (name: string) => [
   '[[clone]]\nname = "all"\nof = "storage"',
   `[[colocation]]\nresource = "${name}"\nwith = "all"`,
