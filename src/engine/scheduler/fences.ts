@@ -23,8 +23,8 @@ export const uncleanHosts = ({ hosts }: Problem): ReadonlyMap<Host, Reason> =>
 
 /** A partition without quorum may fence only its own members. The DC goes last. */
 export function fencesOf(problem: Problem, unclean: ReadonlyMap<Host, Reason>): readonly Fence[] {
-  const { fencing, maintenance } = problem.policy;
-  if (fencing === null || maintenance) return [];
+  const { fencing } = problem.policy;
+  if (fencing === null || !managesAnything(problem)) return [];
   const targets = [...unclean].filter(([host]) => hasQuorum(problem) || isMember(host));
   const turns = targets.map(([host]) => host).sort((a, b) => Number(a.isDc) - Number(b.isDc));
   return targets.map(([host, reason]) => ({
@@ -35,6 +35,18 @@ export function fencesOf(problem: Problem, unclean: ReadonlyMap<Host, Reason>): 
       ? []
       : turns.slice(0, turns.indexOf(host)).map(({ name }) => name),
   }));
+}
+
+/** Otherwise fencing would recover nothing, and might end an administrator's work on the node. */
+function managesAnything({ policy, units, hosts }: Problem): boolean {
+  const paused = hosts.filter(({ standing }) => standing === "maintenance");
+  return !policy.maintenance &&
+    units.some(({ clone, members }) =>
+      members.some(({ id, meta }) =>
+        meta.managed !== false && !meta.maintenance &&
+        (clone !== null || !paused.some(({ sightings }) => sightings.get(id)?.state === "started"))
+      )
+    );
 }
 
 /** Without a majority, both sides fence. The side with the more important resources goes first. */

@@ -13,7 +13,7 @@ import { computePlan, type ScheduleInput } from "../../../../src/engine/schedule
 import { planViolations } from "./verify.ts";
 import { renderSimulationLines, simulateHbCluster } from "../../../../src/views/simulation/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { fencingConfigFor, STOPPED } from "./schedule_scenario.ts";
+import { fencingConfigFor, parseScheduleScenario, STOPPED } from "./schedule_scenario.ts";
 import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
 
 const CLONE = (name: string, of: string, ...more: readonly string[]) =>
@@ -146,4 +146,14 @@ Deno.test("a failed stop causes fencing, unless the stop failed because the agen
   assertEquals(after(5, "not installed"), ["fence n1"]);
   assertEquals(after(5, "not installed", true), []);
   assertEquals(after(4, "insufficient privileges", true), []);
+});
+
+Deno.test("a lost node is fenced only while hb manages some resource", () => {
+  const fences = (...lines: string[]) =>
+    computePlan(parseScheduleScenario(["fencing", "resource db", ...lines, "n3 unclean"])).fences
+      .length;
+  assertEquals(fences("n1: db", "n2:"), 1);
+  assertEquals(fences("unmanaged db", "n1: db", "n2:"), 0);
+  assertEquals(fences("n1:", "n2 maintenance: db"), 0);
+  assertEquals(fences("resource web", "n1: web", "n2 maintenance: db"), 1);
 });
