@@ -98,12 +98,25 @@ const each =
   (act: (host: BootedHost, service: Service) => Promise<unknown>): Event["run"] =>
   (host, services) => Promise.all(services.map((service) => act(host, service)));
 
+const move: Event["run"] = (host, services) => {
+  const peer = host.name === "n1" ? "n2" : "n1";
+  return host.shell(services.map(({ kind }) => `hb move ${kind} ${peer} &`).join("") + "wait");
+};
+
+/** Cancels the unit's stop job, as a socket does for a client that connects at the wrong moment. */
+const startWhileStopping = (unit: string): string =>
+  `until [ $(systemctl is-active ${unit}) != active ]; do sleep 0.05; done
+systemctl --no-block start ${unit}`;
+
 export const EVENTS: Record<string, Event> = {
-  "a move": {
-    run: async (host, services) => {
-      const peer = host.name === "n1" ? "n2" : "n1";
-      await host.shell(services.map(({ kind }) => `hb move ${kind} ${peer} &`).join("") + "wait");
-    },
+  "a move": { run: move, expects: "moved" },
+  "a start during a move": {
+    run: (host, services) =>
+      Promise.all([
+        ...services.filter(({ kind }) => ["simple", "socket", "late"].includes(kind))
+          .map(({ units }) => host.shell(startWhileStopping(units.at(-1)!))),
+        move(host, services),
+      ]),
     expects: "moved",
   },
   "a crash of the process": {

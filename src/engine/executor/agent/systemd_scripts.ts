@@ -286,8 +286,8 @@ exit 7
  * Such processes could keep the service's port open or write to its disk. If systemctl exits with 5
  * (unit not loaded), the snippet reads the unit's state to decide whether the stop succeeded.
  *
- * While clients connect, a socket starts its service again after each stop. The snippet then stops
- * the socket too.
+ * A start cancels a stop job or follows it, so the snippet repeats the stop. A socket starts its
+ * service for as long as clients connect, so the snippet then stops the socket too.
  */
 const STOP = `stop_unit() {
   find_group
@@ -296,7 +296,7 @@ const STOP = `stop_unit() {
     if run_job; then
       [ -z "$group" ] || [ -n "$TriggeredBy" ] || has_processes || return 0
     else
-      [ $status = 5 ] || exit $status
+      case $status,$said in 5,* | *"Job for "*" canceled."*) ;; *) exit $status ;; esac
     fi
     read_state
     stays_down && break
