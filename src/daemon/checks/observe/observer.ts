@@ -33,8 +33,8 @@ import { ListenerScanner } from "./listeners.ts";
 const INTERVAL: Millis = 10_000;
 /** The delay before the scan that confirms a new socket. */
 const RECHECK: Millis = 2000;
-/** A command waits 3 s for a verification, which includes this wait. */
-const REFRESH_LIMIT: Millis = 1000;
+/** Longer than a command waits for a verification, so that it never takes old sockets for new. */
+const REFRESH_LIMIT: Millis = 5000;
 const FILE_INTERVAL: Millis = 60_000;
 /** The pause after a slow pass over the files is this many times as long as the pass. */
 const FILE_BACKOFF = 20;

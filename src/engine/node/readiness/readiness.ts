@@ -113,13 +113,15 @@ export class ResourceReadinessTracker {
     return this.#report.request;
   }
 
-  isAnswered(request: number): boolean {
-    return this.#ownAnswered >= request && this.membership.names.every((node) => {
+  /** Returns the nodes that have not answered the request yet. */
+  awaited(request: number): readonly NodeName[] {
+    const peers = this.membership.names.filter((node) => {
       const report = this.of(node);
       const answer = report?.answered[this.self];
-      return report === undefined ||
-        (answer?.generation === this.generation && answer.request >= request);
+      return report !== undefined &&
+        (answer?.generation !== this.generation || answer.request < request);
     });
+    return this.#ownAnswered < request ? [this.self, ...peers] : peers;
   }
 
   notePeer(report: NodeReport | null): void {

@@ -95,7 +95,7 @@ interface Stored extends Waiting {
   readonly changes: RuntimeSettingsByKey;
   readonly storedAt: Instant;
   readonly isTentative: boolean;
-  readonly warning?: string | undefined;
+  readonly warnings: readonly (string | undefined)[];
 }
 
 const REQUIRED: RequiredCommandConfirmations = { quorum: true, save: "required" };
@@ -220,8 +220,8 @@ export class CommandQueue {
     const isLate = now >= instantAfter(arrived, CONTACT_WITHIN);
     const lacksQuorum = missing !== null && this.#lacksQuorum(now);
     if (missing !== null && !isLate && !lacksQuorum) return [];
-    const isVerifying = verification !== null && !readiness.isAnswered(verification);
-    const awaitsPeers = isVerifying || (needs.reports && this.#lacksReports());
+    const verifying = verification === null ? [] : readiness.awaited(verification);
+    const awaitsPeers = verifying.length > 0 || (needs.reports && this.#lacksReports());
     if (awaitsPeers && !lacksQuorum && now < instantAfter(arrived, PEER_DATA_WITHIN)) return [];
     const verdict = lacksQuorum || isLate ? {} : this.#verdictOn(waiting, now);
     if (verdict === null) return [];
@@ -235,7 +235,11 @@ export class CommandQueue {
     }
     const { problem, warning } = verdict;
     if (problem !== undefined) return [{ ...verdict, kind: "reply", id: command.id, problem }];
-    return this.#write({ ...waiting, warning }, needs.allMembers === true, now);
+    const stale = isGuarded(command.request) && verifying.length > 0
+      ? `the readiness check of ${verifying.join(", ")} took more than ` +
+        `${PEER_DATA_WITHIN / 1000} s, so hb used the previous result`
+      : undefined;
+    return this.#write({ ...waiting, warnings: [warning, stale] }, needs.allMembers === true, now);
   }
 
   /** Returns null while the guard is still planning. */
@@ -260,7 +264,7 @@ export class CommandQueue {
   }
 
   #write(
-    waiting: Waiting & Pick<Stored, "warning">,
+    waiting: Waiting & Pick<Stored, "warnings">,
     isTentative: boolean,
     now: Instant,
   ): readonly Effect[] {
@@ -282,7 +286,7 @@ export class CommandQueue {
   }
 
   #finish(stored: Stored, now: Instant): readonly Effect[] {
-    const { command, needs, arrived, changes, storedAt, isTentative, warning } = stored;
+    const { command, needs, arrived, changes, storedAt, isTentative, warnings } = stored;
     const { self } = this.parts;
     const hasChanges = (peer: NodeName): boolean =>
       hasPeerReceivedRuntimeSettings(this.parts, peer, changes);
@@ -300,14 +304,14 @@ export class CommandQueue {
       return [reply(command, problem)];
     }
     if (isTentative) return this.#write(stored, false, now);
-    if (save === null) return [reply(command, null, warning)];
-    if (needs.save === "advised") return [reply(command, null, warning, save.problem)];
+    if (save === null) return [reply(command, null, ...warnings)];
+    if (needs.save === "advised") return [reply(command, null, ...warnings, save.problem)];
     return [
       save.problem === null
         ? reply(
           command,
           null,
-          warning,
+          ...warnings,
           warningIfOfflineNodesLackSetting(command.request, save.savedBy, this.parts),
         )
         : reply(command, save.problem),

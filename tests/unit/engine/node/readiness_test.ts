@@ -37,6 +37,7 @@ const BAN = {
 const DUMMY = 'agent = "ocf:heartbeat:Dummy"';
 const ONE_CPU = "utilization = { cpu = 1 }";
 const REFUSAL = /^n2 is not ready to run nginx: syntax error\. .* --force$/;
+const LATE = "the readiness check of n1, n2 took more than 3 s, so hb used the previous result";
 
 function verify(rig: Rig): Rig {
   rig.readiness.enable();
@@ -118,6 +119,15 @@ Deno.test("if it is unknown whether the peer could start the resources, hb does 
     for (const node of verifying) rig.sendInput(node, { kind: "readinessDue" });
     assertEquals([command(rig, STANDBY), rig.runsOn(n2)], ["accepted", ALL]);
     assertEquals(nagiosResultOf(status(rig)).code, 0);
+  }
+});
+
+Deno.test("a command that proceeds without a node's new readiness result names that node", () => {
+  for (const [duration, warning] of [[2500, undefined], [60_000, LATE]] as const) {
+    const rig = cluster({});
+    rig.readiness.duration = duration;
+    assertEquals(command(rig, MOVE), "accepted");
+    assertEquals(rig.effects(n1, "reply")[0]?.warning, warning);
   }
 });
 
