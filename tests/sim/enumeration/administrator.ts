@@ -122,6 +122,11 @@ export class Administrator {
     cluster.deliver(at, daemon, { kind: "request", id, request, confirm: true, wall: cluster.now });
     site.waitUntil(() => this.#replies.has(id), COMMAND_TIMEOUT);
     const { problem, warning } = this.#replies.get(id) ?? {};
+    // The administrator insists on a standby or ban that the guard refuses.
+    const isInsisted = request.kind === "standby" || request.kind === "ban";
+    if (isInsisted && !request.force && problem?.endsWith("--force")) {
+      return this.submit({ ...request, force: true }, at);
+    }
     const isUnsaved = warning !== undefined && site.connected.some((name) => site.isFull(name));
     return problem === null && !isUnsaved;
   }
