@@ -131,7 +131,6 @@ export function violationsOf(
 ): Pick<Limits, "vetoed" | "pinned"> {
   const vetoed = new Map<Copy, Wait>();
   const pinned = new Map<Copy, Wait>();
-  const fenced = new Set(cluster.fences.map(({ host }) => host));
   const stuck = (copy: Copy): Wait | undefined =>
     copy.isUp ? copy.held ?? limits.pinned.get(copy) ?? pinned.get(copy) : undefined;
 
@@ -186,7 +185,7 @@ export function violationsOf(
   };
 
   // Each limit can cause others. Finding them here saves a round of placement for each.
-  const falling = [...change.down].filter(({ host }) => !fenced.has(host)).reverse();
+  const falling = [...change.down].filter(({ host }) => !cluster.fenced.has(host)).reverse();
   for (let size = -1; size < vetoed.size + pinned.size;) {
     size = vetoed.size + pinned.size;
     for (const copy of falling) {

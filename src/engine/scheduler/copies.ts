@@ -16,7 +16,6 @@ import { meritsOf, type Scorer, scorerFor, totalOf } from "./scores.ts";
 import {
   type Copy,
   type Direction,
-  type Fence,
   type Hold,
   indexBy,
   isAnonymous,
@@ -67,7 +66,7 @@ interface Context {
 export function* servicesOf(
   problem: Problem,
   unclean: ReadonlyMap<Host, Reason>,
-  fences: readonly Fence[],
+  fenced: ReadonlySet<Host>,
 ): Generator<void, readonly [readonly Service[], Resolver]> {
   const services = problem.units.flatMap((unit) => flatten(unit, problem.hosts));
   const resolve = resolverFor(services);
@@ -75,7 +74,7 @@ export function* servicesOf(
   const context: Context = {
     problem,
     unclean,
-    fenced: new Set(fences.map(({ host }) => host)),
+    fenced,
     hostBans: problem.hosts.map((host) => hostBan(host, unclean.has(host))),
     doubtful: new Set(
       problem.hosts.filter(({ unclean, sightings }) =>
@@ -155,7 +154,7 @@ function copiesOf(service: Service, instance: string, context: Context): readonl
   const awaits = awaited.map(([{ name }]) => name);
   const wait = first(
     ...awaited.map(([host, reason]) =>
-      !(problem.assumes.fencing && fenced.has(host)) && fencingWait(host, reason)
+      !(problem.isSimulation && fenced.has(host)) && fencingWait(host, reason)
     ),
     quorumWait(service, ups.includes(true), problem),
     isLimited(service, problem) &&

@@ -25,11 +25,8 @@ export function notificationsFor(
   all: readonly Draft[],
 ): readonly Draft[] {
   const notifies = ({ copy }: Draft): boolean => copy.service.unit.clone?.notifies === true;
-  // The other instances also learn of the steps that fencing stands for. A forecast shows the
-  // daemon's plan after the fencing, which no longer has those steps.
-  const { assumes } = cluster.problem;
-  const fenced = assumes.fencing && !assumes.operations ? [] : cluster.fences;
-  const lost = [...down].filter(({ host }) => fenced.some((one) => one.host === host)).map((
+  const { fenced, problem: { isSimulation, notifiesFencing } } = cluster;
+  const lost = [...down].filter(({ host }) => notifiesFencing && fenced.has(host)).map((
     copy,
   ) => ({
     ...draftOf(copy.service.roleOf ? "demote" : "stop", copy, { kind: "plan" }),
@@ -47,7 +44,7 @@ export function notificationsFor(
       instances.flatMap(({ copies }) => copies).filter((copy) =>
         copy.isUp && copy.going !== "down" && copy.seen.failure?.reaction !== "block" &&
         ["online", "standby", "leaving"].includes(copy.host.standing) &&
-        !cluster.fences.some(({ host }) => host === copy.host) && copy.held === null
+        !fenced.has(copy.host) && copy.held === null
       ),
     );
     let earlier: readonly Draft[] = [];
@@ -56,8 +53,7 @@ export function notificationsFor(
       const phase = own.filter(({ task, isUnderWay }) => task === operation && !isUnderWay);
       const steps = phase.filter((step) => !lost.includes(step));
       // The DC does not plan beyond fencing.
-      const isBeyond = (): boolean =>
-        steps.length === 0 && fences.size > 0 && !cluster.problem.assumes.fencing;
+      const isBeyond = (): boolean => steps.length === 0 && fences.size > 0 && !isSimulation;
       if (phase.length === 0 || isBeyond()) return [];
       for (const step of steps) for (const name of step.fences) fences.add(name);
       const round = (type: "pre" | "post"): Draft[] =>

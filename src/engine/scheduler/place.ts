@@ -191,21 +191,7 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     options.filter(stays).forEach(take);
     const open = [...outlooks.keys()].filter((copy) => !stays(copy));
     if (service.unit.clone?.isUnique && service.roleOf === null) {
-      // An instance keeps its node if it can, and moves to a better one only if no other is free.
-      let pools = [...Map.groupBy(open, ({ instance }) => instance).values()];
-      const isActive = ([copy]: readonly Copy[]) =>
-        peersOf(copy as Copy).some(({ isUp, host }) =>
-          isUp && !cluster.fences.some((one) => one.host === host)
-        );
-      const canStay = (pool: readonly Copy[]) => pool.some((one) => one.isUp && hasRoom(one));
-      pools = pools.filter((pool) => !(canStay(pool) && pick(pool, ({ isUp }) => isUp)));
-      const staying = pools.filter(canStay);
-      const homes = new Set(staying.flat().filter(({ isUp }) => isUp).map(({ host }) => host));
-      const away = pools.filter((pool) => !staying.includes(pool)).sort((a, b) =>
-        Number(isActive(b)) - Number(isActive(a))
-      );
-      const late = away.filter((pool) => !pick(pool, ({ host }) => !homes.has(host)));
-      for (const pool of [...staying, ...late]) pick(pool);
+      pickInstances(open, cluster, hasRoom, pick);
     } else while (pick(open));
     return chosen;
   }
@@ -247,6 +233,28 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
   }
 
   return { chosen, verdictOf };
+}
+
+type Pool = readonly Copy[];
+
+/** A unique instance keeps its node if it can, and moves to a better one only if no other is free. */
+function pickInstances(
+  open: Pool,
+  { fenced }: Cluster,
+  hasRoom: (copy: Copy) => boolean,
+  pick: (pool: Pool, accepts?: (copy: Copy) => boolean) => boolean,
+): void {
+  const isActive = ([copy]: Pool): boolean =>
+    peersOf(copy as Copy).some(({ isUp, host }) => isUp && !fenced.has(host));
+  const canStay = (pool: Pool): boolean => pool.some((one) => one.isUp && hasRoom(one));
+  const pools = [...Map.groupBy(open, ({ instance }) => instance).values()]
+    .filter((pool) => !(canStay(pool) && pick(pool, ({ isUp }) => isUp)));
+  const staying = pools.filter(canStay);
+  const homes = new Set(staying.flat().filter(({ isUp }) => isUp).map(({ host }) => host));
+  const away = pools.filter((pool) => !staying.includes(pool))
+    .sort((a, b) => Number(isActive(b)) - Number(isActive(a)));
+  const late = away.filter((pool) => !pick(pool, ({ host }) => !homes.has(host)));
+  for (const pool of [...staying, ...late]) pick(pool);
 }
 
 /** True for the keeper of a split brain, and for the target of a half-finished live migration. */

@@ -35,10 +35,12 @@ export interface Problem {
   /** The copies that an unfinished plan has chosen, as `nameOf` names them. */
   readonly targets: ReadonlySet<string>;
   /**
-   * The results that the plan takes for granted. The DC assumes none, so its plan omits the steps
-   * behind them. A simulation shows those steps too.
+   * A simulation assumes that fencing and running operations succeed. The DC assumes no result, so
+   * its plan omits the steps behind them.
    */
-  readonly assumes: { readonly fencing: boolean; readonly operations: boolean };
+  readonly isSimulation: boolean;
+  /** The instances of a clone are notified of the stops and demotions that fencing stands for. */
+  readonly notifiesFencing: boolean;
 }
 
 export interface Policy extends

@@ -81,12 +81,14 @@ export function* solveInStages(problem: Problem): Generator<void, Schedule> {
 function* clusterOf(problem: Problem): Generator<void, Cluster> {
   const unclean = uncleanHosts(problem);
   const fences = fencesOf(problem, unclean);
-  const [services, resolve] = yield* servicesOf(problem, unclean, fences);
+  const fenced = new Set(fences.map(({ host }) => host));
+  const [services, resolve] = yield* servicesOf(problem, unclean, fenced);
   const { colocations, orders } = relationsOf(problem, services, resolve);
   return {
     problem,
     services,
     fences,
+    fenced,
     primariesOf: indexBy(colocations, ({ dependent }) => dependent),
     dependentsOf: indexBy(colocations, ({ primary }) => primary),
     ordersOf: indexBy(orders, ({ then }) => then),

@@ -39,7 +39,6 @@ export function draftsFor(
 
 /** On a node that is fenced, the fencing stands for every step. */
 function unlinked(cluster: Cluster, placement: Placement, change: Change): Drafts {
-  const fenced = new Set(cluster.fences.map(({ host }) => host));
   const reasons = reasonsFor(cluster, placement, change);
   const [down, up] = [new Map<Copy, Passage>(), new Map<Copy, Passage>()];
   const all: Draft[] = [];
@@ -52,7 +51,7 @@ function unlinked(cluster: Cluster, placement: Placement, change: Change): Draft
 
   for (const { copies, roleOf } of cluster.services) {
     for (const copy of copies) {
-      if (!change.down.has(copy) || fenced.has(copy.host)) continue;
+      if (!change.down.has(copy) || cluster.fenced.has(copy.host)) continue;
       const stop = roleOf && down.get(roleOf.copies[copy.at] as Copy);
       const endsWithStop = stop && (copy.seen.cannotDemote || stop.last.isUnderWay);
       const task = roleOf ? "demote" : copy.seen.busy === "migrate_to" ? "migrate_to" : "stop";
@@ -259,14 +258,13 @@ const reloadOf = (copy: Copy): readonly Draft[] =>
 function announcementOf(
   copy: Copy,
   { down }: Drafts,
-  { problem, fences }: Cluster,
+  { problem, fenced }: Cluster,
 ): readonly Draft[] {
   const { service: { unit, member }, host, seen } = copy;
   if (!unit.needsAnnouncement || !member.isVirtualIp) return [];
   if (!isMember(host) || host.standing === "maintenance" || host.unclean !== null) return [];
   if (seen.state !== "started" || seen.busy || seen.failure || seen.change === "reload") return [];
-  const isGone = (one: Copy): boolean =>
-    problem.assumes.fencing && fences.some(({ host }) => host === one.host);
+  const isGone = (one: Copy): boolean => problem.isSimulation && fenced.has(one.host);
   const others = peersOf(copy).filter((one) =>
     one !== copy && one.seen.state !== "stopped" && !isGone(one)
   );

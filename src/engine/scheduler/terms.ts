@@ -131,6 +131,8 @@ export interface Cluster {
   /** The orders in which the service is `then`. */
   readonly ordersOf: Lookup<Service, Order>;
   readonly fences: readonly Fence[];
+  /** The nodes of `fences`. */
+  readonly fenced: ReadonlySet<Host>;
 }
 
 export interface Fence {

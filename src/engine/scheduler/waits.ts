@@ -27,7 +27,7 @@ export function heldSteps(cluster: Cluster, drafts: Drafts, order: readonly Draf
   );
   const probeFor = awaitedProbes(cluster);
   for (const step of order.filter(({ isUnderWay }) => !isUnderWay)) {
-    const fence = problem.assumes.fencing
+    const fence = problem.isSimulation
       ? undefined
       : fences.find(({ host }) => step.fences.has(host.name));
     const wait = (isGain(step) ? step.copy.wait ?? surplusWait(step.copy, drafts) : null) ??
@@ -64,7 +64,7 @@ function surplusWait(copy: Copy, { down }: Drafts): Wait | undefined {
 /** The steps that follow a running operation. Not even a simulation knows where a migration ends. */
 export function stepsBehindOperations({ problem }: Cluster, order: readonly Draft[]): Waits {
   const isOpen = ({ isUnderWay, copy }: Draft): boolean =>
-    isUnderWay && (!problem.assumes.operations || copy.seen.busy === "migrate_to");
+    isUnderWay && (!problem.isSimulation || copy.seen.busy === "migrate_to");
   const behind = new Map<Draft, Wait | null>();
   for (const step of order) {
     const { copy } = step.after.keys().find(isOpen) ?? {};

@@ -22,6 +22,8 @@ export interface CibOptions {
   readonly usesUnfencing: boolean;
   readonly probes: boolean;
   readonly stopsOrphans: boolean;
+  readonly deletesAfterStop: boolean;
+  readonly keepsRemovedMonitors: boolean;
   /** How long a shutdown lock lasts, with 0 for ever. Null without shutdown locks. */
   readonly lockLimit: Millis | null;
 }
@@ -60,6 +62,8 @@ export function readCibOptions(reading: CibReadContext, cib: XmlElement): CibOpt
     usesUnfencing: fences && usesUnfencing(reading.configuration),
     probes: flag("enable-startup-probes", true),
     stopsOrphans: flag("stop-orphan-resources", true),
+    deletesAfterStop: flag("remove-after-stop", false),
+    keepsRemovedMonitors: !flag("stop-orphan-actions", true),
     lockLimit: flag("shutdown-lock", false) ? interval("shutdown-lock-limit") : null,
   };
 }

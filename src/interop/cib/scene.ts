@@ -103,7 +103,8 @@ export function sceneOf(parts: CibParts): Scene {
       obstacles: [],
       flaws: new Map(),
       targets: new Set(),
-      assumes: { fencing: true, operations: true },
+      isSimulation: true,
+      notifiesFencing: true,
     },
     resources: new Map(
       [...resources.primitives, ...orphans].map(([id, one]) => [id, resourceDetails(one)]),
@@ -113,6 +114,8 @@ export function sceneOf(parts: CibParts): Scene {
       return [node.name, detailsOf(node, histories, options, isDiscovered)];
     })),
     fenceAction: options.fenceAction,
+    deletesAfterStop: options.deletesAfterStop,
+    keepsRemovedMonitors: options.keepsRemovedMonitors,
   };
 }
 

@@ -5,6 +5,7 @@
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type { Copy, Host, Schedule, Step } from "../../engine/scheduler/mod.ts";
 import { formatReasonClause, isMember, type Millis } from "../../model/mod.ts";
+import { isListed } from "./effects.ts";
 import { baseOf, type Instance } from "./instances.ts";
 import { type Hosts, isActive, sightingOf } from "./outcome.ts";
 import type { Scene } from "./scene.ts";
@@ -34,10 +35,10 @@ export function actionsOf(
   instances: readonly Instance[],
   after: Hosts,
 ): readonly Action[] {
-  const { problem, fences, steps } = schedule;
+  const { problem, fences, fenced, steps } = schedule;
   const ids = new Map(instances.flatMap(({ id, copies }) => copies.map((copy) => [copy, id])));
   const hosts = problem.hosts.filter((host) =>
-    isMember(host) && host.unclean === null && !fences.some((fence) => fence.host === host)
+    isMember(host) && host.unclean === null && !fenced.has(host)
   );
   const copies = schedule.services.flatMap(({ roleOf, copies }) => roleOf ? [] : copies)
     .filter(({ host }) => hosts.includes(host));
@@ -87,12 +88,12 @@ export function actionsOf(
     getOrInsertComputed(probes, copy.id, () => []).push(onCopy("monitor", copy));
   }
   for (const step of steps) {
-    const { task, meta, reason, isUnderWay } = step;
+    const { task, meta, reason } = step;
     const copy = baseOf(step.copy);
     const before = step.after.flatMap((first) => ofStep.get(first) ?? []);
     const isArrival = task === "start" || task === "migrate_from";
     const notice = `${ids.get(copy)}_${meta.notify_type}_notify_${meta.notify_operation}_0`;
-    const own = isUnderWay ? null : onCopy(task === "reload" ? "reload-agent" : task, copy, {
+    const own = !isListed(step) ? null : onCopy(task === "reload" ? "reload-agent" : task, copy, {
       ...task === "notify" && { key: notice },
       because: formatReasonClause(reason),
       after: [
@@ -102,8 +103,11 @@ export function actionsOf(
         ...isArrival ? [probes.get(copy.id) ?? [], unfencing.get(copy.host.name) ?? []].flat() : [],
       ],
     });
-    ofStep.set(step, own ? [own] : before);
-    if (own) earlier.get(copy)?.push(own);
+    const last = own && task === "stop" && scene.deletesAfterStop
+      ? onCopy("delete", copy, { after: [own] })
+      : own;
+    ofStep.set(step, last ? [last] : before);
+    if (last) earlier.get(copy)?.push(last);
   }
   for (const [copy, { started }] of monitors) {
     for (const interval of started) {
@@ -133,22 +137,24 @@ export function actionsOf(
 function monitorChanges(
   copy: Copy,
   steps: readonly Step[],
-  { problem, resources, nodes }: Scene,
+  { problem, resources, nodes, keepsRemovedMonitors }: Scene,
   after: Hosts,
 ): Readonly<Record<"cancelled" | "started", readonly Millis[]>> {
   const { host, id, service: { member, unit } } = copy;
   const { state, failure } = sightingOf(copy, after);
   const isPaused = problem.policy.maintenance || member.meta.maintenance ||
     host.standing === "maintenance" || (state === "stopped" && unit.clone?.isUnique === false);
-  const wanted = isPaused ? [] : (resources.get(member.id)?.monitors ?? [])
-    .filter(({ role }) => role === state).map(({ interval }) => interval);
+  const configured = resources.get(member.id)?.monitors ?? [];
+  const wanted = configured.filter(({ role }) => !isPaused && role === state)
+    .map(({ interval }) => interval);
+  const ends = (interval: Millis): boolean =>
+    !wanted.includes(interval) &&
+    (!keepsRemovedMonitors || configured.some((one) => one.interval === interval));
   const has = (...tasks: readonly Step["task"][]) => steps.some(({ task }) => tasks.includes(task));
   const running = has("stop") ? [] : nodes.get(host.name)?.monitors.get(id) ?? [];
   const kept = has("start", "promote", "demote", "reload") ? [] : running;
   return {
-    cancelled: member.meta.managed === false && !isPaused
-      ? []
-      : running.filter((interval) => !wanted.includes(interval)),
+    cancelled: member.meta.managed === false && !isPaused ? [] : running.filter(ends),
     started: failure || host.standing === "leaving"
       ? []
       : wanted.filter((interval) => !kept.includes(interval)),

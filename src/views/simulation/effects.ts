@@ -35,13 +35,15 @@ function byInstance(tasks: readonly Task[]): Tasks {
   return ({ copies }) => copies.flatMap((copy) => found.get(copy) ?? []);
 }
 
-/** The steps that are not running yet. Fencing counts as a stop of every copy on the node. */
-export function plannedTasks({ steps, fences, services }: Schedule): Tasks {
-  const fenced = new Set(fences.map(({ host }) => host));
+/** Of the running operations, a simulation lists only stops. */
+export const isListed = ({ isUnderWay, task }: Step): boolean => !isUnderWay || task === "stop";
+
+/** Fencing counts as a stop of every copy on the node. */
+export function plannedTasks({ steps, fenced, services }: Schedule): Tasks {
   const ended = services.flatMap(({ copies, roleOf }) => roleOf ? [] : copies)
     .filter(({ isUp, host }) => isUp && fenced.has(host));
   return byInstance([
-    ...steps.filter(({ isUnderWay }) => !isUnderWay),
+    ...steps.filter(isListed),
     ...ended.map((copy): Task => ({
       task: "stop",
       copy,

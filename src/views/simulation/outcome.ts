@@ -14,10 +14,10 @@ const RESULTS: Partial<Record<Step["task"], Sighting["state"]>> = {
   stop: "stopped",
 };
 
-export function hostsAfter({ problem, steps, fences }: Schedule): Hosts {
+export function hostsAfter({ problem, steps, fenced }: Schedule): Hosts {
   const stepsOn = Map.groupBy(steps, ({ copy }) => copy.host);
   return new Map(problem.hosts.map((host): [NodeName, Host] => {
-    if (fences.some((fence) => fence.host === host)) {
+    if (fenced.has(host)) {
       return [host.name, { ...host, standing: "offline", unclean: null, sightings: new Map() }];
     }
     const sightings = new Map(host.sightings);

@@ -9,6 +9,10 @@ export interface Scene {
   /** By node name. It also lists the nodes that run no resources, which `problem` may omit. */
   readonly nodes: ReadonlyMap<string, NodeDetails>;
   readonly fenceAction: "off" | "reboot";
+  /** A CIB's `remove-after-stop`: each stop is followed by the deletion of the resource's history. */
+  readonly deletesAfterStop?: boolean;
+  /** A CIB's `stop-orphan-actions = false`: a monitor that is no longer configured keeps running. */
+  readonly keepsRemovedMonitors?: boolean;
 }
 
 export interface ResourceDetails {

@@ -87,7 +87,10 @@ function assertSamePlan(input: ScheduleInput, known = input): number {
     const off = { standing: "offline", unclean: null, resources: {}, ordered: {} } as const;
     return assertSamePlan(input, withNodes(known, ({ name }) => fenced.includes(name) ? off : {}));
   }
-  assertEquals(simulatedOrder(simulation), daemonOrder(known));
+  const [shown, due] = [simulatedOrder(simulation), daemonOrder(known)];
+  // The daemon's plan ends at a running operation, and the simulation continues.
+  const isRunning = simulation.schedule.steps.some(({ isUnderWay }) => isUnderWay);
+  assertEquals(shown.filter((one) => !isRunning || due.includes(one)), due);
   for (const { id, resource, node } of actions.filter(({ kind }) => kind === "start")) {
     const explained = explainPlacement(simulation, resource);
     assert(
@@ -172,6 +175,19 @@ Deno.test("with overlap = true, a moving resource starts on the new node before 
 Deno.test("the transition summary shows the stop of the extra copy of a resource that runs on two nodes", () => {
   const text = textOf("kept web n1", "n1: vip nginx", "n2: vip nginx");
   assertMatch(text, /Stop nginx \( n2 \)[^]*Revised[^]*nginx .*Started n1$/);
+});
+
+Deno.test("hb simulate lists a running stop and the actions that follow it", () => {
+  const state = parseScheduleScenario(["group web: vip nginx", "n1 standby: vip nginx", "n2:"]);
+  const stopping = withNodes(
+    state,
+    ({ resources }, index) =>
+      index > 0 ? {} : { ordered: { [Object.keys(resources!).at(-1)!]: "stop" } },
+  );
+  assertEquals(
+    simulated(stopping).actions.map(({ key }) => key).filter((key) => key.endsWith("_0")),
+    ["nginx_stop_0", "vip_stop_0", "vip_start_0", "nginx_start_0"],
+  );
 });
 
 Deno.test("if a start must wait for an unreachable node, hb simulate shows the start as blocked", () => {

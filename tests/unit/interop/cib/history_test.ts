@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { solve } from "../../../../src/engine/scheduler/mod.ts";
 import { asNodeName, asResourceId } from "../../../../src/model/mod.ts";
+import { simulatePacemakerCluster } from "../../../../src/views/simulation/mod.ts";
 import {
   dummyPrimitiveXml,
   EMPTY_DIGEST,
@@ -226,4 +227,24 @@ Deno.test("if the stop of a resource in a container fails, the container restart
       "start inner on node1",
     ],
   );
+});
+
+function tasksOnFirstNode(resource: string, properties: string): readonly string[] {
+  const scene = sceneFromHistory(resource, [START, { task: "monitor", interval: 7000 }], {
+    properties: `stonith-enabled=false ${properties}`,
+  });
+  return simulatePacemakerCluster(scene).actions.filter(({ node }) => node === "node1")
+    .map(({ task }) => task);
+}
+
+Deno.test("with remove-after-stop, the deletion of the history follows a stop", () => {
+  const stopped = dummyPrimitiveXml("a", metaAttributesXml("target-role=Stopped"));
+  assertEquals(tasksOnFirstNode(stopped, ""), ["stop"]);
+  assertEquals(tasksOnFirstNode(stopped, "remove-after-stop=true"), ["stop", "delete"]);
+});
+
+Deno.test("with stop-orphan-actions=false, a monitor that is no longer configured is not cancelled", () => {
+  const sticky = dummyPrimitiveXml("a", metaAttributesXml("resource-stickiness=1"));
+  assertEquals(tasksOnFirstNode(sticky, ""), ["cancel"]);
+  assertEquals(tasksOnFirstNode(sticky, "stop-orphan-actions=false"), []);
 });

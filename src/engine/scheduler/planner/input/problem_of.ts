@@ -80,7 +80,8 @@ export function* problemInStages(
     obstacles: obstaclesOf(input),
     flaws,
     targets: new Set(input.targets.flatMap(({ copies }) => copies)),
-    assumes: { fencing: false, operations: false },
+    isSimulation: false,
+    notifiesFencing: true,
   };
 }
 

@@ -20,7 +20,7 @@ export function blockedUnits(
   placements: readonly PlacementDecision[],
   input: ScheduleInput,
 ): readonly BlockedUnit[] {
-  const { problem, chosen, limits, deferred, steps, fences } = schedule;
+  const { problem, chosen, limits, deferred, steps, fenced } = schedule;
   const lacking = createStoppedDependencyLookup(input.config, input.units, input.wishes);
   const unitOf = ({ service }: Copy): string => service.unit.name;
   const waitsOf = indexBy(
@@ -44,7 +44,7 @@ export function blockedUnits(
     if (state === "unknown" && wait !== null && chosen.has(copy)) return [wait];
     if (service.roleOf !== null) return [];
     if (failure?.reaction === "stop") return [{ reason: failure.reason, passing: false }];
-    const isFenced = failure?.reaction === "fence" && fences.some((one) => one.host === host);
+    const isFenced = failure?.reaction === "fence" && fenced.has(host);
     return isFenced ? [fencingWait(host, failure.reason)] : [];
   }
 

@@ -1,9 +1,10 @@
 /**
  * Predicts the daemon's complete plan, for `hb simulate`, `hb explain` and `hb check --against`.
  *
- * The real daemon plans only up to the next probe or fencing action, and continues when the result
- * arrives. The prediction assumes the results instead: fencing succeeds, and a probe finds its
- * resource stopped. The daemon's own planner still computes all resource actions and their order.
+ * The real daemon plans only up to the next probe, fencing or running operation, and continues when
+ * the result arrives. The prediction assumes the results instead: a probe finds its resource
+ * stopped, and the rest succeeds. The daemon's own planner still computes the actions and their
+ * order.
  */
 import { type ClusterNodeState, isMember, STOPPED_RESOURCE_REPORT } from "../../../../model/mod.ts";
 import { solve } from "../../solve.ts";
@@ -23,8 +24,9 @@ export interface PlanForecast {
 }
 
 export function forecastPlan(input: ScheduleInput): PlanForecast {
+  // The daemon plans again after fencing, and the fenced instances are then gone.
   const solved = (state: ScheduleInput): Schedule =>
-    solve({ ...problemOf(state), assumes: { fencing: true, operations: false } });
+    solve({ ...problemOf(state), isSimulation: true, notifiesFencing: false });
   const probed = afterProbes(input);
   const first = solved(probed);
   const checked = assumePendingHealthChecksPass(actionsOf(first), probed);

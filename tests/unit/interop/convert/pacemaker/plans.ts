@@ -60,7 +60,7 @@ export function simulationsOfConfig(toml: string): readonly string[] {
   const { scene, schedule: { problem } } = simulatedClusterFromState(state).simulate([]);
   return simulationsOf({
     ...scene,
-    problem: { ...problem, assumes: { fencing: true, operations: true } },
+    problem: { ...problem, isSimulation: true },
   });
 }
 
