@@ -52,6 +52,13 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
     (copy.seen.arrivesFrom !== undefined && chosen.has(copy));
   const stays = (copy: Copy): boolean => copy.isUp ? !down.has(copy) : mayBeUp(copy);
 
+  /** An instance of a cloned group has failed as a whole. */
+  const hasFailed = (copy: Copy): boolean =>
+    !isWorking(copy) || (copy.service.unit.clone !== null &&
+      copy.service.unit.members.some(({ id }) =>
+        copy.host.sightings.get(id + copy.instance)?.failure
+      ));
+
   /** A copy cannot stay up if its support has yet to come up. */
   function lostSupport(copy: Copy): Copy | undefined {
     const { unit, member } = copy.service;
@@ -72,7 +79,7 @@ export function changeFor(cluster: Cluster, { chosen }: Placement, limits: Limit
         ? firsts.find((one) => one.isUp || chosen.has(one))
         : firsts.find((one) =>
           (one.isUp && down.has(one) &&
-            ((one.host === copy.host && isWorking(one)) || isUnexpected(one))) ||
+            ((one.host === copy.host && !hasFailed(one)) || isUnexpected(one))) ||
           rises(one) && (unit.clone !== null || one.host === copy.host) &&
             (one.isUp || (order.scope === "cluster" && !limits.spared.has(copy)))
         );

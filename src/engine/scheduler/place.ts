@@ -44,10 +44,11 @@ interface Candidate {
 const CRITERIA: readonly (readonly [Criterion, (candidate: Candidate) => number])[] = [
   ["spared", ({ outlook }) => -outlook.spared],
   ["target", ({ outlook }) => -outlook.targets],
-  ["spread", ({ copy, siblings }) => copy.isUp ? 0 : siblings],
+  ["spread", ({ copy, siblings }) => copy.isUp || copy.score >= INFINITY ? 0 : siblings],
   ["dependents", ({ running }) => -running],
   ["rank", ({ rank }) => rank],
-  ["score", ({ outlook }) => -outlook.score],
+  // A running copy does not leave for a node whose score is negative too.
+  ["score", ({ copy, outlook }) => -Math.max(outlook.score, copy.isUp ? -0.5 : -Infinity)],
   ["stability", ({ copy }) => !isSticky(copy) ? 1 : copy.seen.state === "promoted" ? -1 : 0],
   ["stability", ({ outlook }) => -outlook.stable],
   ["stability", ({ copy }) => isSticky(copy) && copy.broken ? 1 : 0],

@@ -201,12 +201,15 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
     );
   };
 
+  // No two actions of serialized resources overlap, whichever role they change.
+  const whole = (name: string) => [...resolve(name), ...resolve(name, "promoted")];
+  const [earlier, later] = [one.first.flatMap(whole), whole(one.then)];
   const orders = one.kind === "serialize"
     ? [
-      ...link(firsts, "down", thens, "down", false, null),
-      ...link(firsts, "down", thens, "up", false, null),
-      ...link([thens], "down", firsts.flat(), "up", false, null),
-      ...link(firsts, "up", thens, "up", false, null),
+      ...link([earlier], "down", later, "down", false, null),
+      ...link([earlier], "down", later, "up", false, null),
+      ...link([later], "down", earlier, "up", false, null),
+      ...link([earlier], "up", later, "up", false, null),
     ]
     : [
       ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum),

@@ -196,9 +196,10 @@ function linkReplacements(
     const [leader = service] = service.unit.group?.isColocated && !service.roleOf
       ? servicesOf(service.unit)
       : [];
-    const links = [...new Set([service, leader])].flatMap(primariesOf);
-    for (const one of [...links, ...dependentsOf(service)]) {
-      const enemy = one.primary !== service ? one.primary : one.dependent;
+    const own = [...new Set([service, leader])];
+    const links = own.flatMap(primariesOf);
+    for (const one of [...links, ...own.flatMap(dependentsOf)]) {
+      const enemy = own.includes(one.primary) ? one.dependent : one.primary;
       for (const other of one.score <= -INFINITY ? leavers(enemy.unit) : []) {
         const counts = other.service === enemy || (enemy.position === 0 && !enemy.roleOf);
         if (counts && placeOf(one, other) === placeOf(one, copy)) after(other, true);

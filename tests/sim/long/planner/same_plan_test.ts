@@ -182,7 +182,7 @@ Deno.test("hb simulate lists a running stop and the actions that follow it", () 
   const stopping = withNodes(
     state,
     ({ resources }, index) =>
-      index > 0 ? {} : { ordered: { [Object.keys(resources!).at(-1)!]: "stop" } },
+      index > 0 ? {} : { ordered: { [Object.keys(resources!).at(-1)!]: "stop" as const } },
   );
   assertEquals(
     simulated(stopping).actions.map(({ key }) => key).filter((key) => key.endsWith("_0")),
