@@ -119,7 +119,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       "if (this.#number >= 0 || this.#isActive",
     ]],
     focus: "changes",
-    seed: 1044,
+    seed: 1090,
   },
   {
     bug: "a new configuration becomes active without joint consensus",
@@ -129,7 +129,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       "if (this.#next !== null) return this.#commit();",
     ]],
     focus: "changes",
-    seed: 1044,
+    seed: 1090,
   },
   {
     bug:
@@ -215,7 +215,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: "src/engine/node/peer_facts.ts",
     guards: [["if (hasFinalReport(name, peer, sources)) return", "if (false) return"]],
     focus: "restarts",
-    seed: 11,
+    seed: 15,
   },
   {
     bug: "a start fails if its health check never passes",
