@@ -1,7 +1,14 @@
 /** The accepted differences in actions and notifications. */
 import { INFINITY, type Unit } from "../../../../src/model/mod.ts";
-import { type Class, type OtherActions, type OtherNotice, unitOf } from "./differences.ts";
+import {
+  type Class,
+  dependentsOf,
+  type OtherActions,
+  type OtherNotice,
+  unitOf,
+} from "./differences.ts";
 import { copiesAfter, type Copy, scoreOf, serviceOf } from "./outcome.ts";
+import { type Action, isInterruption } from "./plan.ts";
 
 /** How the result of the new plan differs from that of the old one. The lists name services. */
 export function gainsOf({ state, old, now, units }: OtherActions) {
@@ -57,13 +64,37 @@ const compete = (difference: OtherActions): boolean =>
   difference.state.config.options.placementStrategy !== "default" ||
   colocationsIn(difference).some(({ score }) => score <= -INFINITY);
 
+const arrivals = (actions: readonly Action[]): number =>
+  actions.filter((one) => !isInterruption(one)).length;
+
+/** True if the unit needs, by an order or a colocation, a unit that the new plan changes. */
+function followsChange(resource: string, difference: OtherActions): boolean {
+  const { state, now } = difference;
+  const unit = unitOf(state, resource);
+  const primaries = colocationsIn(difference)
+    .filter((one) => one.score >= INFINITY && unitOf(state, one.resource) === unit)
+    .map((one) => unitOf(state, one.with));
+  return now.values().some((action) => {
+    const other = unitOf(state, action.resource);
+    return other !== undefined && other !== unit &&
+      (dependentsOf(other, state).has(unit) || primaries.includes(other));
+  });
+}
+
+/** True if hb keeps the failed resource stopped until the failure is cleared. */
+const isHeld = ({ resource, node }: Action, { state }: OtherActions): boolean =>
+  unitOf(state, resource)?.members.some(({ id, onFail }) =>
+    onFail.monitor === "stop" &&
+    state.nodes.find(({ name }) => name === node)?.resources?.[id]?.state === "failed"
+  ) === true;
+
 export const ACTION_CLASSES: readonly Class<OtherActions>[] = [
   {
     name: "tie",
     reason: "The same resources run, on other nodes or as other instances, with the same score.",
     matches: ifHarmless(({ more, fewer, spared, score }, { dropped, added }) =>
       more.length + fewer.length + spared.length === 0 && score === 0 &&
-      dropped.length === added.length
+      arrivals(dropped) === arrivals(added)
     ),
   },
   {
@@ -100,6 +131,49 @@ export const ACTION_CLASSES: readonly Class<OtherActions>[] = [
       colocationsIn(difference).some(({ score }) => Math.abs(score) < INFINITY)
     ),
   },
+  {
+    name: "live migration",
+    reason: "The same resources run on the same nodes, and one that 0.4.0 stopped migrates live.",
+    matches: ifHarmless(({ more, fewer, score }, { added }) =>
+      more.length + fewer.length === 0 && score === 0 &&
+      added.every(({ task }) => task.startsWith("migrate_"))
+    ),
+  },
+  {
+    name: "spread instances",
+    reason: "A unique instance prefers a node without a sibling to one with a higher finite score.",
+    matches: ifHarmless(({ fewer }, { state, added }) =>
+      fewer.length === 0 &&
+      added.some(({ resource }) => (unitOf(state, resource)?.clone?.meta.cloneNodeMax ?? 1) > 1)
+    ),
+  },
+  {
+    name: "on_fail",
+    reason: 'An instance with on_fail = "stop" stays stopped, as the manual says.',
+    matches: (difference) =>
+      difference.dropped.some((one) => one.task === "start" && isHeld(one, difference)),
+  },
+  {
+    name: "follows its support",
+    reason: "A resource stops or restarts with one that it requires. 0.4.0 left it running.",
+    matches: (difference) => {
+      const { disturbed, fewer } = gainsOf(difference);
+      return disturbed.length > 0 && fewer.every((one) => disturbed.includes(one)) &&
+        disturbed.every((one) => followsChange(one.split(":")[0] as string, difference));
+    },
+  },
+  {
+    name: "conflict",
+    reason: "Resources compete for nodes. Both schedulers are greedy, and they choose differently.",
+    matches: (difference) => difference.units.length > 0 && compete(difference),
+    isListed: true,
+  },
+  {
+    name: "look-ahead",
+    reason: "A resource weighs the nodes of its dependents differently when it chooses its own.",
+    matches: (difference) => colocationsIn(difference).some(({ score }) => score >= INFINITY),
+    isListed: true,
+  },
 ];
 
 export const NOTICE_CLASSES: readonly Class<OtherNotice>[] = [
@@ -111,5 +185,10 @@ export const NOTICE_CLASSES: readonly Class<OtherNotice>[] = [
       !copiesAfter(state, old, state.units).some((one) =>
         one.resource === resource && one.node === node
       ),
+  },
+  {
+    name: "unnamed phase",
+    reason: "Both plans have the notification, but the key of 0.4.0 does not name its phase.",
+    matches: ({ old, notice: { resource, node } }) => old.has(`notify ${resource} on ${node}`),
   },
 ];

@@ -8,6 +8,8 @@ export interface Class<Difference> {
   readonly name: string;
   readonly reason: string;
   readonly matches: (difference: Difference) => boolean;
+  /** The new plan may be the worse one, so every case is printed. */
+  readonly isListed?: true;
 }
 
 export interface Comparison {
@@ -91,4 +93,21 @@ export function otherNotices(comparison: Comparison): readonly OtherNotice[] {
   const changed = all.filter((one) => !isNotice(one)).map((one) => unitOf(state, one.resource));
   return all.filter((one) => isNotice(one) && !changed.includes(unitOf(state, one.resource)))
     .map((notice) => ({ ...comparison, notice }));
+}
+
+/** The unit and all that follow it through mandatory orders. */
+export function dependentsOf(unit: Unit, state: ScheduleInput): ReadonlySet<Unit | undefined> {
+  const { orders, orderSets } = state.config;
+  const chains = [
+    ...orders.map(({ kind, first, then }) => ({ kind, names: [first, then] })),
+    ...orderSets.map(({ kind, sets }) => ({ kind, names: sets.flatMap((set) => set.resources) })),
+  ].filter(({ kind }) => kind === "mandatory")
+    .map(({ names }) => names.map((name) => unitOf(state, name)));
+  const found = new Set<Unit | undefined>([unit]);
+  for (const one of found) {
+    for (const chain of chains.filter((chain) => chain.includes(one))) {
+      for (const later of chain.slice(chain.indexOf(one))) found.add(later);
+    }
+  }
+  return found;
 }

@@ -11,6 +11,7 @@ import {
   otherNotices,
 } from "./differences.ts";
 import { ORDER_CLASSES } from "./order_classes.ts";
+import { copiesAfter } from "./outcome.ts";
 import { type Action, isInterruption, type Plan } from "./plan.ts";
 
 export interface Finding {
@@ -31,9 +32,11 @@ function classify<Difference>(
   return differences.map((difference) => {
     const found = classes.find(({ matches }) => matches(difference));
     const detail = describe(difference);
-    return found === undefined
-      ? { heading: `Unexplained ${what}`, verdict: "failed", detail }
-      : { heading: `${found.name}: ${found.reason}`, verdict: "explained", detail };
+    return found === undefined ? { heading: `Unexplained ${what}`, verdict: "failed", detail } : {
+      heading: `${found.name}: ${found.reason}`,
+      verdict: found.isListed ? "listed" : "explained",
+      detail,
+    };
   });
 }
 
@@ -53,10 +56,20 @@ export const differenceFindings = (comparison: Comparison): readonly Finding[] =
   ...classify("notification", otherNotices(comparison), NOTICE_CLASSES, ({ notice }) => notice.id),
 ];
 
-export function upgradeFindings({ old, now }: Comparison): readonly Finding[] {
-  const detail = old.size === 0 ? interruptions(now) : "";
+/** A cluster with a move that 0.4.0 ignores is not settled. */
+export function upgradeFindings({ state, old, now }: Comparison): readonly Finding[] {
+  const isSettled = old.size === 0 && Object.keys(state.moves).length === 0;
+  const detail = isSettled ? interruptions(now) : "";
+  if (detail === "") return [];
   const heading = "An upgrade interrupts a settled cluster";
-  return detail === "" ? [] : [{ heading, verdict: "failed", detail }];
+  const running = copiesAfter(state, old, state.units);
+  const runsAll = state.units.every((unit) => running.some((copy) => copy.unit === unit)) &&
+    running.length >= copiesAfter(state, now, state.units).length;
+  return runsAll ? [{ heading, verdict: "failed", detail }] : [{
+    heading: `${heading} in which 0.4.0 leaves a resource or an instance stopped`,
+    verdict: "listed",
+    detail,
+  }];
 }
 
 /** For a cluster that this checkout has settled. 0.4.0 cannot be changed, so this is no failure. */

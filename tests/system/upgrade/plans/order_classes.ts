@@ -1,8 +1,7 @@
 /** The accepted reasons to drop an order that 0.4.0 had. */
-import type { ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { INFINITY, type Unit } from "../../../../src/model/mod.ts";
-import { type Class, type LostOrder, unitOf } from "./differences.ts";
-import { isInterruption, isNotice } from "./plan.ts";
+import { type Class, dependentsOf, type LostOrder, unitOf } from "./differences.ts";
+import { type Action, isInterruption, isNotice } from "./plan.ts";
 
 const unitsOf = ({ state, first, then }: LostOrder) =>
   [unitOf(state, first.resource), unitOf(state, then.resource)] as const;
@@ -20,23 +19,6 @@ function ordersBetween(lost: LostOrder) {
     .filter(({ units }) => one !== other && units.includes(one) && units.includes(other));
 }
 
-/** The unit and all that follow it through mandatory orders. */
-function dependentsOf(unit: Unit, state: ScheduleInput): ReadonlySet<Unit | undefined> {
-  const { orders, orderSets } = state.config;
-  const chains = [
-    ...orders.map(({ kind, first, then }) => ({ kind, names: [first, then] })),
-    ...orderSets.map(({ kind, sets }) => ({ kind, names: sets.flatMap((set) => set.resources) })),
-  ].filter(({ kind }) => kind === "mandatory")
-    .map(({ names }) => names.map((name) => unitOf(state, name)));
-  const found = new Set<Unit | undefined>([unit]);
-  for (const one of found) {
-    for (const chain of chains.filter((chain) => chain.includes(one))) {
-      for (const later of chain.slice(chain.indexOf(one))) found.add(later);
-    }
-  }
-  return found;
-}
-
 /** True if `first` frees capacity for `then`, or removes an anti-colocated resource from its node. */
 function isInTheWay(lost: LostOrder): boolean {
   const { state, now, first, then } = lost;
@@ -52,7 +34,8 @@ function isInTheWay(lost: LostOrder): boolean {
   const isHere = first.node === arrival.node;
   const uses = (unit: Unit | undefined) =>
     unit?.members.some(({ utilization }) => Object.values(utilization).some(Boolean));
-  return (isHere && state.config.options.placementStrategy !== "default" && units.every(uses)) ||
+  return (isHere && state.config.options.placementStrategy !== "default" && units.every(uses) &&
+    first.task !== "demote" && then.task !== "promote") ||
     state.config.colocations.some((one) =>
       one.score <= -INFINITY && (isHere || one.nodeAttribute !== "#uname") &&
       [one.resource, one.with].every((name) => units.includes(unitOf(state, name)))
@@ -61,6 +44,9 @@ function isInTheWay(lost: LostOrder): boolean {
 
 const isReversed = ({ now, first, then }: LostOrder): boolean =>
   now.get(first.id)?.after.has(then.id) === true;
+
+const isSerialized = (lost: LostOrder): boolean =>
+  ordersBetween(lost).some(({ kind }) => kind === "serialize");
 
 export const ORDER_CLASSES: readonly Class<LostOrder>[] = [
   {
@@ -127,8 +113,7 @@ export const ORDER_CLASSES: readonly Class<LostOrder>[] = [
   {
     name: "serialized",
     reason: "The actions of a serialize order still do not overlap, but run in the other sequence.",
-    matches: (lost) =>
-      isReversed(lost) && ordersBetween(lost).some(({ kind }) => kind === "serialize"),
+    matches: (lost) => isReversed(lost) && isSerialized(lost),
   },
   {
     name: "not required",
@@ -138,6 +123,76 @@ export const ORDER_CLASSES: readonly Class<LostOrder>[] = [
       return one !== undefined && other !== undefined && one !== other &&
         ordersBetween(lost).length === 0 && !isInTheWay(lost) &&
         !dependentsOf(one, lost.state).has(other) && !dependentsOf(other, lost.state).has(one);
+    },
+  },
+  {
+    name: "opposite direction",
+    reason:
+      "An order relates starts to starts and stops to stops, and no longer a start to a stop.",
+    matches: (lost) => {
+      const [one, other] = unitsOf(lost);
+      return one !== undefined && one !== other && isInterruption(lost.first) &&
+        !isInterruption(lost.then) && !isInTheWay(lost) && !isSerialized(lost);
+    },
+  },
+  {
+    name: "other role",
+    reason: "A constraint on one role of a clone no longer orders the actions of its other role.",
+    matches: (lost) => {
+      const [one, other] = unitsOf(lost);
+      const isOtherRole = ({ task, resource }: Action): boolean => {
+        const unit = unitOf(lost.state, resource);
+        const roles = [
+          ...ordersBetween(lost).flatMap((order) =>
+            !("firstAction" in order) ? [] : [
+              order.units[0] === unit ? order.firstAction : order.thenAction,
+            ]
+          ),
+          ...lost.state.config.colocations.flatMap((link) => {
+            const units = [link.resource, link.with].map((name) => unitOf(lost.state, name));
+            if (!units.includes(one) || !units.includes(other)) return [];
+            return (units[0] === unit ? link.resourceRole : link.withRole) ?? "start";
+          }).filter(() =>
+            isInTheWay(lost) && isInterruption(lost.first) && !isInterruption(lost.then)
+          ),
+        ];
+        const isRoleTask = task === "promote" || task === "demote";
+        return roles.some((role) => /mote/.test(role) !== isRoleTask);
+      };
+      return one !== other && !isSerialized(lost) && [lost.first, lost.then].some(isOtherRole);
+    },
+  },
+  {
+    name: "live migration",
+    reason: "A live migration is a stop and a start, so it can keep only one of the two orders.",
+    matches: (lost) =>
+      lost.now.values().some(({ task, resource }) =>
+        task === "migrate_to" &&
+        unitsOf(lost).some((unit) =>
+          unit === unitOf(lost.state, resource) ||
+          (unitsOf(lost)[0] === unitsOf(lost)[1] && unit !== undefined &&
+            dependentsOf(unit, lost.state).has(unitOf(lost.state, resource)))
+        )
+      ) && !isInTheWay(lost),
+  },
+  {
+    name: "contradiction",
+    reason: "Optional or serialize orders close a cycle, and another link of it gives way.",
+    matches: (lost) =>
+      isReversed(lost) && [lost.first, lost.then].every(isInterruption) &&
+      lost.state.config.orders.some(({ kind }) => kind === "serialize"),
+  },
+  {
+    name: "no overlap",
+    reason: "The members of a group ran on different nodes, so the old copy now stops first.",
+    matches: (lost) => {
+      const [one, other] = unitsOf(lost);
+      return one === other && one?.clone === null && one.members.some(({ overlap }) => overlap) &&
+        !one.members.every(({ id }) =>
+          lost.state.nodes.some(({ name, resources }) =>
+            name === lost.then.node && resources?.[id]?.state === "started"
+          )
+        );
     },
   },
 ];
