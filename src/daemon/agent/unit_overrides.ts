@@ -113,14 +113,11 @@ export class SystemdDropInWriter {
 
 const pathOf = (unit: string): string => `${UNITS}/${unit}.d/${NAME}`;
 
-/**
- * Returns the text of hb's drop-in file for a systemd unit. Source: lib/services/systemd.c of
- * Pacemaker 2.1.
- */
+/** The description tells the reader of `systemctl status` not to start the unit manually. */
 const textFor = (unit: string, stopsAfterHb: boolean): string =>
   `# Written by hb, which starts, stops and watches this unit.
 [Unit]
-Description=Cluster Controlled ${unit.replace(/\.\w+$/, "")}
+Description=${unit.replace(/\.\w+$/, "")} (managed by hb)
 ${stopsAfterHb ? `Before=${RESOURCES_TARGET}\n` : ""}StartLimitIntervalSec=0
 ${unit.endsWith(".service") ? "\n[Service]\nRestart=no\n" : ""}`;
 
