@@ -129,8 +129,11 @@ function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: O
       // The copies of a single resource all have the same orders, so one stands for the rest.
       const isSingle = order.first.length === 1 && order.first[0]?.unit.clone === null;
       const moving = changing.filter((one) => drafts[firstGoes].has(one));
+      // The instance below a role that stays down is no support.
+      const isRelevant = ({ service, isUp }: Copy): boolean =>
+        isUp || firstGoes === "down" || service.roleOf === null;
       const idle = !isSingle
-        ? all.filter((one) => !moving.includes(one))
+        ? all.filter((one) => !moving.includes(one) && isRelevant(one))
         : moving.length > 0
         ? []
         : all.filter(({ host }) => host === from.host);

@@ -186,3 +186,21 @@ Deno.test("a serialize order also covers the promotion of a clone", () => {
   );
   assertEquals(before(input, "start app on n1"), ["promote db on n1"]);
 });
+
+Deno.test("a resource that needs the primary does not wait for the start of a replica", () => {
+  const waiting = (db: Partial<ResourceReport>) =>
+    before(
+      tableInput(
+        {
+          resource: [{ name: "db" }, { name: "vip" }],
+          clone: [{ name: "dbs", of: "db", promotable: true }],
+          colocation: [{ resource: "vip", with: "dbs:promoted" }],
+          order: [{ first: "dbs:promote", then: "vip:start" }],
+        },
+        { has: { db }, attributes: { "master-db": "5" } },
+        {},
+      ),
+      "start vip on n1",
+    );
+  assertEquals([waiting(PRIMARY), waiting(RUNS)], [[], ["promote db on n1", "start db on n2"]]);
+});
