@@ -99,7 +99,6 @@ const asTemplateUnit = (text: string): string =>
     .replaceAll("/etc/hb/cluster.toml", "/etc/hb/%i.toml")
     .replaceAll("hb-cleanup.service", "hb-cleanup@%i.service")
     .replace(/request=\/run\/hb(\S+)/, "request=/run/hb-%i$1 [ -d /run/hb-%i/reload ] || $&")
-    .replaceAll(/^(ExecStop\w*)=(.*)$/gm, "$1=/usr/bin/env sh -c 'exec $2'")
     .replaceAll(`exec ${INSTALLED_EXECUTABLE.path}`, (exec) => `${INSTANCE_DIRECTORIES}; ${exec}`)
     .replace(/^(Description=.*)$/m, "$1: %i")
     .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
