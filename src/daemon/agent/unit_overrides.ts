@@ -113,7 +113,10 @@ export class SystemdDropInWriter {
 
 const pathOf = (unit: string): string => `${UNITS}/${unit}.d/${NAME}`;
 
-/** The description tells the reader of `systemctl status` not to start the unit manually. */
+/**
+ * The description tells the reader of `systemctl status` not to start the unit manually. The choice
+ * of directives follows the drop-in of Pacemaker 2.1 (lib/services/systemd.c).
+ */
 const textFor = (unit: string, stopsAfterHb: boolean): string =>
   `# Written by hb, which starts, stops and watches this unit.
 [Unit]
