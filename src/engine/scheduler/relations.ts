@@ -202,28 +202,30 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
   };
 
   // No two actions of serialized resources overlap, whichever role they change.
-  const whole = (name: string) => [...resolve(name), ...resolve(name, "promoted")];
-  const [earlier, later] = [one.first.flatMap(whole), whole(one.then)];
-  const orders = one.kind === "serialize"
-    ? [
+  if (one.kind === "serialize") {
+    const whole = (name: string) => [...resolve(name), ...resolve(name, "promoted")];
+    const [earlier, later] = [one.first.flatMap(whole), whole(one.then)];
+    const orders = [
       ...link([earlier], "down", later, "down", false, null),
       ...link([earlier], "down", later, "up", false, null),
       ...link([later], "down", earlier, "up", false, null),
       ...link([earlier], "up", later, "up", false, null),
-    ]
-    : [
-      ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum),
-      ...!one.symmetrical ? [] : firsts.flatMap((members) =>
-        link(
-          [thens],
-          opposite(to.goes),
-          members,
-          opposite(from.goes),
-          isMandatory && !quorum,
-          null,
-        )
-      ),
     ];
+    return { colocations: [], orders };
+  }
+  const orders = [
+    ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum),
+    ...!one.symmetrical ? [] : firsts.flatMap((members) =>
+      link(
+        [thens],
+        opposite(to.goes),
+        members,
+        opposite(from.goes),
+        isMandatory && !quorum,
+        null,
+      )
+    ),
+  ];
   // A service that needs support on its own node can run only there.
   const colocations = orders.filter(({ strength }) => isLocal && strength === "support")
     .flatMap(({ first, then }) =>
