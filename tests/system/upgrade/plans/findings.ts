@@ -11,7 +11,6 @@ import {
   otherNotices,
 } from "./differences.ts";
 import { ORDER_CLASSES } from "./order_classes.ts";
-import { copiesAfter } from "./outcome.ts";
 import { type Action, isInterruption, type Plan } from "./plan.ts";
 
 export interface Finding {
@@ -56,20 +55,10 @@ export const differenceFindings = (comparison: Comparison): readonly Finding[] =
   ...classify("notification", otherNotices(comparison), NOTICE_CLASSES, ({ notice }) => notice.id),
 ];
 
-/** A cluster with a move that 0.4.0 ignores is not settled. */
-export function upgradeFindings({ state, old, now }: Comparison): readonly Finding[] {
-  const isSettled = old.size === 0 && Object.keys(state.moves).length === 0;
-  const detail = isSettled ? interruptions(now) : "";
-  if (detail === "") return [];
+export function upgradeFindings({ old, now }: Comparison): readonly Finding[] {
+  const detail = old.size === 0 ? interruptions(now) : "";
   const heading = "An upgrade interrupts a settled cluster";
-  const running = copiesAfter(state, old, state.units);
-  const runsAll = state.units.every((unit) => running.some((copy) => copy.unit === unit)) &&
-    running.length >= copiesAfter(state, now, state.units).length;
-  return runsAll ? [{ heading, verdict: "failed", detail }] : [{
-    heading: `${heading} in which 0.4.0 leaves a resource or an instance stopped`,
-    verdict: "listed",
-    detail,
-  }];
+  return detail === "" ? [] : [{ heading, verdict: "failed", detail }];
 }
 
 /** For a cluster that this checkout has settled. 0.4.0 cannot be changed, so this is no failure. */
