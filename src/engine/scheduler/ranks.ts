@@ -16,8 +16,11 @@ export function flawsAgainst(copy: Copy, { flaws }: Outlook): readonly Flaw[] {
   const isInstance = clone !== null && roleOf === null;
   if (isInstance && clone.promoted) return [];
   const isHome = copy.isUp || (clone === null && lastNode === copy.host.name);
+  // A first start would otherwise go to the node that boots faster.
+  const isFirst = clone === null && lastNode === undefined;
   return flaws.filter(({ kind }) =>
-    (!isInstance || FLAWS[kind].network) && !(isHome && FLAWS[kind].isHint)
+    (!isInstance || FLAWS[kind].network) && !(isHome && FLAWS[kind].isHint) &&
+    !(isFirst && kind === "unverified")
   );
 }
 

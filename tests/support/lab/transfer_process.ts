@@ -95,4 +95,10 @@ async function use(kind: string, site: string): Promise<never> {
 const [hostname = "", ...sites] = Deno.args;
 Deno.serve({ hostname, port: 8080, onListen() {}, onError: () => new Response(null) }, backend);
 await Deno.stdin.read(new Uint8Array(1));
-for (const site of sites) for (const kind of Object.keys(USERS)) void use(kind, site);
+// Staggered, so that a transfer is always in progress.
+for (const site of sites) {
+  for (const kind of Object.keys(USERS)) {
+    void use(kind, site);
+    await sleepMillis(CHUNKS * PAUSE / sites.length / 4);
+  }
+}

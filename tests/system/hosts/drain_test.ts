@@ -1,5 +1,5 @@
 /** Tests draining in the README's cluster, with firewalld, NetworkManager and real clients. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { enableNetworkManager, moveClientBehindRouter } from "../../support/lab/nmcli.ts";
@@ -40,6 +40,7 @@ bareHostScenario(
       sed 's|"${SERVICE_ADDRESS}/24"|[&, "fd00::200/64"]|' /etc/hb/cluster.toml >/root/cluster.toml
       hb apply /root/cluster.toml`);
     await healthy();
+    assertMatch(await n1.shell("ip address show eth0"), /fd00::200/, "n1 is the preferred node");
 
     const transfers = new Transfers(lab, [SERVICE_ADDRESS, "[fd00::200]"]);
     /** Runs `leave`, and verifies that `old` finished transfers after its peer had taken over. */

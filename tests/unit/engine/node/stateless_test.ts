@@ -44,6 +44,14 @@ Deno.test("the virtual IP does not wait for another node's instance to start", (
   assertEquals(rig.actions, ["start nginx n1", "start vip n1"]);
 });
 
+Deno.test("the first start waits for the preferred node, even if that node is slow", () => {
+  const rig = new ServiceRig(shape());
+  rig.host(n1).duration = ({ resource }) => resource.id === "nginx" ? 1000 : 10;
+  rig.readiness.enable();
+  rig.readiness.duration = SLOW;
+  assertEquals(rig.boot().actions, ["start nginx n2", "start nginx n1", "start vip n1"]);
+});
+
 Deno.test("the virtual IP leaves before the instance stops, and fails back only after it has started", () => {
   const rig = slowOn(n1, new ServiceRig({ ...shape(), cluster: ["auto_failback = true"] }).boot());
   rig.sendRequest(n1, { kind: "standby", node: n1, on: true });
