@@ -54,6 +54,7 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "three-fenced/maintenance,stop:n3,manual-move:n3,end-maintenance",
     "three-fenced/maintenance,stop:n1,rename,upgrade,end-maintenance",
     "stateless-three-fenced/glitch-vip:n2,fail-check:n1",
+    "stateless-three-fenced/restart:n1,fail-check:all",
     "two-fenced/crash:n1,maintenance,copy",
     "two/hang:n2,reboot:n1,resume:n2",
     "two-fenced/crash:n2,maintenance:n1,copy",

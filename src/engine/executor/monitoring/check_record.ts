@@ -4,7 +4,8 @@
  * A shared backend fails the check on all nodes, but they notice its failure and its recovery at
  * different moments. A peer's last status therefore proves nothing. Instead, a clone instance
  * "outdoes" a failing peer if it passes an attempt that began after the peer's report arrived, and
- * has not failed recently itself.
+ * has not failed recently itself. A new instance may have missed a shared failure, so its first
+ * attempt counts as failed if a peer was failing already.
  *
  * A single instance has no peer to compare with. It waits for a while if its server still responds.
  */
@@ -35,10 +36,15 @@ const hasResponded = (result: HealthCheckResult): boolean =>
 
 export class CheckRecord {
   #failedAt = -Infinity as Instant;
+  #firstAt: Instant | null = null;
   /** The current run of failed attempts. */
   #run: { readonly from: Instant; patience: Millis; silences: number } | null = null;
 
+  /** @param isLate true if a peer's failure may be older than the first attempt. */
+  constructor(public isLate: boolean) {}
+
   add(result: HealthCheckResult, isHealthy: boolean, now: Instant): void {
+    this.#firstAt ??= now;
     if (result.verdict === "passed" && isHealthy) this.#run = null;
     if (result.verdict !== "failed") return;
     this.#failedAt = now;
@@ -69,7 +75,8 @@ export class CheckRecord {
     now: Instant,
   ): readonly NodeName[] {
     const peerRecovery = (rise + 1) * Math.max(interval, timeout);
-    const isSteady = millisBetween(this.#failedAt, now) >=
+    const doubted = this.isLate ? this.#firstAt ?? now : this.#failedAt;
+    const isSteady = Math.min(millisBetween(this.#failedAt, now), millisBetween(doubted, now)) >=
       Math.max(ERROR_PATIENCE, peerRecovery, nonDisruptiveRetryDelay(failures));
     // Any pass is better than a dead server. A failed command does not show that the server is dead.
     return [...peers].filter(([, isSilent]) => isSteady || (isSilent && command === undefined))

@@ -231,6 +231,7 @@ export class HealthCheckScheduler {
     now: Instant,
   ): void {
     const { failing: peers, compared } = this.#peersOf(record);
+    const isKnown = compared.has(peer) || peers.has(peer);
     if (outdoes === undefined) compared.delete(peer);
     else compared.add(peer);
     if (check?.state !== "failing") {
@@ -239,6 +240,7 @@ export class HealthCheckScheduler {
     }
     const watch = this.#watches.get(record);
     if (watch !== undefined && !peers.has(peer)) watch.dueAt = earliestInstant(watch.dueAt, now);
+    if (watch !== undefined && !isKnown) watch.recent.isLate = true;
     peers.set(peer, checkFault === "noResponse");
   }
 
@@ -369,7 +371,7 @@ export class HealthCheckScheduler {
       record,
       check,
       count,
-      recent: new CheckRecord(),
+      recent: new CheckRecord(this.#peersOf(record).failing.size > 0),
       rivals: new Map(),
       dueAt: now,
       attempt: null,
