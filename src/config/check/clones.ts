@@ -124,7 +124,12 @@ function checkAgents(
   }
 }
 
-const PROMOTABLE_ONLY = ["promoted_max", "promoted_node_max", "promote_outdated"] as const;
+const PROMOTABLE_ONLY = [
+  "promoted_max",
+  "promoted_node_max",
+  "promote_outdated",
+  "auto_rejoin",
+] as const;
 
 function checkNumbers(
   checking: ConfigValidationContext,

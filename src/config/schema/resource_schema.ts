@@ -287,6 +287,14 @@ export const CLONE_META_SCHEMA = {
       "promoted. That loses the writes of a replicated database. Use it for clones without data.",
     "false, but true for conntrackd",
   ),
+  auto_rejoin: optionalKey(
+    "0.5.0",
+    tomlBooleanReader,
+    null,
+    "If true, hb runs `hb rejoin` on a former PostgreSQL primary. It waits for an administrator " +
+      "if that node may have the only copy of acknowledged commits.",
+    "false",
+  ),
   max: optionalKey(
     "0.1.0",
     withConfigValueHelp(COUNT, { example: 2 }),

@@ -100,6 +100,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   collocated: flag("colocated"),
   interleave: flag("interleave"),
   promotable: flag("promotable"),
-  // Only hb reads this attribute. Pacemaker accepts and ignores it.
+  // Only hb reads these attributes. Pacemaker accepts and ignores them.
   "promote-outdated": flag("promoteOutdated"),
+  "auto-rejoin": flag("autoRejoin"),
 };

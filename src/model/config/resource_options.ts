@@ -57,6 +57,8 @@ export interface ResourceMetaAttributes {
   readonly promotedNodeMax?: number;
   /** If true, a replica that was away may be promoted. Pacemaker has no such attribute. */
   readonly promoteOutdated?: boolean;
+  /** If true, the daemon runs `hb rejoin` on a former primary. Pacemaker has no such attribute. */
+  readonly autoRejoin?: boolean;
 }
 
 /** The consequence of a failed operation. */

@@ -153,9 +153,9 @@ export class Administrator {
   acceptLoss(node: NodeName): void {
     // The promotion can precede the reply.
     this.acceptedLosses.add(node);
-    if (!this.submit({ kind: "acceptDataLoss", unit: CLONE, node })) {
-      this.acceptedLosses.delete(node);
-    }
+    if (this.submit({ kind: "acceptDataLoss", unit: CLONE, node })) {
+      this.site.replicas.agent.onAcceptedLoss(node);
+    } else this.acceptedLosses.delete(node);
   }
 
   cleanUp(): void {

@@ -5,7 +5,7 @@
 export type Exemption =
   | `split brain: ${"fault outside the guarantee table" | "limit of the record"}`
   | `lost change: ${"limit of the record" | "stop on an uninformed node" | "forked configuration"}`
-  | `lost on_fail: ${"the failed node left" | "rename"}`
+  | `lost on_fail: ${"the failed node was lost" | "rename"}`
   | "needless stop: limit of the record"
   | `lost writes: ${"asynchronous replication" | "accepted by the administrator"}`
   | `downtime: ${Obstacle}`;
@@ -28,6 +28,7 @@ export type Obstacle =
   | "check fails"
   | "network flaw"
   | "stale replica"
+  | "lock file"
   | "replica catches up"
   | "absent replica may be newer";
 

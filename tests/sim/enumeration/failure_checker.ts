@@ -21,8 +21,10 @@ interface Hold {
   readonly node: NodeName;
   readonly id: ResourceId;
   readonly isRenamed: boolean;
-  /** Failures are part of their node's report, and leave the cluster with it. */
+  /** Failures are part of their node's report, and are lost if it crashes. */
   hasLeft: boolean;
+  /** The nodes that saw its clean shutdown, and so must keep the hold. */
+  keepers?: readonly NodeName[];
 }
 
 export class FailureChecker {
@@ -38,7 +40,10 @@ export class FailureChecker {
   /** The failure that keeps the service down until `hb cleanup`, if any. */
   get obstacle(): Obstacle | null {
     if (this.#hold !== null) return "on_fail";
-    return this.#unstopped.size > 0 && !this.site.isFenced ? "failed stop" : null;
+    const { isFenced, connected } = this.site;
+    // A node does not fence itself.
+    const isStuck = (name: NodeName): boolean => !isFenced || connected.join() === name;
+    return this.#unstopped.keys().some(isStuck) ? "failed stop" : null;
   }
 
   /** The longest time for which past failures and failing checks may delay a start on the node. */
@@ -65,6 +70,10 @@ export class FailureChecker {
     this.#unstopped.delete(name);
   }
 
+  onShutdown(name: NodeName): void {
+    if (this.#hold?.node === name && !this.#hold.hasLeft) this.#hold.keepers = this.site.connected;
+  }
+
   onDeath(name: NodeName, id: ResourceId): void {
     this.#dead.add(`${name} ${id}`);
   }
@@ -80,10 +89,11 @@ export class FailureChecker {
       this.#hold = null;
       return this.excuse("lost on_fail: rename");
     }
-    if (!this.#hold.hasLeft && site.connected.includes(this.#hold.node)) {
+    const { hasLeft, node, keepers } = this.#hold;
+    if (keepers?.includes(name) || (!hasLeft && site.connected.includes(node))) {
       throw new Violation(`lost: ${name} starts ${id} despite on_fail = "stop"`);
     }
-    this.excuse("lost on_fail: the failed node left");
+    this.excuse("lost on_fail: the failed node was lost");
   }
 
   #isRenamedOn(name: NodeName): boolean {

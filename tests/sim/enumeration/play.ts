@@ -24,6 +24,7 @@ import { applicableSteps, type SequenceStep } from "./steps.ts";
  */
 const COMMAND_WAIT: Millis = 1000;
 const SHORT_WAIT: Millis = DEADTIME / 2;
+const FENCE_RETRY: Millis = 60_000;
 const LONG_WAIT: Millis = INITDEAD + DEADTIME / 2;
 
 /**
@@ -37,6 +38,8 @@ export interface SequenceResult {
   /** The names of the faults and commands that could extend this test sequence by one step. */
   readonly next: readonly string[];
   readonly violation: string | null;
+  /** The state of a replicated service after the last step. */
+  readonly outcome: { readonly primary: NodeName | undefined; readonly lostWrites: number };
   readonly exemptions: ReadonlySet<Exemption>;
   readonly events: number;
   readonly log: readonly string[];
@@ -52,6 +55,7 @@ export function runSequence(
   cluster.logging = logging;
   const steps: string[] = [];
   let next: readonly string[] = [];
+  let outcome: SequenceResult["outcome"] = { primary: undefined, lostWrites: 0 };
   const violation = catchViolation(() => {
     run.perform("boot", "return", () => {
       for (const name of run.site.members) run.site.start(name);
@@ -61,6 +65,7 @@ export function runSequence(
       const name = choose(namesOf(options), steps.length);
       if (name === undefined) {
         next = namesOf(filterStepsByRole(run.site, options, steps.at(-1)));
+        outcome = { primary: run.site.replicas.primary, lostWrites: run.site.replicas.lostWrites };
         return run.finish();
       }
       const step = options.find((each) => each.name === name);
@@ -75,6 +80,7 @@ export function runSequence(
     steps,
     next,
     violation,
+    outcome,
     exemptions: run.exemptions,
     events: cluster.events,
     log: cluster.log.map(formatTraceEntry),
@@ -142,9 +148,14 @@ class Sequence {
       for (const name of site.members) site.setFull(name, false);
       for (const name of site.members) this.#revive(name);
     });
-    // A node that returns with a failed stop is fenced only now.
+    // A node that returns with a failed stop is fenced only now, at the next attempt.
+    const isDoomed = (name: NodeName): boolean =>
+      site.isFenced && site.isUp(name) && this.#checker.hasFailedStop(name);
+    site.waitUntil(() => !site.members.some(isDoomed), FENCE_RETRY);
     const fenced = site.members.filter((name) => !site.isUp(name));
     if (fenced.length > 0) {
+      // A host that booted within deadtime would be fenced again.
+      site.cluster.run(LONG_WAIT);
       this.perform(
         "fenced nodes boot",
         "return",

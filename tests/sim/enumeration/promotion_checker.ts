@@ -1,6 +1,7 @@
 /**
  * Checks that hb never promotes a replica that has missed acknowledged writes, if the agent has
- * marked it or the cluster saw it away, unless an administrator has accepted the loss.
+ * marked it or the cluster saw it away, unless an administrator has accepted the loss. The same
+ * applies to an instance that lost writes with its process while a current replica kept them.
  *
  * Asynchronous replication can still lose the writes that hb cannot know to be missing: those made
  * while only the replication link was down, by a primary that was cut off, or before the cluster
@@ -14,7 +15,7 @@ import type { SimulatedSite } from "./site.ts";
 
 /** The time that hb gets to record a failure after it could first detect it. */
 const MARGIN: Millis = 1500;
-/** The manual's delay until a replica is current, if its node or the primary is new. */
+/** The manual's delay until a replica is current. */
 const CATCH_UP: Millis = 10_000;
 
 export class PromotionChecker {
@@ -24,9 +25,10 @@ export class PromotionChecker {
   readonly #knownAway = new Set<NodeName>();
   /** The nodes that have left the cluster since the last write, and may have missed a primary. */
   readonly #interrupted = new Set<NodeName>();
+  /** The instances that have started since the last write. */
+  readonly #restarted = new Set<NodeName>();
   /** The returning replicas to which `CATCH_UP` applies, and since when. */
   readonly #catchingUp = new Map<NodeName, Instant>();
-  #promotedAt = -Infinity;
 
   constructor(
     private readonly site: SimulatedSite,
@@ -36,20 +38,25 @@ export class PromotionChecker {
     site.replicas.onWrite = (primary) => this.#onWrite(primary);
   }
 
+  beforeStart(name: NodeName): void {
+    const { replicas, cluster } = this.site;
+    this.#restarted.add(name);
+    if (replicas.primary !== undefined) this.#catchingUp.set(name, cluster.now);
+  }
+
   onColdStart(name: NodeName): void {
     this.#interrupted.add(name);
   }
 
   beforePromotion(name: NodeName): void {
-    const { replicas, cluster } = this.site;
-    this.#promotedAt = cluster.now;
-    if (replicas.isExcluded(name)) {
+    const { replicas } = this.site;
+    if (replicas.agent.isExcluded(name)) {
       throw new Violation(`stale: ${name} promotes ${DATA} despite a negative promotion score`);
     }
     const missing = replicas.missingOn(name);
     if (missing === 0) return;
     if (this.accepted.has(name)) return this.excuse("lost writes: accepted by the administrator");
-    if (replicas.isSynchronous || this.#knownAway.has(name)) {
+    if (replicas.isSynchronous || this.#knownAway.has(name) || this.#isSurvived(name)) {
       throw new Violation(`stale: ${name} promotes ${DATA} without ${missing} acknowledged writes`);
     }
     this.excuse("lost writes: asynchronous replication");
@@ -59,30 +66,49 @@ export class PromotionChecker {
   obstacleOn(name: NodeName): Obstacle | null {
     const { replicas, stack, absent, runners } = this.site;
     if (!stack.includes(DATA)) return null;
-    if (replicas.isExcluded(name)) return "stale replica";
-    if (this.accepted.has(name)) return null;
-    if (this.#away.has(name)) return "stale replica";
-    if (this.#catchingUp.has(name)) return "replica catches up";
+    const refusal = replicas.agent.obstacleOn(name);
+    if (refusal !== null || this.accepted.has(name)) return refusal;
+    // The mark of a synchronous replica is exact, so nothing else may keep it back.
+    if (!replicas.isSynchronous) {
+      if (this.#away.has(name) || this.#isSurvived(name)) return "stale replica";
+      if (this.#catchingUp.has(name)) return "replica catches up";
+    }
     return this.#interrupted.has(name) && absent.some((other) => runners.includes(other))
       ? "absent replica may be newer"
       : null;
+  }
+
+  /** Once hb has seen a primary fail beside a current replica, it must remember that. */
+  afterAction(name: NodeName): void {
+    const { replicas, cluster } = this.site;
+    if (name !== replicas.lastPrimary || !this.#isSurvived(name)) return;
+    this.#away.set(name, cluster.now);
+    this.#knownAway.add(name);
+  }
+
+  /** True if a current replica still has writes that the instance lost with its process. */
+  #isSurvived(name: NodeName): boolean {
+    const { replicas, replicas: { agent }, connected } = this.site;
+    return agent.hasLostData(name) && connected.includes(name) &&
+      connected.some((one) =>
+        replicas.runsOn(one) && !agent.hasLostData(one) &&
+        ![this.#away, this.#catchingUp, this.#restarted].some((some) => some.has(one))
+      );
   }
 
   #onWrite(primary: NodeName): void {
     const { connected, runners, replicas, cluster: { now } } = this.site;
     if (!connected.includes(primary)) return;
     this.accepted.clear();
+    this.#restarted.clear();
     for (const name of runners) {
       const isOnline = connected.includes(name);
-      if (
-        this.#away.has(name) && (!isOnline || now - this.#promotedAt < MARGIN)
-      ) this.#catchingUp.set(name, now);
+      if (this.#away.has(name)) this.#catchingUp.set(name, now);
       if (name === primary || now - (this.#catchingUp.get(name) ?? now) > CATCH_UP + MARGIN) {
         this.#catchingUp.delete(name);
       }
       if (isOnline && replicas.runsOn(name)) {
-        for (const set of [this.#knownAway, this.#interrupted]) set.delete(name);
-        if (!replicas.isExcluded(name)) this.#away.delete(name);
+        for (const set of [this.#knownAway, this.#interrupted, this.#away]) set.delete(name);
         continue;
       }
       const since = this.#away.get(name) ?? now;

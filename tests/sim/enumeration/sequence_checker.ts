@@ -130,6 +130,10 @@ export class SequenceChecker {
     };
   }
 
+  hasFailedStop(name: NodeName): boolean {
+    return this.#failures.hasFailedStop(name);
+  }
+
   get needsCleanup(): boolean {
     return this.#failures.obstacle !== null;
   }
@@ -286,7 +290,9 @@ export class SequenceChecker {
   #onExit(name: NodeName): void {
     if (this.#failures.hasFailedStop(name)) return;
     const { connected, isolated } = this.site;
-    if (![name, ...connected].some((each) => isolated.has(each))) this.#noteOff(name);
+    if ([name, ...connected].some((each) => isolated.has(each))) return;
+    this.#noteOff(name);
+    this.#failures.onShutdown(name);
   }
 
   /**
@@ -307,6 +313,7 @@ export class SequenceChecker {
     if (outcome === null) this.#beforeAction(name, operation);
     else {
       this.#failures.afterAction(name, operation, outcome);
+      if (operation.resource.id === DATA) this.#promotions.afterAction(name);
       // A stop that fails after a loss of quorum is the extreme case of a slow one.
       this.#isOutsideTable ||= operation.action === "stop" &&
         site.holders(operation.resource.id).includes(name) && site.isolated.has(name) &&
@@ -323,6 +330,7 @@ export class SequenceChecker {
     if (action === (id === DATA ? "promote" : "start")) this.#checkExclusive(name, id, isInWindow);
     if (action === "promote") this.#promotions.beforePromotion(name);
     if (action === "start") this.#failures.beforeStart(name, id);
+    if (action === "start" && id === DATA) this.#promotions.beforeStart(name);
     const isImpaired = !site.serving.includes(name) || defects.failsCheck(name) ||
       defects.lacksPing(name);
     const isFailingInstance = !site.exclusive.includes(id) && defects.failsCheck(name);

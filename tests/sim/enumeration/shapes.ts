@@ -103,8 +103,13 @@ export function configForVariant(variant: ConfigVariant): ClusterConfig {
 
 function serviceTables({ service, isRenamed, edit, nodes }: ConfigVariant): readonly string[] {
   const nameOf = (id: ResourceId): string => isRenamed && id === STACKS[service][0] ? RENAMED : id;
+  const isPgsql = service === "pgsql";
+  const agentOf = (id: ResourceId): string =>
+    id === DATA && isPgsql
+      ? '"ocf:heartbeat:pgsql"\nparams = { rep_mode = "sync" }'
+      : `"ocf:sim:${id}"`;
   const resource = (id: ResourceId): string =>
-    `[[resource]]\nname = "${nameOf(id)}"\nagent = "ocf:sim:${id}"`;
+    `[[resource]]\nname = "${nameOf(id)}"\nagent = ${agentOf(id)}`;
   const monitor = (interval: Millis, more = ""): string =>
     `[[resource.operation]]\nname = "monitor"\ninterval = "${interval}ms"\n${more}`;
   const start = `[[resource.operation]]\nname = "start"\ntimeout = "${START_TIMEOUT + edit}ms"`;
@@ -122,13 +127,14 @@ function serviceTables({ service, isRenamed, edit, nodes }: ConfigVariant): read
   if (service === "stateless") return [...group, start, monitor(MONITOR_INTERVAL)];
   if (service === "group") return [...group, monitor(MONITOR_INTERVAL, 'on_fail = "stop"')];
   // With two nodes, ping nodes would also decide the quorum.
-  const pings = service === "pgsql" && nodes.length > 2 ? PINGS : [];
+  const pings = isPgsql && nodes.length > 2 ? PINGS : [];
   return [
     ...group,
     resource(DATA),
     monitor(MONITOR_INTERVAL, 'role = "unpromoted"'),
     monitor(MONITOR_INTERVAL - 100, 'role = "promoted"'),
     `[[clone]]\nname = "${CLONE}"\nof = "${nameOf(DATA)}"\npromotable = true`,
+    ...isPgsql ? ["auto_rejoin = true"] : [],
     `[[colocation]]\nresource = "${GROUP}"\nwith = "${CLONE}:promoted"`,
     `[[order]]\nfirst = "${CLONE}:promote"\nthen = "${GROUP}:start"`,
     ...pings.map((one) =>

@@ -95,8 +95,16 @@ export class SimulatedSite {
     this.cluster.extendAgent = (name, { action, resource }) => {
       const id = this.cluster.aliases.get(resource.id) ?? resource.id;
       this.defects.afterAction(name, action, id);
-      if (id === DATA) this.replicas.afterAction(name, action, resource.id);
+      if (id === DATA) this.replicas.agent.afterAction(name, action, resource.id);
     };
+    for (const [name, host] of this.cluster.hosts) {
+      const perform = host.perform.bind(host);
+      host.perform = (operation, now) => {
+        const { action, resource: { id } } = operation;
+        const refusal = id === DATA ? this.replicas.agent.beforeAction(name, action) : null;
+        return refusal ?? perform(operation, now);
+      };
+    }
   }
 
   get stack(): readonly ResourceId[] {

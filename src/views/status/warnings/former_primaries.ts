@@ -7,10 +7,11 @@ import {
   type Condition,
   conditionOf,
   findOutdatedReplica,
-  formatAgentRef,
+  isPgsql,
+  rejoinAttributeName,
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";
-import { allReportedResources, promotedNodesOf } from "../queries.ts";
+import { allReportedResources, promotedNodesOf, type ReportedResource } from "../queries.ts";
 
 const LOCK_FILE = "PGSQL.lock";
 const GUIDE = "docs/operate/postgresql.md";
@@ -18,8 +19,8 @@ const GUIDE = "docs/operate/postgresql.md";
 export function warnOfLockedFormerPgsqlPrimaries(
   snapshot: ClusterStatusSnapshot,
 ): readonly Condition[] {
-  return allReportedResources(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {
-    if (formatAgentRef(agent) !== "ocf:heartbeat:pgsql" || !isLockedOut(here)) return [];
+  return pgsqlInstancesOf(snapshot).flatMap(({ unit, resource: { id }, here }) => {
+    if (!isLockedOut(here)) return [];
     const { node } = here;
     const [primary] = promotedNodesOf(unit, snapshot);
     const cleanup = `hb cleanup ${id} --node ${node}`;
@@ -27,11 +28,13 @@ export function warnOfLockedFormerPgsqlPrimaries(
       return conditionOf(
         "former_primary_newer",
         `Former primary has newer data: ${node} may have the only copy of some commits of ${id}, ` +
-          "because an outdated replica was promoted. Copy its data directory to a safe place " +
+          "because a replica without them was promoted. Copy its data directory to a safe place " +
           "before you change anything there (see docs/operate/replicas.md)",
         { node, resource: id },
       );
     }
+    const automatic = snapshot.nodes.find(({ name }) => name === node)
+      ?.attributes.transient[rejoinAttributeName(id)];
     return primary === undefined
       ? conditionOf(
         "former_primary_locked",
@@ -44,7 +47,7 @@ export function warnOfLockedFormerPgsqlPrimaries(
         "former_primary_not_rejoined",
         `Former primary not rejoined: the data of ${id} on ${node} may have diverged, so do ` +
           `not just delete ${LOCK_FILE}. To resynchronize it from ${primary}, run on ${node}: ` +
-          `hb rejoin ${id}`,
+          `hb rejoin ${id}${automatic === undefined ? "" : ` (auto_rejoin: ${automatic})`}`,
         { node, resource: id },
       );
   });
@@ -55,8 +58,11 @@ export function warnOfLockedFormerPgsqlPrimaries(
  * failed and was then demoted, the file is assumed to exist. The pgsql agent demotes by stopping
  * the server, and leaves that file behind.
  */
-function isLockedOut({ state, lastFailure, history }: ResourceStatusOnNode): boolean {
+export function isLockedOut({ state, lastFailure, history }: ResourceStatusOnNode): boolean {
   if (state === "started" || lastFailure === null) return false;
   const last = history.findLast(({ action }) => action === "start" || action === "demote");
   return last?.action === "demote" || lastFailure.reason.includes(LOCK_FILE);
 }
+
+export const pgsqlInstancesOf = (snapshot: ClusterStatusSnapshot): readonly ReportedResource[] =>
+  allReportedResources(snapshot).filter(({ resource }) => isPgsql(resource.agent));

@@ -1,0 +1,26 @@
+/** The conventions of the agent `ocf:heartbeat:pgsql`, and the names that `hb rejoin` uses. */
+import type { NodeName, ResourceId, UnitName } from "./names.ts";
+import { type AgentRef, formatAgentRef } from "./config/agent_ref.ts";
+import type { ResourceConfig } from "./config/resource_config.ts";
+
+export const isPgsql = (agent: AgentRef): boolean =>
+  formatAgentRef(agent) === "ocf:heartbeat:pgsql";
+
+export const isSynchronousPgsql = ({ agent, params }: ResourceConfig): boolean =>
+  isPgsql(agent) && params["rep_mode"] === "sync";
+
+/** The agent creates this file at a promotion, and refuses a start while it exists. */
+export const lockFileOf = (params: ResourceConfig["params"]): string =>
+  `${params["tmpdir"] || "/var/lib/pgsql/tmp"}/PGSQL.lock`;
+
+/** The permanent node attribute in which the primary's agent marks the state of each node's data. */
+export const dataStatusName = (id: ResourceId): string => `${id}-data-status`;
+
+/** The mark of the standby for which every commit waits. */
+export const SYNCHRONOUS_STANDBY = "STREAMING|SYNC";
+
+export const rejoinBanId = (clone: UnitName, node: NodeName): string =>
+  `rejoin-${clone}-on-${node}`;
+
+/** The transient node attribute that shows the state of an automatic rejoin. */
+export const rejoinAttributeName = (id: ResourceId): string => `rejoin-${id}`;
