@@ -24,7 +24,8 @@ export const acceptDataLossCommand: Command = {
     "hb does not promote a replica that was stopped or unreachable while a primary ran. If the\n" +
     "primary cannot be recovered, this command allows one promotion on NODE. The writes that\n" +
     "the replica has missed are lost. Without --yes, it only shows the time that is at stake.\n\n" +
-    "The command does not replace fencing, and does not override bans or promotion scores.",
+    "The command does not replace fencing, and does not override bans or promotion scores. For\n" +
+    "ocf:heartbeat:pgsql it deletes the node's data-status, so that the agent sets a score.",
   examples: [{ args: "db-clone node2 --yes", purpose: "Continue with the older data on node2" }],
   options: [
     { name: "yes", help: "State that you accept the loss of acknowledged writes" },

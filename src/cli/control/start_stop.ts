@@ -176,6 +176,10 @@ function judgeRestart(
   }
   const again = old === null || startsOf(target) !== startsOf(old);
   if (again && isSettled(target, document)) {
+    const hadPrimary = old !== null && promotedNodesOf(old, before.snapshot).length > 0;
+    if (hadPrimary && promotedNodesOf(target, document.snapshot).length === 0) {
+      return { kind: "waiting", what: target.unit.blocked ?? "no instance is promoted yet" };
+    }
     return {
       kind: "done",
       text: `${name} has restarted`,

@@ -130,8 +130,9 @@ export class Coordination {
 
   #common(view: ActiveConfigWithRuntimeState, now: Instant) {
     const { leadership: { coordinator, quorum, hadQuorum }, wall } = this.parts;
+    const { replicas, attributes } = this.parts;
     const wallSeconds = Math.floor(wall.at(now) / 1000);
-    const outdatedReplicas = this.parts.replicas.outdated(view);
+    const outdatedReplicas = replicas.outdated({ ...view, attributes }, now);
     return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds, outdatedReplicas };
   }
 

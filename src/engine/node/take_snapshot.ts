@@ -71,7 +71,7 @@ import { resourcesLeftRunningOn } from "./peer_facts.ts";
 export interface SnapshotSources
   extends ConfirmationParts, OverrideParts, ActiveConfigWithRuntimeState {
   readonly addressHold: Pick<AddressHold, "current">;
-  readonly attributes: Pick<TransientAttributes, "of">;
+  readonly attributes: Pick<TransientAttributes, "of" | "dampenedOf">;
   readonly executor: Pick<Executor, "changesSince">;
   readonly exemption: Pick<LeaseExemption, "unacknowledged">;
   readonly external: Pick<StandbyHealthCheckResultStore, "report">;
@@ -127,7 +127,7 @@ export function takeSnapshot(
   const unacknowledged = sources.exemption.unacknowledged.filter(
     sources.runtimeSettings.unmanaged.here,
   );
-  const outdatedReplicas = sources.replicas.outdated(sources);
+  const outdatedReplicas = sources.replicas.outdated(sources, now);
   const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
   const conditions =
     guard.run("the engine's warnings", () => conditionsOf(sources, resources, now)) ?? [];

@@ -54,7 +54,9 @@ export {
   acceptDataLoss,
   clearFormerRecords,
   isDataLossAccepted,
+  replicaRecordBy,
   replicaRecordOf,
+  reviseReplicaRecord,
   setReplicaRecord,
 } from "./replicas.ts";
 export { clearResourceRuntimeSettings } from "./resource_settings.ts";

@@ -20,8 +20,10 @@ const SCHEMA = v.object({
   resource: v.string(),
   definition: v.string(),
   writtenAt: WALL_CLOCK_TIMESTAMP_SCHEMA,
-  /** The replicas that may be promoted, beginning with the primary. */
+  /** The replicas that may be promoted, beginning with the primary unless it has failed. */
   current: v.array(NODE),
+  /** See `engine/node/replicas/survivors.ts`. Absent once the primary has been demoted in order. */
+  runs: v.optional(v.record(v.string(), WALL_CLOCK_TIMESTAMP_SCHEMA)),
   /** The replicas that were current once. Only messages use this list. */
   former: v.array(
     v.object({ node: NODE, since: WALL_CLOCK_TIMESTAMP_SCHEMA, diverged: v.boolean() }),
@@ -33,6 +35,8 @@ export interface ReplicaRecord extends Infer<typeof SCHEMA> {}
 /** Shortens the lists to the size of a setting. That never makes a replica current. */
 export function fitRecord(record: ReplicaRecord): ReplicaRecord {
   if (JSON.stringify(record).length <= MAX_VALUE_OR_MESSAGE_LENGTH) return record;
+  const { runs, ...rest } = record;
+  if (runs !== undefined && record.former.length === 0) return fitRecord(rest);
   const list = record.former.length > 0 ? "former" : "current";
   return fitRecord({ ...record, [list]: record[list].slice(0, -1) });
 }

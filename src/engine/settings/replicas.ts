@@ -50,8 +50,22 @@ export function replicaRecordOf(
     primary: author,
     current: isCurrent ? [author] : [],
     former: [],
+    runs: undefined,
   };
 }
+
+/** The record that the node wrote when it last was the clone's primary. */
+export const replicaRecordBy = (
+  settings: RuntimeSettingsByKey,
+  unit: UnitName,
+  node: NodeName,
+): ReplicaRecord | null => replicas.valueIn(settings, unit, node) ?? null;
+
+/** Corrects or deletes the record of a former primary. */
+export const reviseReplicaRecord: RuntimeSettingUpdater<
+  [unit: UnitName, node: NodeName, record: ReplicaRecord | null]
+> = (settings, unit, node, record, ...now) =>
+  replicas.write(settings, [unit, node], record && fitRecord(record), ...now);
 
 /** Stores the record unless only its time differs. A running primary also ends all acceptances. */
 export const setReplicaRecord: RuntimeSettingUpdater<[unit: UnitName, record: ReplicaRecord]> = (
@@ -62,11 +76,15 @@ export const setReplicaRecord: RuntimeSettingUpdater<[unit: UnitName, record: Re
 ) => {
   const record = fitRecord(whole);
   const stored = replicas.valueIn(settings, unit, record.primary);
-  const isSame = JSON.stringify({ ...record, ...stored, writtenAt: record.writtenAt }) ===
-    JSON.stringify(record);
+  const textOf = (one: ReplicaRecord): string => {
+    const { term, resource, definition, current, former, runs } = one;
+    return JSON.stringify([term, resource, definition, current, former, runs]);
+  };
   return dataLoss.entriesIn(settings, unit).reduce(
     (all, { names }) => dataLoss.write(all, names, null, ...now),
-    stored && isSame ? settings : replicas.write(settings, [unit, record.primary], record, ...now),
+    stored && textOf(stored) === textOf(record)
+      ? settings
+      : replicas.write(settings, [unit, record.primary], record, ...now),
   );
 };
 

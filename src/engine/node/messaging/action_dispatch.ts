@@ -22,7 +22,7 @@ import type {
 import type { Effect } from "../effect.ts";
 import type { ConfigActivationStateMachine } from "../../reconfiguration/mod.ts";
 import type { Executor } from "../../executor/mod.ts";
-import type { Leadership } from "../../coordinator/mod.ts";
+import type { Leadership, PeerReportStore } from "../../coordinator/mod.ts";
 import type { Lifecycle } from "../lifecycle.ts";
 import type { Membership } from "../../membership/mod.ts";
 import type { Outbox } from "./outbox.ts";
@@ -36,11 +36,12 @@ interface Parts {
   readonly lifecycle: Lifecycle;
   readonly membership: Membership;
   readonly outbox: Outbox;
+  readonly reports: PeerReportStore;
   readonly safeguards: Safeguards;
   readonly wall: WallClock;
 }
 
-const NEEDS_STORAGE: readonly DispatchedAction["action"][] = ["start", "promote", "migrate_from"];
+const ACTIVATING: readonly DispatchedAction["action"][] = ["start", "promote", "migrate_from"];
 
 type Sender = Pick<ReceivedDatagram, "from" | "seq">;
 
@@ -58,6 +59,8 @@ export class ActionDispatch {
    * The DC from which this node accepts action requests. Null while it accepts them from no node.
    */
   #orderSource: OrderSource | null = null;
+  /** The last orders that arrived before the DC's report. */
+  #deferred: readonly [Sender, ActionDispatchMessage] | null = null;
 
   constructor(private readonly parts: Parts) {}
 
@@ -108,6 +111,10 @@ export class ActionDispatch {
     } else if (coordinator !== null && this.#orderSource?.node !== coordinator) {
       this.#orderSource = { node: coordinator, seq: peer.keepaliveSeq };
     }
+    const deferred = this.#deferred;
+    if (deferred === null || (this.#orderSource && !this.#hasSettingsOf(deferred[0].from))) return;
+    this.#deferred = null;
+    this.obey(...deferred, config, now);
   }
 
   /**
@@ -125,12 +132,19 @@ export class ActionDispatch {
     if (from !== coordinator || compareEpochs(order.epoch, accepted) !== 0) return;
     switch (order.kind) {
       case "instruct":
-        if (lifecycle.mayRun(config, now)) this.#execute(order.orders, order);
-        return;
+        if (!lifecycle.mayRun(config, now)) return;
+        if (this.#hasSettingsOf(from)) return this.#execute(order.orders, order);
+        this.#deferred = [{ from, seq }, order];
+        return this.#execute(order.orders.filter((one) => !ACTIVATING.includes(one.action)), order);
       // Fencing requests are executed even while this node is not allowed to run resources.
       case "fence":
         return safeguards.executeFenceOrders(order.orders, order.epoch, wall.at(now), now);
     }
+  }
+
+  /** An agent reads the runtime settings, which arrive with the DC's report. */
+  #hasSettingsOf(dc: NodeName): boolean {
+    return this.parts.reports.latestOf(dc, this.parts.membership.peer(dc)) !== null;
   }
 
   #execute(
@@ -147,7 +161,7 @@ export class ActionDispatch {
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
       // An action that needs shared storage waits until this node's access is restored (unfenced).
       // The node does not acknowledge the action until then, so the DC keeps resending it.
-      const unfencing = NEEDS_STORAGE.includes(action) ? unfencer.report.state : "done";
+      const unfencing = ACTIVATING.includes(action) ? unfencer.report.state : "done";
       if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta);
       if (unfencing === "blocked") executor.decline(resource, { epoch, serial });
     }

@@ -9,23 +9,30 @@
  * `deadtime`, and would mark a replica that restarts in that time although it has missed nothing.
  * Each primary writes its own setting, so a deposed one cannot overwrite its successor's record.
  *
+ * hb infers that from the instances that run, unless the agent tracks synchronous replication. The
+ * record then repeats the agent's mark. `survivors.ts` covers the time after a primary's failure.
+ *
  * Invariant: a replica becomes current only while it runs beside a primary, or is the primary.
  */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
+  dataStatusName,
   type InheritedLease,
   type Instant,
   instantAfter,
   isStartedAndNotStopping,
+  isSynchronousPgsql,
   isUniqueClone,
   isWitness,
   type Millis,
   type NodeName,
   type OutdatedReplica,
+  type ResourceConfig,
   type ResourceId,
   type ResourceReport,
   type RuntimeSettingsByKey,
+  SYNCHRONOUS_STANDBY,
   type Unit,
   type WallTime,
 } from "../../../model/mod.ts";
@@ -35,17 +42,19 @@ import { promotionScoreOf } from "../../scheduler/mod.ts";
 import {
   clearFormerRecords,
   isDataLossAccepted,
+  type ReplicaRecord,
+  replicaRecordBy,
   replicaRecordOf,
+  reviseReplicaRecord,
   setReplicaRecord,
 } from "../../settings/mod.ts";
 import type { NodeEntriesDependencies } from "../node_entries.ts";
+import { attributesOf } from "../node_states.ts";
 import { KnownRecords } from "./known_records.ts";
 import { nextRecord, type ReplicaObservation } from "./next_record.ts";
+import { fallenReplicas, hasLasted, runOf, without } from "./survivors.ts";
 
-/**
- * The time that a replica gets to catch up, or its agent to withdraw the score, if the replica was
- * not started beside this primary. Its score then predates the connection.
- */
+/** The time that a running replica gets to catch up, or its agent to withdraw the score. */
 const CATCH_UP: Millis = 10_000;
 
 interface Parts extends NodeEntriesDependencies {
@@ -53,8 +62,11 @@ interface Parts extends NodeEntriesDependencies {
   readonly wall: { at(now: Instant): WallTime };
 }
 
-type View = ActiveConfig & { readonly settings: RuntimeSettingsByKey };
-type AttributesOf = (node: NodeName) => Readonly<Record<string, string>>;
+type View = ActiveConfig & Parameters<typeof attributesOf>[1];
+
+/** Such an agent knows whether a restarted instance has all writes, and sets the score by that. */
+const judgesItsData = (one: ResourceConfig): boolean =>
+  isSynchronousPgsql(one) || one.agent.type === "drbd";
 
 /** True for a clone with one primary, whose other instances copy its data. */
 function hasReplicas(unit: Unit): boolean {
@@ -91,11 +103,14 @@ export class Replicas {
   }
 
   /** The replicas that need an administrator's consent to be promoted. */
-  outdated({ config, units, settings, definitions }: View): readonly OutdatedReplica[] {
+  outdated(view: View, now: Instant): readonly OutdatedReplica[] {
+    const { config, units, settings, definitions } = view;
     return units.filter(hasReplicas).flatMap((clone) => {
-      const record = replicaRecordOf(settings, clone, definitions);
-      if (record === null) return [];
-      const [unit, nodes, { primary, current }] = [clone.name, dataNodesOf(config), record];
+      const stored = replicaRecordOf(settings, clone, definitions);
+      if (stored === null) return [];
+      const record = without(stored, this.#fallen(clone, stored, view, now), stored.writtenAt);
+      const [unit, nodes, { current }] = [clone.name, dataNodesOf(config), record];
+      const primary = current[0] ?? record.primary;
       // Removing the last primary from the configuration does not recover its writes.
       const rival = current.find((node) =>
         !this.#known.has(node) && (node === primary || nodes.includes(node))
@@ -104,7 +119,11 @@ export class Replicas {
         if (isDataLossAccepted(settings, unit, node, record)) return [];
         if (!current.includes(node)) {
           const { since = null, diverged } = record.former.find((one) => one.node === node) ?? {};
-          return { unit, node, cause: diverged ? "diverged" : "away", primary, since };
+          // A partitioned primary may have continued without the node that then replaced it.
+          const ranAlone =
+            replicaRecordBy(settings, unit, node)?.current.includes(record.primary) ===
+              false && node !== record.primary;
+          return { unit, node, cause: diverged || ranAlone ? "diverged" : "away", primary, since };
         }
         return rival === undefined || !this.#known.has(node)
           ? []
@@ -113,43 +132,91 @@ export class Replicas {
     });
   }
 
-  /** Returns the settings with updated records of the clones that are promoted on this node. */
-  settle(view: View, attributesOf: AttributesOf, now: Instant): RuntimeSettingsByKey {
+  /** Returns the settings with this node's records brought up to date. */
+  settle(view: View, now: Instant): RuntimeSettingsByKey {
     this.#known.update(view.config, now);
     // Clones that are not protected get a record too, or it would be wrong when that changes.
     return view.units.filter(({ clone }) => clone?.meta.promotable).reduce(
-      (settings, unit) => this.#record(unit, { ...view, settings }, attributesOf, now),
+      (settings, unit) => this.#record(unit, { ...view, settings }, now),
       view.settings,
     );
   }
 
-  #record(unit: Unit, view: View, attributesOf: AttributesOf, now: Instant): RuntimeSettingsByKey {
+  #record(unit: Unit, view: View, now: Instant): RuntimeSettingsByKey {
     const { self, membership, wall } = this.parts;
     const { config, definitions, settings } = view;
-    const ids = unit.members.map(({ id }) => id).filter((id) => this.#isOnlyPrimary(id, now));
-    const [resource] = ids;
+    const members = unit.members.filter(({ id }) => this.#isOnlyPrimary(id, now));
+    const [resource] = members.map(({ id }) => id);
     // A primary without a lease is about to stop, and must not exclude its successors.
     if (!resource || !(membership.hasQuorumLease(now) || config.noQuorum === "ignore")) {
       this.#trustedFrom.delete(unit.name);
-      return settings;
+      return this.#revise(unit, view, now);
     }
     // If even the primary has no score, constraints choose the instance to promote.
-    const unset = promotionScoreOf(unit, attributesOf(self)) === null ? 0 : -1;
+    const unset = promotionScoreOf(unit, attributesOf(self, view)) === null ? 0 : -1;
     const writtenAt = Math.floor(wall.at(now));
+    const marker = members.find(isSynchronousPgsql)?.id;
     const peers = dataNodesOf(config).filter((node) => node !== self).map(
       (node): ReplicaObservation => {
-        const peer = membership.peer(node);
-        const isEligible = (promotionScoreOf(unit, attributesOf(node)) ?? unset) >= 0;
+        const [peer, attributes] = [membership.peer(node), attributesOf(node, view)];
+        const isEligible = (promotionScoreOf(unit, attributes) ?? unset) >= 0;
         const silence = peer.kind === "silent" ? Math.ceil(now - peer.lastHeartbeatAt) : 0;
-        const state = this.#observe(unit, ids, node, isEligible, now);
+        const mark = marker && attributes[dataStatusName(marker)];
+        const state = mark === undefined
+          ? this.#observe(unit.name, members, node, isEligible, now)
+          : mark === SYNCHRONOUS_STANDBY
+          ? "following"
+          : "away";
         return { node, state, seenAt: Math.max(0, writtenAt - silence) };
       },
     );
     const last = replicaRecordOf(settings, unit, definitions);
     const isForced = last !== null && isDataLossAccepted(settings, unit.name, self, last);
     const own = { primary: self, resource, definition: definitions[resource] ?? "", writtenAt };
+    const next = nextRecord(last, own, peers, isForced);
+    const runs = members.some(judgesItsData) ? undefined : Object.fromEntries(
+      next.current.flatMap((node) => {
+        const run = runOf(this.#instanceOn(node, resource, now)) ?? last?.runs?.[node];
+        return run === undefined ? [] : [[node, run]];
+      }),
+    );
     const cleared = clearFormerRecords(settings, unit.name, last, self, 0);
-    return setReplicaRecord(cleared, unit.name, nextRecord(last, own, peers, isForced), self, 0);
+    return setReplicaRecord(cleared, unit.name, { ...next, runs }, self, 0);
+  }
+
+  /** Notes in the record of this former primary how its time ended, until it is current again. */
+  #revise(unit: Unit, view: View, now: Instant): RuntimeSettingsByKey {
+    const { self, wall } = this.parts;
+    const { settings, definitions } = view;
+    const own = replicaRecordBy(settings, unit.name, self);
+    const last = own && replicaRecordOf(settings, unit, definitions);
+    if (own === null || last === null) return settings;
+    const write = (record: ReplicaRecord | null): RuntimeSettingsByKey =>
+      reviseReplicaRecord(settings, unit.name, self, record, self, 0);
+    if (last.primary !== self) return last.current.includes(self) ? write(null) : settings;
+    if (own.runs === undefined || !own.current.includes(self)) return settings;
+    const instance = this.#instanceOn(self, own.resource, now);
+    if (hasLasted(own, self, instance) && !instance?.promoted) {
+      return write({ ...own, runs: undefined });
+    }
+    return this.#fallen(unit, own, view, now).includes(self)
+      ? write(without(own, [self], Math.floor(wall.at(now))))
+      : settings;
+  }
+
+  #fallen(unit: Unit, record: ReplicaRecord, view: View, now: Instant): readonly NodeName[] {
+    return fallenReplicas(
+      record,
+      (node) => this.#instanceOn(node, record.resource, now),
+      (node) => (promotionScoreOf(unit, attributesOf(node, view)) ?? 0) >= 0,
+    );
+  }
+
+  #instanceOn(node: NodeName, id: string, now: Instant): ResourceReport | undefined {
+    const { self, executor, membership, reports } = this.parts;
+    return node === self
+      ? executor.reportOf(id as ResourceId, now)
+      : reports.latestOf(node, membership.peer(node))?.resources[id as ResourceId];
   }
 
   #isOnlyPrimary(id: ResourceId, now: Instant): boolean {
@@ -161,8 +228,8 @@ export class Replicas {
   }
 
   #observe(
-    { name }: Unit,
-    ids: readonly ResourceId[],
+    name: string,
+    members: readonly ResourceConfig[],
     node: NodeName,
     isEligible: boolean,
     now: Instant,
@@ -176,11 +243,11 @@ export class Replicas {
       const isAwaited = peer.kind === "unseen" && !peer.dead && !leadership.quorum.held;
       return isAwaited || leadership.isReachable(node) ? "undecided" : "away";
     }
-    const instances = ids.map((id) => reports.of(node)?.resources[id]);
+    const instances = members.map(({ id }) => reports.of(node)?.resources[id]);
     const states = instances.map((one) => one?.state ?? "unknown");
     if (states.includes("unknown")) return "undecided";
     if (states.some((state) => state !== "started")) {
-      trustedFrom.set(node, now);
+      trustedFrom.delete(node);
       return "away";
     }
     const from = getOrInsertComputed(trustedFrom, node, () => instantAfter(now, CATCH_UP));

@@ -1,12 +1,18 @@
 /** Validates `hb accept-data-loss`. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
+  dataStatusName,
   findOutdatedReplica,
+  isPgsql,
   type NodeName,
   type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
-import { acceptDataLoss, replicaRecordOf } from "../../settings/mod.ts";
+import {
+  acceptDataLoss,
+  replicaRecordOf,
+  setNodeAttributeOrUtilization,
+} from "../../settings/mod.ts";
 import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
 
 export function acceptDataLossRequest(
@@ -30,5 +36,10 @@ export function acceptDataLossRequest(
   if (snapshot.nodes.find((one) => one.name === node)?.standing !== "online") {
     return refuse(`${node} is not online`);
   }
-  return ok(acceptDataLoss(settings, unit.name, node, record, self, seconds));
+  const accepted = acceptDataLoss(settings, unit.name, node, record, self, seconds);
+  const pgsql = unit.members.find(({ agent }) => isPgsql(agent));
+  if (pgsql === undefined) return ok(accepted);
+  // The agent gives no score to a standby that it has marked as stale.
+  const mark = { kind: "attribute", node, name: dataStatusName(pgsql.id), value: null } as const;
+  return setNodeAttributeOrUtilization(accepted, mark, self, seconds);
 }

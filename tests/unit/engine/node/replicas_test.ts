@@ -1,6 +1,7 @@
 /** Tests that a replica which was away needs consent to be promoted, and that no other does. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { ResourceAgentOperation } from "../../../../src/engine/executor/mod.ts";
+import { nextRecord } from "../../../../src/engine/node/replicas/next_record.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { hb, isolateNode } from "../../cli/simulated_cluster.ts";
@@ -109,12 +110,12 @@ Deno.test("a failed replica is not retried in place of the primary without conse
   assertMatch(await hb(rig, n2, ACCEPT), /^\[0\]/);
 });
 
-Deno.test("a replica is current again once it has started beside the primary with a score", async () => {
-  for (const [value, expected] of [[10, [n2]], [-1, []]] as const) {
+Deno.test("a replica is current again once it has run beside the primary for 10 s with a score", async () => {
+  for (const [value, time, expected] of [[10, 11_000, [n2]], [10, 8000, []], [-1, 11_000, []]]) {
     const rig = cluster();
     score(rig, n2, value);
     for (const command of ["standby n2", "online n2"]) await hb(rig, n1, command);
-    rig.during(500);
+    rig.during(time);
     rig.crash(n1);
     const attribute = { name: "master-db", value: "10", scope: "reboot" } as const;
     rig.sendRequest(n2, { kind: "attribute", node: n2, ...attribute });
@@ -281,7 +282,7 @@ Deno.test("a replica whose synchronization timed out is outdated until it restar
       : null;
   assertEquals(primaries(rig, 40_000), [n1]);
   for (const command of ["standby n2", "online n2"]) await hb(rig, n1, command);
-  assertEquals(primaries(rig, 5000), [n2]);
+  assertEquals(primaries(rig), [n2]);
 });
 
 Deno.test("an unreadable record leaves only its primary current, until a primary replaces it", async () => {
@@ -305,4 +306,113 @@ Deno.test("an unreadable record leaves only its primary current, until a primary
     rig.during(12_000);
     assertEquals(rig.status().snapshot.outdatedReplicas, undefined);
   }
+});
+
+function killPrimary(rig: ServiceRig): void {
+  for (const set of [rig.host(n1).running, rig.host(n1).promoted]) set.clear();
+}
+
+/** n1 has the best score, as the redis agent gives it to the last primary. */
+const monitored = (nodes = 2): ServiceRig =>
+  cluster({ ...shapeOf(nodes), defaults: ['monitor = "1s"'] });
+
+Deno.test("a primary that fails or reboots beside a running replica is not promoted again", () => {
+  const reboot = (rig: ServiceRig) => [rig.crash(n1), rig.start(n1)];
+  for (const fault of [killPrimary, reboot]) {
+    const rig = monitored();
+    fault(rig);
+    assertEquals(rig.during(5000).filter((one) => one.startsWith("promote")), ["promote db n2"]);
+  }
+});
+
+Deno.test("a failed primary stays outdated after the surviving replica has stopped", async () => {
+  const rig = monitored();
+  await hb(rig, n1, "ban data n2 --promoted");
+  killPrimary(rig);
+  assertEquals(primaries(rig, 5000), []);
+  assertMatch(rig.nagios(), /n1 may lack the writes .* from n2.*hb accept-data-loss data n1/);
+  await hb(rig, n1, "standby n2 --force");
+  assertEquals(primaries(rig, 5000), []);
+  assertMatch(await hb(rig, n1, "accept-data-loss data n1 --yes"), /^\[0\]/);
+});
+
+Deno.test("a primary returns by itself if it was alone, stopped in order, or failed with all others", async () => {
+  const alone = monitored();
+  await hb(alone, n1, "standby n2");
+  killPrimary(alone);
+  const orderly = monitored();
+  for (const command of ["ban data n2 --promoted", "standby n1 --force", "online n1"]) {
+    await hb(orderly, n1, command);
+  }
+  const site = monitored();
+  for (const node of site.names) site.crash(node);
+  for (const rig of [alone, orderly, site.boot()]) assertEquals(primaries(rig, 5000), [n1]);
+});
+
+Deno.test("a replica that restarts during a failover yields to one that kept running", () => {
+  const rig = monitored(3);
+  rig.crash(n1);
+  rig.host(n2).running.clear();
+  assertEquals(rig.during(8000).find((one) => one.startsWith("promote")), "promote db n3");
+});
+
+Deno.test("no agent starts before its node has the cluster's settings", () => {
+  for (let delay = 0; delay < 4; delay++) {
+    const rig = cluster(shapeOf(3));
+    const node = rig.names.findLast((one) => one !== rig.status().snapshot.coordinator)!;
+    rig.crash(node);
+    const [at] = rig.names.filter((one) => one !== node);
+    const mark = { name: "mark", value: "stale", scope: "forever", fromAgent: true } as const;
+    rig.sendRequest(at, { kind: "attribute", node, ...mark });
+    rig.during(5000 + 70 * delay);
+    const seen: unknown[] = [];
+    rig.host(node).duration = ({ action }) => {
+      const own = () => rig.status(node).snapshot.nodes.find(({ name }) => name === node);
+      if (action === "start") seen.push(own()?.attributes.permanent["mark"]);
+      return 0;
+    };
+    rig.start(node);
+    rig.during(2000);
+    assertEquals(seen, ["stale"]);
+  }
+});
+
+Deno.test("hb restart of a promotable clone succeeds only once there is a primary", async () => {
+  const rig = cluster();
+  for (const node of rig.names) score(rig, node, -1);
+  assertMatch(await hb(rig, n1, "restart data --timeout 5s"), /^\[1\]/);
+  assertMatch(await hb(cluster(), n1, "restart data"), /^\[0\] data has restarted/);
+});
+
+Deno.test("no replica is promoted while another may have been promoted on a node that left in maintenance", async () => {
+  for (const isSwitched of [true, false]) {
+    const rig = cluster(shapeOf(3, FENCING));
+    await hb(rig, n1, "maintenance on");
+    rig.sendInput(n3, { kind: "leave" });
+    rig.during(1000);
+    if (isSwitched) {
+      rig.host(n3).promoted.add([...rig.host(n1).promoted][0]);
+      rig.host(n1).promoted.clear();
+    }
+    await hb(rig, n1, "maintenance off --no-wait");
+    assertEquals(primaries(rig, 5000), [isSwitched ? n3 : n1]);
+    rig.host(n3).scoreAfter = () => "1000";
+    if (isSwitched) rig.start(n3);
+    else await hb(rig, n1, "ban data n1 --promoted");
+    assertEquals(primaries(rig, 5000), [isSwitched ? n3 : n2]);
+  }
+});
+
+Deno.test("a primary without a lease marks no replica as outdated", () => {
+  const rig = cluster({ ...shapeOf(3), cluster: ['no_quorum = "freeze"'] });
+  isolateNode(rig, n1);
+  assertEquals(primaries(rig, 5000).includes(n1), true);
+  const outdated = rig.status().snapshot.outdatedReplicas ?? [];
+  assertEquals(outdated.filter(({ cause }) => cause !== "unknown"), []);
+});
+
+Deno.test("the later of two primaries that did not know of each other has the higher term", () => {
+  const termOf = (primary: NodeName, writtenAt: number) =>
+    nextRecord(null, { primary, resource: "db", definition: "", writtenAt }, [], false).term;
+  assertEquals(termOf(n2, 60_000) > termOf(n1, 30_000), true);
 });

@@ -73,7 +73,12 @@ export function blockedUnits(
       all.some(({ copies }) => copies.some(({ isUp, held }) => isUp && held?.isWanted === false))
     ) return [];
     const instances = all[0]?.copies.filter((copy) => chosen.has(copy)) ?? [];
-    const outdated = onlyOutdatedReplicas(unit, instances, input);
+    const outdated = onlyOutdatedReplicas(
+      unit,
+      instances,
+      service.roleOf ? service.copies : [],
+      input,
+    );
     const [, veto] = vetoesOf(unit.name).find(([copy]) => copy.service === service) ?? [];
     if (veto !== undefined) return [...outdated, { ...veto, passing: isChanging }];
     if (service.roleOf !== null) return outdated;

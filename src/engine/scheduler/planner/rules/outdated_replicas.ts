@@ -13,18 +13,22 @@ export const excludedReplicas = (unit: Unit, input: ScheduleInput): readonly Out
       : [];
   });
 
-/** If the clone can run only on outdated replicas, names the one that has missed the least. */
+/** If no current replica can be promoted, names the outdated one that has missed the least. */
 export function onlyOutdatedReplicas(
   unit: Unit,
   chosen: readonly Copy[],
+  roles: readonly Copy[],
   input: ScheduleInput,
 ): readonly Wait[] {
   const online = excludedReplicas(unit, input).filter(({ node }) =>
     input.nodes.some(({ name, standing }) => name === node && standing === "online")
   );
   const [replica] = online.toSorted((one, other) => (other.since ?? 0) - (one.since ?? 0));
-  const isOutdated = ({ host }: Copy): boolean => online.some(({ node }) => node === host.name);
-  if (replica === undefined || !chosen.every(isOutdated)) return [];
+  // A replica that only lacks a score may be about to get one.
+  const isExcluded = ({ host }: Copy): boolean =>
+    online.some(({ node }) => node === host.name) ||
+    roles.some((role) => role.host === host && role.banned !== null && role.banned.kind !== "told");
+  if (replica === undefined || !chosen.every(isExcluded)) return [];
   // The node with the writes may be about to join.
   const passing = input.nodes.some(({ standing }) => standing === "joining");
   return [{ reason: { kind: "outdatedReplica", replica }, passing }];
