@@ -45,7 +45,8 @@ import { READINESS_CHECK } from "./readiness/findings.ts";
 import { isGuarded, judge, type Verdict } from "./requests/guard.ts";
 import { type AdminRequestContext, validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
-import { attributesOf, deriveNodeStates } from "./node_states.ts";
+import { settleHolds } from "./resources/failure_holds.ts";
+import { deriveNodeStates } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
 import { takeSnapshot } from "./take_snapshot.ts";
@@ -569,6 +570,8 @@ export class Node {
     this.#emit(...lifecycle.settle(config, units, now));
     this.#out.push(...lifecycle.drain());
     this.#parts.manualStarts.publish(config, lifecycle.phase, now);
+    const { settings } = this.#parts.runtimeSettings;
+    this.#adoptSettings(settleHolds(this.#parts, { config, units, settings }, now));
     leadership.lacksRevision = this.#parts.transactions.staysBehind(now);
     this.#emit(...leadership.settle(lifecycle.phase, config, now));
     this.#parts.absentNodes.settle(now);
@@ -620,7 +623,7 @@ export class Node {
   #updateReplicas(now: Instant): void {
     const { attributes, replicas, runtimeSettings: { settings } } = this.#parts;
     const view = { ...this.#activeConfig, settings, attributes };
-    this.#adoptSettings(replicas.settle(view, (node) => attributesOf(node, view), now));
+    this.#adoptSettings(replicas.settle(view, now));
   }
 
   /**

@@ -50,6 +50,7 @@ import type { AdminOrAgentRequest } from "../input.ts";
 import { applyStageOfDrbdBanRemoval } from "./lift_ban.ts";
 import { clearFailuresOnCarrierReturn } from "../resources/reconnection.ts";
 import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
+import { clearHolds } from "../resources/failure_holds.ts";
 import { acceptDataLossRequest } from "./accept_data_loss.ts";
 import type { TransientAttributes } from "../settings/attributes.ts";
 import type { NodeEntries } from "../node_entries.ts";
@@ -435,7 +436,8 @@ function acceptCleanup(
     ? null
     : partsSelectedBy(view.config, name).flatMap(({ resources }) => resources);
   if (members?.length === 0) return refuse(unknownName(name ?? "", view));
-  return ok(setPendingCleanup(view.settings, members, node, view.self, seconds));
+  const settings = clearHolds(view, members, node, view.self, seconds);
+  return ok(setPendingCleanup(settings, members, node, view.self, seconds));
 }
 
 function unknownNode(node: NodeName, view: AdminRequestContext): Result<never, string> | null {
