@@ -17,7 +17,7 @@ import { blockedUnits } from "./output/blocked.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
 import { placementOf } from "./output/placements.ts";
 import { isAtBestStateOfPlanLoop, retryDelayAfterPlanLoop } from "./rules/cycles.ts";
-import { evenSplitDelay } from "./rules/fencing.ts";
+import { evenSplitDelay, noCarrierDelay } from "./rules/fencing.ts";
 import { withReportsAdaptedToDcConfig } from "./rules/other_config.ts";
 
 /** Plans the actions that bring the cluster to its desired state. */
@@ -83,7 +83,7 @@ const fencingsOf = ({ fences }: Schedule, input: ScheduleInput): readonly Planne
       node: node.name,
       action: input.config.fencing.action,
       because: reason,
-      delay: delay || evenSplitDelay(node, input),
+      delay: (delay || evenSplitDelay(node, input)) + noCarrierDelay(node, input),
       waits: after.length > 0,
     }))
   );

@@ -11,6 +11,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import type { FenceBehaviour } from "../../../sim/cluster/fence_devices.ts";
+import { asResourceId, carrierLossAttributeName } from "../../../../src/model/mod.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const N1 = asNodeName("n1");
@@ -321,4 +322,58 @@ Deno.test("the status and messages expose no agent parameters or fence command a
   ]);
   const messages = rig.names.flatMap((name) => rig.messagesSentBy(name));
   assertEquals(JSON.stringify([snapshot, messages]).includes("hush"), false);
+});
+
+Deno.test("a node whose virtual IP has no carrier loses the fence race, whatever it runs", () => {
+  for (const unplugged of [[], [N1], [N2], [N1, N2]]) {
+    const rig = Rig.settled({
+      nodes: 2,
+      ...WEB,
+      more: ['[fencing]\naction = "off"'].concat(
+        [N1, N2].map((node) =>
+          `[[fence]]\nname = "${node}-power"\nnodes = ["${node}"]\nagent = "command"\n` +
+          `command = ["/usr/local/bin/power"]\ndelay = "${node === N2 ? 9 : 0}s"`
+        ),
+      ),
+    });
+    cut(rig, N1, N2);
+    const name = carrierLossAttributeName(asResourceId("vip"));
+    for (const node of unplugged) {
+      rig.sendRequest(node, { kind: "attribute", node, name, value: "out", scope: "reboot" });
+    }
+    rig.run(40_000);
+    // The fixed delay protects n2, unless only n2 is unplugged.
+    const survivor = unplugged.join() === N2 ? N1 : N2;
+    assertEquals(rig.names.filter((node) => rig.host(node).powered), [survivor]);
+  }
+});
+
+Deno.test("the watchdog resets a host whose stops are late after a loss of quorum", () => {
+  for (const [takes, boots] of [[10, 0], [60_000, 1]]) {
+    const rig = Rig.settled({ nodes: 3, ...WEB, more: ['[watchdog]\ntimeout = "1s"'] });
+    const host = rig.host(N1);
+    const before = host.boots;
+    host.duration = ({ action }) => action === "stop" ? takes! : 10;
+    for (const peer of rig.names.slice(1)) cut(rig, N1, peer);
+    rig.run(6000);
+    assertEquals(host.boots - before, boots);
+  }
+});
+
+Deno.test("one of two fenced nodes serves if a machine pauses, a link is one-way, or stops are slow", () => {
+  const faults: ((rig: Rig) => unknown)[] = [
+    (rig) => rig.freeze(N1, "stands"),
+    (rig) => rig.network.cut(N1, N2),
+    (rig) => rig.network.cut(N2, N1),
+  ];
+  for (const fault of faults) {
+    const rig = fenced(2);
+    rig.host(N1).duration = ({ action }) => action === "stop" ? 60_000 : 10;
+    const active = () => rig.names.filter((name) => rig.runsOn(name).length > 0);
+    rig.afterStep = () => assert(active().length < 2, "split brain");
+    fault(rig);
+    rig.run(15_000);
+    const working = active().filter((name) => rig.host(name).frozen === null);
+    assertEquals(working.map((name) => rig.runsOn(name)), [WEB_RESOURCES]);
+  }
 });

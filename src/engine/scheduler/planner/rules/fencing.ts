@@ -8,11 +8,13 @@ import {
   effectiveMetaAttributes,
   isFencingEnabled,
   isMember,
+  isWitness,
   type Millis,
   type NodeName,
   powerFenceDevicesOf,
   resourceHierarchyByName,
   type ResourceId,
+  virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
 import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
@@ -106,6 +108,29 @@ export function evenSplitDelay(target: ClusterNodeState, input: ScheduleInput): 
   const first = nodes.findIndex((node) => node === target || isMember(node));
   return nodes[first] === target ? priorityDelay : 0;
 }
+
+/**
+ * Makes a half that no client can reach lose the fence race, whatever it runs. The delay outweighs
+ * all others, and keeps their differences in case both halves have lost their carrier.
+ */
+export function noCarrierDelay(target: ClusterNodeState, { nodes, config }: ScheduleInput): Millis {
+  const members = nodes.filter(isMember);
+  const isUnplugged = ({ attributes }: ClusterNodeState): boolean =>
+    config.resources.some(({ id }) => virtualIpConnectivityOf(id, attributes) === "none");
+  if (members.length * 2 > nodes.length || target.standing !== "unclean") return 0;
+  if (
+    !members.some(isUnplugged) ||
+    !members.every((one) => isUnplugged(one) || isWitness(config, one.name))
+  ) return 0;
+  const { devices, priorityDelay } = config.fencing;
+  const fixed = devices.flatMap(({ delay, randomDelay }) =>
+    [0, ...Object.values(delay)].map((one) => one + randomDelay)
+  );
+  return priorityDelay + Math.max(0, ...fixed) + Math.max(priorityDelay, MIN_HEAD_START);
+}
+
+/** The other half may notice the partition later, and its device needs time. */
+const MIN_HEAD_START: Millis = 5000;
 
 const hasPriorities = ({ config: { defaults, resources, groups, clones } }: ScheduleInput) =>
   [defaults, ...[...resources, ...groups, ...clones].map(({ meta }) => meta)]
