@@ -51,6 +51,7 @@ export class LastActiveNodeTracker {
    * maintenance mode. A resource stays in this set until all nodes have probed it again.
    */
   readonly #mayHaveMoved = new Set<ResourceId>();
+  readonly #ranAllAlong = new Set<ResourceId>();
   #config: ClusterConfig | null = null;
   #instances: readonly ConfiguredResourceInstance[] = [];
 
@@ -96,7 +97,9 @@ export class LastActiveNodeTracker {
       }
       // After a split brain, for example, a second node may still run the resource. Forget the last
       // active node then, because it is no longer the only node on which the resource may run.
-      if (unconfirmed.some((name) => name !== this.#lastNodes.get(id))) this.#lastNodes.delete(id);
+      const last = nodes.find(({ name }) => name === this.#lastNodes.get(id));
+      if (unconfirmed.every((name) => name === last?.name)) this.#ranAllAlong.delete(id);
+      else if (!this.#staysInPlace(id, last, nodes)) this.#lastNodes.delete(id);
       if (nodes.some(({ name, standing }) => standing === "maintenance" && seenOn.has(name))) {
         this.#mayHaveMoved.add(id);
       }
@@ -108,6 +111,21 @@ export class LastActiveNodeTracker {
         this.#mayHaveMoved.delete(id);
       }
     }
+  }
+
+  /**
+   * True if the copy on one of two nodes has run since the doubt about the other began, or is
+   * recovering from a failure. Its restart adds no risk, and there is no third node to move to.
+   */
+  #staysInPlace(
+    id: ResourceId,
+    last: ClusterNodeState | undefined,
+    nodes: readonly ClusterNodeState[],
+  ): boolean {
+    const report = last && isMember(last) && nodes.length === 2 ? last.resources?.[id] : undefined;
+    if (report?.state === "started") this.#ranAllAlong.add(id);
+    else if (!report?.failcount) this.#ranAllAlong.delete(id);
+    return this.#ranAllAlong.has(id);
   }
 
   /**
@@ -125,14 +143,18 @@ export class LastActiveNodeTracker {
       const lastNode = this.#lastNodes.get(id);
       const node = nodes.find(({ name }) => name === lastNode);
       const report = node?.resources?.[id];
-      if (report?.state === "started" || node?.ordered[id] !== undefined) continue;
+      const hasRole = this.#instances.some((one) =>
+        one.resource.id === id && one.limit.promoted > 0
+      );
+      const isActive = report?.state === "started" && (!hasRole || report.promoted);
+      if (isActive || node?.ordered[id] !== undefined) continue;
       const part = parts.get(resourceIdWithoutInstanceNumber(id));
       const meta = part === undefined
         ? {}
         : effectiveMetaAttributes(part, config.defaults, overrides);
       const isUnmanaged = meta.managed === false || meta.maintenance === true ||
         (overrides.maintenance ?? config.options.maintenanceMode);
-      const isGoneAtProbe = report?.state === "stopped" &&
+      const isGoneAtProbe = (report?.state === "stopped" || report?.state === "started") &&
         report.history.at(-1)?.action === "probe";
       if (isUnmanaged || isGoneAtProbe) this.#lastNodes.delete(id);
     }

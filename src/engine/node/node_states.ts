@@ -243,9 +243,23 @@ function departed(
   uncovered: Uncovered,
   sources: Sources,
 ): SeenResources {
-  const resources = uncovered === "leftRunning" ? resourcesLeftRunningOn(name, sources) : {};
-  const except = mayStillRun(name, uncovered, Object.keys(resources) as ResourceId[], sources);
+  const left: NodeReport["resources"] = uncovered === "leftRunning"
+    ? resourcesLeftRunningOn(name, sources)
+    : {};
+  const except = mayStillRun(name, uncovered, Object.keys(left) as ResourceId[], sources);
   const standing = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
+  // An administrator may have promoted a replica after its daemon's last report.
+  const manual = uncovered === "none"
+    ? []
+    : sources.manualStarts.on(name, sources.config, sources.now);
+  const isInDoubt = (id: ResourceId): boolean =>
+    manual.includes(id) && !left[id]?.promoted &&
+    configuredInstancesOf(sources.config).some(({ resource, limit }) =>
+      resource.id === id && limit.promoted > 0
+    );
+  const resources = Object.fromEntries(
+    Object.entries(left).filter(([id]) => !isInDoubt(id as ResourceId)),
+  );
   return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
 }
 

@@ -212,3 +212,23 @@ for (const [setup, shape] of Object.entries(WITHOUT_PINGS)) {
     assertEquals(rig.effects(N2, "pingVirtualIps"), []);
   });
 }
+
+Deno.test("a peer that boots deaf does not block a restart in place, but blocks a new start", () => {
+  for (const wasStopped of [false, true]) {
+    const rig = Rig.settled({ nodes: 2, ...WEB, defaults: ['monitor = "1s"'] });
+    const [n1, n2] = rig.names as [NodeName, NodeName];
+    const target = (role: "stopped" | "started") =>
+      assertEquals(rig.sendRequest(n1, { kind: "target", name: "nginx", role }), null);
+    rig.crash(n2);
+    rig.run(5000);
+    if (wasStopped) target("stopped");
+    rig.run(1000);
+    rig.network.cut(n1, n2);
+    rig.start(n2);
+    rig.run(1500);
+    if (wasStopped) target("started");
+    else rig.host(n1).running.delete("nginx" as never);
+    rig.run(1500);
+    assertEquals(rig.runsOn(n1).includes("nginx"), !wasStopped);
+  }
+});
