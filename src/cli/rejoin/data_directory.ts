@@ -6,12 +6,13 @@
  */
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import type { RootShell } from "../../host/mod.ts";
-import type { ResourceConfig } from "../../model/mod.ts";
+import { lockFileOf, type ResourceConfig } from "../../model/mod.ts";
 
 /** A script's output, or the reason why it failed. */
 type Outcome = Promise<Result<string, string>>;
 
 const FUNCTIONS = `
+export LC_MESSAGES=C LANGUAGE=; unset LC_ALL
 fail() { echo "$*" >&2; exit 1; }
 unfit() { fail "$*; use --base-backup, which keeps the old data directory"; }
 query() { "$psql" -XAtqw -d "$source" -c "$1"; }
@@ -53,6 +54,22 @@ is_done() {
 is_done
 `;
 
+/** Copies the segments from the point of divergence to the last checkpoint, which ends the WAL. */
+const KEEP_WAL = `
+case $log in *'no rewind required'*) ;; *)
+  set -- $(echo "$log" | sed -n 's|.*diverged at WAL location \\(.*\\)/\\(.*\\) on timeline.*|\\1 \\2|p')
+  [ $# = 2 ] || unfit "pg_rewind did not name the point of divergence: $log"
+  first=$(printf %08X%08X $((0x$1)) $((0x$2 / $(control 'Bytes per WAL segment'))))
+  last=$(control "Latest checkpoint's REDO WAL file")
+  kept=$(dirname "$lock")/discarded-wal-$(date +%Y%m%d-%H%M%S)
+  mkdir -m 700 "$kept"
+  ls "$data/pg_wal" | awk -v first="x$first" -v last="x\${last#????????}" \\
+    'length == 24 && ("x" substr($0, 9)) >= first && ("x" substr($0, 9)) <= last' |
+    while read -r name; do cp "$data/pg_wal/$name" "$kept" || exit; done &&
+    sync "$kept"/* "$kept" || { rm -rf "$kept"; fail "cannot keep the discarded WAL in $kept"; }
+  echo "The discarded WAL, from $1/$2, is in $kept; delete it when you no longer need it"
+esac`;
+
 /**
  * pg_rewind's own crash recovery fails on the agent's standby.signal, can recycle the WAL that the
  * rewind needs, and before version 15 misses a configuration outside the data directory. pg_rewind
@@ -73,6 +90,7 @@ ours=$(control "Latest checkpoint's TimeLineID")
   unfit "this node may have newer data: it is on timeline $ours, and the primary on $theirs"
 rewind() { log=$("$bin/pg_rewind" -D "$data" --source-server="$source" "$@" 2>&1) || unfit "$log"; }
 rewind --dry-run
+${KEEP_WAL}
 echo 'pg_rewind has not finished' >"$lock.new"
 mv -f "$lock.new" "$lock" # the agent's file belongs to root
 sync "$lock" "$(dirname "$lock")"
@@ -142,7 +160,7 @@ function variablesOf(params: ResourceConfig["params"]): Readonly<Record<string, 
     bin: (params["pgctl"] || "/usr/bin/pg_ctl").replace(/\/[^/]*$/, ""),
     psql: params["psql"] || "/usr/bin/psql",
     config: params["config"] || `${data}/postgresql.conf`,
-    lock: `${params["tmpdir"] || "/var/lib/pgsql/tmp"}/PGSQL.lock`,
+    lock: lockFileOf(params),
     source: `host=${params["master_ip"]} port=${params["pgport"] || 5432} dbname=postgres ` +
       `user=${params["repuser"] || "postgres"} connect_timeout=10 keepalives_idle=10 ` +
       `keepalives_interval=5 ${options.replace(PASSWORD, "")}`,

@@ -2,8 +2,9 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView, ResourceStatusOnNode } from "../../engine/node/mod.ts";
 import {
+  dataStatusName,
   findOutdatedReplica,
-  formatAgentRef,
+  isPgsql,
   type NodeName,
   type ResourceConfig,
   type UnitName,
@@ -36,7 +37,7 @@ export function findLocalReplica(
   const target = resolveResourceOperand(name, document);
   if (target === null) return refuse("there is no such resource or clone");
   const [view, second] = target.resources
-    .filter(({ agent }) => formatAgentRef(agent) === "ocf:heartbeat:pgsql");
+    .filter(({ agent }) => isPgsql(agent));
   const resource = resources.find(({ id }) => id === view?.id);
   if (!view || second || !resource || !target.unit.clone?.promotable) {
     return refuse("specify one ocf:heartbeat:pgsql resource in a promotable clone");
@@ -68,7 +69,7 @@ export function findLocalReplica(
     (!isSync || snapshot.nodes.some((one) => statusOf(one) === "HS:sync"));
   const whyNewer = findOutdatedReplica(snapshot, clone, node)?.cause === "diverged"
     ? "an outdated replica was promoted"
-    : local.attributes.permanent[`${view.id}-data-status`] === "LATEST"
+    : local.attributes.permanent[dataStatusName(view.id)] === "LATEST"
     ? `its ${view.id}-data-status is LATEST`
     : isSync
     ? null

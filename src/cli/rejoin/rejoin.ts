@@ -5,7 +5,7 @@
  * directory. A ban therefore covers the work. It has its own ID, so other bans are unaffected.
  */
 import { refuse, type Result } from "../../base/mod.ts";
-import { formatMillis, type Millis, type ResourceConfig } from "../../model/mod.ts";
+import { formatMillis, type Millis, rejoinBanId, type ResourceConfig } from "../../model/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import { parseTimeoutOption } from "../control/await_effect.ts";
@@ -30,7 +30,8 @@ export const rejoinCommand: Command = {
   details:
     "Run this command as root on the former primary of an ocf:heartbeat:pgsql clone. hb bans\n" +
     "the clone from this node, runs pg_rewind, removes the agent's lock file and the ban, and\n" +
-    "waits until the node replicates. Transactions that the primary lacks are discarded.\n\n" +
+    "waits until the node replicates. Transactions that the primary lacks are discarded, and\n" +
+    "their WAL is kept beside the lock file. With auto_rejoin, the daemon runs this command.\n\n" +
     "hb refuses if this node is the primary, or if no primary runs. If this node may have the\n" +
     "only copy of acknowledged commits, it requires --base-backup or --discard-commits.",
   examples: [{ args: "postgresql", purpose: "Rejoin this node after a failover" }],
@@ -116,7 +117,7 @@ class Rejoin {
   }
 
   async #underBan({ clone, here: { node } }: LocalReplica, data: DataDirectory): Problem {
-    const ban = { resource: clone, id: `rejoin-${clone}-on-${node}` };
+    const ban = { resource: clone, id: rejoinBanId(clone, node) };
     const refusal = await this.#post("ban", { ...ban, nodes: [node] });
     if (refusal !== null) return refusal;
     const problem = await this.#resynchronize(data) ??

@@ -10,6 +10,7 @@
  * All tools are symbolic links to one script. If /run is mounted `noexec`, only that script must be
  * stored elsewhere, because the kernel applies `noexec` to a link's target.
  */
+import { ownExecutablePath } from "../../host/system/own_process.ts";
 import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
@@ -188,8 +189,8 @@ exit($status);
 `;
 
 /** Returns the command that runs hb: the compiled executable, or Deno with the main module. */
-function ownCommand(): readonly string[] {
-  const program = Deno.execPath();
+export function ownCommand(): readonly string[] {
+  const program = ownExecutablePath();
   if (Deno.build.standalone) return [program];
   return [program, "run", "-A", "--no-check", fileURLToPath(Deno.mainModule)];
 }

@@ -85,6 +85,7 @@ import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { OpenedStateDirectory, StateDirectoryWriter } from "../state/state.ts";
 import { StatusHttpServer } from "../http/status_endpoint.ts";
 import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
+import { AutoRejoin } from "../pgsql/auto_rejoin.ts";
 import { Drainer } from "../vip/drainer.ts";
 import { missingVipRestorer } from "../vip/vip.ts";
 import { newHostNameIfRenamed } from "./node_name.ts";
@@ -113,6 +114,7 @@ export class Daemon {
   readonly #services: DaemonBackgroundServices;
   readonly #notifier: NotifyScriptDispatcher;
   readonly #conditions: ConditionWatcher;
+  readonly #autoRejoin: AutoRejoin;
   readonly #external: ExternalCheckScheduler | null;
   /**
    * Checks whether the resources could fail over. Null if this node is part of a Heartbeat 3
@@ -239,6 +241,12 @@ export class Daemon {
       setAttribute: (name, value) => this.#services.setAttribute(name, value),
       report: (event) => this.#report(event),
       log: (text) => this.#logger.warning(text),
+    });
+    this.#autoRejoin = new AutoRejoin(paths.socket, {
+      config: () => this.#config,
+      snapshot: () => this.#driver.snapshot(),
+      request: (request) => this.#driver.post({ kind: "request", id: 0, request, wall: wallNow() }),
+      log: (level, text) => this.#logger[level](text),
     });
     this.#runner = new AgentRunner(
       buildAgentExecutionEnvironment(config.name, self, paths),
@@ -388,6 +396,7 @@ export class Daemon {
     this.#failover?.start();
     this.#unloadedFile.start();
     this.#conditions.start();
+    this.#autoRejoin.configure();
     this.#nodeHistory.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
@@ -551,6 +560,7 @@ export class Daemon {
     this.#notifier.configure(config);
     this.#external?.configure(config);
     this.#nodeHistory.configure(config);
+    this.#autoRejoin.configure();
     this.#configured = this.#configured.then(() => this.#configureStatus(config));
   }
 
@@ -580,6 +590,7 @@ export class Daemon {
     this.#failover?.close();
     this.#unloadedFile.close();
     this.#conditions.close();
+    this.#autoRejoin.close();
     this.#events.flush();
     this.#nodeHistory.close();
     await this.#configured;

@@ -1,0 +1,143 @@
+/** Performs the duties of `auto_rejoin` (`views/status/pgsql_duties.ts`), outside the engine. */
+import type { AdminOrAgentRequest, ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { PeriodicTask } from "../../host/system/periodic_task.ts";
+import {
+  type ClusterConfig,
+  formatMillis,
+  type Instant,
+  instantAfter,
+  lockFileOf,
+  type Millis,
+  rejoinAttributeName,
+  type ResourceId,
+} from "../../model/mod.ts";
+import { pgsqlDutiesOf, type PgsqlDuty } from "../../views/status/mod.ts";
+import { ownCommand } from "../agent/tools.ts";
+
+const POLL: Millis = 1000;
+const FIRST_DELAY: Millis = 5000;
+const LONGEST_DELAY: Millis = 600_000;
+/** To end a rewind would leave the data unusable, so it gets far more time than it needs. */
+const TIMEOUTS = { rejoin: 86_400_000, unlock: 10_000, detach: 10_000 } as const;
+const ENV = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin" };
+
+const DETACH =
+  "select pg_terminate_backend(pid) from pg_stat_replication where application_name = lower(:'node')";
+
+export interface AutoRejoinHost {
+  readonly config: () => ClusterConfig;
+  readonly snapshot: () => ClusterStatusSnapshot;
+  readonly request: (request: AdminOrAgentRequest) => void;
+  readonly log: (level: "info" | "warning", text: string) => void;
+}
+
+export class AutoRejoin {
+  readonly #task = new PeriodicTask(() => this.#poll(), "auto_rejoin");
+  /** A success counts too, so that a server that keeps crashing is not restarted without a pause. */
+  readonly #backoffs = new Map<string, { readonly delay: Millis; readonly until: Instant }>();
+  readonly #shown = new Set<ResourceId>();
+
+  constructor(private readonly socket: string, private readonly daemon: AutoRejoinHost) {}
+
+  /** Call this at the start, and after each change of the configuration. */
+  configure(): void {
+    this.#task.runAfter(POLL);
+  }
+
+  close(): void {
+    this.#task.close();
+  }
+
+  async #poll(): Promise<Millis> {
+    const config = this.daemon.config();
+    const isOn = config.clones.some(({ meta }) => meta.autoRejoin);
+    const duties = isOn ? pgsqlDutiesOf(this.daemon.snapshot(), config) : [];
+    for (const id of this.#shown) {
+      if (!duties.some(({ resource }) => resource.id === id)) this.#show(id, null);
+    }
+    // The next duty needs a new snapshot.
+    const duty = duties.find((one) => (this.#backoffs.get(keyOf(one))?.until ?? 0) <= bootNow());
+    if (duty !== undefined) await this.#perform(duty);
+    return isOn ? POLL : Infinity;
+  }
+
+  async #perform(duty: PgsqlDuty): Promise<void> {
+    const { kind, resource: { id } } = duty;
+    const [what, [program = "", ...args]] = this.#commandFor(duty);
+    this.daemon.log("info", `Automatic ${kind} started: ${id}: ${what}`);
+    if (kind === "rejoin") this.#show(id, "running");
+    const outcome = await runProgram({ programs: [program], args, env: ENV }, {
+      timeout: TIMEOUTS[kind],
+      ...kind === "detach" && { input: DETACH },
+    });
+    const last = this.#backoffs.get(keyOf(duty));
+    const isRepeated = last !== undefined && bootNow() < last.until + 2 * POLL + last.delay;
+    const delay = isRepeated ? Math.min(LONGEST_DELAY, 2 * last.delay) : FIRST_DELAY;
+    this.#backoffs.set(keyOf(duty), { delay, until: instantAfter(bootNow(), delay) });
+    const problem = describeProgramFailure(outcome, "timed out")?.replaceAll(/\s+/g, " ");
+    if (problem !== undefined) {
+      const text = `${problem}. hb retries after ${formatMillis(delay)}`;
+      this.daemon.log("warning", `Automatic ${kind} failed: ${id}: ${text}`);
+      return this.#show(id, text.slice(-1000));
+    }
+    if (kind === "unlock") {
+      this.daemon.request({ kind: "cleanup", resource: id, node: this.daemon.snapshot().node });
+    }
+    const output = kind === "rejoin" && outcome.kind === "exited" ? outcome.output.trim() : "";
+    this.daemon.log(
+      "info",
+      [`Automatic ${kind} finished: ${id}`, output].join("; ").replaceAll("\n", "; ").replace(
+        /; $/,
+        "",
+      ),
+    );
+  }
+
+  #commandFor(duty: PgsqlDuty): readonly [what: string, command: readonly string[]] {
+    const { id, params } = duty.resource;
+    const asOwner = (...words: string[]): readonly string[] => [
+      "/usr/bin/env",
+      ...["runuser", "-u", params["pgdba"] || "postgres", "--", ...words],
+    ];
+    switch (duty.kind) {
+      case "rejoin":
+        return ["this node is a former primary", [
+          ...ownCommand(),
+          "rejoin",
+          id,
+          "--socket",
+          this.socket,
+        ]];
+      case "unlock":
+        return [
+          "this node has the only current data, so hb deletes the agent's lock file",
+          asOwner("sh", "-c", UNLOCK, "sh", lockFileOf(params)),
+        ];
+      case "detach": {
+        const host = params["pghost"] || params["socketdir"];
+        return [
+          `${duty.standby} is off, so hb ends its replication connection`,
+          asOwner(
+            params["psql"] || "/usr/bin/psql",
+            ...["-XAtqw", "-v", "ON_ERROR_STOP=1", "-v", `node=${duty.standby}`, "-d", "template1"],
+            ...["-p", params["pgport"] || "5432", ...host ? ["-h", host] : []],
+          ),
+        ];
+      }
+    }
+  }
+
+  #show(id: ResourceId, value: string | null): void {
+    if (value === null) this.#shown.delete(id);
+    else this.#shown.add(id);
+    const [node, name] = [this.daemon.snapshot().node, rejoinAttributeName(id)];
+    this.daemon.request({ kind: "attribute", node, scope: "reboot", name, value });
+  }
+}
+
+/** `hb rejoin` writes into the lock file while the data is unusable. */
+const UNLOCK = '[ ! -s "$1" ] || { cat "$1"; exit 1; }; rm -f "$1"';
+
+const keyOf = ({ kind, resource }: PgsqlDuty): string => `${kind} ${resource.id}`;
