@@ -1,12 +1,13 @@
 /** Finds outdated mutations quickly, and tests the check that `long/` applies to each past bug. */
-import { assert, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { mutatedSource, ROOT } from "./mutation.ts";
 import { PLANTED_BUGS } from "./planted.ts";
 import { NODE_REGRESSIONS } from "./regressions/node.ts";
 import { PLANNER_REGRESSIONS } from "./regressions/planner.ts";
 import { assertDetected } from "./regressions/regression.ts";
+import { RULE_BUGS } from "./regressions/safety.ts";
 
-const REGRESSIONS = [...PLANNER_REGRESSIONS, ...NODE_REGRESSIONS];
+const REGRESSIONS = [...PLANNER_REGRESSIONS, ...NODE_REGRESSIONS, ...RULE_BUGS];
 const read = (file: string): string => Deno.readTextFileSync(new URL(file, ROOT));
 
 Deno.test("every planted or past bug still applies to its source file", () => {
@@ -28,4 +29,14 @@ Deno.test("a harmless or broken mutation does not count as a detected bug", asyn
     assertDetected({ ...regression, guards: [[guard, text]] }).then(() => "detected", String);
   assertStringIncludes(await resultWith(guard), "Bug not detected");
   assertStringIncludes(await resultWith("undeclared"), "Broken mutation");
+});
+
+Deno.test("every rule of the safety argument has a planted bug", () => {
+  const sections = read("docs/internals/safety.md").split(/^#+ /m);
+  const rules = sections.filter((text) => /^(- )?(Code|Tests?): /m.test(text))
+    .map((text) => text.slice(0, text.indexOf("\n")));
+  // The simulator catches those of a configuration change, and the enumeration is no rule.
+  assert(PLANTED_BUGS.some(({ focus }) => focus === "changes"));
+  const missing = rules.filter((name) => !RULE_BUGS.some(({ rule }) => rule === name));
+  assertEquals(missing, ["Enumeration", "Configuration changes"]);
 });

@@ -199,7 +199,9 @@ class FaultPairRun {
   }
 
   get #guarantees(): ReturnType<typeof guaranteesUnder> {
-    const boots = this.#boots || this.#config.fencing.devices.length > 0;
+    // A fenced node boots and waits for its peer. That matters only if the survivor gives up.
+    const isFenced = this.#config.fencing.devices.length > 0;
+    const boots = this.#boots || (isFenced && this.#dead.length + this.#unfit.length > 0);
     return guaranteesUnder(this.#config, this.one.fault, boots);
   }
 

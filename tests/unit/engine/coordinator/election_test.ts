@@ -255,3 +255,8 @@ Deno.test("connected nodes converge on one DC from any initial state", () => {
     assertEquals(new Set(states.map(({ accepted }) => JSON.stringify(accepted))).size, 1);
   }));
 });
+
+Deno.test("a node claims no epoch unless a majority could follow it", () => {
+  const kinds = [true, false].map((able) => electCoordinator({ ...ALONE, able }).kind);
+  assertEquals(kinds, ["claim", "unable"]);
+});

@@ -5,6 +5,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName, UnitName } from "../../../../src/model/mod.ts";
+import { ActionDispatch } from "../../../../src/engine/node/messaging/action_dispatch.ts";
 import { TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -41,4 +42,33 @@ Deno.test("if a start action from the DC arrives after the node was declared dea
   rig.run(1000);
   const begun = rig.effects(target, "runAgent").map(({ operation }) => operation.action);
   assertEquals(begun.filter((action) => action === "start"), []);
+});
+
+Deno.test("a node rejects a fresh order that was sent before a gap in its lease", () => {
+  const [epoch, executed] = [{ counter: 1, node: "dc", generation: 1 }, [] as unknown[]];
+  const dc = { kind: "alive", keepaliveSeq: 1 };
+  let hasLease = true;
+  const dispatch = new ActionDispatch({
+    leadership: { coordinator: "dc", accepted: epoch },
+    membership: { peer: () => dc },
+    lifecycle: {
+      hasLeaseOrNeedsNone: () => hasLease,
+      mayRun: () => hasLease,
+      leftByShutdown: () => () => false,
+    },
+    reports: { latestOf: () => ({}) },
+    change: { active: {} },
+    executor: { order: (resource: string) => executed.push(resource) },
+    safeguards: { unfencer: { report: { state: "done" } } },
+  } as never);
+  const [config, now] = [{}, 0] as [never, never];
+  for (hasLease of [true, false, true]) {
+    dispatch.settle(config, now);
+    dc.keepaliveSeq += 10;
+  }
+  for (const [seq, resource] of [[5, "before"], [25, "after"]]) {
+    const order = { kind: "instruct", epoch, orders: [{ resource, action: "start" }] };
+    dispatch.obey({ from: "dc", seq } as never, order as never, config, now);
+  }
+  assertEquals(executed, ["after"]);
 });
