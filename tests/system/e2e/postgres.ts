@@ -1,9 +1,8 @@
 /**
  * Sets up PostgreSQL with synchronous replication on three hosts, managed by Debian's pgsql agent.
  */
-import { assertEquals } from "@std/assert";
-import { setTimeout as delay } from "node:timers/promises";
 import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { Writer } from "../databases/writer.ts";
 import { SERVICE_ADDRESS } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
@@ -188,69 +187,19 @@ export async function awaitSyncStandby(node: LabNode, bound: number): Promise<st
 }
 
 /** Inserts consecutive numbers through the virtual IP, and records those that were committed. */
-export class RowWriter {
-  readonly committed: number[] = [];
-  #stopped = false;
-  #lastCommitAt = performance.now();
-  #longestGap = 0;
-  readonly #done: Promise<void>;
-
-  /** @param pause The milliseconds between two inserts. */
-  constructor(private readonly lab: Pick<DemoLab, "client">, private readonly pause = 0) {
-    this.#done = this.#write();
+export class RowWriter extends Writer {
+  protected override insert(number: number): readonly string[] {
+    return psql(`insert into written values (${number})`);
   }
 
-  /**
-   * Records only acknowledged inserts. An insert without a response may or may not have been
-   * committed.
-   */
-  async #write(): Promise<void> {
-    for (let number = 1; !this.#stopped; number += 1) {
-      const { code } = await this.#psql(`insert into written values (${number})`);
-      if (code === 0) {
-        this.committed.push(number);
-        this.#longestGap = Math.max(this.#longestGap, performance.now() - this.#lastCommitAt);
-        this.#lastCommitAt = performance.now();
-      }
-      await delay(this.pause);
-    }
+  protected override select(): readonly string[] {
+    return psql("select number from written");
   }
+}
 
-  /** Returns the longest time between two commits since the last call, in milliseconds. */
-  takeLongestGap(): number {
-    const gap = this.#longestGap;
-    this.#longestGap = 0;
-    return gap;
-  }
-
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    await this.#done;
-  }
-
-  /**
-   * Returns the numbers that this client inserted and committed, but that the database at the
-   * virtual IP has lost.
-   */
-  async lost(): Promise<readonly number[]> {
-    const committed = [...this.committed];
-    const { code, output } = await this.#psql("select number from written", 60);
-    assertEquals(code, 0, output);
-    const there = new Set(output.trim().split("\n").map(Number));
-    return committed.filter((number) => !there.has(number));
-  }
-
-  async #psql(
-    statement: string,
-    seconds = 2,
-  ): Promise<{ readonly code: number; readonly output: string }> {
-    const server = `host=${SERVICE_ADDRESS} user=postgres sslmode=disable`;
-    const client = [`${POSTGRES_BIN_DIRECTORY}/psql`, server, "-qAtc", statement];
-    const command = ["timeout", String(seconds), ...client];
-    const [program = "", ...args] = this.lab.client.enter(command);
-    const { code, stdout } = await new Deno.Command(program, { args, stderr: "null" }).output();
-    return { code, output: new TextDecoder().decode(stdout) };
-  }
+function psql(statement: string): readonly string[] {
+  const server = `host=${SERVICE_ADDRESS} user=postgres sslmode=disable`;
+  return [`${POSTGRES_BIN_DIRECTORY}/psql`, server, "-qAtc", statement];
 }
 
 function newestVersion(): number {

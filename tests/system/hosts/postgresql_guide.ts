@@ -54,7 +54,7 @@ bareHostScenario(
     await follow(n1, createUser);
     await follow(n1, CREATE_TABLE);
     await follow(n2, copy);
-    await n1.write("/etc/hb/cluster.toml", guideConfig(power.command));
+    await n1.write("/etc/hb/cluster.toml", guideConfig(power.command, "manual"));
     await follow(n1, share);
     for (const output of await Promise.all(lab.hosts.map((host) => follow(host, start)))) {
       assertEquals(output.match(/warning: [^:]*/g), ["warning: No redundant link"]);

@@ -11,7 +11,8 @@ import { SEED, seededRandom } from "../../support/seed.ts";
 import { POSTGRES_REQUIRED_PROGRAMS } from "../e2e/postgres.ts";
 import { scenario } from "../e2e/scenario.ts";
 import { STEPS } from "./guide_steps.ts";
-import { eventually, follow, Pair, warns } from "./pair.ts";
+import { eventually, type Pair, warns } from "../databases/pair.ts";
+import { follow, PostgresPair } from "./pair.ts";
 
 type Fault = (primary: LabNode, standby: LabNode, pair: Pair) => Promise<unknown>;
 
@@ -141,7 +142,7 @@ scenario(`PostgreSQL loses no acknowledged row (SEED=${SEED})`, {
     assert(fault, `unknown fault ${name}; use ${Object.keys({ ...FAULTS, ...LONG_FAULTS })}`);
     return { name, fault };
   });
-  const pair = await Pair.start(lab);
+  const pair = await PostgresPair.start(lab, "manual");
   try {
     let nodes = await pair.restore();
     for (const [at, { name, fault }] of steps.entries()) {

@@ -30,6 +30,6 @@ export const ADMIT_CLIENT: string = withLabNamesAndAddresses(
 );
 export const CREATE_TABLE = "as_postgres psql -c 'create table written (number int primary key)'";
 
-export const guideConfig = (fenceCommand: string): string =>
-  step("Set-up", 0, "toml")
+export const guideConfig = (fenceCommand: string, rejoin: "automatic" | "manual"): string =>
+  step("Set-up", 0, "toml").replace("auto_rejoin = true", `auto_rejoin = ${rejoin === "automatic"}`)
     .replaceAll(/agent = "fence_.*\n.*/g, `agent = "command"\ncommand = ["${fenceCommand}"]`);

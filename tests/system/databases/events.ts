@@ -1,0 +1,159 @@
+/** The ordinary events of a database's year. None of them runs a repair command. */
+import { assert, assertEquals } from "@std/assert";
+import { setTimeout as delay } from "node:timers/promises";
+import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import { replaySequence } from "../../sim/enumeration/explore.ts";
+import { eventually, type Pair } from "./pair.ts";
+
+interface Event {
+  readonly fault: (primary: LabNode, standby: LabNode, pair: Pair) => Promise<unknown>;
+  /** Runs after the writes have resumed. */
+  readonly end?: (primary: LabNode, standby: LabNode, pair: Pair) => unknown;
+  /** The writes that asynchronous replication may lose: those not yet copied, or not yet saved. */
+  readonly risks?: "lag" | "memory";
+  /** The same event in the simulator, whose primary is n1. */
+  readonly steps?: string;
+}
+
+async function hb(node: LabNode, ...args: string[]): Promise<void> {
+  const { code, output } = await node.hb(...args);
+  assertEquals(code, 0, output);
+}
+
+async function patch(node: LabNode, pair: Pair): Promise<void> {
+  await hb(node, "standby");
+  await node.stop();
+  await pair.crash(node);
+  pair.boot(node);
+  await eventually(
+    "it has joined",
+    async () => (await node.status())?.snapshot.quorum.held ?? false,
+  );
+  await hb(node, "online");
+}
+
+const losePower = (node: LabNode, pair: Pair): Promise<unknown> => {
+  pair.withoutPower.add(node);
+  return node.disconnectSilently().then(() => pair.crash(node));
+};
+
+function restorePower(node: LabNode, pair: Pair): void {
+  pair.withoutPower.delete(node);
+  pair.boot(node);
+}
+
+/** The fence devices lose power with their hosts. */
+async function blackout(pair: Pair, first: LabNode, second: LabNode, gap: number): Promise<void> {
+  pair.power.behaviour = "fails";
+  await Promise.all([losePower(first, pair), delay(gap).then(() => losePower(second, pair))]);
+  pair.power.behaviour = "works";
+  for (const node of [first, second]) restorePower(node, pair);
+}
+
+const cable = (node: LabNode) => node.vethLinks[0]!;
+
+export const EVENTS: Readonly<Record<string, Event>> = {
+  "patch-standby": { fault: (_, standby, pair) => patch(standby, pair), steps: "reboot:n2" },
+  "patch-primary": {
+    fault: (primary, _, pair) => patch(primary, pair),
+    steps: "standby:n1,reboot:n1,end-standby:n1",
+  },
+  "switch-over": { fault: (primary) => hb(primary, "move", "db-cluster"), steps: "move:n2" },
+  "switch-back": { fault: (primary) => hb(primary, "move", "db-cluster"), steps: "move:n2" },
+  "primary-killed": {
+    fault: (primary, _, pair) => Promise.resolve(assert(primary.killAll(pair.program) > 0)),
+    risks: "lag",
+    steps: "kill-data:n1",
+  },
+  "primary-reset": {
+    fault: (primary, _, pair) => pair.crash(primary).then(() => pair.boot(primary, 5000)),
+    risks: "lag",
+  },
+  "standby-cable": {
+    fault: (_, standby) => cable(standby).unplug().then(() => delay(25_000)),
+    end: (_, standby) => cable(standby).plug(),
+    steps: "partition:n2,heal:n2,start:n2",
+  },
+  "primary-cable": {
+    fault: (primary) => cable(primary).unplug(),
+    end: (primary) => cable(primary).plug(),
+    risks: "lag",
+  },
+  "standby-power": {
+    fault: (_, standby, pair) => losePower(standby, pair).then(() => delay(12_000)),
+    end: (_, standby, pair) => restorePower(standby, pair),
+    steps: "crash:n2,confirm:n2,start:n2",
+  },
+  "primary-power": {
+    fault: (primary, _, pair) => losePower(primary, pair),
+    end: (primary, _, pair) => restorePower(primary, pair),
+    risks: "lag",
+    steps: "crash:n1,confirm:n1,start:n1",
+  },
+  "site-power": {
+    fault: (primary, standby, pair) => blackout(pair, primary, standby, 0),
+    risks: "memory",
+    steps: "power-loss",
+  },
+  "site-power-standby-first": {
+    fault: (primary, standby, pair) => blackout(pair, standby, primary, 15_000),
+    risks: "memory",
+    steps: "crash:n2,power-loss,start:n2",
+  },
+  "site-power-primary-first": {
+    fault: (primary, standby, pair) => blackout(pair, primary, standby, 15_000),
+    risks: "memory",
+    steps: "crash:n1,power-loss,start:n1",
+  },
+  "lone-primary-killed": {
+    fault: async (primary, standby, pair) => {
+      await hb(standby, "standby");
+      await pair.serving();
+      assert(primary.killAll(pair.program) > 0);
+    },
+    end: (_, standby) => hb(standby, "online"),
+    risks: "memory",
+    steps: "stop:n2,kill-data:n1,start:n2",
+  },
+};
+
+/** Runs the events, judges the data after each, and compares the result with the simulator's. */
+export async function playEvents(
+  pair: Pair,
+  service: "pgsql" | "redis",
+  names: readonly string[],
+): Promise<void> {
+  const { writer } = pair;
+  try {
+    let [primary, standby] = await pair.ready();
+    for (const name of names) {
+      const { fault, end, risks, steps } = EVENTS[name] ?? {};
+      assert(fault, `unknown event ${name}; use ${Object.keys(EVENTS)}`);
+      writer.takeLongestGap();
+      await fault(primary, standby, pair);
+      const copied = risks === "lag" ? await pair.storedOn(standby) : [];
+      await pair.serving();
+      await end?.(primary, standby, pair);
+      const before = primary;
+      [primary, standby] = await pair.ready();
+      const lost = await writer.lost();
+      const stall = (writer.takeLongestGap() / 1000).toFixed(1);
+      const real = { moved: primary !== before, lostWrites: lost.length > 0 };
+      console.log(
+        `${service} ${name}: stall ${stall} s, ${lost.length} lost, primary ${primary.name}`,
+      );
+      const mayLose = service === "redis" && risks !== undefined;
+      assertEquals(lost.filter((one) => !mayLose || copied.includes(one)), [], name);
+      writer.committed = writer.committed.filter((one) => !lost.includes(one));
+      if (steps === undefined) continue;
+      const { violation, outcome } = replaySequence(`${service}-two-fenced/${steps}`);
+      const model = { moved: outcome.primary !== "n1", lostWrites: outcome.lostWrites > 0 };
+      // The model has no replication lag.
+      if (risks === "lag") real.lostWrites = lost.length > 5;
+      assertEquals([violation, model], [null, real], `the model differs in ${name}`);
+    }
+  } finally {
+    await writer.stop();
+  }
+  console.log(`${service}: ${writer.committed.length} acknowledged writes are present`);
+}
