@@ -52,6 +52,12 @@ export const carrierLossAttributeName = (address: ResourceId): string => `cable-
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 
+/**
+ * A transient node attribute for fence races: no client can reach one of the node's virtual IPs. It
+ * is set immediately, whereas the active node delays the attributes that affect placement.
+ */
+export const UNPLUGGED_ATTRIBUTE = "hb-unplugged";
+
 export const isVipConnectivityAttribute = (name: string): boolean => /^(cable|route)-/.test(name);
 
 /**

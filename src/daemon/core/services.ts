@@ -7,6 +7,7 @@ import {
   type ClusterConfig,
   type Event,
   type NodeName,
+  UNPLUGGED_ATTRIBUTE,
   vipConnectivityAttributeUpdates,
 } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, EngineInput } from "../../engine/node/mod.ts";
@@ -122,6 +123,8 @@ export class DaemonBackgroundServices {
           this.setAttribute(name, value);
         }
       },
+      onUnplugged: (isUnplugged) =>
+        this.setAttribute(UNPLUGGED_ATTRIBUTE, isUnplugged ? "true" : null),
       onProblem: logProblem,
     }, runtime);
   }

@@ -13,6 +13,7 @@ import {
   type ClusterConfig,
   type Instant,
   isAttachedToLink,
+  isFencingEnabled,
   isVirtualIp,
   linkInterfaceOnNode,
   type Millis,
@@ -36,6 +37,8 @@ export interface VipNetworkInterfaceListener {
   onSwitch(id: ResourceId, isOn: boolean): void;
   /** Called with the initial connectivity, and after each change. */
   onConnectivity(id: ResourceId, connectivity: VirtualIpConnectivity): void;
+  /** See `UNPLUGGED_ATTRIBUTE`. Called after the first review, and after each change. */
+  onUnplugged(isUnplugged: boolean): void;
   readonly onProblem: (problem: string) => void;
 }
 
@@ -72,6 +75,7 @@ export class VipInterfaceMonitor {
   readonly #watched = new Map<ResourceId, Watched>();
   readonly #routes: DefaultRouteMonitor;
   #repeatReview: () => void = () => {};
+  #isUnplugged: boolean | null = null;
 
   constructor(
     private readonly self: NodeName,
@@ -116,6 +120,12 @@ export class VipInterfaceMonitor {
       watched.wasEverOn ||= isOn;
       this.#updateConnectivity(id, watched, isOn ? placed : [], config);
     }
+    const isUnplugged = isFencingEnabled(config.fencing) && resources.some(({ id }) => {
+      const { isOn, connectivity } = this.#watched.get(id) as Watched;
+      return isOn.seen === false || connectivity.seen === "none";
+    });
+    if (isUnplugged !== this.#isUnplugged) this.events.onUnplugged(isUnplugged);
+    this.#isUnplugged = isUnplugged;
   }
 
   #isActive(id: ResourceId, { vip, place }: Placed): boolean {

@@ -11,7 +11,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import type { FenceBehaviour } from "../../../sim/cluster/fence_devices.ts";
-import { asResourceId, carrierLossAttributeName } from "../../../../src/model/mod.ts";
+import { UNPLUGGED_ATTRIBUTE } from "../../../../src/model/mod.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const N1 = asNodeName("n1");
@@ -337,9 +337,9 @@ Deno.test("a node whose virtual IP has no carrier loses the fence race, whatever
       ),
     });
     cut(rig, N1, N2);
-    const name = carrierLossAttributeName(asResourceId("vip"));
+    const name = UNPLUGGED_ATTRIBUTE;
     for (const node of unplugged) {
-      rig.sendRequest(node, { kind: "attribute", node, name, value: "out", scope: "reboot" });
+      rig.sendRequest(node, { kind: "attribute", node, name, value: "true", scope: "reboot" });
     }
     rig.run(40_000);
     // The fixed delay protects n2, unless only n2 is unplugged.

@@ -14,7 +14,7 @@ import {
   powerFenceDevicesOf,
   resourceHierarchyByName,
   type ResourceId,
-  virtualIpConnectivityOf,
+  UNPLUGGED_ATTRIBUTE,
 } from "../../../../model/mod.ts";
 import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
@@ -115,13 +115,10 @@ export function evenSplitDelay(target: ClusterNodeState, input: ScheduleInput): 
  */
 export function noCarrierDelay(target: ClusterNodeState, { nodes, config }: ScheduleInput): Millis {
   const members = nodes.filter(isMember);
-  const isUnplugged = ({ attributes }: ClusterNodeState): boolean =>
-    config.resources.some(({ id }) => virtualIpConnectivityOf(id, attributes) === "none");
-  if (members.length * 2 > nodes.length || target.standing !== "unclean") return 0;
-  if (
-    !members.some(isUnplugged) ||
-    !members.every((one) => isUnplugged(one) || isWitness(config, one.name))
-  ) return 0;
+  const servers = members.filter(({ name }) => !isWitness(config, name));
+  const isUnplugged = servers.length > 0 &&
+    servers.every(({ attributes }) => attributes[UNPLUGGED_ATTRIBUTE] !== undefined);
+  if (!isUnplugged || members.length * 2 > nodes.length || target.standing !== "unclean") return 0;
   const { devices, priorityDelay } = config.fencing;
   const fixed = devices.flatMap(({ delay, randomDelay }) =>
     [0, ...Object.values(delay)].map((one) => one + randomDelay)
