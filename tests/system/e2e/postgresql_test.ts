@@ -12,6 +12,7 @@ import { type DemoLab, type LabNode, labNow, until } from "../../../src/cli/demo
 import {
   awaitSyncStandby,
   createDatabases,
+  POSTGRES_BIN_DIRECTORY,
   POSTGRES_REQUIRED_PROGRAMS,
   postgresClusterToml,
   promotedNodeSeenBy,
@@ -68,6 +69,12 @@ scenario(
     const { code, output } = await primary.hb("rejoin", "db");
     assertEquals(code, 0, output);
     assertStringIncludes(output, "rewinding from last common checkpoint");
+    const kept = /The discarded WAL, from (\S+), is in (\S+);/.exec(output);
+    assert(kept !== null, output);
+    const records = `${POSTGRES_BIN_DIRECTORY}/pg_waldump -s ${kept[1]} $(ls -d ${
+      kept[2]
+    }/* | head -1)`;
+    assertStringIncludes(await primary.shell(`${records} 2>&1 || true`), "CHECKPOINT_SHUTDOWN");
     const row = writer.committed.at(-1);
     const query =
       `psql -h localhost -U postgres -Atc 'select 1 from written where number = ${row}'`;
@@ -85,13 +92,15 @@ scenario(
   },
 );
 
-scenario("the synchronous standby takes over if the primary's processes are killed", {
+scenario("if the primary's processes are killed, the standby takes over, and auto_rejoin follows", {
   nodes: 3,
   needs: POSTGRES_REQUIRED_PROGRAMS,
   rootOnly: true,
 }, async (lab) => {
   await createDatabases(lab);
-  await lab.configure(postgresClusterToml(lab));
+  await lab.configure(
+    postgresClusterToml(lab).replace("promotable = true", "$&\nauto_rejoin = true"),
+  );
   const addressMonitor = monitorAddresses(lab);
   lab.nodes.forEach((node) => node.start());
   const primary = await awaitPrimary(lab, lab.nodes, AGENTS);
@@ -107,6 +116,17 @@ scenario("the synchronous standby takes over if the primary's processes are kill
   assertEquals((await awaitPrimary(lab, lab.nodes, EVENTUAL_TIMEOUT_MS)).name, successor);
   const before = writer.committed.length;
   await until("writes resume", TAKEOVER, () => writer.committed.length > before + 5);
+  const query = "psql -h localhost -U postgres -Atc 'select max(number) from written' || true";
+  const row = writer.committed.at(-1) ?? Infinity;
+  await until(
+    "the former primary replicates",
+    AGENTS,
+    async () => {
+      return Number(await primary.shell(query)) >= row;
+    },
+    () => primary.diagnostics(),
+    1000,
+  );
   await writer.stop();
   assertEquals(await writer.lost(), []);
   await awaitSoleActiveNode(addressMonitor, successor, EVENTUAL_TIMEOUT_MS);

@@ -244,7 +244,9 @@ const CLONE: fc.Arbitrary<ResourceMetaAttributes> = fc.tuple(
   ...one,
   ...two,
   ...three,
-  ...(two.promotable ? { promotedMax: 2, promotedNodeMax: 1, promoteOutdated: true } : {}),
+  ...(two.promotable
+    ? { promotedMax: 2, promotedNodeMax: 1, promoteOutdated: true, autoRejoin: true }
+    : {}),
 }));
 
 const options: fc.Arbitrary<ClusterOptionsConfig> = fc.record({

@@ -22,12 +22,12 @@ import {
   setBan,
   setSettingTimeLimit,
 } from "../../settings/mod.ts";
-import type { Lifecycle } from "../lifecycle.ts";
+import type { SenderLifecyclePhase } from "../../wire/mod.ts";
 
 interface Parts {
   readonly self: NodeName;
   readonly executor: Executor;
-  readonly lifecycle: Lifecycle;
+  readonly lifecycle: { readonly phase: SenderLifecyclePhase };
   readonly membership: Membership;
   readonly reports: PeerReportStore;
   readonly wall: { at(now: Instant): number };

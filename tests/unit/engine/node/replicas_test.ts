@@ -3,6 +3,7 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { ResourceAgentOperation } from "../../../../src/engine/executor/mod.ts";
 import { nextRecord } from "../../../../src/engine/node/replicas/next_record.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
+import { pgsqlDutiesOf } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { hb, isolateNode } from "../../cli/simulated_cluster.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
@@ -415,4 +416,42 @@ Deno.test("the later of two primaries that did not know of each other has the hi
   const termOf = (primary: NodeName, writtenAt: number) =>
     nextRecord(null, { primary, resource: "db", definition: "", writtenAt }, [], false).term;
   assertEquals(termOf(n2, 60_000) > termOf(n1, 30_000), true);
+});
+
+const SYNC = { db: ['agent = "ocf:heartbeat:pgsql"', 'params = { rep_mode = "sync" }'] };
+
+function mark(rig: ServiceRig, at: NodeName, node: NodeName, value: string): void {
+  const attribute = { name: "db-data-status", scope: "forever", fromAgent: true } as const;
+  assertEquals(rig.sendRequest(at, { kind: "attribute", node, value, ...attribute }), null);
+  rig.during(100);
+}
+
+Deno.test("a former primary is rewound automatically unless it committed alone in a partition", () => {
+  for (const ranAlone of [false, true]) {
+    const rig = cluster({ ...shapeOf(2, `auto_rejoin = true\n${FENCING}`), resource: SYNC });
+    mark(rig, n1, n2, "STREAMING|SYNC");
+    isolateNode(rig, n1);
+    if (ranAlone) mark(rig, n1, n2, "DISCONNECT");
+    rig.crash(n1);
+    rig.network.heal();
+    assertEquals(primaries(rig, 8000), [n2]);
+    mark(rig, n2, n1, "DISCONNECT");
+    failStarts(rig, n1, "ocf-exit-reason:You have to remove PGSQL.lock");
+    rig.start(n1);
+    rig.during(1500);
+    const duties = pgsqlDutiesOf(rig.status().snapshot, rig.config).map(({ kind }) => kind);
+    assertEquals(duties, ranAlone ? [] : ["rejoin"]);
+    assertMatch(rig.nagios(), ranAlone ? /has newer data: n1/ : /not rejoined/);
+    const unset = clusterConfig({ ...shapeOf(2, FENCING), resource: SYNC });
+    assertEquals(pgsqlDutiesOf(rig.status().snapshot, unset), []);
+  }
+});
+
+Deno.test("accepting the loss deletes the mark that keeps pgsql from setting a score", async () => {
+  const rig = cluster({ ...shapeOf(2), resource: SYNC });
+  mark(rig, n1, n2, "DISCONNECT");
+  rig.crash(n1);
+  assertEquals(primaries(rig, 5000), []);
+  assertMatch(await hb(rig, n2, ACCEPT), /^\[0\]/);
+  assertEquals(rig.status(n2).snapshot.nodes[1]?.attributes.permanent, {});
 });
