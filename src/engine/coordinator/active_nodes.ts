@@ -99,7 +99,7 @@ export class LastActiveNodeTracker {
       // active node then, because it is no longer the only node on which the resource may run.
       const last = nodes.find(({ name }) => name === this.#lastNodes.get(id));
       if (unconfirmed.every((name) => name === last?.name)) this.#ranAllAlong.delete(id);
-      else if (!this.#staysInPlace(id, last, nodes)) this.#lastNodes.delete(id);
+      else if (!this.#staysInPlace(id, limit.promoted > 0, last, nodes)) this.#lastNodes.delete(id);
       if (nodes.some(({ name, standing }) => standing === "maintenance" && seenOn.has(name))) {
         this.#mayHaveMoved.add(id);
       }
@@ -119,11 +119,14 @@ export class LastActiveNodeTracker {
    */
   #staysInPlace(
     id: ResourceId,
+    hasRole: boolean,
     last: ClusterNodeState | undefined,
     nodes: readonly ClusterNodeState[],
   ): boolean {
     const report = last && isMember(last) && nodes.length === 2 ? last.resources?.[id] : undefined;
-    if (report?.state === "started") this.#ranAllAlong.add(id);
+    const isServing = report?.state === "started" &&
+      (!hasRole || (report.promoted && report.busy !== "promote"));
+    if (isServing) this.#ranAllAlong.add(id);
     else if (!report?.failcount) this.#ranAllAlong.delete(id);
     return this.#ranAllAlong.has(id);
   }

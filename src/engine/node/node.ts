@@ -394,7 +394,9 @@ export class Node {
         return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
       case "fence":
       case "instruct":
-        return this.#dispatch.obey(received, message, this.#activeConfig.config, now);
+        this.#dispatch.obey(received, message, this.#activeConfig.config, now);
+        if (!this.#dispatch.awaitsSettings) return;
+        return void this.#out.push(...this.#parts.outbox.requestReport(from, 0, now));
       case "write":
         return this.#emit(...attributes.receive(from, generation, message.attributes, now));
       case "getEvents":

@@ -25,6 +25,9 @@ export type PgsqlDuty =
     | { readonly kind: "detach"; readonly standby: NodeName }
   );
 
+/** The agent may elect a node with one of these marks. */
+const FIT_MARKS: readonly (string | undefined)[] = [undefined, "LATEST", SYNCHRONOUS_STANDBY];
+
 export function pgsqlDutiesOf(
   snapshot: ClusterStatusSnapshot,
   { clones, resources, fencing }: ClusterConfig,
@@ -55,7 +58,7 @@ export function pgsqlDutiesOf(
       return isDue && causeOn(self) !== "diverged" ? { kind: "rejoin", resource } : [];
     }
     const isAlone = isSynchronousPgsql(resource) && markOf(self) === "LATEST" && !causeOn(self) &&
-      peers.every(({ name }) => causeOn(name) === "away" || causeOn(name) === "diverged");
+      peers.every(({ name }) => !FIT_MARKS.includes(markOf(name)));
     return isAlone && isLockedOut(here) && here.state === "stopped" && here.busy === null
       ? { kind: "unlock", resource }
       : [];

@@ -97,7 +97,7 @@ export class SimulatedAgents {
         kind: "agentFinished",
         operation,
         outcome,
-        wall: 0,
+        wall: this.cluster.now,
         took,
       });
     });

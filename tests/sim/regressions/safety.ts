@@ -146,7 +146,7 @@ export const RULE_BUGS: readonly RuleBug[] = [
   planted("Lease exemptions", "the DC ignores an exemption", "settings/exemptions", [
     '"all" : names as ResourceId[]',
     "[] : []",
-  ], ["node/stop_evidence", "if maintenance mode ends while the active node is unreachable"]),
+  ], ["node/stop_evidence", "mode ends while the active node is unreachable"]),
   planted(
     "Lease exemptions",
     "a manual promotion on a stopped node is ruled out",
@@ -171,5 +171,12 @@ export const RULE_BUGS: readonly RuleBug[] = [
       "node/quorum_override",
       "may still be running",
     ],
+  ),
+  planted(
+    "Unfencing",
+    "a node registers although its resources still run",
+    "node/safeguards/storage_access",
+    ["if (active.length > 0)", "if (false)"],
+    ["node/unfencing", "cannot stop its resources, it does not regain"],
   ),
 ];

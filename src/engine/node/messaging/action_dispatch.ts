@@ -142,9 +142,17 @@ export class ActionDispatch {
     }
   }
 
-  /** An agent reads the runtime settings, which arrive with the DC's report. */
+  get awaitsSettings(): boolean {
+    return this.#deferred !== null;
+  }
+
+  /**
+   * An agent reads the runtime settings, which arrive with the DC's report. The wait ends with the
+   * warning that this report is missing, because the DC would not choose another node.
+   */
   #hasSettingsOf(dc: NodeName): boolean {
-    return this.parts.reports.latestOf(dc, this.parts.membership.peer(dc)) !== null;
+    const { reports, membership, leadership: { missing } } = this.parts;
+    return reports.latestOf(dc, membership.peer(dc)) !== null || missing.overdue.includes(dc);
   }
 
   #execute(

@@ -6,7 +6,12 @@
  * of its start on its own node's clock. A replica that is still in that run is a *survivor*. An
  * instance that is not has *fallen*, and is no longer current if a survivor exists.
  */
-import type { NodeName, ResourceReport, WallTime } from "../../../model/mod.ts";
+import {
+  hasFailedDemotion,
+  type NodeName,
+  type ResourceReport,
+  type WallTime,
+} from "../../../model/mod.ts";
 import type { ReplicaRecord } from "../../settings/mod.ts";
 
 /** The instance on a node. Undefined if the node is unreachable. */
@@ -25,13 +30,17 @@ export function hasLasted(
   return instance?.state === "started" && (run === undefined || run === runs?.[node]);
 }
 
+const mayBePromoted = (instance: ResourceReport | undefined): boolean =>
+  instance !== undefined &&
+  (instance.promoted || hasFailedDemotion(instance) || instance.state === "stopFailed");
+
 export function fallenReplicas(
   record: ReplicaRecord,
   instanceOn: InstanceOn,
   isEligible: (node: NodeName) => boolean,
 ): readonly NodeName[] {
   const { runs, current, primary } = record;
-  if (runs === undefined || current.some((node) => instanceOn(node)?.promoted)) return [];
+  if (runs === undefined || current.some((node) => mayBePromoted(instanceOn(node)))) return [];
   const lasting = current.filter((node) => hasLasted(record, node, instanceOn(node)));
   if (!lasting.some((node) => node !== primary && isEligible(node))) return [];
   return current.filter((node) =>

@@ -42,6 +42,10 @@ export function settleHolds(parts: Parts, view: View, now: Instant): RuntimeSett
   const { self, executor, lifecycle, membership, reports, wall } = parts;
   const [id, seconds] = [banIdOf(self), Math.floor(wall.at(now) / 1000)];
   const isLeaving = lifecycle.phase === "leaving" || lifecycle.phase === "left";
+  // This runs in every step, so it must not visit all resources.
+  if (!isLeaving && !Object.keys(view.settings).some((key) => key.endsWith(id))) {
+    return view.settings;
+  }
   // In a clone, the policy applies only to the failed instance.
   const members = view.units.flatMap(({ clone, members }) => clone === null ? members : []);
   return members.reduce((settings, member) => {
