@@ -2,7 +2,7 @@
  * The test suites, and the order in which they and their files run.
  *
  * The system tests mostly wait, and the long simulations only compute. The simulations therefore
- * run beside the first suites, at the lowest priority.
+ * run beside the first suites, at the lowest priority, and take over all cores after them.
  *
  * `deno test --parallel` would reorder the files, and load and compile the engine anew for each.
  * So a pool of processes runs the jobs. A job is one file, or a batch of files from one module.
@@ -63,13 +63,14 @@ export async function runSuites(
 ): Promise<readonly SuiteResult[]> {
   const chosen = SUITES.filter(({ name }) => names.includes(name));
   const results: SuiteResult[] = [];
-  const run = async (when: Suite["runs"]): Promise<void> => {
-    const background = when === "beside" && chosen.length > 1;
+  const run = async (when: Suite["runs"], others?: Promise<void>): Promise<void> => {
+    const background = others !== undefined && chosen.length > 1;
     for (const suite of chosen.filter(({ runs }) => runs === when)) {
-      results.push(await runJobs(suite.name, jobsOf(suite), { env, background }));
+      results.push(await runJobs(suite.name, jobsOf(suite), { env, background }, others));
     }
   };
-  await Promise.all([run("beside"), run(undefined)]);
+  const first = run(undefined);
+  await Promise.all([run("beside", first), first]);
   await run("alone");
   return results;
 }
@@ -98,14 +99,15 @@ async function runJobs(
   name: string,
   jobs: readonly Job[],
   options: SuiteOptions,
+  others?: Promise<void>,
 ): Promise<SuiteResult> {
   const start = performance.now();
   const queue = jobs.entries();
   const results: SuiteResult[] = [];
   const cores = Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency;
   // Agents run in their own sessions, where `nice` gives them no advantage. They need a free core.
-  const workers = options.background ? Math.ceil(cores / 2) : cores;
-  await Promise.all(Array.from({ length: workers }, async () => {
+  await Promise.all(Array.from({ length: cores }, async (_, worker) => {
+    if (worker >= cores / 2) await others;
     for (const [at, job] of queue) results.push(await runJob(`${name}-${at}`, job, options));
   }));
   return {
