@@ -154,8 +154,6 @@ class Sequence {
     site.waitUntil(() => !site.members.some(isDoomed), FENCE_RETRY);
     const fenced = site.members.filter((name) => !site.isUp(name));
     if (fenced.length > 0) {
-      // A host that booted within deadtime would be fenced again.
-      site.cluster.run(LONG_WAIT);
       this.perform(
         "fenced nodes boot",
         "return",

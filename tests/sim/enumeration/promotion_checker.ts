@@ -29,6 +29,8 @@ export class PromotionChecker {
   readonly #restarted = new Set<NodeName>();
   /** The returning replicas to which `CATCH_UP` applies, and since when. */
   readonly #catchingUp = new Map<NodeName, Instant>();
+  /** One of two nodes that wrote last, in a partition. Its record counts once it is back. */
+  #loner: NodeName | undefined;
 
   constructor(
     private readonly site: SimulatedSite,
@@ -46,10 +48,17 @@ export class PromotionChecker {
 
   onColdStart(name: NodeName): void {
     this.#interrupted.add(name);
+    this.restartCatchUp();
+  }
+
+  /** The time to catch up begins again with a new primary, or a new daemon on the primary's node. */
+  restartCatchUp(): void {
+    for (const name of this.#catchingUp.keys()) this.#catchingUp.set(name, this.site.cluster.now);
   }
 
   beforePromotion(name: NodeName): void {
     const { replicas } = this.site;
+    this.restartCatchUp();
     if (replicas.agent.isExcluded(name)) {
       throw new Violation(`stale: ${name} promotes ${DATA} despite a negative promotion score`);
     }
@@ -64,13 +73,15 @@ export class PromotionChecker {
 
   /** Returns the reason why hb need not promote this replica, or null if it has none. */
   obstacleOn(name: NodeName): Obstacle | null {
-    const { replicas, stack, absent, runners } = this.site;
+    const { replicas, stack, absent, connected, runners } = this.site;
     if (!stack.includes(DATA)) return null;
     const refusal = replicas.agent.obstacleOn(name);
     if (refusal !== null || this.accepted.has(name)) return refusal;
     // The mark of a synchronous replica is exact, so nothing else may keep it back.
     if (!replicas.isSynchronous) {
       if (this.#away.has(name) || this.#isSurvived(name)) return "stale replica";
+      const isAbandoned = connected.some((one) => one !== name && one === this.#loner);
+      if (isAbandoned && replicas.missingOn(name) > 0) return "stale replica";
       if (this.#catchingUp.has(name)) return "replica catches up";
     }
     return this.#interrupted.has(name) && absent.some((other) => runners.includes(other))
@@ -92,18 +103,25 @@ export class PromotionChecker {
     return agent.hasLostData(name) && connected.includes(name) &&
       connected.some((one) =>
         replicas.runsOn(one) && !agent.hasLostData(one) &&
-        ![this.#away, this.#catchingUp, this.#restarted].some((some) => some.has(one))
+        ![this.#away, this.#catchingUp, this.#restarted, this.#interrupted].some((some) =>
+          some.has(one)
+        )
       );
   }
 
   #onWrite(primary: NodeName): void {
     const { connected, runners, replicas, cluster: { now } } = this.site;
+    if (this.site.isUp(primary) && runners.length === 2) this.#loner = primary;
     if (!connected.includes(primary)) return;
+    this.#loner = undefined;
     this.accepted.clear();
     this.#restarted.clear();
     for (const name of runners) {
       const isOnline = connected.includes(name);
-      if (this.#away.has(name)) this.#catchingUp.set(name, now);
+      // A quick restart of a daemon leaves its replica current.
+      const isBrief = replicas.runsOn(name) && !this.#knownAway.has(name) &&
+        !this.#interrupted.has(name) && now - (this.#away.get(name) ?? now) < MARGIN;
+      if (this.#away.has(name) && !isBrief) this.#catchingUp.set(name, now);
       if (name === primary || now - (this.#catchingUp.get(name) ?? now) > CATCH_UP + MARGIN) {
         this.#catchingUp.delete(name);
       }

@@ -242,6 +242,7 @@ export class SequenceChecker {
         !isCoveredByGuarantee(site.config, "hang");
     }
     if (fault.kind === "deaf") this.#isOutsideTable ||= !isCoveredByGuarantee(site.config, "cut");
+    if (fault.kind === "kill") this.#promotions.restartCatchUp();
     if (fault.kind === "ask" && fault.request.kind === "cleanup") this.#failures.onCleanup();
     this.#harm.onFault(fault);
   }
@@ -267,6 +268,9 @@ export class SequenceChecker {
     if (effect.kind === "exit") this.site.cluster.onHost(name, 0, () => this.#onExit(name));
     if (effect.kind === "runFence" && effect.operation.action === "off") {
       const { target } = effect.operation;
+      if (target !== null && this.site.connected.includes(target)) {
+        this.site.fencedWhileUp.set(target, this.site.cluster.now);
+      }
       if (target !== null && this.#knownOff.has(target)) {
         throw new Violation(`needless: ${name} fences ${target}, which was known to be off`);
       }

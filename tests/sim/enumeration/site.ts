@@ -63,6 +63,8 @@ export class SimulatedSite {
   readonly stoppedManually = new Set<NodeName>();
   /** The hosts whose daemon was stopped during the current maintenance of the cluster. */
   readonly leftInMaintenance = new Set<NodeName>();
+  /** When the fencing of each host began while its daemon was reachable. */
+  readonly fencedWhileUp = new Map<NodeName, number>();
   /** Called before a daemon shuts down, restarts or hangs, and before a command. */
   onFault: (fault: Fault) => void = () => {};
   /**
@@ -217,6 +219,11 @@ export class SimulatedSite {
 
   /** Starts the daemon, first powering on its host if necessary. */
   start(name: NodeName): void {
+    // A DC that has itself fenced cannot report that. If it booted within deadtime, as no real host
+    // does, it would be fenced again.
+    const bootTime = (this.fencedWhileUp.get(name) ?? -Infinity) + 1.5 * DEADTIME -
+      this.cluster.now;
+    if (bootTime > 0) this.cluster.run(bootTime);
     this.cluster.external.devices.behaviours.delete(fenceDeviceOf(name) as FenceDeviceName);
     this.cluster.host(name).powered = true;
     this.leftInMaintenance.delete(name);

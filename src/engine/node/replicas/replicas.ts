@@ -85,6 +85,10 @@ function maySynchronize({ busy, history }: ResourceReport): boolean {
   return busy === "notify" || (last?.action === "notify" && last.status === null);
 }
 
+/** The record's resource may have been renamed. */
+const resourceOf = ({ members }: Unit, { resource }: ReplicaRecord): string =>
+  (members.find(({ id }) => id === resource) ?? members[0])?.id ?? resource;
+
 const dataNodesOf = (config: ClusterConfig): readonly NodeName[] =>
   config.nodes.flatMap(({ name }) => isWitness(config, name) ? [] : name);
 
@@ -195,7 +199,7 @@ export class Replicas {
       reviseReplicaRecord(settings, unit.name, self, record, self, 0);
     if (last.primary !== self) return last.current.includes(self) ? write(null) : settings;
     if (own.runs === undefined || !own.current.includes(self)) return settings;
-    const instance = this.#instanceOn(self, own.resource, now);
+    const instance = this.#instanceOn(self, resourceOf(unit, own), now);
     if (hasLasted(own, self, instance) && !instance?.promoted) {
       return write({ ...own, runs: undefined });
     }
@@ -207,7 +211,7 @@ export class Replicas {
   #fallen(unit: Unit, record: ReplicaRecord, view: View, now: Instant): readonly NodeName[] {
     return fallenReplicas(
       record,
-      (node) => this.#instanceOn(node, record.resource, now),
+      (node) => this.#instanceOn(node, resourceOf(unit, record), now),
       (node) => (promotionScoreOf(unit, attributesOf(node, view)) ?? 0) >= 0,
     );
   }
