@@ -1,7 +1,7 @@
 /**
  * PostgreSQL under `ocf:heartbeat:pgsql` with `rep_mode = "sync"`, and hb's automatic rejoin.
  *
- * The primary waits for one standby, and its monitor marks each node in a permanent attribute. A
+ * The primary waits for one standby, and its monitors and notifications mark each node in a permanent attribute. A
  * promotion creates a lock file, which prevents a start. A demotion stops the server, and removes
  * that file only if no standby runs. Without a primary, the standbys elect the newest one.
  */
@@ -65,11 +65,13 @@ export class PgsqlAgent extends DatabaseAgent {
     replicas.replicate();
     if (isPrimary) {
       this.setScore(name, name, id, SCORES.primary);
-      if (action === "monitor" || action === "probe") this.#markStandbys(name, id);
-    } else if (action !== "monitor") {
+      if (["monitor", "probe", "notify"].includes(action)) this.#markStandbys(name, id);
+    } else if (action === "monitor") {
+      if (replicas.runsOn(name)) this.#elect(name, id);
+    } else if (action !== "notify") {
       this.#rounds.delete(name);
       if (action !== "probe" || replicas.runsOn(name)) this.setScore(name, name, id, SCORES.unfit);
-    } else if (replicas.runsOn(name)) this.#elect(name, id);
+    }
   }
 
   override onCopy(name: NodeName): void {
@@ -116,7 +118,7 @@ export class PgsqlAgent extends DatabaseAgent {
       if (replicas.streams(name) && !this.#standbys.has(primary)) this.#standbys.set(primary, name);
       const isAwaited = this.#standbys.get(primary) === name;
       const mark = !isAttached ? "DISCONNECT" : isAwaited ? "STREAMING|SYNC" : "STREAMING|ASYNC";
-      this.#mark(primary, name, id, mark, marks);
+      if (!this.#mark(primary, name, id, mark, marks)) return;
       if (isAwaited && !isAttached) this.#standbys.delete(primary);
     }
   }
@@ -153,19 +155,24 @@ export class PgsqlAgent extends DatabaseAgent {
     );
   }
 
+  /** Returns false if hb refuses the mark. The agent then repeats it, and does nothing else. */
   #mark(
     at: NodeName,
     node: NodeName,
     id: ResourceId,
     mark: Mark,
     known: ReadonlyMap<NodeName, string | undefined>,
-  ): void {
-    const { site } = this;
+  ): boolean {
+    if (known.get(node) !== mark) {
+      this.setAttribute(at, node, `${id}-data-status`, mark, "forever");
+      if (this.#marksOn(at, id).get(node) !== mark) return false;
+    }
     this.#marks.set(node, mark);
-    if (known.get(node) !== mark) this.setAttribute(at, node, `${id}-data-status`, mark, "forever");
-    if (at === node || !this.replicas.runsOn(node)) return;
-    if (![at, node].every((one) => site.connected.includes(one))) return;
-    this.setScore(at, node, id, mark === "STREAMING|SYNC" ? SCORES.synchronous : SCORES.unfit);
+    const isOnline = [at, node].every((one) => this.site.connected.includes(one));
+    if (at !== node && isOnline && this.replicas.runsOn(node)) {
+      this.setScore(at, node, id, mark === "STREAMING|SYNC" ? SCORES.synchronous : SCORES.unfit);
+    }
+    return true;
   }
 
   /** Stands in for the daemon, which performs the duties of `auto_rejoin`. */

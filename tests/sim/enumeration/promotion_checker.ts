@@ -112,7 +112,7 @@ export class PromotionChecker {
   #onWrite(primary: NodeName): void {
     const { connected, runners, replicas, cluster: { now } } = this.site;
     if (this.site.isUp(primary) && runners.length === 2) this.#loner = primary;
-    if (!connected.includes(primary)) return;
+    if (!connected.includes(primary) || !this.site.hasVotes) return;
     this.#loner = undefined;
     this.accepted.clear();
     this.#restarted.clear();

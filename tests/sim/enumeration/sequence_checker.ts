@@ -188,7 +188,8 @@ export class SequenceChecker {
     }
     if (site.active.length > 1) return;
     this.#hasRunUninformed &&= site.members.some((name) => this.#uninformed.has(name));
-    this.#isOutsideTable &&= site.isolated.size > 0 || site.active.some((name) => !site.isUp(name));
+    this.#isOutsideTable &&= site.isolated.size > 0 ||
+      site.active.some((name) => !site.isUp(name) || (!site.hasVotes && this.hasFailedStop(name)));
   }
 
   #checkAvailable(): void {
@@ -320,7 +321,8 @@ export class SequenceChecker {
       if (operation.resource.id === DATA) this.#promotions.afterAction(name);
       // A stop that fails after a loss of quorum is the extreme case of a slow one.
       this.#isOutsideTable ||= operation.action === "stop" &&
-        site.holders(operation.resource.id).includes(name) && site.isolated.has(name) &&
+        site.holders(operation.resource.id).includes(name) &&
+        (site.isolated.has(name) || !site.hasVotes) &&
         !isCoveredByGuarantee(site.config, "slowStop");
     }
     this.#checkHarm(() => this.#harm.onAgent(name, operation, outcome));
@@ -329,7 +331,7 @@ export class SequenceChecker {
   #beforeAction(name: NodeName, operation: ResourceAgentOperation): void {
     const { site, site: { defects } } = this;
     const { action, resource: { id } } = operation;
-    if (action === "monitor" || action === "probe") return;
+    if (action === "monitor" || action === "probe" || action === "notify") return;
     const isInWindow = this.#isWindowOpen();
     if (action === (id === DATA ? "promote" : "start")) this.#checkExclusive(name, id, isInWindow);
     if (action === "promote") this.#promotions.beforePromotion(name);

@@ -134,7 +134,7 @@ function serviceTables({ service, isRenamed, edit, nodes }: ConfigVariant): read
     monitor(MONITOR_INTERVAL, 'role = "unpromoted"'),
     monitor(MONITOR_INTERVAL - 100, 'role = "promoted"'),
     `[[clone]]\nname = "${CLONE}"\nof = "${nameOf(DATA)}"\npromotable = true`,
-    ...isPgsql ? ["auto_rejoin = true"] : [],
+    ...isPgsql ? ["notify = true", "auto_rejoin = true"] : [],
     `[[colocation]]\nresource = "${GROUP}"\nwith = "${CLONE}:promoted"`,
     `[[order]]\nfirst = "${CLONE}:promote"\nthen = "${GROUP}:start"`,
     ...pings.map((one) =>

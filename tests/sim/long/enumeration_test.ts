@@ -58,6 +58,7 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "redis-two-fenced/kill-data:n1",
     "redis-two-fenced/ban:n1,fail-check:n1,glitch-data:n2,lag:n1",
     "redis-two-fenced/kill-db:n1,set,crash:n1,rename",
+    "pgsql-three-fenced/stop:n3,jam-data:n1,fail-promote:n2,stop:n2",
     "pgsql-two-fenced/stop:n2,kill-data:n1",
     "pgsql-two-fenced/jam-data:n1,move:n2,jam-db:n2,glitch-data:n2",
     "group-two-fenced/kill-fs:n1,reboot:n1",

@@ -6,7 +6,7 @@ import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 import { POSTGRES_BIN_DIRECTORY, POSTGRES_HOME, RowWriter } from "../e2e/postgres.ts";
 import { scenario, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { withLabNamesAndAddresses } from "../hosts/readme_steps.ts";
-import { eventually } from "./pair.ts";
+import { eventually } from "../databases/pair.ts";
 
 const [EXAMPLE] = codeBlocks(withLabNamesAndAddresses(readPage("docs/operate/patroni.md")), "toml");
 const ETCD = "10.77.0.100:2379";

@@ -5,6 +5,7 @@
 import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansOfUnitOnNode,
+  dataStatusName,
   describeBan,
   errorIfRuntimeSettingsTooLarge,
   type Event,
@@ -12,6 +13,7 @@ import {
   formatClearBanCommand,
   INFINITY,
   type Instant,
+  isSynchronousPgsql,
   type NodeName,
   partsSelectedBy,
   recordSettingsAuthor,
@@ -241,6 +243,18 @@ type AttributeRequest = AdminOrAgentRequest & { readonly kind: "attribute" };
  * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
  * transient one goes to `TransientAttributes`.
  */
+/**
+ * A synchronous primary commits alone once it has marked its standby, and retries until it has. A
+ * node without quorum is about to stop, and the majority would promote that standby unaware.
+ */
+const marksStandbyWithoutQuorum = (
+  { node, name, fromAgent }: AttributeRequest,
+  { self, config, snapshot }: AdminRequestContext,
+): boolean =>
+  fromAgent === true && node !== self && !["ignore", "freeze"].includes(config.noQuorum) &&
+  config.resources.some((one) => name === dataStatusName(one.id) && isSynchronousPgsql(one)) &&
+  !snapshot().quorum.held;
+
 function acceptAttribute(
   request: AttributeRequest,
   view: AdminRequestContext,
@@ -256,6 +270,7 @@ function acceptAttribute(
     ) {
       return ok(settings);
     }
+    if (marksStandbyWithoutQuorum(request, view)) return refuse(`${self} has no quorum`);
     return setNodeAttributeOrUtilization(settings, { kind, node, name, value }, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";

@@ -112,7 +112,9 @@ Deno.test("a failed replica is not retried in place of the primary without conse
 });
 
 Deno.test("a replica is current again once it has run beside the primary for 10 s with a score", async () => {
-  for (const [value, time, expected] of [[10, 11_000, [n2]], [10, 8000, []], [-1, 11_000, []]]) {
+  for (
+    const [value, time, expected] of [[10, 11_000, [n2]], [10, 8000, []], [-1, 11_000, []]] as const
+  ) {
     const rig = cluster();
     score(rig, n2, value);
     for (const command of ["standby n2", "online n2"]) await hb(rig, n1, command);
@@ -362,7 +364,7 @@ Deno.test("no agent starts before its node has the cluster's settings", () => {
     const rig = cluster(shapeOf(3));
     const node = rig.names.findLast((one) => one !== rig.status().snapshot.coordinator)!;
     rig.crash(node);
-    const [at] = rig.names.filter((one) => one !== node);
+    const at = rig.names.find((one) => one !== node)!;
     const mark = { name: "mark", value: "stale", scope: "forever", fromAgent: true } as const;
     rig.sendRequest(at, { kind: "attribute", node, ...mark });
     rig.during(5000 + 70 * delay);
@@ -392,7 +394,7 @@ Deno.test("no replica is promoted while another may have been promoted on a node
     rig.sendInput(n3, { kind: "leave" });
     rig.during(1000);
     if (isSwitched) {
-      rig.host(n3).promoted.add([...rig.host(n1).promoted][0]);
+      rig.host(n3).promoted.add([...rig.host(n1).promoted][0]!);
       rig.host(n1).promoted.clear();
     }
     await hb(rig, n1, "maintenance off --no-wait");
