@@ -64,5 +64,7 @@ Deno.test("a change needs no --force if the offline node knows the keys that it 
 });
 
 Deno.test("a new key causes a warning if the version of an offline node is unknown", async () => {
-  assertMatch(await hb(afterCrashOf(null), n1, SET), /^\[0\].*Warning: n2 .* version is unknown/s);
+  // The key must be newer than the previous release.
+  const line = "tool pcs resource promotable web auto-rejoin=true";
+  assertMatch(await hb(afterCrashOf(null), n1, line), /^\[0\].*Warning: n2 .* version is unknown/s);
 });
