@@ -35,7 +35,6 @@ export interface AutoRejoinHost {
 
 export class AutoRejoin {
   readonly #task = new PeriodicTask(() => this.#poll(), "auto_rejoin");
-  /** A success counts too, so that a server that keeps crashing is not restarted without a pause. */
   readonly #backoffs = new Map<string, { readonly delay: Millis; readonly until: Instant }>();
   readonly #shown = new Set<ResourceId>();
 
@@ -68,31 +67,27 @@ export class AutoRejoin {
     const [what, [program = "", ...args]] = this.#commandFor(duty);
     this.daemon.log("info", `Automatic ${kind} started: ${id}: ${what}`);
     if (kind === "rejoin") this.#show(id, "running");
+    const last = this.#backoffs.get(keyOf(duty));
+    const isRepeated = last !== undefined && bootNow() < last.until + LONGEST_DELAY;
     const outcome = await runProgram({ programs: [program], args, env: ENV }, {
       timeout: TIMEOUTS[kind],
       ...kind === "detach" && { input: DETACH },
     });
-    const last = this.#backoffs.get(keyOf(duty));
-    const isRepeated = last !== undefined && bootNow() < last.until + 2 * POLL + last.delay;
-    const delay = isRepeated ? Math.min(LONGEST_DELAY, 2 * last.delay) : FIRST_DELAY;
+    const problem = describeProgramFailure(outcome, "timed out");
+    // An unlock counts like a failure, or a server that keeps crashing would restart without a pause.
+    const grows = isRepeated && (problem !== null || kind === "unlock");
+    const delay = grows ? Math.min(LONGEST_DELAY, 2 * last.delay) : FIRST_DELAY;
     this.#backoffs.set(keyOf(duty), { delay, until: instantAfter(bootNow(), delay) });
-    const problem = describeProgramFailure(outcome, "timed out")?.replaceAll(/\s+/g, " ");
-    if (problem !== undefined) {
-      const text = `${problem}. hb retries after ${formatMillis(delay)}`;
+    if (problem !== null) {
+      const text = `${oneLine(problem)}. hb retries after ${formatMillis(delay)}`;
       this.daemon.log("warning", `Automatic ${kind} failed: ${id}: ${text}`);
       return this.#show(id, text.slice(-1000));
     }
     if (kind === "unlock") {
       this.daemon.request({ kind: "cleanup", resource: id, node: this.daemon.snapshot().node });
     }
-    const output = kind === "rejoin" && outcome.kind === "exited" ? outcome.output.trim() : "";
-    this.daemon.log(
-      "info",
-      [`Automatic ${kind} finished: ${id}`, output].join("; ").replaceAll("\n", "; ").replace(
-        /; $/,
-        "",
-      ),
-    );
+    const output = kind === "rejoin" && outcome.kind === "exited" ? outcome.output : "";
+    this.daemon.log("info", oneLine(`Automatic ${kind} finished: ${id}\n${output}`));
   }
 
   #commandFor(duty: PgsqlDuty): readonly [what: string, command: readonly string[]] {
@@ -141,3 +136,5 @@ export class AutoRejoin {
 const UNLOCK = '[ ! -s "$1" ] || { cat "$1"; exit 1; }; rm -f "$1"';
 
 const keyOf = ({ kind, resource }: PgsqlDuty): string => `${kind} ${resource.id}`;
+
+const oneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, "; ");

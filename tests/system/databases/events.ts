@@ -3,6 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { replaySequence } from "../../sim/enumeration/explore.ts";
+import { POSTGRES_BIN_DIRECTORY } from "../e2e/postgres.ts";
 import { eventually, type Pair } from "./pair.ts";
 
 interface Event {
@@ -11,6 +12,7 @@ interface Event {
   readonly end?: (primary: LabNode, standby: LabNode, pair: Pair) => unknown;
   /** The writes that asynchronous replication may lose: those not yet copied, or not yet saved. */
   readonly risks?: "lag" | "memory";
+  readonly only?: "pgsql";
   /** The same event in the simulator, whose primary is n1. */
   readonly steps?: string;
 }
@@ -50,6 +52,8 @@ async function blackout(pair: Pair, first: LabNode, second: LabNode, gap: number
   for (const node of [first, second]) restorePower(node, pair);
 }
 
+const REWIND = `${POSTGRES_BIN_DIRECTORY}/pg_rewind`;
+
 const cable = (node: LabNode) => node.vethLinks[0]!;
 
 export const EVENTS: Readonly<Record<string, Event>> = {
@@ -60,6 +64,19 @@ export const EVENTS: Readonly<Record<string, Event>> = {
   },
   "switch-over": { fault: (primary) => hb(primary, "move", "db-cluster"), steps: "move:n2" },
   "switch-back": { fault: (primary) => hb(primary, "move", "db-cluster"), steps: "move:n2" },
+  "rewind-fails-twice": {
+    only: "pgsql",
+    fault: async (primary) => {
+      await primary.shell(`mount --bind /bin/false ${REWIND}`);
+      await hb(primary, "move", "db-cluster");
+    },
+    end: async (former, primary) => {
+      const shown = /Former primary not rejoined.*Cannot rejoin.*retries after 10s/;
+      const status = async () => (await primary.hb("status", "--nagios")).output;
+      await eventually("the status shows the failure", async () => shown.test(await status()));
+      await former.shell(`umount ${REWIND}`);
+    },
+  },
   "primary-killed": {
     fault: (primary, _, pair) => Promise.resolve(assert(primary.killAll(pair.program) > 0)),
     risks: "lag",
@@ -127,8 +144,9 @@ export async function playEvents(
   try {
     let [primary, standby] = await pair.ready();
     for (const name of names) {
-      const { fault, end, risks, steps } = EVENTS[name] ?? {};
+      const { fault, end, risks, steps, only = service } = EVENTS[name] ?? {};
       assert(fault, `unknown event ${name}; use ${Object.keys(EVENTS)}`);
+      if (only !== service) continue;
       writer.takeLongestGap();
       await fault(primary, standby, pair);
       const copied = risks === "lag" ? await pair.storedOn(standby) : [];
