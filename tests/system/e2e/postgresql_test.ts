@@ -73,7 +73,7 @@ scenario(
     assert(kept !== null, output);
     const records = `${POSTGRES_BIN_DIRECTORY}/pg_waldump -s ${kept[1]} $(ls -d ${
       kept[2]
-    }/* | head -1)`;
+    }/* | tail -1)`;
     assertStringIncludes(await primary.shell(`${records} 2>&1 || true`), "CHECKPOINT_SHUTDOWN");
     const row = writer.committed.at(-1);
     const query =

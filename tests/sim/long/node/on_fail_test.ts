@@ -187,6 +187,8 @@ for (const action of Object.keys(CASES) as ActionWithConfigurableTimeout[]) {
         rig.sendRequest(n1, { kind: "cleanup", resource: db, node: null });
         rig.run(2000);
         assertEquals(failure.serving.length, 1);
+        // The restarted replica needs 10 s to become current.
+        if (at.promotable) rig.run(10_000);
         assertMatch(rig.nagios(), /^CLUSTER OK/);
       });
     }
