@@ -63,7 +63,8 @@ export function settleHolds(parts: Parts, view: View, now: Instant): RuntimeSett
     const isReplaced = membership.onlinePeers.some((peer) =>
       reports.of(peer)?.resources[member.id]?.state === "started"
     );
-    if (isReplaced) return settings;
+    // Without a lease, the majority may have replaced it unseen.
+    if (isReplaced || !membership.hasQuorumLease(now)) return settings;
     const age = wall.at(now) - Math.max(...failures.map(({ wall }) => wall));
     const timeout = policy === "stop" ? member.failureTimeout ?? 0 : 0;
     const left = timeout > 0 ? Math.max(1, Math.ceil(timeout - age)) : null;

@@ -1,6 +1,7 @@
 /** Tests that `on_fail = "stop"` and `"block"` outlast a clean shutdown of the failed node. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
+import { isolateNode } from "../../cli/simulated_cluster.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 /** db fails on n1, which then shuts down and loses power. */
@@ -39,4 +40,24 @@ Deno.test("failure_timeout ends the hold of a node that has left", () => {
 
 Deno.test("an ordinary failure holds nothing", () => {
   assertEquals(failedAndGone("restart").nodesRunning("db"), [n2]);
+});
+
+Deno.test("a failed node that shuts down in a partition does not stop its replacement later", () => {
+  const monitor = 'operation = [{ name = "monitor", interval = "1s", on_fail = "stop" }]';
+  const rig = new ServiceRig({
+    nodes: 3,
+    groups: ["service: db prefer n1"],
+    resource: { db: ['agent = "ocf:heartbeat:Dummy"', monitor] },
+  }).boot();
+  rig.host(n1).running.clear();
+  rig.during(3000);
+  isolateNode(rig, n1);
+  rig.during(8000);
+  assertEquals(rig.nodesRunning("db"), [n2]);
+  rig.sendInput(n1, { kind: "leave" });
+  rig.during(5000);
+  rig.crash(n1);
+  rig.network.heal();
+  rig.start(n1);
+  assertEquals(rig.during(5000), []);
 });
