@@ -240,10 +240,6 @@ const isRepeatedByAgent = (
 type AttributeRequest = AdminOrAgentRequest & { readonly kind: "attribute" };
 
 /**
- * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
- * transient one goes to `TransientAttributes`.
- */
-/**
  * A synchronous primary commits alone once it has marked its standby, and retries until it has. A
  * node without quorum is about to stop, and the majority would promote that standby unaware.
  */
@@ -255,6 +251,10 @@ const marksStandbyWithoutQuorum = (
   config.resources.some((one) => name === dataStatusName(one.id) && isSynchronousPgsql(one)) &&
   !snapshot().quorum.held;
 
+/**
+ * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
+ * transient one goes to `TransientAttributes`.
+ */
 function acceptAttribute(
   request: AttributeRequest,
   view: AdminRequestContext,
