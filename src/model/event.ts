@@ -14,7 +14,7 @@ import type { DiscriminatedUnionOnKind } from "../base/mod.ts";
 import type { HbReleaseInfo } from "./version.ts";
 import type { AgentAction } from "./state/report.ts";
 import type { Millis } from "./time.ts";
-import type { StrayResource } from "./state/stray.ts";
+import type { StrayService, StrayUnitOrAddress } from "./state/stray.ts";
 
 export type Event = DiscriminatedUnionOnKind<Events>;
 
@@ -208,8 +208,11 @@ interface Events {
    * A stray was found on `node`: a resource that is active, or enabled at boot, outside of hb's
    * control.
    */
-  strayFound: { node: NodeName; stray: StrayResource };
-  strayCleared: { node: NodeName; stray: StrayResource };
+  strayFound: { node: NodeName; stray: StrayUnitOrAddress };
+  strayCleared: { node: NodeName; stray: StrayUnitOrAddress };
+  /** These kinds are separate, because hb 0.4.0 cannot describe a `strayFound` of a service. */
+  strayServiceFound: { node: NodeName; stray: StrayService };
+  strayServiceCleared: { node: NodeName; stray: StrayService };
   /**
    * A check found that this node could not run the resource, or that it can run it again. `problem`
    * gives the reason, and is null once the node can run the resource.

@@ -199,6 +199,7 @@ export class Daemon {
       (input) => this.#driver.post(input),
       (level, text) => this.#logger[level](text),
       paths.runtime,
+      () => this.#driver.snapshot(),
     );
     this.#notifier = new NotifyScriptDispatcher(
       self,

@@ -73,6 +73,7 @@ export class DaemonBackgroundServices {
     private readonly post: (input: EngineInput) => void,
     private readonly log: (level: "info" | "warning" | "error", text: string) => void,
     runtime: string,
+    snapshot: () => ClusterStatusSnapshot,
   ) {
     const logProblem = (problem: string) => log("warning", problem);
     this.arbiter = new ArbiterRequestDispatcher(
@@ -111,6 +112,7 @@ export class DaemonBackgroundServices {
       self,
       (findings) => turn({ kind: "hostScanned", findings }),
       logProblem,
+      snapshot,
     );
     allowNonlocalBind(config, self, log);
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);

@@ -80,3 +80,5 @@ export {
   type LastNotifiedVrrpState,
   vrrpStatesToNotify,
 } from "./snapshot/notify_state.ts";
+export { colocatedVirtualIps } from "./readiness/observations.ts";
+export { isWildcard } from "./readiness/ports.ts";

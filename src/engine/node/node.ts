@@ -701,7 +701,7 @@ export class Node {
         readiness: this.#parts.readiness.of(self),
         observations: this.#parts.observations.report,
         externalChecks: this.#parts.external.report,
-        strays: this.#parts.strays.report,
+        ...this.#parts.strays.report,
         unsaved: this.#parts.persistence.unsaved(
           runtimeSettings.settings,
           this.#parts.entries.saved,

@@ -24,6 +24,7 @@ import {
   type ResourceId,
   type ResourceReport,
   sbdFenceDevicesTargeting,
+  straysIn,
   type WallClock,
 } from "../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState, ConfigTransactions } from "../reconfiguration/mod.ts";
@@ -380,7 +381,7 @@ function reportedFields(name: NodeName, sources: SnapshotSources) {
   const { votes = 1, witness = false } = node ?? {};
   const report = name === self ? safeguards.reported : reports.of(name);
   const externalChecks = name === self ? sources.external.report : reports.of(name)?.externalChecks;
-  const strays = name === self ? sources.strays.report : reports.of(name)?.strays;
+  const strays = straysIn(name === self ? sources.strays.report : reports.of(name) ?? {});
   const sbdProblems = sbdFenceDevicesTargeting(config.fencing, name).flatMap((device) => {
     const problem = explainWhySbdMayNotResetNode(device, name, safeguards.sbdOf(name));
     return problem === null ? [] : [{ device: device.name, problem }];
@@ -391,7 +392,7 @@ function reportedFields(name: NodeName, sources: SnapshotSources) {
     watchdog: report?.watchdog ?? null,
     pings: report?.pings ?? {},
     ...externalChecks && { externalChecks },
-    ...strays && { strays },
+    ...strays.length > 0 && { strays },
     ...sbdProblems.length > 0 && { sbdProblems },
   };
 }

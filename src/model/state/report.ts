@@ -22,7 +22,7 @@ import { OBSERVATIONS_SCHEMA } from "./observations.ts";
 import { STANDBY_READINESS_REPORT_SCHEMA } from "./readiness.ts";
 import { FAILED_RESOURCE_RETRY_STATUS_SCHEMA } from "./retry.ts";
 import { SBD_REPORT_SCHEMA } from "../sbd.ts";
-import { STRAY_RESOURCE_SCHEMA } from "./stray.ts";
+import { STRAY_RESOURCE_SCHEMA, STRAY_SERVICE_SCHEMA } from "./stray.ts";
 import { WATCHDOG_DEVICE_STATUS_SCHEMA } from "../config/watchdog.ts";
 
 /**
@@ -345,6 +345,8 @@ export const NODE_REPORT_SCHEMA = v.object({
    * if there are none, or if the node runs an older hb.
    */
   strays: v.optional(v.array(STRAY_RESOURCE_SCHEMA)),
+  /** Further strays, in a field that an older hb ignores. */
+  strayServices: v.optional(v.array(STRAY_SERVICE_SCHEMA)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */
   pings: nameKeyedRecordSchema(v.boolean(), brandedNameSchema<PingNodeName>()),
   resources: nameKeyedRecordSchema(RESOURCE_REPORT_SCHEMA, brandedNameSchema<ResourceId>()),

@@ -88,7 +88,7 @@ const REPEATING: Readonly<Record<string, () => () => unknown>> = {
       pretendSystemdRuns(),
       plantBug(ActiveOrEnabledSystemdUnitFinder.prototype, "scan"),
     ];
-    const scanner = new StrayCandidateScanner(n1, planted, planted);
+    const scanner = new StrayCandidateScanner(n1, planted, planted, planted);
     scanner.start(CONFIG);
     return () => [scanner.close(), bugs.forEach((bug) => bug[Symbol.dispose]())];
   },

@@ -1,7 +1,8 @@
 /**
- * Scans this host for the systemd units and virtual IPs of cluster resources. The engine then
+ * Scans this host for the systemd units, virtual IPs and services of cluster resources. The engine
  * decides which of them are strays, that is, active or enabled outside of hb's control.
  */
+import type { Result } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
   type Millis,
@@ -9,8 +10,11 @@ import {
   type ResourceConfig,
   type ResourceId,
   singleInstanceResources,
+  startsAtBoot,
   type StrayResource,
 } from "../../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import type { RunUtility } from "../../../host/system/utility.ts";
 import { statOrNull } from "../../../host/file/stat.ts";
 import { readNetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
@@ -19,6 +23,7 @@ import {
   indexResourcesByVirtualIp,
   type ResourcesByVirtualIp,
 } from "./addresses.ts";
+import { StrayServiceFinder } from "./services.ts";
 import { ActiveOrEnabledSystemdUnitFinder } from "./units.ts";
 import { guard } from "../../../host/system/guard.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
@@ -29,29 +34,35 @@ const INTERVAL: Millis = 10_000;
  * It is short, because the engine acts only after a second scan has confirmed the change.
  */
 const RECHECK: Millis = 2000;
-const SYSTEMCTL_TIMEOUT: Millis = 10_000;
+const TOOL_TIMEOUT: Millis = 10_000;
 const PART = "the stray scan";
 
+const run: RunUtility = (argv, keptBytes) => runHostUtility(argv, TOOL_TIMEOUT, keptBytes);
+
 export class StrayCandidateScanner {
-  readonly #units = new ActiveOrEnabledSystemdUnitFinder((argv, kept) =>
-    runHostUtility(argv, SYSTEMCTL_TIMEOUT, kept)
-  );
+  readonly #units = new ActiveOrEnabledSystemdUnitFinder(run);
+  #services: StrayServiceFinder | null = null;
   #resources: readonly ResourceConfig[] = [];
   #watched: ReadonlySet<ResourceId> = new Set();
   #owners: ResourcesByVirtualIp = new Map();
   /**
-   * The systemd units and virtual IPs found by the last successful scan of this host. A failed scan
+   * The findings of the last successful scan of this host. A failed scan
    * keeps the previous result, because it does not prove that anything has stopped.
    */
-  #found: Record<"units" | "addresses", readonly StrayResource[]> = { units: [], addresses: [] };
+  #found: Record<"units" | "addresses" | "services", readonly StrayResource[]> = {
+    units: [],
+    addresses: [],
+    services: [],
+  };
   #lastReport = "[]";
-  #isFailing = false;
+  readonly #failing = new Set<"units" | "services">();
   readonly #task = new PeriodicTask((isCancelled) => this.#scan(isCancelled), PART);
 
   constructor(
     private readonly self: NodeName,
     private readonly report: (findings: readonly StrayResource[]) => void,
     private readonly warn: (problem: string) => void,
+    private readonly snapshot: () => ClusterStatusSnapshot,
   ) {}
 
   start(config: ClusterConfig): void {
@@ -64,6 +75,7 @@ export class StrayCandidateScanner {
       this.#watched = singleInstanceResources(config, this.self);
       this.#resources = this.#watched.size === 0 ? [] : config.resources;
       this.#owners = indexResourcesByVirtualIp(this.#resources);
+      this.#services = new StrayServiceFinder(this.self, config, run);
     });
   }
 
@@ -73,13 +85,21 @@ export class StrayCandidateScanner {
 
   async #scan(isCancelled: () => boolean): Promise<Millis> {
     // The directory exists only if the host runs systemd (sd_booted(3)).
-    if (statOrNull("/run/systemd/system") !== null) await this.#scanSystemdUnits(isCancelled);
+    if (statOrNull("/run/systemd/system") !== null) {
+      const units = await this.#units.scan(this.#resources);
+      if (isCancelled()) return Infinity;
+      this.#note("units", units);
+    }
+    const active = this.#found.units.filter((stray) => !startsAtBoot(stray));
+    const known = new Set(active.map(({ resource }) => resource));
+    const services = await this.#services?.scan(this.snapshot, known);
     if (isCancelled()) return Infinity;
+    if (services !== undefined) this.#note("services", services);
     const interfaces = readNetworkInterfaces();
     if (interfaces.ok) {
       this.#found.addresses = findVirtualIpsOnLocalInterfaces(this.#owners, interfaces.value);
     }
-    const findings = [...this.#found.addresses, ...this.#found.units]
+    const findings = [...this.#found.addresses, ...this.#found.units, ...this.#found.services]
       .filter(({ resource }) => this.#watched.has(resource));
     const text = JSON.stringify(findings);
     const hasChanged = text !== this.#lastReport;
@@ -88,14 +108,15 @@ export class StrayCandidateScanner {
     return hasChanged ? RECHECK : INTERVAL;
   }
 
-  async #scanSystemdUnits(isCancelled: () => boolean): Promise<void> {
-    const units = await this.#units.scan(this.#resources);
-    if (units.ok) this.#found.units = units.value;
-    else if (!this.#isFailing && !isCancelled()) {
+  #note(what: "units" | "services", scanned: Result<readonly StrayResource[], string>): void {
+    if (scanned.ok) {
+      this.#found[what] = scanned.value;
+      this.#failing.delete(what);
+    } else if (!this.#failing.has(what)) {
+      this.#failing.add(what);
       this.warn(
-        `Cannot check for units that are active or enabled outside of hb: ${units.problem}`,
+        `Cannot check for ${what} that are active or enabled outside of hb: ${scanned.problem}`,
       );
     }
-    this.#isFailing = !units.ok;
   }
 }

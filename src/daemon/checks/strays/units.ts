@@ -104,7 +104,7 @@ function findingsOf(
  * empty if the unit does not start at boot. An "enabled" unit counts only if another unit wants or
  * requires it, because systemd also reports a mere alias as "enabled".
  */
-function bootKinds(name: string, unit: Properties): readonly StrayResource["kind"][] {
+function bootKinds(name: string, unit: Properties): readonly ("enabled" | "fstab")[] {
   const dependents = [...unitListOf(unit, "WantedBy"), ...unitListOf(unit, "RequiredBy")];
   switch (unit.get("UnitFileState")) {
     case "enabled":

@@ -49,6 +49,7 @@ export const URGENT_FIELDS = [
   "watchdog",
   "sbd",
   "strays",
+  "strayServices",
   "pings",
   "readiness",
   "observations",

@@ -200,7 +200,7 @@ export class ObservationTracker {
         const inFront = getOrInsertComputed(
           this.#virtualIps,
           resource,
-          () => virtualIpsOf(resource, config),
+          () => colocatedVirtualIps(resource, config),
         ).filter(({ addresses }) => isWildcard(address) || addresses.includes(address))
           .flatMap(({ id }) => firewalls.value.get(id) ?? []);
         const closedIn = zoneThatCloses({ protocol, port }, inFront, this.#served.has(resource));
@@ -243,7 +243,11 @@ function isStarted(resources: Resources, id: ResourceId): boolean {
   return report !== undefined && isStartedAndNotStopping(report);
 }
 
-function virtualIpsOf(resource: ResourceId, config: ClusterConfig): readonly VirtualIp[] {
+/** Returns the virtual IPs that a group or a colocation ties to the resource. It is slow. */
+export function colocatedVirtualIps(
+  resource: ResourceId,
+  config: ClusterConfig,
+): readonly VirtualIp[] {
   const tied = colocationClosureOf(config, [resource]);
   return config.resources.filter(({ id }) => tied.has(id)).map((one, index) => ({
     id: one.id,

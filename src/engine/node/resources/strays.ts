@@ -10,10 +10,14 @@ import type { Executor } from "../../executor/mod.ts";
 import {
   type Event,
   type Instant,
+  interfaceOfStray,
   type NodeName,
   type NodeReport,
+  type ReportedStrays,
+  reportStrays,
   startsAtBoot,
   type StrayResource,
+  straysIn,
 } from "../../../model/mod.ts";
 import type { RuntimeSettings } from "../settings/runtime_settings.ts";
 
@@ -27,6 +31,7 @@ export class StrayResourceTracker {
   /** The possible strays that the last periodic check of this host found. */
   #suspects: readonly StrayResource[] = [];
   readonly #reported = new Map<NodeName, readonly StrayResource[]>();
+  #report: ReportedStrays = reportStrays([]);
 
   constructor(
     private readonly self: NodeName,
@@ -34,12 +39,9 @@ export class StrayResourceTracker {
     private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
-  /**
-   * The services and addresses on this node that are outside hb's control, or undefined if there
-   * are none. The array is replaced only if its content changes.
-   */
-  get report(): readonly StrayResource[] | undefined {
-    return this.#reported.get(this.self);
+  /** The strays on this node. The lists are replaced only if their content changes. */
+  get report(): ReportedStrays {
+    return this.#report;
   }
 
   noteScan(findings: readonly StrayResource[], now: Instant): readonly Event[] {
@@ -49,7 +51,7 @@ export class StrayResourceTracker {
     const isStarting = suspects.length > 0 &&
       Object.values(this.executor.changesSince(0, now).resources)
         .some(({ busy }) => busy === "start");
-    const confirmed = among(suspects, isStarting ? this.report ?? [] : this.#suspects);
+    const confirmed = among(suspects, isStarting ? straysIn(this.#report) : this.#suspects);
     this.#suspects = suspects;
     return this.#update(this.self, confirmed.slice(0, MAX_REPORTED));
   }
@@ -61,7 +63,7 @@ export class StrayResourceTracker {
   settle(): readonly Event[] {
     if (this.#suspects.length === 0) return [];
     this.#suspects = this.#unexplained(this.#suspects);
-    return this.#update(this.self, among(this.report ?? [], this.#suspects));
+    return this.#update(this.self, among(straysIn(this.#report), this.#suspects));
   }
 
   /**
@@ -69,7 +71,7 @@ export class StrayResourceTracker {
    * administrator usually reads only the active node's log at first.
    */
   notePeer(report: NodeReport | null): readonly Event[] {
-    return report === null ? [] : this.#update(report.node, report.strays ?? []);
+    return report === null ? [] : this.#update(report.node, straysIn(report));
   }
 
   /**
@@ -91,17 +93,26 @@ export class StrayResourceTracker {
   #update(node: NodeName, strays: readonly StrayResource[]): readonly Event[] {
     const before = this.#reported.get(node) ?? [];
     const events = [
-      ...without(before, strays).map((stray): Event => ({ kind: "strayCleared", node, stray })),
-      ...without(strays, before).map((stray): Event => ({ kind: "strayFound", node, stray })),
+      ...without(before, strays).map((stray): Event =>
+        stray.kind === "service"
+          ? { kind: "strayServiceCleared", node, stray }
+          : { kind: "strayCleared", node, stray }
+      ),
+      ...without(strays, before).map((stray): Event =>
+        stray.kind === "service"
+          ? { kind: "strayServiceFound", node, stray }
+          : { kind: "strayFound", node, stray }
+      ),
     ];
     if (strays.length === 0) this.#reported.delete(node);
     else if (events.length > 0) this.#reported.set(node, strays);
+    if (node === this.self && events.length > 0) this.#report = reportStrays(strays);
     return events;
   }
 }
 
 const keyOf = (stray: StrayResource): string =>
-  `${stray.resource} ${stray.kind} ${stray.name} ${stray.interface}`;
+  `${stray.resource} ${stray.kind} ${stray.name} ${interfaceOfStray(stray)}`;
 
 function among(
   strays: readonly StrayResource[],

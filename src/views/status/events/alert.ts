@@ -91,10 +91,12 @@ function factsOf(event: Event, snapshot: ClusterStatusSnapshot): Facts | null {
       };
     }
     case "strayFound":
-    case "strayCleared": {
+    case "strayCleared":
+    case "strayServiceFound":
+    case "strayServiceCleared": {
       // Every node logs the event, but only the affected node sends the alert.
       if (event.node !== self) return null;
-      const rc = event.kind === "strayFound" ? "1" : "0";
+      const rc = event.kind === "strayFound" || event.kind === "strayServiceFound" ? "1" : "0";
       const operation = { task: "stray", target_rc: "0", interval: "0", status: "0" };
       const desc = describeEvent(event).text;
       return {

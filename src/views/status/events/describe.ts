@@ -344,6 +344,8 @@ const SENTENCES: Sentences = {
       ? info(`SBD ready: ${device} can fence this node`)
       : warning(`SBD not ready: ${device} cannot fence this node: ${problem}`),
   strayFound: (found) => warning(describeStrayResource(found)),
+  strayServiceFound: (found) => warning(describeStrayResource(found)),
+  strayServiceCleared: (cleared) => info(describeStrayCleared(cleared)),
   strayCleared: (cleared) => info(describeStrayCleared(cleared)),
   externalCheckFailed: (service) => warning(describeUnreachableService(service)),
   externalCheckCleared: ({ resource, node }) =>

@@ -2,7 +2,7 @@
  * Renders the status as Prometheus metrics under hb's own names. The `HELP` table below lists all
  * of them.
  */
-import { conditionKey } from "../../../model/mod.ts";
+import { conditionKey, interfaceOfStray } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { servicesUnreachableFromStandby } from "../warnings/external_checks.ts";
@@ -172,9 +172,11 @@ function figuresOf(
     hb_external_check_failed: servicesUnreachableFromStandby(snapshot).map((
       { resource, node },
     ) => [{ resource, node }, 1]),
-    hb_resource_stray: strayResourcesOf(snapshot).map((
-      { node, stray: { resource, kind, name, interface: device } },
-    ) => [{ resource, node, kind, name: device === undefined ? name : `${name}%${device}` }, 1]),
+    hb_resource_stray: strayResourcesOf(snapshot).map(({ node, stray }) => {
+      const { resource, kind, name } = stray;
+      const device = interfaceOfStray(stray);
+      return [{ resource, node, kind, name: device === undefined ? name : `${name}%${device}` }, 1];
+    }),
     hb_unit_blocked: units.map(({ name, blocked }) => [{ unit: name }, blocked !== null]),
     hb_units_held_twice: splitBrainUnits(snapshot).length,
     hb_split_brains_unacknowledged: snapshot.splitBrains?.length ?? 0,

@@ -34,6 +34,10 @@ export function describeStrayResource({ node, stray }: StrayOnNode): string {
     case "unit":
       return `Unit active outside of hb: ${name} is active on ${node}, but hb has not started ` +
         `${resource} there, so it may run twice. ${run} systemctl stop ${quoteShellArgument(name)}`;
+    case "service":
+      return `Service active outside of hb: ${name} on ${node} passes the health check of ` +
+        `${resource}, but hb has not started ${resource} there, so it may run twice. Stop the ` +
+        `copy behind ${stray.process}. If it is a container, also remove its restart policy`;
     case "address":
       return `Virtual IP active outside of hb: ${node} has ${name}, but hb has not started ` +
         `${resource} there, so clients may reach the wrong node. Remove the address from that ` +
@@ -59,6 +63,7 @@ export const describeStrayCleared = ({ node, stray: { kind, name } }: StrayOnNod
 
 const CLEARED: Readonly<Record<StrayResource["kind"], string>> = {
   unit: "is no longer reported as active outside of hb",
+  service: "is no longer reported as active outside of hb",
   address: "is no longer reported as active outside of hb",
   trigger: "is no longer reported as an active activation unit",
   enabled: "is no longer reported as enabled",

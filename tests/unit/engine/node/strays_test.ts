@@ -21,6 +21,13 @@ const ADDRESS: StrayResource = {
   interface: "eth0",
 };
 
+const SERVICE: StrayResource = {
+  resource: nginx,
+  kind: "service",
+  name: "port 80",
+  process: "docker-proxy in docker.service",
+};
+
 const pair = (): Rig => Rig.settled({ nodes: 2, ...WEB });
 const statusOn = (rig: Rig, name: NodeName) =>
   statusDocumentOf(rig.daemons.get(name)!.node.snapshot(rig.now));
@@ -61,6 +68,20 @@ Deno.test("if the standby has a stray service or virtual IP, all nodes warn unti
     assertEquals(alerts.map(({ facts }) => `${facts["node"]} ${facts["rc"]}`), ["n2 1", "n2 0"]);
     assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
   }
+});
+
+Deno.test("all nodes warn of a copy that answers on the standby, until hb starts the resource there", () => {
+  const rig = pair();
+  scan(rig, n2, [SERVICE]);
+  for (const name of [n1, n2]) {
+    assertMatch(
+      nagiosResultOf(statusOn(rig, name)).line,
+      /Service active outside of hb: port 80 on n2 .* docker-proxy in docker.service/,
+    );
+  }
+  rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
+  rig.run(1000);
+  assertEquals(logged(rig, n1), ["strayServiceFound", "strayServiceCleared"]);
 });
 
 Deno.test("on the active node, hb reports only a systemd unit that is enabled at boot as a stray, not the running resources", () => {

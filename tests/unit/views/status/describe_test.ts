@@ -120,6 +120,24 @@ const TABLE: EventDescriptionCases = {
     "Unit enabled: /etc/fstab on n2 starts srv.mount at boot, outside of hb. Add the option " +
     "noauto to its entry. Run on n2: systemctl daemon-reload",
   ]],
+  strayServiceFound: [[
+    {
+      node: n2,
+      stray: { resource: asResourceId("app"), kind: "service", name: "port 80", process: "conmon" },
+    },
+    "warning",
+    "Service active outside of hb: port 80 on n2 passes the health check of app, but hb has not " +
+    "started app there, so it may run twice. Stop the copy behind conmon. If it is a container, " +
+    "also remove its restart policy",
+  ]],
+  strayServiceCleared: [[
+    {
+      node: n2,
+      stray: { resource: asResourceId("app"), kind: "service", name: "port 80", process: "conmon" },
+    },
+    "info",
+    "Warning cleared: port 80 on n2 is no longer reported as active outside of hb",
+  ]],
   strayCleared: [[
     { node: n2, stray: { resource: asResourceId("nginx"), kind: "unit", name: "nginx.service" } },
     "info",
