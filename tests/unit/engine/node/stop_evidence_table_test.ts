@@ -16,6 +16,7 @@ import {
   type SafetyPolicy,
   safetyPolicyOf,
 } from "../../../../src/model/mod.ts";
+import { combinations } from "../../../support/combinations.ts";
 import { configWithVotes } from "../membership/voters.ts";
 
 const BOTH = [false, true];
@@ -40,14 +41,6 @@ interface Cluster {
 }
 
 type Case = Cluster & PeerFacts & { readonly verdict: Verdict };
-
-function combinations<T>(values: { readonly [K in keyof T]-?: readonly T[K][] }): readonly T[] {
-  return Object.entries<readonly unknown[]>(values).reduce(
-    (all, [key, options]) =>
-      all.flatMap((one) => options.map((value) => ({ ...one, [key]: value }))),
-    [{} as T],
-  );
-}
 
 function policyOf({ nodes, noQuorum, fences, startup }: Cluster): SafetyPolicy {
   // The policy only counts the devices.
