@@ -134,7 +134,7 @@ export function applyOperationResult(
     : apply(record, result, repeated);
   const failcount = failcountOf(record);
   const answers = recordAddressConflicts(record, outcome);
-  const { check } = record;
+  const detail = record.verdict.status?.detail;
   const checked = outcome.kind === "exited" && outcome.checkStatus !== undefined
     ? recordHealthCheckStatus(record, outcome.checkStatus)
     : [];
@@ -147,7 +147,7 @@ export function applyOperationResult(
       ...failcount > before && action !== "probe" ? [buildFailCountEvent(record)] : [],
     ],
     changesReport: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
-      stateOf(record) !== state || record.check?.detail !== check?.detail,
+      stateOf(record) !== state || record.verdict.status?.detail !== detail,
   };
 }
 
@@ -354,7 +354,7 @@ function applyMonitor(record: ExecutorResourceState, result: Result, repeated: b
   rescheduleMonitor(record, operation, now);
   record.lastMonitorResults.set(monitorKeyOf(operation), resultKeyOf(meaning));
   if (meaning.verdict === "running") {
-    if (!record.failedByCheck) markHealthy(record);
+    if (!record.verdict.failsResource) markHealthy(record);
     return;
   }
   record.state = "failed";

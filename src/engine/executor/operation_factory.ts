@@ -25,7 +25,7 @@ export class AgentOperationFactory {
   ): ResourceAgentOperation {
     const mayBeFrozen = (action === "stop" || action === "demote") &&
       record.config?.check !== undefined &&
-      (record.state === "failed" || record.check?.state !== "passing");
+      (record.state === "failed" || record.verdict.status?.state !== "passing");
     return this.#build(record, {
       action,
       resource: resourceConfigForAction(record, action),

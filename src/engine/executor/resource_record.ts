@@ -9,8 +9,6 @@ import {
   type FailedResourceRetryStatus,
   type FinishedOperationReport,
   formatAgentRef,
-  type HealthCheck,
-  type HealthCheckStatus,
   type Instant,
   type LiveMigrationReport,
   type Millis,
@@ -21,6 +19,12 @@ import {
   type ResourceState,
 } from "../../model/mod.ts";
 import type { RetryBackoff } from "./failure/backoff.ts";
+import {
+  type CheckVerdict,
+  next,
+  NO_VERDICT,
+  type VerdictEvent,
+} from "./monitoring/check_verdict.ts";
 import type { EffectiveCloneMetaAttributes } from "./clone_traits.ts";
 import { actionAppliesResourceConfig, type RequestedResourceAction } from "./requested_action.ts";
 import type { ResourceAgentOperation } from "./operation.ts";
@@ -68,28 +72,8 @@ export interface ExecutorResourceState {
   interrupted?: ResourceReport["interrupted"];
   /** When the back-off after a failed promotion ends. `NEVER` until the instance runs again. */
   promotableAt: Instant | null;
-  checkFault: ResourceReport["checkFault"];
-  outdoes: NonNullable<ResourceReport["outdoes"]>;
-  /** The health check passes without sending a request. */
-  isUntested: boolean;
-  /** The health check has failed, and has not passed on this node since. */
-  hasFailedCheck: boolean;
-  /**
-   * True if the cause of the failed health check seems to be gone: the check also failed on another
-   * node, and passed there again without a restart. This node then clears its own failure when the
-   * retry delay ends.
-   */
-  isCauseGone: boolean;
-  /**
-   * The response with which the health check failed, and whether a peer has since received the same
-   * one. Null if the service did not respond.
-   */
-  failedResponse: { readonly detail: string; readonly isShared: boolean } | null;
-  /**
-   * How long the resource last took to start and pass its health check, on any node. Null if
-   * unknown.
-   */
-  usualStartTime: Millis | null;
+  /** Only `updateVerdict` replaces it. */
+  readonly verdict: CheckVerdict;
   /**
    * When and why hb will retry the failed resource. Null if no retry is planned. The executor
    * recomputes it on every tick, from the resource's failures and its retry delay.
@@ -114,14 +98,6 @@ export interface ExecutorResourceState {
   readonly addressConflicts: Map<string, string>;
   /** The reason why the last probe or monitor produced no result. Null if it produced one. */
   monitorProblem: string | null;
-  check: HealthCheckStatus | null;
-  /** The last check that was not unproven (`unproven_check.ts`). */
-  provenCheck: HealthCheck | null;
-  /**
-   * True if the resource is in the state "failed" because its health check failed. A successful
-   * monitor operation does not clear this kind of failure.
-   */
-  failedByCheck: boolean;
   /**
    * The time of each monitor's next run. The key combines the monitor's interval, depth and role.
    */
@@ -180,26 +156,23 @@ export function newExecutorResourceState(
     failedAs: null,
     backoff: null,
     promotableAt: null,
-    checkFault: undefined,
-    outdoes: [],
-    isUntested: false,
-    hasFailedCheck: false,
-    isCauseGone: false,
-    failedResponse: null,
-    usualStartTime: null,
+    verdict: next(NO_VERDICT, { kind: "proven", check: config.check ?? null }),
     retry: null,
     manualControl: undefined,
     isUnmonitored: false,
     history: [],
     addressConflicts: new Map(),
     monitorProblem: null,
-    check: null,
-    provenCheck: config.check ?? null,
-    failedByCheck: false,
     monitorDueAt: new Map(),
     lastMonitorResults: new Map(),
     changedIn: 0,
   };
+}
+
+/** Applies `event` to the verdict of the health check. Returns false if `next` ignored it. */
+export function updateVerdict(record: ExecutorResourceState, event: VerdictEvent): boolean {
+  const before = record.verdict;
+  return Object.assign(record, { verdict: next(before, event) }).verdict !== before;
 }
 
 /**
@@ -300,8 +273,7 @@ export function markResourceStopped(record: ExecutorResourceState): void {
   record.promoted = false;
   record.migration = null;
   record.runningAs = null;
-  record.check = null;
-  record.checkFault = undefined;
+  updateVerdict(record, { kind: "stopped" });
   record.startedAt = null;
 }
 

@@ -2,7 +2,7 @@
  * Converts the executor's state of a resource into two forms: the report that other nodes receive,
  * and the state that is saved across daemon restarts.
  */
-import { isCompared, isDemotedForRestart } from "./monitoring/check_status.ts";
+import { reportedVerdict } from "./monitoring/check_status.ts";
 import { defaultProvenCheck, mustSaveProvenCheck } from "./monitoring/unproven_check.ts";
 import * as v from "valibot";
 import {
@@ -30,7 +30,7 @@ import {
 import { type AgentTraitsMap, canReloadDefinition } from "./agent/agent_traits.ts";
 import { backoffAfterFailure } from "./failure/backoff.ts";
 import { digestOfFailingDefinition, failcountOf } from "./failure/failures.ts";
-import { type ExecutorResourceState, pendingActionOf } from "./resource_record.ts";
+import { type ExecutorResourceState, pendingActionOf, updateVerdict } from "./resource_record.ts";
 
 /**
  * Marks a resource that is started but whose monitors are paused. It is a value of
@@ -50,16 +50,12 @@ export function resourceReportOf(
   const { config, runningAs, addressConflicts, monitorProblem, startedAt, manualControl } = record;
   const reloads = config !== null && runningAs !== null &&
     canReloadDefinition(runningAs, config, agents);
-  const busy = pendingActionOf(record);
   const awaitsStop = hasFailedDemotion(record) && lastingPolicyOf(config, failures) !== "block";
-  const checkFault =
-    (record.check?.state === "failing" || busy === "stop" || isDemotedForRestart(record)) &&
-    record.checkFault;
   return {
     state,
     promoted: promoted && !awaitsStop,
     migration,
-    busy,
+    busy: pendingActionOf(record),
     instruction,
     failcount: failcountOf(record),
     failures,
@@ -68,9 +64,7 @@ export function resourceReportOf(
     definition: runningAs === null ? null : digest(runningAs),
     reloadsTo: reloads ? digest(config) : null,
     startedFor: startedAt === null ? null : millisBetween(startedAt, now),
-    ...record.check === null ? {} : { check: record.check },
-    ...checkFault && { checkFault },
-    ...record.check !== null && isCompared(record) && { outdoes: record.outdoes },
+    ...reportedVerdict(record),
     ...record.promotableAt === null ? {} : { promotionBackoff: true },
     ...record.retry === null ? {} : { retry: record.retry },
     ...manualControl !== undefined &&
@@ -128,7 +122,7 @@ export const resourceStatesToSave = (
 ): SavedResourceStates =>
   Object.fromEntries(
     records.filter((record) =>
-      record.failures.length > 0 || record.hasFailedCheck || record.runningAs !== null ||
+      record.failures.length > 0 || record.verdict.failure !== null || record.runningAs !== null ||
       mustSaveProvenCheck(record)
     )
       .map((record) => [record.id, savedRecord(record)]),
@@ -136,23 +130,24 @@ export const resourceStatesToSave = (
 
 const savedRecord = (record: ExecutorResourceState): SavedResourceState => {
   const { failures, failedAt, lastFailure, runningAs, startedAt, promoted } = record;
-  const { migration, meta, failedAs, backoff, hasFailedCheck } = record;
+  const { migration, meta, failedAs, backoff, verdict } = record;
   return {
     ...{ failures, failedAt, lastFailure, running: runningAs },
     ...{ startedAt, promoted, migration, meta },
     ...failedAs && { failedAs },
     ...backoff && { backoff },
-    ...hasFailedCheck && { hasFailedCheck },
-    ...mustSaveProvenCheck(record) && { provenCheck: record.provenCheck },
+    ...verdict.failure && { hasFailedCheck: true },
+    ...mustSaveProvenCheck(record) && { provenCheck: verdict.proven },
   };
 };
 
 export function restoreSavedResourceState(
   record: ExecutorResourceState,
-  { running, ...rest }: SavedResourceState,
+  { running, hasFailedCheck = false, provenCheck, ...rest }: SavedResourceState,
 ): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ExecutorResourceState>);
-  if (rest.provenCheck === undefined) record.provenCheck = defaultProvenCheck(record);
+  const proven = provenCheck === undefined ? defaultProvenCheck(record) : provenCheck;
+  updateVerdict(record, { kind: "restored", hasFailed: hasFailedCheck, proven });
   // Older hb versions did not save `failedAs` (a digest of the resource definition that failed) or
   // the retry back-off. If the resource has failed, compute whichever is missing.
   if (record.failedAt === null) return;

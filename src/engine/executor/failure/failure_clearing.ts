@@ -13,11 +13,8 @@ import {
   type ResourceReport,
 } from "../../../model/mod.ts";
 import { backoffAfterFailure, nonDisruptiveRetryDelay } from "./backoff.ts";
-import {
-  hasPeerRecoveredWithoutRestart,
-  recordUsualStartDuration,
-} from "../monitoring/check_failures.ts";
 import { isCompared } from "../monitoring/check_status.ts";
+import { isFailing } from "../monitoring/check_verdict.ts";
 import {
   clearFailures,
   failuresExpireAt,
@@ -30,6 +27,7 @@ import {
   type ExecutorResourceState,
   pendingActionOf,
   resourceConfigForAction,
+  updateVerdict,
 } from "../resource_record.ts";
 import {
   mayRetryStoppedResource,
@@ -59,7 +57,7 @@ export class ResourceFailureClearer {
   cleanUp(record: ExecutorResourceState, why: FailureClearReason): void {
     if (cleanupConfirmsStop(record)) record.startedAt = null;
     this.#clear(record, why);
-    if (!record.hasFailedCheck) record.backoff = null;
+    if (record.verdict.failure === null) record.backoff = null;
     if (record.state === "started" || pendingActionOf(record) !== null) return;
     record.state = "unknown";
     this.owner.changed(record, []);
@@ -86,7 +84,7 @@ export class ResourceFailureClearer {
    */
   noteReady(record: ExecutorResourceState): void {
     const action = record.lastFailure?.action;
-    const isExplained = action === "probe" || action === "start" || record.hasFailedCheck;
+    const isExplained = action === "probe" || action === "start" || record.verdict.failure !== null;
     if (isExplained && mayRetryStoppedResource(record)) this.cleanUp(record, "verified");
   }
 
@@ -98,20 +96,17 @@ export class ResourceFailureClearer {
       this.owner.changed(record, []);
       this.owner.save();
     }
-    if (
-      report.check?.state === "pending" && report.check.detail === record.failedResponse?.detail
-    ) {
-      record.failedResponse = { ...record.failedResponse, isShared: true };
-    }
-    if (report.check?.state !== "passing") return;
+    if (report.check === undefined) return;
+    const { backoff, config, verdict } = record;
     const mayBeUntested = report.outdoes === undefined && record.state === "started" &&
-      (record.isUntested || isCompared(record));
-    if (record.backoff?.passedElsewhere === false && !mayBeUntested) {
-      record.backoff = { ...record.backoff, passedElsewhere: true };
-      record.isCauseGone = record.hasFailedCheck && hasPeerRecoveredWithoutRestart(record, report);
-      this.owner.save();
-    }
-    recordUsualStartDuration(record, report.history);
+      (verdict.isUntested || isCompared(record));
+    const isFirstPass = report.check.state === "passing" && backoff?.passedElsewhere === false &&
+      !mayBeUntested;
+    const interval = config?.check?.interval ?? 0;
+    updateVerdict(record, { kind: "peerReported", report, isFirstPass, interval });
+    if (!isFirstPass) return;
+    record.backoff = { ...backoff, passedElsewhere: true };
+    this.owner.save();
   }
 
   /**
@@ -143,15 +138,15 @@ export class ResourceFailureClearer {
     // unblock a resource whose stop has failed.
     const isSettled = record.state === "started" || record.state === "stopped";
     if (isSettled && pendingActionOf(record) === null && hasDefinitionChangedSinceFailure(record)) {
-      record.hasFailedCheck = false;
+      updateVerdict(record, { kind: "redefined" });
       this.cleanUp(record, "redefined");
     }
     this.#updateRetry(record, now);
     this.#timePromotionBackoff(record, now);
     const { cause, stage } = record.retry ?? {};
+    const { verdict } = record;
     if (
-      record.isCauseGone && cause === "check" && stage === "due" &&
-      record.check?.state !== "failing"
+      verdict.failure?.isCauseGone && cause === "check" && stage === "due" && !isFailing(verdict)
     ) {
       this.#clear(record, "recovered");
     } else if (failuresExpireAt(record) <= now) this.#clear(record, "expired");

@@ -14,7 +14,11 @@ import {
   type OperationFailCountRecord,
 } from "../../../model/mod.ts";
 import { backoffAfterFailure } from "./backoff.ts";
-import { type ExecutorResourceState, haveSameAgentAndParams } from "../resource_record.ts";
+import {
+  type ExecutorResourceState,
+  haveSameAgentAndParams,
+  updateVerdict,
+} from "../resource_record.ts";
 
 export const failcountOf = ({ failures }: Pick<ExecutorResourceState, "failures">): number =>
   Math.min(INFINITY, failures.reduce((sum, { count }) => sum + count, 0));
@@ -155,11 +159,8 @@ export function clearFailures(record: ExecutorResourceState): void {
   record.failedAt = null;
   record.lastFailure = null;
   record.promotableAt = null;
-  // Keep `hasFailedCheck` set while the health check is still failing. Otherwise the DC would
-  // consider this node healthy.
-  if (record.check?.state === "failing" && record.hasFailedCheck) return;
-  record.hasFailedCheck = false;
-  record.failedAs = null;
+  updateVerdict(record, { kind: "cleared" });
+  if (record.verdict.failure === null) record.failedAs = null;
 }
 
 /**

@@ -35,7 +35,7 @@ interface Schedule {
 }
 
 function scheduleOf(record: ExecutorResourceState, isEnabled: boolean): Schedule | null {
-  const { backoff, hasFailedCheck, failures } = record;
+  const { backoff, verdict, failures } = record;
   if (backoff === null) return null;
   const short = nonDisruptiveRetryDelay(backoff.failures);
   // A running instance shows its own recovery. A shorter delay would only restart it sooner.
@@ -52,7 +52,7 @@ function scheduleOf(record: ExecutorResourceState, isEnabled: boolean): Schedule
       ? { cause: "probe", backoff, due: short, overdue: Infinity }
       : { cause: "failures", backoff, due: short, overdue: long };
   }
-  if (!hasFailedCheck) return null;
+  if (verdict.failure === null) return null;
   const due = isEnabled || isShortened ? long : Infinity;
   return { cause: "check", backoff, due, overdue: Infinity };
 }

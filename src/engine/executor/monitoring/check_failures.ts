@@ -15,7 +15,6 @@ import {
   type Instant,
   MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
-  type ResourceReport,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import {
@@ -27,18 +26,17 @@ import {
 } from "../failure/failures.ts";
 import { isWrongResponse } from "./check_record.ts";
 import { wasJustDemoted } from "./check_status.ts";
+import { type FailedCheck, unusualStartTime } from "./check_verdict.ts";
 import { enabledMonitorsForCurrentRole, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
-import { addToOperationHistory, type ExecutorResourceState } from "../resource_record.ts";
+import {
+  addToOperationHistory,
+  type ExecutorResourceState,
+  updateVerdict,
+} from "../resource_record.ts";
 
-export interface HealthCheckFailure
-  extends Pick<FinishedOperationReport, "reason" | "interval" | "wall" | "took"> {
-  readonly detail: string;
-  readonly isSilent: boolean;
-  /** True if the failure is still too brief to justify a move. */
-  readonly isTolerable: boolean;
-  /** True if the service has not passed its health check since it started. */
-  readonly isStarting: boolean;
-}
+type HealthCheckFailure =
+  & FailedCheck
+  & Pick<FinishedOperationReport, "reason" | "interval" | "wall" | "took">;
 
 /**
  * Whether to give up waiting for a starting service to pass its health check, before the operation
@@ -59,44 +57,7 @@ export function shouldStopWaitingForHealthCheck(
   }
   // A TLS error will not go away by waiting.
   if (result.cause === "tls") return true;
-  return waited >= unusualStartTime(record, interval);
-}
-
-const SLOW_START_FACTOR = 4;
-
-const unusualStartTime = ({ usualStartTime }: ExecutorResourceState, interval: Millis): Millis =>
-  usualStartTime === null
-    ? Infinity
-    : Math.max(2000, 3 * interval, SLOW_START_FACTOR * usualStartTime);
-
-/**
- * Whether the health check also failed on a peer, and then recovered there without a restart. The
- * cause of the failure was then probably external to both nodes, such as a backend outage.
- */
-export function hasPeerRecoveredWithoutRestart(
-  record: ExecutorResourceState,
-  { history, lastFailure }: ResourceReport,
-): boolean {
-  const start = history.findLast(({ action }) => action === "start" || action === "promote");
-  if (start === undefined) return false;
-  if (lastFailure?.checkInterval !== undefined && lastFailure.wall >= start.wall) return true;
-  // A brief delay may be chance, and an error may be part of every start. Together they are evidence.
-  return start.took >=
-    (record.failedResponse?.isShared
-      ? SLOW_START_FACTOR * (record.usualStartTime ?? Infinity)
-      : unusualStartTime(record, record.config?.check?.interval ?? 0));
-}
-
-/**
- * Records the resource's usual start time, which is the duration of the longest start or promotion
- * in `history`. Pass only the history of a node on which the resource is healthy.
- */
-export function recordUsualStartDuration(
-  record: ExecutorResourceState,
-  history: readonly FinishedOperationReport[],
-): void {
-  const starts = history.filter(({ action }) => action === "start" || action === "promote");
-  if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
+  return waited >= unusualStartTime(record.verdict, interval);
 }
 
 /** A failed check is recorded as a failure of the first monitor for the current role. */
@@ -123,9 +84,9 @@ export const shouldFailOperationOnFailedCheck = (
  * dependent resources by a full start timeout on every retry.
  */
 export const isStartRetryLikelyToFailHealthCheck = (
-  { hasFailedCheck, backoff, retry }: ExecutorResourceState,
+  { verdict, backoff, retry }: ExecutorResourceState,
 ): boolean =>
-  hasFailedCheck && backoff?.passedElsewhere === false &&
+  verdict.failure !== null && backoff?.passedElsewhere === false &&
   (retry?.stage === "due" || backoff.failures > 1);
 
 export function applyHealthCheckFailure(
@@ -134,23 +95,14 @@ export function applyHealthCheckFailure(
   now: Instant,
 ): readonly Event[] {
   if (policyOf(record, monitorOf(record)) !== "restart") {
-    record.failedByCheck = true;
+    updateVerdict(record, { kind: "failedAsMonitor" });
     if (record.state !== "started") return [];
     record.state = "failed";
     return countFailure(record, failure, now, { mayBan: true });
   }
-  const isKnown = record.hasFailedCheck;
-  // A demotion gets the grace period of a start, but it does not count as the service's restart.
-  const isDemoted = failure.isStarting && wasJustDemoted(record);
-  const hasFrozen = failure.isSilent && (isDemoted || record.checkFault === "wrongResponse");
-  const counts = isKnown ? hasFrozen || record.retry?.stage === "due" : !failure.isTolerable;
-  if (record.state !== "started" || !counts) return [];
-  const response = failure.isSilent ? "noResponse" : "wrongResponse";
-  const fault = failure.isStarting ? "sinceStart" : isKnown ? "persistent" : response;
-  record.checkFault = hasFrozen ? "noResponse" : fault;
-  record.hasFailedCheck = true;
-  record.isCauseGone = false;
-  record.failedResponse = failure.isSilent ? null : { detail: failure.detail, isShared: false };
+  if (record.state !== "started") return [];
+  const facts = { wasDemoted: wasJustDemoted(record), isRetryDue: record.retry?.stage === "due" };
+  if (!updateVerdict(record, { kind: "failed", ...failure, ...facts })) return [];
   record.retry = null;
   return countFailure(record, failure, now, { mayBan: false });
 }
@@ -190,11 +142,9 @@ function countFailure(
  */
 export function applyHealthCheckRecovery(record: ExecutorResourceState): void {
   if (!isMonitored(record)) return;
-  // An untested instance would otherwise attract the address that it has just lost.
-  if (!record.isUntested) record.hasFailedCheck = false;
-  recordUsualStartDuration(record, record.history);
-  if (!record.failedByCheck) return;
-  record.failedByCheck = false;
+  const { failsResource } = record.verdict;
+  updateVerdict(record, { kind: "passed", history: record.history });
+  if (!failsResource) return;
   const monitorsPass = record.lastMonitorResults.values().every((key) =>
     key.startsWith("running ")
   );

@@ -3,36 +3,47 @@ import {
   type Event,
   type HealthCheckStatus,
   MAX_SENT_EXPLANATION_LENGTH,
+  type ResourceReport,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import { type ExecutorResourceState, pendingActionOf } from "../resource_record.ts";
+import { type ExecutorResourceState, pendingActionOf, updateVerdict } from "../resource_record.ts";
+import { isFailing } from "./check_verdict.ts";
 
 /** Stores the status of a resource's health check. Returns an event if a problem begins or ends. */
 export function recordHealthCheckStatus(
   record: ExecutorResourceState,
   status: HealthCheckStatus,
 ): readonly Event[] {
-  const before = record.check?.state ?? "pending";
+  const before = record.verdict.status?.state ?? "pending";
   const { state } = status;
-  const [name, detail] = [
-    truncateWithEllipsis(status.name, MAX_SENT_EXPLANATION_LENGTH),
-    truncateWithEllipsis(status.detail, MAX_SENT_EXPLANATION_LENGTH),
-  ];
-  record.check = { ...status, name, detail };
-  if (state === "passing" || (state === "pending" && !isDemotedForRestart(record))) {
-    record.checkFault = undefined;
-  }
+  const name = truncateWithEllipsis(status.name, MAX_SENT_EXPLANATION_LENGTH);
+  const detail = truncateWithEllipsis(status.detail, MAX_SENT_EXPLANATION_LENGTH);
+  const keepsFault = isDemotedForRestart(record);
+  updateVerdict(record, { kind: "status", status: { ...status, name, detail }, keepsFault });
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");
   return isRoutine || state === before
     ? []
     : [{ kind: "healthCheck", resource: record.id, check: name, state, detail }];
 }
 
+export function reportedVerdict(
+  record: ExecutorResourceState,
+): Pick<ResourceReport, "check" | "checkFault" | "outdoes"> {
+  const { status, fault, outdoes } = record.verdict;
+  const showsFault = isFailing(record.verdict) || pendingActionOf(record) === "stop" ||
+    isDemotedForRestart(record);
+  return {
+    ...status && { check: status },
+    ...showsFault && fault && { checkFault: fault },
+    ...status && isCompared(record) && { outdoes },
+  };
+}
+
 /**
  * One of several primaries is demoted before its restart, so its check's fault must outlast the
  * demotion. A single primary hands over first, and is checked again as a replica.
  */
-export const isDemotedForRestart = (record: ExecutorResourceState): boolean =>
+const isDemotedForRestart = (record: ExecutorResourceState): boolean =>
   (record.clone?.promoted?.max ?? 0) > 1 &&
   (record.promoted ? pendingActionOf(record) === "demote" : wasJustDemoted(record));
 
@@ -40,6 +51,6 @@ export const wasJustDemoted = ({ history }: ExecutorResourceState): boolean =>
   history.findLast(({ action }) => action !== "monitor")?.action === "demote";
 
 /** True if the health check tests this instance, and the clone has others to compare it with. */
-export const isCompared = ({ clone, config, isUntested }: ExecutorResourceState): boolean =>
-  !isUntested && clone !== null && !clone.unique && clone.max > 1 &&
+export const isCompared = ({ clone, config, verdict }: ExecutorResourceState): boolean =>
+  !verdict.isUntested && clone !== null && !clone.unique && clone.max > 1 &&
   config?.check?.role === undefined;

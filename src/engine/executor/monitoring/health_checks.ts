@@ -46,6 +46,7 @@ import {
   type ExecutorResourceState,
   pendingActionOf,
   resourceConfigForAction,
+  updateVerdict,
 } from "../resource_record.ts";
 
 /** The executor callbacks that `HealthCheckScheduler` uses. */
@@ -199,7 +200,7 @@ export class HealthCheckScheduler {
    */
   #awaitsRestarts(record: ExecutorResourceState): boolean {
     return record.config?.agent.class === "systemd" && record.state === "started" &&
-      !record.hasFailedCheck && this.#peersOf(record).compared.size === 0;
+      record.verdict.failure === null && this.#peersOf(record).compared.size === 0;
   }
 
   /**
@@ -235,7 +236,7 @@ export class HealthCheckScheduler {
     if (outdoes === undefined) compared.delete(peer);
     else compared.add(peer);
     if (check?.state !== "failing") {
-      if (peers.delete(peer)) this.#setOutdone(record, record.outdoes);
+      if (peers.delete(peer)) this.#setOutdone(record, record.verdict.outdoes);
       return;
     }
     const watch = this.#watches.get(record);
@@ -253,10 +254,8 @@ export class HealthCheckScheduler {
   }
 
   #setOutdone(record: ExecutorResourceState, peers: readonly NodeName[]): void {
-    const stillFailing = peers.filter((peer) => this.#peersOf(record).failing.has(peer));
-    if (stillFailing.join() === record.outdoes.join()) return;
-    record.outdoes = stillFailing;
-    this.owner.changed(record, []);
+    const outdoes = peers.filter((peer) => this.#peersOf(record).failing.has(peer));
+    if (updateVerdict(record, { kind: "compared", outdoes })) this.owner.changed(record, []);
   }
 
   /** Discards the state of a resource's health check, and cancels the check if it is running. */
@@ -265,10 +264,7 @@ export class HealthCheckScheduler {
     if (watch === undefined) return;
     this.#cancelAttempt(watch);
     this.#watches.delete(record);
-    record.check = null;
-    record.outdoes = [];
-    record.isUntested = false;
-    record.failedByCheck = false;
+    updateVerdict(record, { kind: "reset" });
     this.owner.changed(record, []);
   }
 
@@ -347,7 +343,7 @@ export class HealthCheckScheduler {
     watch.check = check;
     if (isChanged) {
       this.#cancelAttempt(watch);
-      watch.count = { healthy: watch.startup === null && !record.failedByCheck, streak: 0 };
+      watch.count = { healthy: watch.startup === null && !record.verdict.failsResource, streak: 0 };
       // Wait one interval before running a changed health check, because the same configuration
       // change may also restart the service, for example on another port.
       if (watch.startup === null) watch.dueAt = instantAfter(now, check.interval);
@@ -360,7 +356,7 @@ export class HealthCheckScheduler {
   #isCheckable(record: ExecutorResourceState): boolean {
     const busy = pendingActionOf(record);
     return (busy === null || busy === "notify" || busy === "announce") &&
-      (isMonitored(record) || (record.state === "failed" && record.failedByCheck)) &&
+      (isMonitored(record) || (record.state === "failed" && record.verdict.failsResource)) &&
       !this.owner.isPaused(record);
   }
 
@@ -491,10 +487,7 @@ export class HealthCheckScheduler {
     if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
     if (count.streak > 0) return;
     const isUntested = result.verdict === "passed" && result.isUntested === true;
-    if (isUntested !== record.isUntested) {
-      record.isUntested = isUntested;
-      this.owner.changed(record, []);
-    }
+    if (updateVerdict(record, { kind: "tested", isUntested })) this.owner.changed(record, []);
     if (count.healthy) {
       applyHealthCheckRecovery(record);
       return this.#report(watch, "passing", result);

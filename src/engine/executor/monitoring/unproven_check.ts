@@ -7,17 +7,17 @@
  */
 import { isEquivalentCheck } from "../../../config/mod.ts";
 import type { HealthCheck, HealthCheckResult, ResourceReport } from "../../../model/mod.ts";
-import type { ExecutorResourceState } from "../resource_record.ts";
+import { type ExecutorResourceState, updateVerdict } from "../resource_record.ts";
 
 const isImplied = (proven: HealthCheck | null, check: HealthCheck | undefined): boolean =>
   check === undefined || check === proven || isEquivalentCheck(proven ?? undefined, check);
 
-export const isUnproven = ({ provenCheck, config }: ExecutorResourceState): boolean =>
-  !isImplied(provenCheck, config?.check);
+export const isUnproven = ({ verdict, config }: ExecutorResourceState): boolean =>
+  !isImplied(verdict.proven, config?.check);
 
 /** A service that had already failed its previous check is not known to work. */
 export const onlyWarns = (record: ExecutorResourceState): boolean =>
-  isUnproven(record) && !record.hasFailedCheck && !record.failedByCheck;
+  isUnproven(record) && record.verdict.failure === null && !record.verdict.failsResource;
 
 export const asWarning = (result: HealthCheckResult): HealthCheckResult => ({
   ...result,
@@ -25,15 +25,13 @@ export const asWarning = (result: HealthCheckResult): HealthCheckResult => ({
 });
 
 /** Records a pass of the configured check. Returns true if the check was unproven. */
-export function prove(record: ExecutorResourceState): boolean {
-  if (!isUnproven(record)) return false;
-  record.provenCheck = record.config?.check ?? null;
-  return true;
-}
+export const prove = (record: ExecutorResourceState): boolean =>
+  isUnproven(record) &&
+  updateVerdict(record, { kind: "proven", check: record.config?.check ?? null });
 
 /** Like `prove`, for the report of a peer with the same configuration. */
 export const proveByPeer = (record: ExecutorResourceState, { check }: ResourceReport): boolean =>
-  record.check === null && check?.state === "passing" && prove(record);
+  record.verdict.status === null && check?.state === "passing" && prove(record);
 
 /** The saved state omits `provenCheck` if it equals this check. */
 export const defaultProvenCheck = (
@@ -41,5 +39,5 @@ export const defaultProvenCheck = (
 ): HealthCheck | null => (runningAs ?? config)?.check ?? null;
 
 export const mustSaveProvenCheck = (record: ExecutorResourceState): boolean =>
-  JSON.stringify(record.provenCheck) !== JSON.stringify(defaultProvenCheck(record)) &&
+  JSON.stringify(record.verdict.proven) !== JSON.stringify(defaultProvenCheck(record)) &&
   (record.runningAs !== null || isUnproven(record));
