@@ -2,6 +2,7 @@
 export * from "./bug.ts";
 export * from "./command_line.ts";
 export * from "./computed.ts";
+export * from "./dns.ts";
 export * from "./guard.ts";
 export * from "./ip_address.ts";
 export * from "./one_of.ts";

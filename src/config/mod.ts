@@ -44,6 +44,7 @@ export {
   changedHealthChecks,
   configuredVipAddresses,
   isEquivalentCheck,
+  staleCheckWarnings,
 } from "./change/changed_checks.ts";
 export {
   changedQuorumTomlKeys,

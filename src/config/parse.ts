@@ -15,7 +15,7 @@ import {
   checkOrderConstraints,
 } from "./check/constraints.ts";
 import { checkFenceConflicts, checkFencing } from "./check/fencing.ts";
-import { validateHealthCheckConfigs } from "./check/health_checks.ts";
+import { resolveNamedHosts, validateHealthCheckConfigs } from "./check/health_checks.ts";
 import { checkHasNodes, checkHeartbeatLinks } from "./check/links.ts";
 import { checkResourceOperationTables } from "./check/operations.ts";
 import { checkOrderConstraintCycles } from "./check/order_loops.ts";
@@ -111,7 +111,10 @@ export function parseConfig(text: string, file: string): ConfigParseResult {
   const checking = new ConfigValidationContext(draft, root, list);
   for (const check of CHECKS) check(checking);
   const built = !list.hasErrors
-    ? expandStateless(buildConfig(draft, checking.directory, checking.constraints))
+    ? resolveNamedHosts(
+      checking,
+      expandStateless(buildConfig(draft, checking.directory, checking.constraints)),
+    )
     : null;
   if (built !== null) validateHealthCheckConfigs(checking, built);
   const config = list.hasErrors ? null : built;

@@ -8,6 +8,7 @@ import {
   formatConfigProblem,
   hashOfConfigText,
   parseConfig,
+  staleCheckWarnings,
 } from "../../config/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";
 import {
@@ -222,6 +223,7 @@ async function prepare(
     io,
   );
   warnings.forEach((problem) => io.printError(formatConfigProblem(problem)));
+  staleCheckWarnings(previous.config ?? config, config).forEach((line) => io.printError(line));
   const compared = await checkConfigChangeSafety(
     config,
     AGAINST_ACTIVE_CONFIG_OPTION_VALUE,

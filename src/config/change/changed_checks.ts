@@ -46,6 +46,18 @@ export function changedHealthChecks(
   });
 }
 
+/** Returns a warning for each check that names a virtual IP which the change removes. */
+export function staleCheckWarnings(before: ClusterConfig, after: ClusterConfig): readonly string[] {
+  const removed = configuredVipAddresses(before).difference(configuredVipAddresses(after));
+  return after.resources.flatMap(({ id, check }) => {
+    const host = (check && healthCheckEndpoint(check)?.host) ?? "";
+    return removed.has(host)
+      ? `Warning: stale health check: the check of ${id} still names ${host}, which this change ` +
+        "removes. Replace the address with the name of the virtual IP in brackets, as in [vip]"
+      : [];
+  });
+}
+
 export const configuredVipAddresses = ({ resources }: ClusterConfig): ReadonlySet<string> =>
   new Set(resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address));
 

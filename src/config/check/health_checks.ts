@@ -1,12 +1,46 @@
-/** Finds health checks that can never pass or never run. */
+/** Resolves the addresses of health checks, and finds checks that can never pass or never run. */
+import { formatSpellingSuggestion } from "../../base/mod.ts";
 import {
+  CHECK_KINDS,
   type ClusterConfig,
   healthCheckEndpoint,
   isIpAddressAgent,
   unitsOf,
 } from "../../model/mod.ts";
+import { NAMED_HOST } from "../schema/check_schema.ts";
 import { ipAddressesAddedByResource } from "./addresses.ts";
 import type { ConfigValidationContext } from "./checking.ts";
+
+/** Replaces each `[NAME]` in a check with the first address of that virtual IP. */
+export function resolveNamedHosts(
+  checking: ConfigValidationContext,
+  config: ClusterConfig,
+): ClusterConfig {
+  const addresses = new Map<string, string>(config.resources.flatMap((one, index) => {
+    const address = ipAddressesAddedByResource(one, index)[0]?.address;
+    // A URL cannot contain the interface of a link-local address.
+    if (address === undefined || address.includes("%")) return [];
+    return [[one.id, address.includes(":") ? `[${address}]` : address]];
+  }));
+  const resources = config.resources.map((resource, index) => {
+    const { id, check } = resource;
+    const kind = CHECK_KINDS.find((one) => check?.[one] !== undefined);
+    const target = kind && check?.[kind];
+    if (!check || !kind || typeof target !== "string") return resource;
+    const name = NAMED_HOST.exec(target)?.[1];
+    if (name === undefined) return resource;
+    const address = addresses.get(name);
+    if (address === undefined) {
+      checking.error(
+        ["resource", index, "check", kind],
+        `Cannot use [${name}] in the check of ${id}: no virtual IP with a global address has ` +
+          `that name${formatSpellingSuggestion(name, [...addresses.keys()])}`,
+      );
+    }
+    return { ...resource, check: { ...check, [kind]: target.replace(NAMED_HOST, address ?? "") } };
+  });
+  return { ...config, resources };
+}
 
 export function validateHealthCheckConfigs(
   checking: ConfigValidationContext,

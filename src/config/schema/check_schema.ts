@@ -1,6 +1,6 @@
 /** The schema of the cluster.toml keys that configure a resource's health check. */
-import { type HealthCheck, healthCheckEndpoint } from "../../model/mod.ts";
-import { sourcePositionOf } from "../toml/tree.ts";
+import { CHECK_KINDS, type HealthCheck, healthCheckEndpoint } from "../../model/mod.ts";
+import { sourcePositionOf, type TomlTree } from "../toml/tree.ts";
 import { absolutePathReader, commandArgumentReader, hostNameReader } from "./cluster_values.ts";
 import {
   type DecodedTomlTable,
@@ -9,6 +9,7 @@ import {
   markKeySensitive,
   optionalKey,
   tomlListReader,
+  type TomlReadContext,
   tomlTableReader,
   type TomlValueReader,
   withConfigValueHelp,
@@ -28,14 +29,25 @@ import {
   tomlStringReader,
 } from "./values.ts";
 
-const hostAndPort = tomlStringReader(
+/** A resource's name in place of the host, as in "http://[vip]/". An IPv6 address has colons. */
+export const NAMED_HOST: RegExp = /(?<=^|^https?:\/\/)\[([^\]:]+)\](?=$|[:/?])/i;
+
+/** Accepts a named host wherever `read` accepts an address. */
+const orNamedHost = (read: TomlValueReader<string>): TomlValueReader<string> =>
+  Object.assign((tree: TomlTree, reading: TomlReadContext) => {
+    if (tree.kind !== "string" || !NAMED_HOST.test(tree.value)) return read(tree, reading);
+    reading.problems.noteSyntax({ what: "a resource's name in a check", since: "0.5.0" });
+    return read({ ...tree, value: tree.value.replace(NAMED_HOST, "[::1]") }, reading) && tree.value;
+  }, read);
+
+const hostAndPort = orNamedHost(tomlStringReader(
   (tcp) =>
     /^([\w.-]+|\[[\da-f:.]+\]):[1-9]\d*$/i.test(tcp) && healthCheckEndpoint({ tcp }) !== null
       ? null
       : 'it must be HOST:PORT, e.g. "127.0.0.1:5432" or "[::1]:5432"',
   "HOST:PORT",
   "127.0.0.1:5432",
-);
+));
 
 const statusCode = tomlIntegerReader(200, 599);
 const statusCodes: TomlValueReader<readonly (number | undefined)[]> = withConfigValueHelp(
@@ -55,9 +67,10 @@ export const HEALTH_CHECK_SCHEMA = {
     "url",
     optionalKey(
       "0.2.0",
-      withConfigValueHelp(webhookUrlReader, { example: "http://127.0.0.1/" }),
+      withConfigValueHelp(orNamedHost(webhookUrlReader), { example: "http://127.0.0.1/" }),
       null,
-      "The URL for a GET request. hb uses no proxy and does not follow redirects.",
+      "The URL for a GET request. hb uses no proxy and does not follow redirects. In this key, " +
+        "`tcp`, `dns` and `smtp`, the host `[NAME]` stands for the address of that virtual IP.",
     ),
   ),
   tcp: optionalKey(
@@ -65,6 +78,18 @@ export const HEALTH_CHECK_SCHEMA = {
     hostAndPort,
     null,
     "The check passes if this port accepts a connection.",
+  ),
+  dns: optionalKey(
+    "0.5.0",
+    withConfigValueHelp(hostAndPort, { example: "127.0.0.1:53" }),
+    null,
+    "The check passes if this address answers a DNS query over UDP.",
+  ),
+  smtp: optionalKey(
+    "0.5.0",
+    withConfigValueHelp(hostAndPort, { example: "127.0.0.1:25" }),
+    null,
+    "The check passes if this port sends the SMTP greeting 220.",
   ),
   command: markKeySensitive(
     "command",
@@ -197,8 +222,10 @@ export const healthCheckTomlReader: TomlValueReader<ParsedHealthCheckTable> = wi
 function* conflicts(
   check: ParsedHealthCheckTable,
 ): Iterable<readonly [key: string, reason: string]> {
-  const [kind, second] = (["http", "tcp", "command"] as const).filter((key) => check[key] !== null);
-  if (kind === undefined) return yield ["http", `it needs http, tcp or command, e.g. ${EXAMPLE}`];
+  const [kind, second] = CHECK_KINDS.filter((key) => check[key] !== null);
+  if (kind === undefined) {
+    return yield ["http", `it needs http, tcp, dns, smtp or command, e.g. ${EXAMPLE}`];
+  }
   if (second !== undefined) return yield [second, `it has both ${kind} and ${second}; remove one`];
   for (const key of ["status", "body", "host", "headers", "ca_file", "insecure", "user"] as const) {
     const owner = key === "user" ? "command" : "http";

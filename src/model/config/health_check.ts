@@ -8,12 +8,17 @@ import {
   SAVED_STATE_FIELD_SCHEMAS,
 } from "../schema.ts";
 
-/** The schema of a health check. Exactly one of `http`, `tcp` and `command` is set. */
+export const CHECK_KINDS = ["http", "tcp", "dns", "smtp", "command"] as const;
+type CheckTarget = Pick<HealthCheck, typeof CHECK_KINDS[number]>;
+
+/** The schema of a health check. Exactly one of `CHECK_KINDS` is set. */
 export const HEALTH_CHECK_SCHEMA = v.object({
   /** An HTTP or HTTPS URL. */
   http: v.optional(v.string()),
   /** HOST:PORT, with an IPv6 address in brackets. */
   tcp: v.optional(v.string()),
+  dns: v.optional(v.string()),
+  smtp: v.optional(v.string()),
   command: v.optional(v.pipe(v.array(v.string()), v.readonly())),
   user: v.optional(v.string()),
   /** The accepted HTTP status codes. The default is 200 to 399. */
@@ -102,16 +107,19 @@ export interface HealthCheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */
   readonly host: string;
   readonly port: number;
+  /** Absent for TCP. */
+  readonly protocol?: "udp";
 }
 
 /** The host and port that a check connects to. Null for a command check or an invalid target. */
 export function healthCheckEndpoint(
-  { http, tcp }: Pick<HealthCheck, "http" | "tcp">,
+  { http, tcp, dns, smtp }: CheckTarget,
 ): HealthCheckEndpoint | null {
-  const url = URL.parse(http ?? `http://${tcp ?? ""}`);
+  const url = URL.parse(http ?? `http://${tcp ?? dns ?? smtp ?? ""}`);
   return url && {
     host: url.hostname.replace(/^\[|\]$/g, ""),
     port: Number(url.port || (url.protocol === "https:" ? 443 : 80)),
+    ...dns !== undefined && { protocol: "udp" },
   };
 }
 
@@ -119,9 +127,10 @@ export function healthCheckEndpoint(
  * Returns the name of a health check for messages. It omits the URL's query string and the
  * command's arguments, which may contain secrets.
  */
-export const healthCheckDisplayName = (
-  { http, tcp, command }: Pick<HealthCheck, "http" | "tcp" | "command">,
-): string => http?.replace(/\?.*/, "") ?? command?.[0] ?? `tcp://${tcp}`;
+export function healthCheckDisplayName(check: CheckTarget): string {
+  const kind = CHECK_KINDS.find((one) => check[one] !== undefined) ?? "tcp";
+  return check.http?.replace(/\?.*/, "") ?? check.command?.[0] ?? `${kind}://${check[kind]}`;
+}
 
 /** Tracks a health check's consecutive results against its `rise` and `fall` thresholds. */
 export interface RiseFallCounter {

@@ -66,7 +66,7 @@ Deno.test("`insecure = false` gives the same check as a file without the key", (
 Deno.test("an invalid health check is rejected with its source position, and the message contains no secret", () => {
   const cases: readonly [string, RegExp][] = [
     ['"http://a/"', /must be a table/],
-    ["{}", /needs http, tcp or command/],
+    ["{}", /needs http, tcp, dns, smtp or command/],
     ['{ http = "http://a/", tcp = "a:1" }', /both http and tcp/],
     ['{ http = "http://me:hunter2@a/" }', /must not contain a user name/],
     ['{ http = "http://a/", ca_file = "/ca" }', /https/],

@@ -3,7 +3,7 @@
  * virtual IP. The tests run hb's real cluster logic for two nodes, with scripted check results.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { explainUnreachableTcpPort } from "../../../src/daemon/checks/external/firewall_advice.ts";
+import { explainUnreachablePort } from "../../../src/daemon/checks/external/firewall_advice.ts";
 import { ServiceReachabilityCheckRunner } from "../../../src/daemon/checks/external/rounds.ts";
 import { servicesToHealthCheckViaVip } from "../../../src/daemon/checks/external/targets.ts";
 import { readFirewalldRules } from "../../../src/host/facts/firewalld.ts";
@@ -171,7 +171,7 @@ Deno.test("if firewalld blocks a service's port, hb suggests firewall-cmd comman
   }, "tcp");
   const eth1 = { name: "eth1", up: true, broadcast: true, addresses: ["10.0.0.9/24"] };
   const advice = (port: number, rules = firewall): string =>
-    explainUnreachableTcpPort(n1, { host: "10.0.0.9", port }, rules, [eth1]);
+    explainUnreachablePort(n1, { host: "10.0.0.9", port }, rules, [eth1]);
   assertEquals(
     advice(25),
     "Port 25/tcp is closed in firewalld zone dmz. On n1, run: firewall-cmd --zone=dmz " +

@@ -1,4 +1,4 @@
-/** Explains why other hosts may be unable to reach a TCP port of this host. */
+/** Explains why other hosts may be unable to reach a port of this host. */
 import {
   buildFirewallCmdArgv,
   firewallCmdPortArguments,
@@ -11,16 +11,17 @@ import type { Result } from "../../../base/mod.ts";
 import type { HealthCheckEndpoint, NodeName } from "../../../model/mod.ts";
 
 /**
- * Returns the likely reason why other hosts cannot reach a TCP port of this host, and how to fix
+ * Returns the likely reason why other hosts cannot reach a port of this host, and how to fix
  * it.
- * @param firewall firewalld's TCP rules, or null if firewalld is not running.
+ * @param firewall firewalld's rules for the protocol, or null if firewalld is not running.
  */
-export function explainUnreachableTcpPort(
+export function explainUnreachablePort(
   node: NodeName,
-  { host, port }: HealthCheckEndpoint,
+  { host, port, protocol: udp }: HealthCheckEndpoint,
   firewall: Result<FirewalldRules, string> | null,
   interfaces: readonly InterfaceFacts[],
 ): string {
+  const protocol = udp ?? "tcp";
   const otherCauses = "Check other packet filters, the service's access rules and the network";
   const place = interfaces.find(({ addresses }) =>
     addresses.some((one) => one.startsWith(`${host}/`))
@@ -37,15 +38,15 @@ export function explainUnreachableTcpPort(
   );
   if (zone === undefined) {
     const where = `in firewalld zone ${zones.join(" and ")}`;
-    return `Port ${port}/tcp has an accept rule ${where} on ${node}. ${otherCauses}`;
+    return `Port ${port}/${protocol} has an accept rule ${where} on ${node}. ${otherCauses}`;
   }
   const closed = firewallRuleSetsBlockingPort(firewall.value, { zone, port });
   const commands = closed.map((scope) =>
-    buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, "tcp")).join(
+    buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, protocol)).join(
       " ",
     )
   );
-  return `Port ${port}/tcp is closed in firewalld zone ${zone}. On ${node}, run: ${
+  return `Port ${port}/${protocol} is closed in firewalld zone ${zone}. On ${node}, run: ${
     commands.join(" && ")
   }`;
 }

@@ -2,6 +2,8 @@
  * Schedules the external checks. In an external check, a standby node tests a service through its
  * virtual IP. This module provides the timers, the sockets and the access to firewalld.
  */
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import type { FirewallProtocol } from "../../../config/mod.ts";
 import type { ClusterConfig, HealthCheckEndpoint, Millis, NodeName } from "../../../model/mod.ts";
 import { isLocalAddress } from "../probe/local_check.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
@@ -10,7 +12,7 @@ import { collectHostFacts } from "../../../host/facts/host.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
-import { explainUnreachableTcpPort } from "./firewall_advice.ts";
+import { explainUnreachablePort } from "./firewall_advice.ts";
 import { type ReachabilityCheckEngineCallbacks, ServiceReachabilityCheckRunner } from "./rounds.ts";
 import { guard } from "../../../host/system/guard.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
@@ -23,7 +25,7 @@ const REREAD_AFTER: Millis = 60_000;
 
 const PART = "the external checks";
 
-type Adviser = (endpoint: HealthCheckEndpoint) => string;
+type Adviser = (endpoint: HealthCheckEndpoint) => Promise<string>;
 
 export class ExternalCheckScheduler {
   readonly #rounds: ServiceReachabilityCheckRunner;
@@ -32,7 +34,7 @@ export class ExternalCheckScheduler {
     await this.#rounds.run();
     return this.#rounds.pause;
   }, PART);
-  #cached: { readonly expires: number; readonly adviser: Promise<Adviser> } | null = null;
+  #cached: { readonly expires: number; readonly adviser: Adviser } | null = null;
 
   constructor(
     private readonly self: NodeName,
@@ -69,15 +71,20 @@ export class ExternalCheckScheduler {
     if (this.#cached === null || bootNow() > this.#cached.expires) {
       this.#cached = { expires: bootNow() + REREAD_AFTER, adviser: this.#inspectHost() };
     }
-    return (await this.#cached.adviser)(endpoint);
+    return await this.#cached.adviser(endpoint);
   }
 
-  async #inspectHost(): Promise<Adviser> {
+  #inspectHost(): Adviser {
     const { interfaces } = collectHostFacts(this.config.keysFile);
-    const firewall = await readFirewalldRules({
-      runTool: (argv, keptBytes) => runHostUtility(argv, undefined, keptBytes),
-      readFile: readText,
-    }, "tcp");
-    return (endpoint) => explainUnreachableTcpPort(this.self, endpoint, firewall, interfaces);
+    const read = (protocol: FirewallProtocol) =>
+      readFirewalldRules({
+        runTool: (argv, keptBytes) => runHostUtility(argv, undefined, keptBytes),
+        readFile: readText,
+      }, protocol);
+    const rules = new Map<FirewallProtocol, ReturnType<typeof read>>();
+    return async (endpoint) => {
+      const firewall = await getOrInsertComputed(rules, endpoint.protocol ?? "tcp", read);
+      return explainUnreachablePort(this.self, endpoint, firewall, interfaces);
+    };
   }
 }

@@ -1,5 +1,5 @@
 /**
- * TCP and HTTP health checks. Each attempt opens a new connection, as a new client would. They do
+ * TCP, SMTP and HTTP health checks. Each attempt opens a new connection, as a new client would. They do
  * not use fetch(), which pools connections and obeys proxy variables.
  */
 import {
@@ -19,6 +19,7 @@ import { abortTlsHandshake, type ConnectionEnds } from "./abort_handshake.ts";
 import type { HttpsCheckEndpoint } from "./certificate_cache.ts";
 import { type CheckConnection, performHttpHealthCheck, pingHttpServer } from "./http_exchange.ts";
 import { resolveHostnameToAddresses } from "./resolve.ts";
+import { readSmtpGreeting } from "./smtp_greeting.ts";
 import { describeTlsProblem } from "./tls_problem.ts";
 
 export interface TcpOrHttpCheckOptions {
@@ -39,7 +40,7 @@ const STALL: Millis = 1000;
  * Matches the errors that mean this host has run out of a resource: ENOMEM, ENFILE, EMFILE,
  * EADDRNOTAVAIL (no free source port) and ENOBUFS.
  */
-const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
+export const EXHAUSTION: RegExp = /\(os error (12|23|24|99|105)\)/;
 
 const caReads = new SingleFlight<string[]>();
 
@@ -53,18 +54,22 @@ export async function runTcpOrHttpHealthCheck(
   const ping = new Attempt(check, endpoint, redirect, () => {}, pingHttpServer);
   let isAlive = false;
   const timer = setTimeout(async () => {
-    isAlive = attempt.awaitsResponse && (await ping.run()).verdict === "passed";
+    isAlive = check.http !== undefined && attempt.awaitsResponse &&
+      (await ping.run()).verdict === "passed";
   }, check.timeout / 2);
   const start = bootNow();
   const result = await awaitWithTimeout(check.timeout, attempt.run(), signal);
   clearTimeout(timer);
   ping.close();
   attempt.close();
-  if (result !== null) return result;
-  return bootNow() - start > check.timeout + STALL
-    ? { verdict: "unknown", cause: "exhausted", detail: "hb was stalled during the check" }
-    : attempt.timedOut(isAlive);
+  return result ?? stallSince(start, check.timeout) ?? attempt.timedOut(isAlive);
 }
+
+/** Returns the result of an attempt whose timeout proves nothing, or null. */
+export const stallSince = (start: Millis, timeout: Millis): HealthCheckResult | null =>
+  bootNow() - start > timeout + STALL
+    ? { verdict: "unknown", cause: "exhausted", detail: "hb was stalled during the check" }
+    : null;
 
 class Attempt {
   #phase: "dns" | "setup" | "connect" | "tls" | "protocol" = "dns";
@@ -104,6 +109,10 @@ class Attempt {
     const startTls = url?.protocol === "https:" ? await tlsClientFor(check) : null;
     this.#phase = "connect";
     const tcp = this.#own(await this.#connect(addresses));
+    if (check.smtp !== undefined) {
+      this.#phase = "protocol";
+      return await readSmtpGreeting(tcp);
+    }
     if (url === null) return { verdict: "passed", cause: null, detail: "connected" };
     const connection = startTls === null ? tcp : await this.#startTls(tcp, startTls);
     this.#phase = "protocol";

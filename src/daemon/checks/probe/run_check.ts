@@ -5,6 +5,7 @@ import {
   type SingleHealthCheckRunSettings,
 } from "../../../model/mod.ts";
 import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
+import { runDnsCheck } from "./dns_check.ts";
 import { runTcpOrHttpHealthCheck, type TcpOrHttpCheckOptions } from "./network_check.ts";
 
 /**
@@ -18,6 +19,8 @@ export async function runHealthCheckOnce(
   const endpoint = healthCheckEndpoint(check);
   const result = endpoint === null
     ? await runCommandCheck(check, options)
+    : check.dns !== undefined
+    ? await runDnsCheck(check, endpoint, options)
     : await runTcpOrHttpHealthCheck(check, endpoint, options);
   return options.signal?.aborted
     ? { verdict: "unknown", cause: "cancelled", detail: "the check was cancelled" }
