@@ -28,7 +28,12 @@ export const DRY_RUN_WITH_EXIT_STATUS_OPTION: CommandOption = {
 };
 
 /** Prints a usage error with a pointer to the help, and returns the exit status. */
-export function printUsageError(command: string, why: string, io: CliIo): ExitCode {
-  io.printError([`Cannot run hb ${command}: ${why}`, `Try: hb help ${command}`]);
+export function printUsageError(
+  command: string,
+  why: string | readonly string[],
+  io: CliIo,
+): ExitCode {
+  const [reason, ...more] = [why].flat();
+  io.printError([`Cannot run hb ${command}: ${reason}`, ...more, `Try: hb help ${command}`]);
   return ExitCode.usage;
 }

@@ -25,6 +25,7 @@ import { formatFailoverTimeline } from "./failover_time.ts";
 import { formatConfigLines } from "../config/config.ts";
 import { AGAINST_ACTIVE_CONFIG_OPTION_VALUE, checkConfigChangeSafety } from "./against.ts";
 import { findFirewallProblems } from "./firewall.ts";
+import { adviseOnServices } from "./service_advice.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
 import { checkSystemdUnitsEnabledAtBoot } from "./units.ts";
@@ -65,7 +66,7 @@ export const checkCommand: Command = {
     { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
     { name: "keys", value: "FILE", help: "Check FILE in place of the configured keys file" },
     { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },
-    { name: "strict", help: "Treat warnings as errors, except the advice to lower TimeoutStopSec" },
+    { name: "strict", help: "Treat warnings as errors, except advice on a known service" },
     {
       name: "against",
       value: `FILE|${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}`,
@@ -96,7 +97,13 @@ export const checkCommand: Command = {
     const running = node === null
       ? []
       : await checkPeerStillOnTwoNodeConfig(parsed, file, given, io);
-    const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
+    const problems = [
+      ...parsed.problems,
+      ...former?.problems ?? [],
+      ...host.problems,
+      ...running,
+      ...await adviseOnServices(parsed, node, file, io),
+    ];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
       problems,
       ({ severity }) => severity,

@@ -1,6 +1,11 @@
 /** Lets `hb setup` correct the cluster.toml of an attempt that failed. */
 import { parseConfig } from "../../config/mod.ts";
-import { type HealthCheck, healthCheckEndpoint, linkInterfaceOnNode } from "../../model/mod.ts";
+import {
+  CHECK_KINDS,
+  type HealthCheck,
+  healthCheckEndpoint,
+  linkInterfaceOnNode,
+} from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
 import { type RootShellHost, sh } from "./host.ts";
@@ -25,13 +30,18 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
   const [vip = "", prefix] = config.resources.find(({ id }) => id === "vip")
     ?.params["address"]?.split("/") ?? [];
   const service = config.resources.find(({ agent }) => agent.class === "systemd");
+  const followed = config.resources.find(({ agent }) => agent.class === "ocf");
   const request: SetupCommandOptions = {
     name: config.name,
     vip,
     prefix: Number(prefix),
-    service: service?.agent.type ?? null,
+    service: service?.agent.type ?? followed?.id.replace(/-check$/, "") ?? null,
     stateless: /^stateless = true/m.test(text),
-    check: requestedCheckOf(service?.check),
+    replicated: followed !== undefined,
+    preferred: config.groups[0]?.prefer[0],
+    check: followed === undefined
+      ? requestedCheckOf(service?.check, text.includes("[vip]"))
+      : { kind: "command", port: 0, command: [followed.params["command"] ?? ""] },
   };
   const members = config.nodes.map(({ name, witness }): InitialConfigNode => ({
     name,
@@ -51,12 +61,23 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
     : null;
 }
 
-function requestedCheckOf(check: HealthCheck | undefined): SetupCommandOptions["check"] {
-  const port = check && healthCheckEndpoint(check)?.port;
-  if (check === undefined || port === undefined) return null;
-  return check.http === undefined
-    ? { kind: "tcp", port }
-    : checkOfUrl(new URL(check.http), check.host, check.insecure ?? false);
+/** @param isNamed false if the check contains an address, as earlier releases wrote it. */
+function requestedCheckOf(
+  check: HealthCheck | undefined,
+  isNamed: boolean,
+): SetupCommandOptions["check"] {
+  if (check === undefined) return null;
+  const endpoint = healthCheckEndpoint(check);
+  if (endpoint === null) {
+    return { kind: "command", port: 0, command: check.command, user: check.user };
+  }
+  const kind = CHECK_KINDS.find((one) => check[one] !== undefined) ?? "tcp";
+  return {
+    ...check.http === undefined
+      ? { kind, port: endpoint.port }
+      : checkOfUrl(new URL(check.http), check.host, check.insecure ?? false),
+    ...!isNamed && { address: endpoint.host },
+  };
 }
 
 /** True if the service has started, and its check passes on every node that runs it. */

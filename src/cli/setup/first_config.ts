@@ -22,13 +22,12 @@ export function generateInitialConfig(
   pingNode: string | null,
   readiness: ReadinessKeys,
 ): string {
-  const { name, vip, prefix, service, stateless } = request;
+  const { name, vip, prefix, service, stateless, replicated, preferred } = request;
   const [first] = members as readonly [InitialConfigNode];
   const byNode = (some: readonly InitialConfigNode[], key: keyof NodeLinkAddress): string =>
     formatTomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
   const different = members.filter((member) => member.interface !== first.interface);
-  const id = service?.replaceAll(/[@:]/g, "-") ?? "";
-  const resource = [name, "vip"].includes(id) ? `${id}-service` : id;
+  const resource = resourceNameOf(request);
   return [
     "# Change this file on all nodes with `hb config edit`. See `man cluster.toml`.",
     "",
@@ -58,13 +57,13 @@ export function generateInitialConfig(
       `address = ${formatTomlValue(pingNode)}`,
     ],
     "",
-    stateless
+    stateless || replicated
       ? "# The virtual IP runs on a node on which the service works."
       : "# The members run on the same node and start in this order.",
     "[[group]]",
     `name = ${formatTomlValue(name)}`,
-    `prefer = ${formatTomlValue([first.name])}`,
-    `members = ${formatTomlValue(service === null ? ["vip"] : ["vip", resource])}`,
+    `prefer = ${formatTomlValue([preferred ?? first.name])}`,
+    `members = ${formatTomlValue(service === null || replicated ? ["vip"] : ["vip", resource])}`,
     "",
     "[[resource]]",
     'name = "vip"',
@@ -76,7 +75,7 @@ export function generateInitialConfig(
         ...stateless ? { drain: "60s" } : {},
       })
     }`,
-    ...service === null ? [] : [
+    ...service === null ? [] : replicated ? followLines(request, resource) : [
       "",
       "[[resource]]",
       `name = ${formatTomlValue(resource)}`,
@@ -87,6 +86,43 @@ export function generateInitialConfig(
     ],
     "",
   ].join("\n");
+}
+
+/** The name of the service's resource, or of its check if hb does not manage the service. */
+export function resourceNameOf({ name, service, replicated }: SetupCommandOptions): string {
+  const id = service?.replaceAll(/[@:]/g, "-") ?? "";
+  return replicated ? `${id}-check` : [name, "vip"].includes(id) ? `${id}-service` : id;
+}
+
+/** A database may stall under load, so its check waits longer than that of a web server. */
+const CLIENT_TIMERS = { interval: "2s", timeout: 5, fall: 3 } as const;
+
+function followLines({ name, check }: SetupCommandOptions, resource: string): readonly string[] {
+  const { interval, timeout, fall } = CLIENT_TIMERS;
+  const params = {
+    command: check?.command?.join(" ") ?? "",
+    timeout: `${timeout}`,
+    fall: `${fall}`,
+  };
+  return [
+    "",
+    "# hb never starts or stops the service. It runs this check on every node.",
+    "[[resource]]",
+    `name = ${formatTomlValue(resource)}`,
+    'agent = "ocf:hb:check"',
+    `params = ${formatTomlValue(params)}`,
+    `monitor = "${interval}"`,
+    "",
+    "[[clone]]",
+    `name = ${formatTomlValue(`${resource}-clone`)}`,
+    `of = ${formatTomlValue(resource)}`,
+    "",
+    "# The virtual IP leaves a node on which the check fails, and does not return by itself.",
+    "[[location]]",
+    `resource = ${formatTomlValue(name)}`,
+    `rule = ${formatTomlValue(`not_defined ${resource} or ${resource} lt 1`)}`,
+    'score = "-INFINITY"',
+  ];
 }
 
 /**
@@ -111,32 +147,59 @@ function readinessLines(
   ];
 }
 
-const endpointOf = (vip: string, port: number): string =>
-  `${vip.includes(":") ? `[${vip}]` : vip}:${port}`;
+const hostOf = (address: string): string => address.includes(":") ? `[${address}]` : address;
 
-export const urlOfCheck = (vip: string, { port, page }: RequestedCheck): string =>
-  new URL(`${page?.scheme ?? "http"}://${endpointOf(vip, port)}${page?.path ?? ""}`).href;
+/** @param host an address in the form of a URL, or a resource's name in brackets. */
+export function urlOfCheck(host: string, { port, page }: RequestedCheck): string {
+  const url = new URL(`${page?.scheme ?? "http"}://host:${port}${page?.path ?? ""}`);
+  return url.href.replace("host", host.startsWith("[") ? host : hostOf(host));
+}
 
-function checkLines({ vip, check, stateless }: SetupCommandOptions): readonly string[] {
+function checkLines({ check, stateless }: SetupCommandOptions): readonly string[] {
   if (check === null) return [];
-  const endpoint = endpointOf(vip, check.port);
+  const often = check.kind === "command" ? "three times" : "twice";
   return [
     "",
     stateless
       ? "# If this check fails twice in a row and passes on another node, hb moves the virtual IP there."
       : check.kind === "http"
       ? "# hb moves the service after no response twice in a row, 5 s of errors or 30 s of slow responses."
-      : "# If this check fails twice in a row, hb moves the service to another node.",
+      : `# If this check fails ${often} in a row, hb moves the service to another node.`,
     "# If the check fails on every node, the service keeps running.",
+    ...check.address === undefined && check.kind !== "command"
+      ? ["# [vip] stands for the address of the resource vip."]
+      : [],
     "[resource.check]",
-    ...check.kind === "tcp" ? [`tcp = ${formatTomlValue(endpoint)}`, 'interval = "1s"'] : [
-      `http = ${formatTomlValue(urlOfCheck(vip, check))}`,
-      ...check.page?.host === undefined ? [] : [`host = ${formatTomlValue(check.page.host)}`],
-      ...check.insecure ? ["insecure = true # accepts any certificate"] : [],
-      `status = ${formatTomlValue(HEALTHY)}`,
-      'interval = "500ms"',
-      "# If this page can be slower, check a faster URL or raise the timeout.",
-      'timeout = "750ms"',
-    ],
+    ...checkKeys(check, check.address === undefined ? "[vip]" : hostOf(check.address)),
   ];
+}
+
+function checkKeys(check: RequestedCheck, host: string): readonly string[] {
+  const endpoint = `${check.kind} = ${formatTomlValue(`${host}:${check.port}`)}`;
+  switch (check.kind) {
+    case "tcp":
+    case "dns":
+      return [endpoint, 'interval = "1s"'];
+    case "smtp":
+      // The server logs each session, and looks up the client's name before it greets.
+      return [endpoint, 'interval = "5s"', 'timeout = "10s"'];
+    case "command":
+      return [
+        `command = ${formatTomlValue(check.command ?? [])}`,
+        ...check.user === undefined ? [] : [`user = ${formatTomlValue(check.user)}`],
+        `interval = "${CLIENT_TIMERS.interval}"`,
+        `timeout = "${CLIENT_TIMERS.timeout}s"`,
+        `fall = ${CLIENT_TIMERS.fall}`,
+      ];
+    case "http":
+      return [
+        `http = ${formatTomlValue(urlOfCheck(host, check))}`,
+        ...check.page?.host === undefined ? [] : [`host = ${formatTomlValue(check.page.host)}`],
+        ...check.insecure ? ["insecure = true # accepts any certificate"] : [],
+        `status = ${formatTomlValue(HEALTHY)}`,
+        'interval = "500ms"',
+        "# If this page can be slower, check a faster URL or raise the timeout.",
+        'timeout = "750ms"',
+      ];
+  }
 }

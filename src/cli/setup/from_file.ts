@@ -1,6 +1,13 @@
 /** `hb setup --config`: deploys an existing configuration file. */
 import { formatConfigProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../config/mod.ts";
-import type { ClusterConfig, Millis } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  isBuiltIn,
+  isIpAddressAgent,
+  isStorageAgent,
+  type Millis,
+  type ResourceConfig,
+} from "../../model/mod.ts";
 import { nagiosResultOf, statusWarningsOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
@@ -244,17 +251,26 @@ async function verify(
   )
     .filter(({ on }) => on.some(({ state }) => state === "started")).map(({ id }) => id);
   const vips = configuredVirtualIps(config);
+  const untested: string[] = [];
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
     const vip = endpoint && resourceOfVirtualIp(config, endpoint.host);
     if (endpoint && vip) {
       await awaitServiceRespondingOnVip(
-        endpoint.host,
+        { vip: endpoint.host, check: resource.check, unit: resource.agent.type },
         [...new Set([vip, resource])],
         hosts,
         timeout,
         io,
       );
-    }
+    } else if (isService(resource)) untested.push(resource.id);
   }
+  if (untested.length === 0) return;
+  io.printError(
+    `Warning: not tested: hb sent no request to ${untested.join(", ")}, because no health check ` +
+      "names a virtual IP",
+  );
 }
+
+const isService = ({ agent }: ResourceConfig): boolean =>
+  !isBuiltIn(agent) && !isIpAddressAgent(agent) && !isStorageAgent(agent);

@@ -61,7 +61,7 @@ export async function planPorts(
   const checked = config.resources.flatMap((one) =>
     healthCheckEndpointOnVirtualIp(one, vips) ?? []
   );
-  const firewalls = vips.length === 0 || names.length + checked.length === 0
+  const firewalls = vips.length === 0 || names.length + checked.length + requested.length === 0
     ? []
     : (await runAllAndAggregateSetupErrors(nodes, readFirewall)).flatMap((one) => one ?? []);
   const steps: SetupStep[] = [];
@@ -69,10 +69,9 @@ export async function planPorts(
   for (const vip of vips) {
     const wanted = distinctPorts([
       ...requested,
-      ...checked.filter(({ host }) => host === vip).map(({ port }) => ({
-        port,
-        protocol: "tcp" as const,
-      })),
+      ...checked.filter(({ host }) => host === vip).map((
+        { port, protocol },
+      ): ServicePort => ({ port, protocol: protocol ?? "tcp" })),
     ]);
     for (const port of wanted) {
       steps.push(...firewalls.flatMap((one) => accessTo(one, vip, port).steps));

@@ -1,4 +1,5 @@
 /** Connects to a service from a host. bash is the client, because the host may lack hb and curl. */
+import { dnsQuery, dnsResponseCode, shellCommand } from "../../base/mod.ts";
 import type { HealthCheck, HealthCheckEndpoint } from "../../model/mod.ts";
 import { type RootShellHost, sh } from "./host.ts";
 
@@ -8,6 +9,28 @@ export const canConnectOverTcp = (
   client: RootShellHost,
   { host, port }: HealthCheckEndpoint,
 ): Promise<boolean> => client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
+
+const DNS_ID = 0x6862;
+
+/** Returns the response code. The socket is connected, so a response from another address is lost. */
+export async function probeDns(
+  client: RootShellHost,
+  { host, port }: HealthCheckEndpoint,
+): Promise<string | null> {
+  const query = [...dnsQuery(DNS_ID)].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`);
+  const exchange = 'exec 3<>"/dev/udp/$0/$1" && printf "$2" >&3 && ' +
+    "timeout 2 dd bs=512 count=1 status=none <&3 | od -An -v -tu1";
+  const bytes = await client.run(sh`bash -c ${exchange} ${host} ${port} ${query.join("")} || true`);
+  return dnsResponseCode(bytes.trim().split(/\s+/).map(Number), DNS_ID);
+}
+
+export function probeSmtp(
+  client: RootShellHost,
+  { host, port }: HealthCheckEndpoint,
+): Promise<boolean> {
+  const exchange = `${CONNECT} && grep -m 1 '^...[^-]' <&3 | grep ^220 && printf 'QUIT\\r\\n' >&3`;
+  return client.succeeds(sh`timeout 30 bash -c ${exchange} ${host} ${port}`);
+}
 
 export interface HttpProbeResult {
   readonly passed: boolean;
@@ -39,7 +62,32 @@ export async function probeHttp(
       "\r\n",
     ),
   );
-  const status = Number(/^HTTP\/\S+ (\d{3})/.exec(response)?.[1]);
+  return resultOf(response, check);
+}
+
+/** Like `probeHttp`, but null if `client` lacks curl. The check itself verifies the certificate. */
+export async function probeHttps(
+  client: RootShellHost,
+  { host, port }: HealthCheckEndpoint,
+  check: HealthCheck,
+): Promise<HttpProbeResult | null> {
+  if (check.http === undefined || !await client.succeeds("command -v curl")) return null;
+  const url = new URL(check.http);
+  const address = `::${host.includes(":") ? `[${host}]` : host}:${port}`;
+  url.hostname = check.host ?? url.hostname;
+  const headers = Object.entries({ Host: check.host ?? url.host, ...check.headers });
+  // The URL and the headers may contain secrets, so they travel on standard input.
+  const options = [["url", url.href], ...headers.map((pair) => ["header", pair.join(": ")])];
+  const curl = ["curl", "-qgks", "-A", "hb", "-m", "10", "--noproxy", "*", "--connect-to", address];
+  const response = await client.run(
+    `${shellCommand(curl)} -D - -o /dev/null -K - || true`,
+    options.map(([name, value]) => `${name} = ${JSON.stringify(value)}\n`).join(""),
+  );
+  return resultOf(response, check);
+}
+
+function resultOf(response: string, check: HealthCheck): HttpProbeResult {
+  const status = Number(/^HTTP\/\S+ ([2-5]\d\d)/m.exec(response)?.[1]);
   return {
     passed: check.status?.includes(status) ?? (status >= 200 && status < 400),
     result: Number.isNaN(status) ? "no HTTP response" : `status ${status}`,

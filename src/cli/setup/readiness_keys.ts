@@ -2,7 +2,7 @@
 import { shellCommand } from "../../base/mod.ts";
 import { hashFilesLazily } from "../../host/mod.ts";
 import { isPrivateRunDirSetupFailure, PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../daemon/mod.ts";
-import { type KnownProgram, knownProgramsOf } from "../check/known_services.ts";
+import { type KnownProgram, knownProgramsOf } from "../check/known_programs.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
 import { readStartCommand } from "./start_command.ts";

@@ -1,7 +1,8 @@
 /** The options of `hb setup`. */
 import { canonicalIpv6, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { KNOWN_SERVICES, serviceKindOf } from "../check/known_services.ts";
+import { knownServiceOf, WEB_SERVERS } from "../check/known_services.ts";
+import type { CHECK_KINDS } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import type { ServicePort } from "./listeners.ts";
 
@@ -13,6 +14,11 @@ export interface SetupCommandOptions {
   readonly prefix: number | null;
   readonly service: string | null;
   readonly stateless: boolean;
+  /** hb manages only the virtual IP, which follows the check. */
+  readonly replicated?: boolean;
+  readonly allowsLocalData?: boolean;
+  /** The first active node. The default is the first host. */
+  readonly preferred?: string;
   readonly check: RequestedCheck | null;
 }
 
@@ -21,10 +27,17 @@ export interface SetupRequest extends SetupCommandOptions {
   readonly ports: readonly ServicePort[];
 }
 
-/** A health check on the virtual IP. */
 export interface RequestedCheck {
-  readonly kind: "http" | "tcp";
+  /** `command` runs the service's own client. */
+  readonly kind: typeof CHECK_KINDS[number];
   readonly port: number;
+  /** hb chose the kind for this service, so a cluster with another kind matches the request. */
+  readonly isDefault?: boolean;
+  /** The address to check. The default is the resource of the virtual IP. */
+  readonly address?: string;
+  /** Set by `resolveCheck`. */
+  readonly command?: readonly string[];
+  readonly user?: string;
   /** The details of an HTTP check that `--url` specifies. The path includes the query. */
   readonly page?: { readonly scheme: string; readonly path: string; readonly host?: string };
   readonly insecure?: true;
@@ -60,7 +73,7 @@ export interface MissingPortOptionError {
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(
   { values, lists, flags }: ParsedArgs,
-): Result<SetupRequest, string | MissingPortOptionError> {
+): Result<SetupRequest, string | readonly string[] | MissingPortOptionError> {
   const repeated = [...lists].find(([name, all]) => name !== "port" && all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";
@@ -72,13 +85,8 @@ export function parseSetupRequest(
   if (service !== null && !/^\w[\w.@:-]*$/.test(service)) {
     return refuse(`invalid systemd unit ${JSON.stringify(service)}`);
   }
-  const stateless = flags.has("stateless");
-  if (stateless && service === null) return refuse("--stateless requires --service");
-  if (stateless && service !== null && serviceKindOf(service) === "data") {
-    return refuse(
-      `${service} stores data, so an instance on every node would lose writes; omit --stateless`,
-    );
-  }
+  const layout = readLayout(service, flags);
+  if (!layout.ok) return layout;
   const vip = address.includes(":") ? canonicalIpv6(address) : address;
   const ports = readPorts(lists.get("port") ?? []);
   if (!ports.ok) return ports;
@@ -89,27 +97,77 @@ export function parseSetupRequest(
   if (service === null && (kind !== undefined || ports.value.length > 0 || insecure)) {
     return refuse("--check, --port and --insecure require --service");
   }
-  const tcp = ports.value.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
-  const port = (insecure ? tcp.find(isUsualTlsPort) : undefined) ?? tcp[0];
   const check = service === null
     ? ok(null)
     : url === undefined
-    ? readCheck(service, kind, port, insecure)
+    ? readCheck(service, kind, ports.value, insecure)
     : readUrl(url, vip, insecure);
   if (!check.ok) return check;
+  if (layout.value.replicated && !["command", "tcp"].includes(check.value?.kind ?? "")) {
+    return refuse(
+      "--replicated needs a TCP check, or the client of a known database. For a web, DNS or mail " +
+        "server, use --stateless",
+    );
+  }
   return ok({
     name: values.get("name") ?? DEFAULT_NAMES[check.value?.kind === "http" ? "http" : "other"],
     vip,
     prefix: prefix === undefined ? null : Number(prefix),
     service,
-    stateless,
+    ...layout.value,
     check: check.value,
-    ports: ports.value,
+    ports: [...ports.value, ...portsOfCheck(check.value, ports.value)],
   });
 }
 
+function readLayout(
+  service: string | null,
+  flags: ParsedArgs["flags"],
+): Result<
+  Pick<SetupCommandOptions, "stateless" | "replicated" | "allowsLocalData">,
+  string | readonly string[]
+> {
+  const [given, second] = ["stateless", "replicated", "local-data"].filter((one) => flags.has(one));
+  if (second !== undefined) return refuse(`--${given} and --${second} exclude each other`);
+  if (given !== undefined && service === null) return refuse(`--${given} requires --service`);
+  const known = knownServiceOf(service ?? "");
+  const problem = given === "stateless" && known?.kind === "data"
+    ? "stores data, so it is not stateless"
+    : given === "replicated" && known?.promotion !== undefined
+    ? "accepts writes on only one replica, which --replicated cannot recognize"
+    : null;
+  if (problem !== null) {
+    return refuse([`${service} ${problem}.`, ...dataChoices(service ?? "")]);
+  }
+  return ok({
+    stateless: given === "stateless",
+    replicated: given === "replicated",
+    allowsLocalData: given === "local-data",
+  });
+}
+
+/** The answers to "where does the data live?" for a service that stores some. */
+export function dataChoices(service: string): readonly string[] {
+  const guide = knownServiceOf(service)?.promotion;
+  return [
+    guide === undefined
+      ? `- If ${service} replicates its data itself, use --replicated. hb then moves only the address.`
+      : `- If ${service} replicates its data, make it a promotable clone (docs/operate/${guide}).`,
+    "- If its data can be on shared storage or DRBD, put it there. Mount it on all nodes, or name " +
+    "it in a file for --config.",
+    "- If each node may serve its own data, as with a read-only copy, use --local-data.",
+  ];
+}
+
+/** The TCP port of a DNS server, and a port that the written check may not name. */
+const portsOfCheck = (
+  check: RequestedCheck | null,
+  typed: readonly ServicePort[],
+): readonly ServicePort[] =>
+  check?.isDefault && typed.length === 0 ? [{ port: check.port, protocol: "tcp" }] : [];
+
 function readPorts(typed: readonly string[]): Result<readonly ServicePort[], string> {
-  const ports = typed.map((text): ServicePort => ({
+  const ports = typed.flatMap((list) => list.toLowerCase().split(",")).map((text): ServicePort => ({
     port: Number(/^([1-9]\d*)(\/tcp|\/udp)?$/.exec(text)?.[1]),
     protocol: text.endsWith("/udp") ? "udp" : "tcp",
   }));
@@ -134,26 +192,47 @@ function readUrl(typed: string, vip: string, insecure: boolean): Result<Requeste
     : refuse(`--url must contain a host name or the virtual IP, not ${host}`);
 }
 
-/** @param port the TCP port of `--port` to check. */
 function readCheck(
   service: string,
   typedKind: string | undefined,
-  port: number | undefined,
+  ports: readonly ServicePort[],
   insecure: boolean,
 ): Result<SetupCommandOptions["check"], string | MissingPortOptionError> {
+  const tcp = ports.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
+  const port = (insecure ? tcp.find(isUsualTlsPort) : undefined) ?? tcp[0];
   if (insecure) {
     const page = { scheme: "https", path: "/" };
     return (typedKind ?? "http") === "http"
       ? ok({ kind: "http", port: port ?? 443, page, insecure })
       : refuse(`--insecure selects an HTTPS check; omit --check ${typedKind}`);
   }
+  const own = typedKind === undefined ? ownCheckOf(service, ports, port) : null;
+  if (own !== null) return ok({ ...own, isDefault: true });
   const kind = typedKind ??
-    (KNOWN_SERVICES.web.includes(service) && !isUsualTlsPort(port ?? 80) ? "http" : "tcp");
+    (WEB_SERVERS.includes(service) && !isUsualTlsPort(port ?? 80) ? "http" : "tcp");
   if (kind === "none") return ok(null);
-  if (kind !== "http" && kind !== "tcp") return refuse("--check must be http, tcp or none");
-  return port === undefined && kind === "tcp"
-    ? refuse({ service })
-    : ok({ kind, port: port ?? 80 });
+  if (kind === "tcp") return port === undefined ? refuse({ service }) : ok({ kind, port });
+  if (kind === "dns") return ok({ kind, port: port ?? ports[0]?.port ?? 53 });
+  if (kind === "smtp" || kind === "http") return ok({ kind, port: port ?? USUAL_PORTS[kind] });
+  return refuse("--check must be http, tcp, dns, smtp or none");
+}
+
+const USUAL_PORTS = { http: 80, smtp: 25 } as const;
+
+/** The check in a known service's own protocol. Another port may speak TLS, and gets none. */
+function ownCheckOf(
+  service: string,
+  typed: readonly ServicePort[],
+  firstTcp: number | undefined,
+): RequestedCheck | null {
+  const { kind, ports = [], client } = knownServiceOf(service) ?? {};
+  const usual = typed.length === 0
+    ? ports[0]
+    : typed.find(({ port }) => ports.includes(port))?.port;
+  const port = client === undefined ? usual : usual ?? firstTcp;
+  if (port === undefined) return null;
+  if (client !== undefined) return { kind: "command", port };
+  return { kind: kind === "dns" ? "dns" : kind === "mail" ? "smtp" : "tcp", port };
 }
 
 export const isUsualTlsPort = (port: number): boolean => port % 1000 === 443;

@@ -8,9 +8,10 @@ import {
   type ResourceConfig,
   statelessResourcesOf,
 } from "../../model/mod.ts";
-import { KNOWN_SERVICES } from "../check/known_services.ts";
+import { knownServiceOf, WEB_SERVERS } from "../check/known_services.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
+import type { RequestTarget } from "./final_request.ts";
 import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
 import { describeUnitPorts } from "./listeners.ts";
 import { listeningAddressesOnPort } from "./network.ts";
@@ -47,7 +48,7 @@ export async function getLoadedSystemdUnitOrFail(
   const unit = await host.unit(name);
   return unit.isLoaded ? unit : host.fail(
     `the systemd unit ${name} is missing or masked; install the service first` +
-      (KNOWN_SERVICES.web.includes(name) ? "" : formatSpellingSuggestion(name, KNOWN_SERVICES.web)),
+      (WEB_SERVERS.includes(name) ? "" : formatSpellingSuggestion(name, WEB_SERVERS)),
   );
 }
 
@@ -148,19 +149,37 @@ async function checkRestart(
   }
 }
 
+/** Tests a service whose check does not name the virtual IP. `planDisablingSystemdUnits` tests others. */
+export async function checkService(
+  host: RootShellHost,
+  { vip, unit: name, port }: RequestTarget,
+  resource: ResourceConfig | undefined,
+): Promise<void> {
+  if (name === undefined || port === undefined || resource === undefined) return;
+  if (healthCheckEndpointOnVirtualIp(resource, [vip]) !== null) return;
+  const unit = await getLoadedSystemdUnitOrFail(host, name);
+  await checkPort(host, unit, { host: vip, port });
+  const followed = resource.params["command"];
+  if (followed === undefined) return;
+  if (!await host.succeeds(sh`timeout 20 sh -c ${followed}`)) {
+    host.fail(`${followed} fails. With --replicated, hb does not start ${name}; start it first`);
+  }
+}
+
+/** Aborts if the service could not accept clients on the virtual IP. */
 async function checkPort(
   host: RootShellHost,
   unit: SystemdUnitState,
-  { host: vip, port }: HealthCheckEndpoint,
+  { host: vip, port, protocol: udp }: HealthCheckEndpoint,
 ): Promise<void> {
+  const protocol = udp ?? "tcp";
   const covering = ["*", vip, vip.includes(":") ? "::" : "0.0.0.0"];
-  const listens = (await listeningAddressesOnPort(host, "tcp", port)).some((one) =>
-    covering.includes(one)
-  );
-  if (listens === unit.isActive) return;
+  const addresses = await listeningAddressesOnPort(host, protocol, port);
+  const listens = addresses.some((one) => covering.includes(one));
+  if (listens === unit.isActive || (!listens && mayBindEachAddress(unit.name, addresses))) return;
   if (listens) {
     host.fail(
-      `another program uses port ${port}/tcp, which ${unit.name} needs. If it is the service's ` +
+      `another program uses port ${port}/${protocol}, which ${unit.name} needs. If it is the service's ` +
         "socket unit, stop and disable that unit",
     );
   }
@@ -170,4 +189,12 @@ async function checkPort(
       `${others && `; it listens on ${others}`}. Correct the port, or make the service listen on ` +
       "all addresses",
   );
+}
+
+/** The final request shows whether such a service also binds to the virtual IP. */
+function mayBindEachAddress(unit: string, addresses: readonly string[]): boolean {
+  const others = addresses.filter((one) => !/^(127\.|::1$)/.test(one));
+  const known = knownServiceOf(unit);
+  return others.length > 0 &&
+    (known === undefined ? others.length < addresses.length : known.bindsEachAddress === true);
 }

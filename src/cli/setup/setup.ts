@@ -1,18 +1,13 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
-import { guaranteesOf, parseConfig } from "../../config/mod.ts";
-import {
-  type ClusterConfig,
-  healthCheckEndpoint,
-  type ResourceConfig,
-  statelessResourcesOf,
-} from "../../model/mod.ts";
+import { guaranteesOf } from "../../config/mod.ts";
+import type { ResourceConfig } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
-import { serviceKindOf } from "../check/known_services.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
 import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";
-import { isServiceHealthy, planCheckCorrection, readEarlierAttempt } from "./earlier_attempt.ts";
+import { chooseConfig, requestedResources, withRunningDefaultName } from "./choose_config.ts";
+import { planCheckCorrection } from "./earlier_attempt.ts";
 import {
   abortSetup,
   parseConfigOrAbort,
@@ -20,23 +15,11 @@ import {
   SetupAbortedError,
   SetupUsageError,
 } from "./failure.ts";
-import { generateInitialConfig, type InitialConfigNode, urlOfCheck } from "./first_config.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";
 import type { RootShellHost } from "./host.ts";
-import {
-  abortForExistingCluster,
-  abortIfHbRunsOrHasSavedState,
-  type HostInspectionResult,
-  inspectSetupHost,
-} from "./inventory.ts";
-import { describeUnitPorts } from "./listeners.ts";
-import {
-  abortIfVirtualIpsInUse,
-  dynamicAddressWarnings,
-  findGatewayToUseAsPingNode,
-  requireAddressInSubnet,
-  sourceAddressForPeer,
-} from "./network.ts";
+import { type HostInspectionResult, inspectSetupHost } from "./inventory.ts";
+import { describeUnitPorts, formatPort } from "./listeners.ts";
+import { abortIfVirtualIpsInUse } from "./network.ts";
 import { announcePorts, planPorts } from "./ports.ts";
 import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./procedure.ts";
 import {
@@ -44,15 +27,8 @@ import {
   planHostProvisioning,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import { chooseReadinessKeys, NO_READINESS_KEYS } from "./readiness_keys.ts";
-import {
-  DEFAULT_NAMES,
-  type MissingPortOptionError,
-  parseSetupRequest,
-  type SetupCommandOptions,
-  type SetupRequest,
-} from "./request.ts";
-import { getLoadedSystemdUnitOrFail, resourceOfVirtualIp } from "./services.ts";
+import { type MissingPortOptionError, parseSetupRequest, type SetupRequest } from "./request.ts";
+import { checkService, getLoadedSystemdUnitOrFail } from "./services.ts";
 import {
   awaitNodesJoined,
   awaitServiceRespondingOnVip,
@@ -70,8 +46,10 @@ export const setupCommand: Command = {
     "hb checks all hosts, shows its plan and asks for confirmation. It then installs itself,\n" +
     "writes cluster.toml and a shared key, opens the ports in firewalld, starts the cluster and\n" +
     "tests the service through the virtual IP. The service must already be installed.\n\n" +
-    "The service runs on one node at a time. With --stateless it runs on every node and only\n" +
-    "the virtual IP moves, which suits a proxy or a web server that stores no data.\n\n" +
+    "hb copies no data, so choose by where the service's data lives:\n" +
+    "  nowhere, or on each node   --stateless    the service runs on every node\n" +
+    "  the service replicates it  --replicated   hb moves only the virtual IP\n" +
+    "  on shared storage          no option      the service runs on one node at a time\n\n" +
     "hb opens the ports of --port and --url. It opens another port of the service only if that\n" +
     "port is already open on one node, and lists the ports that stay closed.\n\n" +
     "--config deploys an existing file instead, with the keys file in its directory if there is\n" +
@@ -88,11 +66,11 @@ export const setupCommand: Command = {
       purpose: "Check HTTPS with a self-signed certificate",
     },
     {
-      args: "a b --vip 10.0.0.9 --service named --port 53 --port 53/udp",
-      purpose: "Open two ports",
+      args: "a b --vip 10.0.0.9 --service mariadb --replicated",
+      purpose: "Give a replicating pair one address",
     },
     {
-      args: "a b --witness c --vip 10.0.0.9 --service postfix --port 25",
+      args: "a b --witness c --vip 10.0.0.9 --service postfix --stateless",
       purpose: "Use a witness",
     },
     {
@@ -114,16 +92,18 @@ export const setupCommand: Command = {
       help: "The systemd unit that runs with the virtual IP",
     },
     { name: "stateless", help: "Run the service on every node, and move only the virtual IP" },
+    { name: "replicated", help: "Move only the virtual IP, and never start or stop the service" },
+    { name: "local-data", help: "Run one instance, although each node has its own data" },
     {
       name: "port",
       value: "PORT",
       many: true,
-      help: "A port to open, as in 53/udp; hb checks the first TCP port (http default: 80)",
+      help: "A port to open and check, as in 8080 or 53/udp (default: that of a known service)",
     },
     {
       name: "check",
       value: "KIND",
-      help: "http, tcp or none (default: http for web servers, otherwise tcp)",
+      help: "http, tcp, dns, smtp or none (default: a known service's protocol, otherwise tcp)",
     },
     {
       name: "url",
@@ -169,11 +149,13 @@ export const setupCommand: Command = {
 };
 
 function rejectRequest(
-  problem: string | MissingPortOptionError,
+  problem: string | readonly string[] | MissingPortOptionError,
   given: ParsedArgs,
   io: CliIo,
 ): ExitCode | Promise<ExitCode> {
-  if (typeof problem === "string") return printUsageError("setup", problem, io);
+  if (typeof problem === "string" || !("service" in problem)) {
+    return printUsageError("setup", problem, io);
+  }
   const { service } = problem;
   const checkUnit = async (connect: () => Promise<readonly RootShellHost[]>): Promise<never> => {
     await runAllAndAggregateSetupErrors(
@@ -192,6 +174,8 @@ function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Prom
     "vip",
     "service",
     "stateless",
+    "replicated",
+    "local-data",
     "port",
     "check",
     "url",
@@ -226,10 +210,7 @@ async function planSetup(
 ): Promise<SetupPlan> {
   const all = await runAllAndAggregateSetupErrors(hosts, inspectSetupHost);
   const request = isNamed ? typed : withRunningDefaultName(typed, all);
-  const corrected = await correctedConfig(request, all, witness, io);
-  const existing = corrected === null ? await existingConfig(request, all, witness) : null;
-  const text = corrected ?? existing ?? await discoverConfig(request, all, witness, io);
-  const isLive = corrected !== null && all.every(({ isRunning }) => isRunning);
+  const { text, origin, notes = [] } = await chooseConfig(request, all, witness, io);
   const config = parseConfigOrAbort(text);
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
   const provisions = await runAllAndAggregateSetupErrors(all, async (inventory) => {
@@ -241,31 +222,34 @@ async function planSetup(
   // Print cluster.toml only if it was just generated, because an existing file may contain
   // passwords.
   io.print(
-    existing === null
+    origin !== "existing"
       ? ["", `${DEFAULT_CONFIG_PATH}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
       : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
   );
-  const { service, stateless } = request;
-  if (
-    existing === null && !isLive && service !== null && !stateless &&
-    serviceKindOf(service) !== "data"
-  ) {
-    io.print([
-      `${service} will run on one node at a time. If it stores no data, add --stateless: it then ` +
-      "runs on every node, and only the virtual IP moves.",
-      "",
-    ]);
-  }
+  if (notes.length > 0) io.print([...notes, ""]);
+  const { service, vip } = request;
   const nodes = all.filter(({ host }) => host !== witness);
   const resources = requestedResources(request, config) ?? [];
-  if (existing === null && resources[1] !== undefined) {
+  if (origin !== "existing" && resources[1] !== undefined) {
     await adviseOnCheck(nodes, request.vip, resources[1], io);
+  }
+  const target = {
+    vip,
+    check: resources[1]?.check,
+    unit: service ?? undefined,
+    port: request.check?.port,
+  };
+  if (!all.some(({ isRunning }) => isRunning)) {
+    await runAllAndAggregateSetupErrors(
+      nodes,
+      ({ host }) => checkService(host, target, resources[1]),
+    );
   }
   const planCurrentPorts = () => planPorts(nodes, config, typed.ports);
   const ports = await planCurrentPorts();
   const phases = [
     ports.steps,
-    ...isLive
+    ...origin === "live"
       ? [[planCheckCorrection(hosts[0] as RootShellHost, text)]]
       : groupStepsIntoPhases(provisions),
   ];
@@ -280,7 +264,7 @@ async function planSetup(
         io,
       );
       await awaitServiceRespondingOnVip(
-        request.vip,
+        target,
         resources,
         hosts,
         timeout,
@@ -294,6 +278,14 @@ async function planSetup(
         ].join("\n"));
       });
       await finishPorts();
+      const udp = typed.ports.filter(({ port, protocol }) =>
+        protocol === "udp" && (target.check?.dns === undefined || port !== target.port)
+      );
+      if (udp.length > 0) {
+        io.printError(
+          `Warning: not tested: hb sent no request to ${udp.map(formatPort).join(", ")}`,
+        );
+      }
       const weakness = resources[1] &&
         await findWeakCheck(hosts[0] as RootShellHost, request.vip, resources[1]);
       if (weakness) io.printError(adviceAfterSetup(weakness));
@@ -326,6 +318,7 @@ async function adviseOnCheck(
   service: ResourceConfig,
   io: CliIo,
 ): Promise<void> {
+  if (service.check === undefined) return;
   const loopback = vip.includes(":") ? "::1" : "127.0.0.1";
   const found = await runAllAndAggregateSetupErrors(
     nodes,
@@ -348,148 +341,4 @@ async function describeListeners(
     return ports === "" ? [] : [`On ${host.name}, ${service} listens on ${ports}`];
   }));
   return results.flatMap((one) => one.status === "fulfilled" ? one.value : []);
-}
-
-/**
- * Finds the configured resources for the virtual IP and the service that were given to `hb setup`.
- * Returns null if either is missing from the configuration.
- */
-function requestedResources(
-  { vip, service, stateless, check }: SetupCommandOptions,
-  config: ClusterConfig,
-): readonly ResourceConfig[] | null {
-  const isService = ({ id, agent, check: actual }: ResourceConfig): boolean =>
-    agent.class === "systemd" && agent.type === service &&
-    (!stateless || statelessResourcesOf(config).has(id)) &&
-    (check?.page === undefined ||
-      (actual?.http === urlOfCheck(vip, check) && actual.host === check.page.host &&
-        actual.insecure === check.insecure)) &&
-    (check === null ||
-      (actual?.[check.kind] !== undefined && healthCheckEndpoint(actual)?.port === check.port));
-  const found = [
-    resourceOfVirtualIp(config, vip),
-    ...service === null ? [] : [config.resources.find(isService)],
-  ];
-  return found.every((one) => one !== undefined) ? found : null;
-}
-
-/** The default name depends on the check, but a corrected check must not rename a running group. */
-function withRunningDefaultName(
-  request: SetupCommandOptions,
-  all: readonly HostInspectionResult[],
-): SetupCommandOptions {
-  const text = all.find(({ isRunning }) => isRunning)?.configText ?? "";
-  const running = parseConfig(text, DEFAULT_CONFIG_PATH).config?.name;
-  return {
-    ...request,
-    name: Object.values(DEFAULT_NAMES).find((one) => one === running) ?? request.name,
-  };
-}
-
-const hasSameNodes = (
-  nodes: readonly { readonly name: string; readonly witness: boolean }[],
-  all: readonly HostInspectionResult[],
-  witness: RootShellHost | undefined,
-): boolean =>
-  nodes.length === all.length &&
-  all.every(({ host }) =>
-    nodes.some((node) => node.name === host.name && node.witness === (host === witness))
-  );
-
-/**
- * Returns the cluster.toml that replaces the unedited file of a failed attempt on the same hosts,
- * or null. Any option may change until hb has run. Afterwards only the health check may change, and
- * only while the service is not healthy.
- */
-async function correctedConfig(
-  request: SetupCommandOptions,
-  all: readonly HostInspectionResult[],
-  witness: RootShellHost | undefined,
-  io: CliIo,
-): Promise<string | null> {
-  const texts = [...new Set(all.flatMap(({ configText }) => configText ?? []))];
-  const attempts = texts.map(readEarlierAttempt);
-  const [text, earlier] = [texts[0], attempts[0]];
-  if (text === undefined || !earlier) return null;
-  if (!attempts.every((one) => one && hasSameNodes(one.members, all, witness))) return null;
-  const { members, pingNode, readiness, request: { prefix } } = earlier;
-  const generate = (options: SetupCommandOptions): string =>
-    generateInitialConfig(
-      { ...options, prefix: options.prefix ?? prefix },
-      members,
-      pingNode,
-      readiness,
-    );
-  if (texts.length === 1 && generate(request) === text) return null;
-  if (all.every(({ isRunning, hasState }) => !isRunning && !hasState)) {
-    return await discoverConfig(request, all, witness, io);
-  }
-  const isCorrectable = texts.length === 1 && all.every(({ isRunning }) => isRunning) &&
-    generate({ ...request, check: earlier.request.check }) === text &&
-    !await isServiceHealthy((all[0] as HostInspectionResult).host);
-  return isCorrectable ? generate(request) : null;
-}
-
-/**
- * Returns the cluster.toml that an earlier `hb setup` with the same arguments left on the hosts, or
- * null if there is none. Aborts if a host has any other configuration.
- */
-async function existingConfig(
-  request: SetupCommandOptions,
-  all: readonly HostInspectionResult[],
-  witness: RootShellHost | undefined,
-): Promise<string | null> {
-  const source = all.find(({ configText }) => configText !== null);
-  const isRequested = (config: ClusterConfig | null): boolean =>
-    config?.name === request.name && requestedResources(request, config) !== null &&
-    hasSameNodes(config.nodes, all, witness);
-  await runAllAndAggregateSetupErrors(all, (one) => {
-    if (one.configText === null) abortIfHbRunsOrHasSavedState(one);
-    else if (!isRequested(parseConfig(one.configText, DEFAULT_CONFIG_PATH).config)) {
-      abortForExistingCluster(one, `${DEFAULT_CONFIG_PATH} does not match these arguments`);
-    } else if (one.configText !== source?.configText) {
-      abortForExistingCluster(
-        one,
-        `${DEFAULT_CONFIG_PATH} differs from the file on ${source?.host.name}`,
-      );
-    }
-  });
-  return source?.configText ?? null;
-}
-
-async function discoverConfig(
-  request: SetupCommandOptions,
-  all: readonly HostInspectionResult[],
-  witness: RootShellHost | undefined,
-  io: CliIo,
-): Promise<string> {
-  const { vip } = request;
-  const members = await runAllAndAggregateSetupErrors(
-    all,
-    async (inventory): Promise<InitialConfigNode> => {
-      const { host, addresses } = inventory;
-      if (addresses.some(({ address }) => address === vip)) {
-        host.fail(`the virtual IP ${vip} is already in use on this host`);
-      }
-      const end = host === witness
-        ? await sourceAddressForPeer(inventory, vip)
-        : requireAddressInSubnet(inventory, vip);
-      dynamicAddressWarnings(host.name, [end]).forEach((line) => io.printError(line));
-      return { ...end, name: host.name, witness: host === witness };
-    },
-  );
-  const pingNode = await findGatewayToUseAsPingNode(all[0] as HostInspectionResult, all, vip);
-  if (!pingNode.ok) {
-    io.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
-  }
-  if (request.service !== null && request.check === null) {
-    io.printError(`Warning: ${request.service} has no health check`);
-  }
-  const readiness = request.service === null ? NO_READINESS_KEYS : await chooseReadinessKeys(
-    all.map(({ host }) => host).filter((host) => host !== witness),
-    request.service,
-    request.stateless,
-    (text) => io.printError(`Warning: ${text}`),
-  );
-  return generateInitialConfig(request, members, pingNode.ok ? pingNode.value : null, readiness);
 }

@@ -1,18 +1,12 @@
 /** Verifies a cluster after its nodes have started. */
-import { ok, refuse, type Result } from "../../base/mod.ts";
-import {
-  healthCheckDisplayName,
-  healthCheckEndpoint,
-  type Millis,
-  type ResourceConfig,
-} from "../../model/mod.ts";
+import type { Millis, ResourceConfig } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
+import { knownServiceOf } from "../check/known_services.ts";
+import { type RequestTarget, sendFinalRequest } from "./final_request.ts";
 import type { RootShellHost } from "./host.ts";
-import { canPingAddress } from "./network.ts";
-import { canConnectOverTcp, probeHttp } from "./probes.ts";
 import { pollUntilNoProblem } from "./procedure.ts";
 
 export const hasNodeJoinedCluster = ({ standing }: NodeView): boolean =>
@@ -69,7 +63,7 @@ export async function awaitNodesJoined(
  * @param resources the virtual IP first, then the service.
  */
 export async function awaitServiceRespondingOnVip(
-  vip: string,
+  target: RequestTarget,
   resources: readonly ResourceConfig[],
   hosts: readonly RootShellHost[],
   timeout: Millis,
@@ -109,39 +103,24 @@ export async function awaitServiceRespondingOnVip(
       }
       const [active] = resources.flatMap(nodesOf);
       const client = hosts.find(({ name }) => name !== active) ?? observer;
-      const result = await probe(client, vip, resources);
-      if (!result.ok) return `${client.name} ${result.problem}. Check the firewall on ${active}`;
+      const result = await sendFinalRequest(client, target);
+      if (!result.ok) {
+        const hint = knownServiceOf(target.unit ?? "")?.hint;
+        return `${client.name} ${result.problem}. Check the firewall on ${active}` +
+          (hint === undefined ? "" : `. ${hint}`);
+      }
       const places = [...Map.groupBy(resources, (one) => nodesOf(one).join(", "))]
         .map(([nodes, some]) => `${some.map(({ id }) => id).join(", ")} started on ${nodes}`);
-      io.print(`${places.join("; ")}; ${result.value} from ${client.name}`);
+      io.print(`${places.join("; ")}; ${result.value.text} from ${client.name}`);
+      if (result.value.untested !== undefined) {
+        io.printError(
+          `Warning: not tested: hb sent no request to ${target.unit ?? "the service"}, because ` +
+            `${result.value.untested}. Test it with a client on ${target.vip}`,
+        );
+      }
       return null;
     },
     timeout,
     io,
   );
-}
-
-async function probe(
-  client: RootShellHost,
-  vip: string,
-  resources: readonly ResourceConfig[],
-): Promise<Result<string, string>> {
-  const check = resources.find(({ check }) => check && healthCheckEndpoint(check)?.host === vip)
-    ?.check;
-  const port = check && healthCheckEndpoint(check)?.port;
-  if (check === undefined || port === undefined) {
-    return await canPingAddress(client, vip)
-      ? ok(`${vip} answers a ping`)
-      : refuse(`cannot ping ${vip}`);
-  }
-  const target = { host: vip, port };
-  const http = await probeHttp(client, target, check);
-  if (http === null) {
-    return await canConnectOverTcp(client, target)
-      ? ok(`${vip} port ${port} accepts a connection`)
-      : refuse(`cannot connect to ${vip} port ${port}`);
-  }
-  return http.passed
-    ? ok(`${healthCheckDisplayName(check)} returns ${http.result} to a request`)
-    : refuse(`gets ${http.result} from ${healthCheckDisplayName(check)}`);
 }

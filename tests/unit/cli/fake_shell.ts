@@ -14,6 +14,10 @@ export const execStart = (line: string): string =>
   `ExecStart={ path=${line.split(" ")[0]} ; argv[]=${line} ; ignore_errors=no ; pid=0 }\n`;
 
 const bareHost = (number: string): ShellReplies => ({
+  "hb-data": "",
+  "hb-client": "client\nping",
+  "command -v client": 0,
+  "client ping": 0,
   "uname -s": "",
   "uname -n": `node${number}.example.com\n`,
   "uname -m": `${Deno.build.arch}\n`,

@@ -1,4 +1,4 @@
-/** Tests what `hb setup` derives from a service's unit: its ports, its preflight and its files. */
+/** Tests what `hb setup` derives from a service's unit: its data, ports, checks and files. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
@@ -140,5 +140,111 @@ Deno.test("hb setup lists a service's files and certificates only if they agree"
     const output = await plan("nginx", files(usual), node2);
     assertEquals(valueOf("compare", output), compare);
     assertEquals(/differ between the nodes: (\S+)\. /.exec(output)?.[1], different);
+  }
+});
+
+const running = (service: string, listening = "*"): ShellReplies => ({
+  [`-- ${service}`]: "LoadState=loaded\nActiveState=active",
+  "sport = :694": "",
+  "Id,ConsistsOf": `Id=${service}.service`,
+  "socket:*": "",
+  "sport = ": listening.split(" ").map((address) => `LISTEN 0 9 ${address}:1 *:*\n`).join(""),
+});
+const data = (...lines: string[]): ShellReplies => ({
+  "hb-data": ["data /srv/db/a", "mounted / xfs /dev/sda1", ...lines].join("\n"),
+});
+
+Deno.test("hb setup accepts a known data service only if another node can use its data", async () => {
+  const nfs = data("mounted /srv nfs4 filer:/db");
+  const disk = data("mounted /srv/db xfs /dev/sdb", "required /srv/db");
+  const cases = [
+    [data(), data(), 1],
+    [nfs, data(), 1],
+    [data("mounted /srv/d nfs4 filer:/db"), data("mounted /srv/d nfs4 filer:/db"), 1],
+    [disk, disk, 1],
+    [nfs, data("mounted /srv nfs4 filer:/db", "mounted /srv/db xfs /dev/sdb"), 1],
+    [nfs, nfs, 0],
+    [disk, data("required /srv/db"), 0],
+    [data("mounted /srv/db xfs /dev/drbd0"), data("required /srv/db"), 0],
+  ] as const;
+  for (const [node1, node2, status] of cases) {
+    const output = await plan("mariadb", node1, node2, status);
+    assertEquals(/--replicated[^]*shared storage[^]*--local-data/.test(output), status === 1);
+  }
+  assertStringIncludes(
+    await plan("mariadb --local-data", data()),
+    "each node has its own /srv/db/a",
+  );
+  assertStringIncludes(await plan("mongod --port 27017", {}), "hb copies no data");
+});
+
+Deno.test("hb setup runs a mail server on every node unless its queue is shared", async () => {
+  const local = await plan("postfix --port 25", data());
+  assertStringIncludes(local, "stateless = true");
+  assertStringIncludes(local, "because its queue is in /srv/db/a");
+  assert(!(await plan("postfix", data("mounted /srv gfs2 /dev/sdb"))).includes("stateless = true"));
+});
+
+Deno.test("the first active node is the one on which the service runs", async () => {
+  const app = running("app");
+  for (const options of ["app --port 9", "app --port 9 --stateless"]) {
+    assertStringIncludes(await plan(options, {}, app), 'prefer = ["node2"]');
+    assertStringIncludes(await plan(options, app, app), 'prefer = ["node1"]');
+    assertStringIncludes(await plan(options, {}, {}), 'prefer = ["node1"]');
+  }
+  assertStringIncludes(await plan("app --port 9", app), "node1, node2, each with its own data");
+});
+
+Deno.test("with --replicated, hb setup neither stops nor manages the service", async () => {
+  const up = { ...data(), ...running("mariadb"), ...firewalld("") };
+  const output = await plan("mariadb --replicated", up);
+  assertStringIncludes(output, 'command = "client ping"');
+  assertStringIncludes(output, "does not test the replication");
+  assertEquals(opened(output), ["node1 3306/tcp", "node2 3306/tcp"]);
+  assert(!/systemd:|disable/.test(output), output);
+  const down = await plan("mariadb --replicated", up, { "client ping": 1 }, 1);
+  assertStringIncludes(down, "node2: client ping fails");
+  const hidden = await plan("mariadb --replicated", up, running("mariadb", "127.0.0.1"), 1);
+  assertStringIncludes(hidden, "would not accept connections");
+  const other = { "/dev/tcp": 0, ...running("slapd") };
+  assertStringIncludes(
+    await plan("slapd --port 389 --replicated", other),
+    "/dev/tcp/127.0.0.1/389",
+  );
+});
+
+Deno.test("hb setup checks a known service in its own protocol", async () => {
+  const broken = { "client ping": 1, ...running("mariadb") };
+  const cases = [
+    ["named", {}, 'dns = "[vip]:53"'],
+    ["dnsmasq --port 67/udp,53/UDP", {}, 'dns = "[vip]:53"'],
+    ["named --port 853", {}, 'tcp = "[vip]:853"'],
+    ["pdns --check dns --port 5353/udp", {}, 'dns = "[vip]:5353"'],
+    ["postfix --port 465 --port 587", {}, 'smtp = "[vip]:587"'],
+    ["postfix --port 465", {}, 'tcp = "[vip]:465"'],
+    ["postgresql", {}, 'command = ["client", "ping"]\n  user = "postgres"'],
+    // MariaDB would block the nodes after 100 connections to the virtual IP.
+    ["mariadb --port 3306 --check tcp", {}, 'tcp = "127.0.0.1:3306"'],
+    ["mariadb", broken, 'tcp = "127.0.0.1:3306"'],
+    ["mariadb", broken, "weak health check: client ping fails on node1"],
+    ["mariadb", { "command -v client": 1 }, "weak health check: node1 lacks client"],
+  ] as const;
+  for (const [options, replies, text] of cases) {
+    assertStringIncludes(await plan(options, replies), text);
+  }
+  assertEquals(opened(await plan("named", firewalld(""), {})), ["node1 53/tcp", "node1 53/udp"]);
+});
+
+Deno.test("hb setup accepts a service that binds to each address, and no other bound service", async () => {
+  const cases = [
+    ["named", "127.0.0.1 192.168.1.1", 0],
+    ["named", "127.0.0.1", 1],
+    ["smbd", "192.168.1.1", 0],
+    ["unbound", "127.0.0.1 192.168.1.1", 1],
+    ["app", "127.0.0.1 192.168.1.1", 0],
+    ["app", "192.168.1.1", 1],
+  ] as const;
+  for (const [service, addresses, status] of cases) {
+    await plan(`${service} --port 53`, running(service, addresses), {}, status);
   }
 });

@@ -75,7 +75,7 @@ Deno.test("without --yes, the hb setup command from the README prints its planne
     "sh",
   );
   const line = /hb (setup .*)/.exec(command)?.[1] ?? "";
-  await expect(0, `${line} --dry-run`, 'http = "http://192.168.1.100/"');
+  await expect(0, `${line} --dry-run`, 'http = "http://[vip]/"');
   await expect(1, line, "add --yes\nNothing was changed");
 });
 
@@ -93,25 +93,25 @@ Deno.test("hb setup generates resources, health checks and interface names that 
     [`${VIP} --service app --check http --stateless`, 'deadtime = "2800ms"'],
     [`${VIP} --service app --check http`, 'deadtime = "10s"'],
     [`${VIP} --service mariadb --port 3306`, 'deadtime = "10s"'],
-    [`${WEB} --port 443`, 'tcp = "192.168.1.100:443"'],
+    [`${WEB} --port 443`, 'tcp = "[vip]:443"'],
     [
       `${WEB} --url https://shop.example/up?a=1`,
-      'http = "https://192.168.1.100/up?a=1"\n  host = "shop.example"',
+      'http = "https://[vip]/up?a=1"\n  host = "shop.example"',
     ],
     [`${WEB} --port 443`, "passes even if nginx is frozen"],
     [WEB, "port 80 only redirects to HTTPS", {
       ...RUNNING,
       "/dev/tcp": "HTTP/1.1 301 Moved\r\nLocation: https://shop.example/\r\n",
     }],
-    [`${WEB} --insecure`, 'http = "https://192.168.1.100/"\n  insecure = true'],
-    [`${WEB} --port 80 --port 8443 --insecure`, 'http = "https://192.168.1.100:8443/"'],
+    [`${WEB} --insecure`, 'http = "https://[vip]/"\n  insecure = true'],
+    [`${WEB} --port 80 --port 8443 --insecure`, 'http = "https://[vip]:8443/"'],
     [`${WEB} --url https://shop.example/ --insecure`, 'host = "shop.example"\n  insecure = true'],
-    [`${VIP} --service named --port 53/udp --port 53/tcp`, 'tcp = "192.168.1.100:53"'],
-    [`${WEB} --url http://192.168.1.100:81/up`, 'http = "http://192.168.1.100:81/up"\n  status'],
+    [`${VIP} --service app --port 53/udp --port 53/tcp`, 'tcp = "[vip]:53"'],
+    [`${WEB} --url http://192.168.1.100:81/up`, 'http = "http://[vip]:81/up"\n  status'],
     [`${VIP} --service postgresql@15-main.service --port 5432`, '"systemd:postgresql@15-main"'],
     [`${VIP} --service web --check http`, 'members = ["vip", "web-service"]'],
     [`${VIP} --service named --check none`, "named has no health check"],
-    ["setup node1 node2 --vip FD00:0::99 --service httpd", 'http = "http://[fd00::99]/"'],
+    ["setup node1 node2 --vip FD00:0::99 --service httpd", 'http = "http://[vip]/"'],
     ["setup node1 node2 --vip fd00::99", '"node2.example.com" = "fd00::2"'],
     [WEB, "node2.example.com: use the installed hb", {
       ...PACKAGED,
@@ -223,7 +223,7 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     ["node add a;b", "invalid host"],
     ["node remove n2 --host admin@-v", "invalid host"],
     [`${VIP} --service a'b`, "invalid systemd unit"],
-    [`${VIP} --service postfix`, "--port"],
+    [`${VIP} --service app`, "--port"],
     [`${VIP} --stateless`, "requires --service"],
     ["setup node1 node2 --config a.toml --stateless", "cannot be used with --config"],
     [`${VIP} --service postgresql-16 --stateless`, "stores data"],
@@ -238,7 +238,16 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     [`${VIP} --insecure`, "require --service"],
     ["setup node1 node2 --config a.toml --insecure", "cannot be used with --config"],
     [`${WEB} --port 53/sctp`, "53/udp"],
-    [`${VIP} --service named --port 53/udp`, "specify the TCP port"],
+    [`${VIP} --service app --port 53/udp`, "specify the TCP port"],
+    [
+      `${VIP} --service mariadb --stateless`,
+      "\n- If mariadb replicates its data itself, use --replicated",
+    ],
+    [`${VIP} --service postgresql --replicated`, "promotable clone"],
+    [`${VIP} --service mariadb --replicated --check none`, "needs a TCP check"],
+    [`${VIP} --service mariadb --replicated --local-data`, "exclude each other"],
+    [`${VIP} --replicated`, "requires --service"],
+    [`${WEB} --port 80,`, "from 1 to 65535"],
     [`${WEB} --port 65536`, "from 1 to 65535"],
     [`${WEB} --service httpd`, "only once"],
   ] as const;
@@ -258,6 +267,9 @@ Deno.test("hb setup replaces the unedited file of an attempt that never started 
       WEB,
       VIP,
       `${WEB} --insecure`,
+      `${VIP} --service named`,
+      `${VIP} --service postgresql`,
+      `${VIP} --service mariadb`,
       `${WEB} --stateless --url https://shop.example/up`,
     ]
   ) {
@@ -292,7 +304,7 @@ Deno.test("hb setup corrects the check of a running cluster only if its service 
     return (await hb(`${WEB} ${options} --dry-run`, host, host)).output;
   };
   const output = await repeat("--port 443", status());
-  for (const part of ["replace the health check", '"192.168.1.100:443"', 'name = "web"']) {
+  for (const part of ["replace the health check", '"[vip]:443"', 'name = "web"']) {
     assertStringIncludes(output, part);
   }
   const verified = await generatedBy(`${WEB} --url https://a.example/`);
@@ -305,3 +317,26 @@ Deno.test("hb setup corrects the check of a running cluster only if its service 
   const corrected = await generatedBy(`${WEB} --port 443 --name web`);
   assertStringIncludes(await repeat("--port 443", healthy, corrected), "No changes are needed");
 });
+
+Deno.test("hb setup changes nothing in a cluster for which an earlier release chose a TCP check", async () => {
+  for (const [service, port] of [["named", 53], ["postfix", 25], ["mariadb", 3306]]) {
+    const line = `${VIP} --service ${service} --port ${port}`;
+    const text = (await generatedBy(`${line} --check tcp`)).replace(/^# \[vip\].*\n/m, "")
+      .replace(/^tcp = .*/m, `tcp = "192.168.1.100:${port}"`);
+    const host = {
+      "hb-data": "data /var/lib/x\nmounted / xfs /dev/sda1",
+      "cat /etc/hb/cluster.toml": text,
+      "-- hb": "LoadState=loaded\nActiveState=active",
+      "hb status": JSON.stringify({ ...statusDocumentOf(), snapshot: settledSnapshot() }),
+    };
+    assertStringIncludes(
+      (await hb(`${line} --dry-run`, host, host)).output,
+      "No changes are needed",
+    );
+  }
+});
+
+function settledSnapshot() {
+  const rig = Rig.settled({ nodes: 2, groups: ["web: vip nginx"] });
+  return rig.daemons.get(rig.names[0]!)!.node.snapshot(rig.now);
+}

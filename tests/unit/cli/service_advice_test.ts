@@ -1,0 +1,52 @@
+/** The warnings of `hb check` about known services, and the manual's table of them. */
+import { assertEquals } from "@std/assert";
+import { KNOWN_SERVICES } from "../../../src/cli/check/known_services.ts";
+import { adviseOnServices } from "../../../src/cli/check/service_advice.ts";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
+import { readPage, sectionText } from "../../contracts/docs/markdown.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+
+Deno.test("hb check warns of a configuration that loses a known service's data or clients", async () => {
+  const disk = '[[resource]]\nname = "disk"\nagent = "systemd:srv.mount"';
+  const cases = [
+    ["postgresql", "stateless = true", "xfs", "Stateless data service"],
+    ["nginx", "stateless = true", "xfs"],
+    ["postfix", "stateless = true", "xfs"],
+    ["postfix", "", "xfs", "Local mail queue"],
+    ["mariadb", "", "xfs", "Local data"],
+    ["mariadb", "", "nfs4"],
+    ["mariadb", disk, "xfs"],
+    ["mariadb", 'check = { tcp = "10.0.0.9:3306" }', "nfs4", "Harmful health check"],
+    ["mariadb", 'check = { tcp = "127.0.0.1:3306" }', "nfs4"],
+    ["postgresql", 'check = { tcp = "10.0.0.9:5432" }', "nfs4"],
+  ] as const;
+  for (const [unit, more, type, ...expected] of cases) {
+    const parsed = parseConfig(
+      `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "s"\nagent = "systemd:${unit}"\n${more}`,
+      "c.toml",
+    );
+    const runTool = () =>
+      Promise.resolve({ status: 0, output: `data /srv/a\nmounted /srv ${type} a` });
+    const found = await adviseOnServices(parsed, asNodeName("n1"), "c.toml", { runTool });
+    assertEquals([parsed.config !== null, ...found.map(({ message }) => message.split(":")[0])], [
+      true,
+      ...expected,
+    ]);
+  }
+});
+
+Deno.test("the manual lists the known services with their data and default ports", () => {
+  const DATA = { web: "none", proxy: "none", dns: "none", mail: "queue", data: "stored" };
+  const rows = sectionText(readPage("docs/start/setup.md"), "## Known services").split("\n")
+    .filter((line) => line.startsWith("| `"))
+    .map((line) => line.replaceAll("`", "").split("|").slice(1, 4).map((cell) => cell.trim()));
+  assertEquals(
+    rows,
+    KNOWN_SERVICES.map(({ units, kind, ports }) => [
+      units.join(", "),
+      DATA[kind],
+      String(ports?.[0] ?? (kind === "web" ? 80 : "")),
+    ]),
+  );
+});
