@@ -7,6 +7,7 @@
  */
 import {
   type Instant,
+  isFencingEnabled,
   lastingPolicyOf,
   type NodeName,
   type ResourceId,
@@ -36,6 +37,10 @@ interface Parts {
 type View = Pick<ActiveConfigWithRuntimeState, "config" | "units" | "settings">;
 
 const banIdOf = (node: NodeName): string => `on-fail-${node}`;
+
+/** True if both sides of a partition run resources, so an absent node may have a working copy. */
+const hasTwoQuorums = ({ nodes, noQuorum, fencing }: View["config"]): boolean =>
+  !isFencingEnabled(fencing) && (nodes.length === 2 || noQuorum === "ignore");
 
 /** Returns the settings with this node's holds brought up to date. */
 export function settleHolds(parts: Parts, view: View, now: Instant): RuntimeSettingsByKey {
@@ -68,7 +73,9 @@ export function settleHolds(parts: Parts, view: View, now: Instant): RuntimeSett
     const age = wall.at(now) - Math.max(...failures.map(({ wall }) => wall));
     const timeout = policy === "stop" ? member.failureTimeout ?? 0 : 0;
     const left = timeout > 0 ? Math.max(1, Math.ceil(timeout - age)) : null;
-    const nodes = view.config.nodes.map(({ name }) => name);
+    const nodes = hasTwoQuorums(view.config)
+      ? [self, ...membership.onlinePeers]
+      : view.config.nodes.map(({ name }) => name);
     const banned = setBan(settings, ban, { nodes, except: false, promoted: false }, self, seconds);
     return setSettingTimeLimit(banned, key, left, self, seconds);
   }, view.settings);

@@ -61,3 +61,23 @@ Deno.test("a failed node that shuts down in a partition does not stop its replac
   rig.start(n1);
   assertEquals(rig.during(5000), []);
 });
+
+Deno.test("the hold of one of two unfenced nodes spares the peer that it cannot reach", () => {
+  const monitor = 'operation = [{ name = "monitor", interval = "1s", on_fail = "stop" }]';
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["service: db prefer n1"],
+    resource: { db: ['agent = "ocf:heartbeat:Dummy"', monitor] },
+  }).boot();
+  rig.host(n1).running.clear();
+  rig.during(3000);
+  isolateNode(rig, n1);
+  rig.during(8000);
+  assertEquals(rig.nodesRunning("db"), [n2]);
+  rig.sendInput(n1, { kind: "leave" });
+  rig.during(5000);
+  rig.crash(n1);
+  rig.network.heal();
+  rig.start(n1);
+  assertEquals(rig.during(5000), []);
+});
