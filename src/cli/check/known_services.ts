@@ -32,7 +32,7 @@ export interface KnownService {
   readonly bindsEachAddress?: true;
   /** Only one replica accepts writes, and a ping does not show which. The value names the guide. */
   readonly promotion?: string;
-  /** The usual reason why only other hosts get no response. */
+  /** The usual reason why it runs but does not answer on the virtual IP. */
   readonly hint?: string;
 }
 

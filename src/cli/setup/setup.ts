@@ -2,6 +2,7 @@
 import { guaranteesOf } from "../../config/mod.ts";
 import type { ResourceConfig } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
+import { knownServiceOf } from "../check/known_services.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
@@ -274,6 +275,7 @@ async function planSetup(
         abortSetup([
           error.message,
           ...await describeListeners(nodes, service),
+          ...[knownServiceOf(service)?.hint ?? []].flat(),
           "If the check is wrong, repeat the command with --port, --url or --insecure",
         ].join("\n"));
       });

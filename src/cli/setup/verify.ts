@@ -4,7 +4,6 @@ import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
-import { knownServiceOf } from "../check/known_services.ts";
 import { type RequestTarget, sendFinalRequest } from "./final_request.ts";
 import type { RootShellHost } from "./host.ts";
 import { pollUntilNoProblem } from "./procedure.ts";
@@ -104,11 +103,7 @@ export async function awaitServiceRespondingOnVip(
       const [active] = resources.flatMap(nodesOf);
       const client = hosts.find(({ name }) => name !== active) ?? observer;
       const result = await sendFinalRequest(client, target);
-      if (!result.ok) {
-        const hint = knownServiceOf(target.unit ?? "")?.hint;
-        return `${client.name} ${result.problem}. Check the firewall on ${active}` +
-          (hint === undefined ? "" : `. ${hint}`);
-      }
+      if (!result.ok) return `${client.name} ${result.problem}. Check the firewall on ${active}`;
       const places = [...Map.groupBy(resources, (one) => nodesOf(one).join(", "))]
         .map(([nodes, some]) => `${some.map(({ id }) => id).join(", ")} started on ${nodes}`);
       io.print(`${places.join("; ")}; ${result.value.text} from ${client.name}`);
