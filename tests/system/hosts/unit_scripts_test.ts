@@ -44,6 +44,11 @@ const SERVICES: Readonly<Record<string, string>> = {
   lazy: "ExecStart=/bin/sleep 4321\n[Unit]\nStartLimitIntervalSec=0",
   empty: `${WRAPPER}\n[Unit]\nWants=only.service`,
   only: "Type=forking\nExecStart=/bin/false\n[Unit]\nPartOf=empty.service",
+  vpn: `${WRAPPER}\n[Unit]\nWants=tunnel.service`,
+  tunnel: "Type=notify\nExecStart=/bin/false\nRestart=on-failure\nRestartSec=1h\n" +
+    "[Unit]\nPartOf=vpn.service",
+  app: `${WRAPPER}\n[Unit]\nWants=loop.service`,
+  loop: "ExecStart=/bin/sleep 999\nRestart=always\nRestartSec=1s\n[Unit]\nPartOf=app.service",
 };
 
 const STUBBORN = `#!/bin/sh
@@ -113,6 +118,31 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
     assertMatch(await expect("suite", "monitor", "failed"), /its part worker.service is failed/);
     await expect("suite", "stop", "done");
     await expect("suite", "probe", "stopped");
+  });
+  await t.step("a wrapper has not started if its only part waits for a restart", async () => {
+    assertMatch(await expect("vpn", "start", "failed"), /its part tunnel.service keeps failing/);
+    await expect("vpn", "probe", "failed");
+    await expect("vpn", "stop", "done");
+    await expect("vpn", "probe", "stopped");
+  });
+  await t.step("a wrapper survives a restart of its only part, but not a crash loop", async () => {
+    // The pause before the last restart lasts until the monitor has run.
+    const crash = (pause: string): Promise<string> =>
+      host.shell(`sed -i 's/RestartSec=.*/RestartSec=${pause}/' /etc/systemd/system/loop.service
+        systemctl daemon-reload; old=$(systemctl show -P MainPID loop); kill -KILL $old
+        while [ "$(systemctl show -P MainPID loop)" = $old ]; do sleep 0.02; done`);
+    await expect("app", "start", "done");
+    await crash("1h");
+    await expect("app", "monitor", "running");
+    await expect("app", "stop", "done");
+    await expect("app", "start", "done");
+    for (let restart = 0; restart < 2; restart += 1) {
+      await crash("10ms");
+      await host.shell("until systemctl is-active --quiet loop; do sleep 0.02; done");
+    }
+    await crash("1h");
+    assertMatch(await expect("app", "monitor", "failed"), /its part loop.service keeps failing/);
+    await expect("app", "stop", "done");
   });
   await t.step("a part that runs without its wrapper is not stopped", async () => {
     await host.shell("systemctl start web");

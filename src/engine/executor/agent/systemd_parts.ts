@@ -14,6 +14,9 @@
  * - `find_parts` sets `parts` and `wanted`, and then reads the state of `$0` again if necessary.
  *   A part that hb manages as another resource is not wanted.
  * - `unquote` decodes `$name`. systemctl quotes a name that contains a backslash.
+ * - `keeps_failing` is true for a part that waits for its restart after a failure, if the wrapper
+ *   is still starting, if the part has never run, or if it was restarted twice and ran under 10 s.
+ *   Such a part is not alive. Any other restart is left to systemd.
  * - `release_in_order` forces the stop of each unit that no running part must precede. A unit that
  *   is already down needs that too, because its stop job waits in the same queue.
  */
@@ -46,11 +49,20 @@ find_parts() {
 is_wrapper() {
   case $0,$SubState,$Type in *.target,* | *,exited,* | *,oneshot) ;; *) return 1 ;; esac
 }
+keeps_failing() {
+  case $SubState,$Result in *,success) return 1 ;; auto-restart*) ;; *) return 1 ;; esac
+  [ -n "$starting" ] || [ "$ActiveExitTimestampMonotonic" -le "$since" ] || {
+    [ "\${NRestarts:-0}" -ge 2 ] &&
+      [ $((ActiveExitTimestampMonotonic - ActiveEnterTimestampMonotonic)) -lt 10000000 ]
+  }
+}
 check_parts() {
-  since=$ActiveEnterTimestampMonotonic alive= crashed= ended= main=
+  starting=$1 since=$ActiveEnterTimestampMonotonic alive= failing= crashed= ended= main=
   for unit in $wanted; do
-    case $unit in *.service) read_state ;; *) continue ;; esac
-    if ! stays_down; then
+    case $unit in *.service) read_state NRestarts ;; *) continue ;; esac
+    if keeps_failing; then
+      failing=$unit
+    elif ! stays_down; then
       [ "$SubState" = exited ] || alive=$unit
       [ "$MainPID" = 0 ] || main=\${main:-$MainPID}
     elif [ "$ActiveExitTimestampMonotonic" -gt "$since" ]; then
@@ -60,12 +72,13 @@ check_parts() {
       ended=$unit
     fi
   done
-  [ -n "$alive" ] || crashed=\${crashed:-$ended}
+  [ -n "$alive" ] || crashed=\${crashed:-\${failing:-$ended}}
 }
 fail_if_crashed() {
   [ -n "$crashed" ] || return 0
   unit=$crashed; read_state
-  printf '%s\\n' "$state" "its part $unit is $ActiveState ($Result); see: systemctl status $unit"
+  [ "$unit" = "$failing" ] && how="keeps failing" || how="is $ActiveState"
+  printf '%s\\n' "$state" "its part $unit $how ($Result); see: systemctl status $unit"
   exit 1
 }
 release_in_order() {
@@ -83,17 +96,18 @@ release_in_order() {
 export const AWAIT_PARTS = `if is_wrapper && find_parts && [ -n "$wanted" ]; then
   for unit in $wanted; do read_state; [ "$Type" = oneshot ] || settle; done
   sleep 0.1
-  unit=$0; read_state; check_parts; fail_if_crashed
+  unit=$0; read_state; check_parts starting; fail_if_crashed
 fi`;
 
 /**
  * Fails the monitor of a wrapper if a wanted part has failed since the start, if the last one has
- * ended, or if one runs without the wrapper. Prints a part's main process as `PartPID`.
+ * ended or keeps failing, or if one runs without the wrapper. Prints a part's main process as
+ * `PartPID`.
  */
 export const CHECK_PARTS = `if is_wrapper && find_parts && [ -n "$wanted" ]; then
   settle; own=$state
   if is_down; then
-    check_parts
+    check_parts; alive=\${alive:-$failing}
     [ -z "$alive" ] || { printf '%s\\n' "the unit is not active, but its part $alive runs"; exit 1; }
   else
     check_parts; fail_if_crashed
