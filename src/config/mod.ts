@@ -38,6 +38,7 @@ export {
   type InterfaceFacts,
   type KeysFileFacts,
 } from "./host/host.ts";
+export { missingRequirements, type Requirement, requirementsOf } from "./host/requirements.ts";
 export { explainInvalidAttributeName } from "./schema/constraint_values.ts";
 export {
   type ChangedHealthCheck,

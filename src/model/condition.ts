@@ -89,6 +89,7 @@ export const CONDITIONS = {
   readiness_unknown: notice("partition", "Test a move to the node"),
   port_closed: warning("partition", "Open the port in the node's firewall"),
   files_differ: warning("partition", "Copy the correct files to the other nodes"),
+  file_missing: warning("partition", "Install the file or program, or correct cluster.toml"),
   comparison_incomplete: notice("partition", "Fix the cause, or list fewer files in compare"),
   failover_impossible: warning("partition", "Make another node available"),
   failover_config_mismatch: critical("partition", "Make the cluster.toml files identical"),

@@ -48,3 +48,6 @@ export const isDraining = (
 export type DrainEnd =
   | { readonly kind: "finished" | "returned" | "expired" }
   | { readonly kind: "failed"; readonly why: string };
+
+/** The locations of `nft`, which installs the rules of a drain. */
+export const NFT_PATHS: readonly [string, ...string[]] = ["/usr/sbin/nft", "/sbin/nft"];

@@ -35,11 +35,7 @@ import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
-import {
-  type Finding,
-  findSlowStoppingServices,
-  warningForSlowStoppingService,
-} from "./slow_stop.ts";
+import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
 import type { CliIo } from "../io.ts";
 
 export const checkCommand: Command = {
@@ -51,6 +47,8 @@ export const checkCommand: Command = {
     `split-brain protection follows. FILE defaults to ${DEFAULT_CONFIG_PATH}. On a cluster node, ` +
     "the\n" +
     "command also checks the network interfaces, the keys file and the agents.\n" +
+    "--strict accepts advice on a known service, and a missing file or program of a\n" +
+    "check, preflight, compare, drain or alert command.\n" +
     "--against previews a rolling reload: which changes apply immediately, which wait for " +
     "all nodes,\n" +
     "which resources restart and which guarantees become weaker. The exit status is 75 if " +
@@ -66,7 +64,7 @@ export const checkCommand: Command = {
     { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
     { name: "keys", value: "FILE", help: "Check FILE in place of the configured keys file" },
     { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },
-    { name: "strict", help: "Treat warnings as errors, except advice on a known service" },
+    { name: "strict", help: "Treat warnings as errors, except advice" },
     {
       name: "against",
       value: `FILE|${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}`,
@@ -254,7 +252,7 @@ async function givenKeysProblems(given: ParsedArgs, io: CliIo): Promise<readonly
 }
 
 const hasFailed = (problems: readonly ConfigProblem[], given: ParsedArgs): boolean =>
-  problems.some(({ severity, isAdvice }: Finding) =>
+  problems.some(({ severity, isAdvice }) =>
     severity === "error" || (given.flags.has("strict") && !isAdvice)
   );
 

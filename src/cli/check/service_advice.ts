@@ -1,5 +1,5 @@
 /** Warns of configurations that do not suit a known service. */
-import type { ConfigParseResult } from "../../config/mod.ts";
+import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   healthCheckEndpoint,
@@ -11,7 +11,6 @@ import {
 import type { CliIo } from "../io.ts";
 import { findDataPlaces } from "./data_places.ts";
 import { blocksSilentClients, serviceKindOf } from "./known_services.ts";
-import type { Finding } from "./slow_stop.ts";
 
 /**
  * The findings are advice, because a Galera cluster or a read-only share is a valid exception.
@@ -22,8 +21,8 @@ export async function adviseOnServices(
   node: NodeName | null,
   file: string,
   io: Pick<CliIo, "runTool">,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
+): Promise<readonly ConfigProblem[]> {
+  const findings: ConfigProblem[] = [];
   for (const [index, resource] of config?.resources.entries() ?? []) {
     if (config === null || resource.agent.class !== "systemd") continue;
     const messages = {

@@ -87,13 +87,11 @@ function slowStopOf(
     : null;
 }
 
-export type Finding = ConfigProblem & { readonly isAdvice?: boolean };
-
 export function warningForSlowStoppingService(
   { resource, unit, wait, remedy, isAdvice }: SlowStoppingService,
   { config, locate }: ConfigParseResult,
   file: string,
-): Finding {
+): ConfigProblem {
   const message = `Slow stop: ${unit} ${wait} and refuses new clients meanwhile, so a move can ` +
     `cause an outage. Set ${remedy} with systemctl edit ${unit}, ` +
     "or set stateless = true if the service may run on all nodes";

@@ -15,6 +15,8 @@ export interface HostFileLookup {
   readonly fileExists: (path: string) => boolean;
   /** Returns a command's location on the PATH, or null if it is not found. */
   readonly commandPath: (name: string) => string | null;
+  /** Resolves the symbolic links in a path, also if their target is missing. */
+  readonly followLinks?: (path: string) => string;
 }
 
 /** Returns the reason why an agent cannot run on this host, or null if it can. */

@@ -14,8 +14,9 @@ import { ipAddressesAddedByResource } from "../check/addresses.ts";
 import { explainMissingAgent } from "./agent_files.ts";
 import { type AgentMetadataByName, checkAgainstAgentMetaData } from "./agents.ts";
 import { explainExposedSecretFile } from "./path_trust.ts";
-import { checkHostPrerequisites, type HostFilePermissionLookup } from "./host_safety.ts";
+import { checkSecretFiles, type HostFilePermissionLookup } from "./host_safety.ts";
 import { findInsecureFilePermissions } from "./host_trust.ts";
+import { missingRequirements, requirementsOf } from "./requirements.ts";
 import type { ConfigParseResult } from "../parse.ts";
 import { type ConfigProblem, ConfigProblemList } from "../toml/problem.ts";
 
@@ -50,12 +51,15 @@ export interface KeysFileFacts {
 /**
  * Returns the configuration's problems on this host. The list is empty if the file itself has
  * errors.
+ * @param omitsAdvice is for the daemon, which must not touch a `compare` path, because a mount may
+ * hang. Its readiness verification reports these requirements.
  */
 export function checkConfigAgainstHost(
   parsed: ConfigParseResult,
   node: NodeName,
   facts: HostFacts,
   file: string,
+  { omitsAdvice = false }: { readonly omitsAdvice?: boolean } = {},
 ): readonly ConfigProblem[] {
   const { config, locate } = parsed;
   if (config === null) return [];
@@ -68,8 +72,13 @@ export function checkConfigAgainstHost(
   if (keysProblem !== null) problems.error(locate(["cluster", "keys"]), keysProblem);
   const isWitness = config.nodes.some((each) => each.name === node && each.witness);
   const resources = isWitness ? [] : config.resources;
+  const required = requirementsOf(config, node)
+    .filter(({ severity }) => !omitsAdvice || severity !== "advice");
+  for (const { severity, key, message } of missingRequirements(required, resources, facts)) {
+    problems[severity](locate(key), message);
+  }
   const risks = [
-    ...checkHostPrerequisites(config, node, facts),
+    ...checkSecretFiles(config, facts),
     ...findInsecureFilePermissions(config, node, facts, file),
     ...checkAgainstAgentMetaData({ ...config, resources }, node, facts.agents ?? new Map()),
   ];
@@ -128,15 +137,10 @@ function checkLink(
   index: number,
   node: NodeName,
   { locate }: ConfigParseResult,
-  { interfaces, fileExists }: HostFacts,
+  { interfaces }: HostFacts,
   problems: ConfigProblemList,
 ): void {
-  if (link.kind === "serial") {
-    const device = link.devices[node];
-    if (device === undefined || fileExists(device)) return;
-    const where = locate(["link", index]);
-    return problems.error(where, `Cannot use link ${link.name}: this host has no ${device}`);
-  }
+  if (link.kind === "serial") return;
   const at = locate(["link", index, link.interfaces ? "interfaces" : "interface"]);
   const found = interfaces.find(({ name }) => name === linkInterfaceOnNode(link, node));
   if (found === undefined) {

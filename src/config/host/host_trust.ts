@@ -10,13 +10,12 @@ import {
 } from "../../model/mod.ts";
 import { agentPath } from "./agent_files.ts";
 import {
-  fenceAgentPath,
   type HostFilePermissionLookup,
   type HostPrerequisiteProblem,
   hostPrerequisiteWarning,
-  resolveProgramPath,
 } from "./host_safety.ts";
 import { explainUntrustedPath, isReadableByOthers } from "./path_trust.ts";
+import { arbiterFiles, fenceAgentNames, resolveProgramPath } from "./requirements.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 /**
@@ -55,7 +54,7 @@ export function findInsecureFilePermissions(
         ? warnIfModifiable(
           ["fence", index, "agent"],
           `the agent of fence device ${name}`,
-          fenceAgentPath(agent, host),
+          fenceAgentNames(agent).flatMap((one) => resolveProgramPath(one, host) ?? [])[0] ?? null,
           host,
         )
         : []
@@ -92,19 +91,12 @@ export function findInsecureFilePermissions(
     ),
     ...arbiter === null
       ? []
-      : FILES.flatMap(([key, property]) =>
-        warnIfModifiable(["arbiter", key], key, arbiter[property], host)
+      : arbiterFiles(arbiter).flatMap(([key, path]) =>
+        warnIfModifiable(["arbiter", key], key, path, host)
       ),
     ...openSecrets(config, node, host, file),
   ];
 }
-
-const FILES = [
-  ["password_file", "passwordFile"],
-  ["ca_file", "caFile"],
-  ["cert_file", "certFile"],
-  ["key_file", "keyFile"],
-] as const;
 
 /**
  * Warns of resource agents that non-root users can modify. Each agent is reported once, at the

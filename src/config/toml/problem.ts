@@ -19,6 +19,8 @@ export interface ConfigProblem {
    * omitted.
    */
   readonly count?: number;
+  /** Marks a warning that `hb check --strict` accepts. */
+  readonly isAdvice?: boolean;
 }
 
 /** A key or a form of value, and the first release that accepts it. */
@@ -56,6 +58,14 @@ interface Kind {
   more: LineAndColumn | null;
 }
 
+type Level = ConfigProblem["severity"] | "advice";
+
+/** @param kind a level, or the name of a counter, which begins with its level. */
+const severityOf = (kind: string): Pick<ConfigProblem, "severity" | "isAdvice"> =>
+  kind.startsWith("advice")
+    ? { severity: "warning", isAdvice: true }
+    : { severity: kind.startsWith("error") ? "error" : "warning" };
+
 /** Collects the problems of one file, and limits the number of similar ones. */
 export class ConfigProblemList {
   readonly #file: string;
@@ -74,6 +84,10 @@ export class ConfigProblemList {
 
   warning(at: LineAndColumn, message: string): void {
     this.#add("warning", at, message);
+  }
+
+  advice(at: LineAndColumn, message: string): void {
+    this.#add("advice", at, message);
   }
 
   /** Records syntax that is a problem only for an older hb. */
@@ -97,10 +111,9 @@ export class ConfigProblemList {
     const more = [...this.#kinds].flatMap(
       ([kind, { count: all, more }]): readonly ConfigProblem[] => {
         if (more === null) return [];
-        const severity = kind.startsWith("error") ? "error" : "warning";
         const count = all - MAX_REPORTED_PER_KIND;
         const message = `and ${formatCount(count)} more of this kind`;
-        return [{ severity, file: this.#file, ...more, message, count }];
+        return [{ ...severityOf(kind), file: this.#file, ...more, message, count }];
       },
     );
     return [...this.#problems, ...more].toSorted((one, other) =>
@@ -109,7 +122,7 @@ export class ConfigProblemList {
   }
 
   #add(
-    severity: ConfigProblem["severity"],
+    severity: Level,
     { line, column }: LineAndColumn,
     message: string,
   ): void {
@@ -121,14 +134,20 @@ export class ConfigProblemList {
       return;
     }
     const shown = escapeUnprintable(withoutSecret(message));
-    this.#problems.push({ severity, file: this.#file, line, column, message: shown });
+    this.#problems.push({
+      ...severityOf(severity),
+      file: this.#file,
+      line,
+      column,
+      message: shown,
+    });
   }
 
   /**
    * Returns the counter that this message shares with similar messages. Once `MAX_KINDS` counters
    * exist, all new kinds of message share one counter per severity.
    */
-  #kindOf(severity: ConfigProblem["severity"], message: string): Kind {
+  #kindOf(severity: Level, message: string): Kind {
     const reason = `${severity} ${reasonOf(message)}`;
     const name = this.#kinds.has(reason) || this.#kinds.size < MAX_KINDS ? reason : severity;
     const kind = this.#kinds.get(name) ?? { count: 0, more: null };

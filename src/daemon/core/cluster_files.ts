@@ -112,6 +112,7 @@ async function clusterFilesOf(
     self,
     collectHostFacts(parsed.config.keysFile),
     path,
+    { omitsAdvice: true },
   );
   const fatal = when === "reload" ? found : fatalHostProblems(parsed, parsed.config, self, path);
   const problems = [...parsed.problems, ...found];
@@ -159,7 +160,9 @@ function fatalHostProblems(
   path: string,
 ): readonly ConfigProblem[] {
   const bare = { ...parsed, config: { ...config, links: [], resources: [], status: {} } };
-  return checkConfigAgainstHost(bare, self, collectHostFacts(config.keysFile), path);
+  return checkConfigAgainstHost(bare, self, collectHostFacts(config.keysFile), path, {
+    omitsAdvice: true,
+  });
 }
 
 async function readKeys(path: string): Promise<Result<ClusterKeys, readonly string[]>> {

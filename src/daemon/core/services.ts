@@ -2,6 +2,7 @@
  * The services that run beside the engine, such as the watchdog, the arbiter client, pings and
  * alerts. They follow the active configuration.
  */
+import { requirementsOf } from "../../config/mod.ts";
 import {
   type AlertConfig,
   type ClusterConfig,
@@ -101,6 +102,7 @@ export class DaemonBackgroundServices {
       () => collectHostFacts(this.config.keysFile),
       new PrivateRunDirectory(logProblem),
       turn,
+      () => requirementsOf(this.config, self),
     );
     this.udpFlows = new UdpFlowSweeper(
       () => addressesOfVipResources(this.config.resources),

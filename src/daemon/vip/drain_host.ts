@@ -7,7 +7,7 @@ import {
   refuse,
   type Result,
 } from "../../base/mod.ts";
-import type { Millis } from "../../model/mod.ts";
+import { type Millis, NFT_PATHS } from "../../model/mod.ts";
 import { listTcpPeers, resetTcpConnections, type TcpPeer } from "../../host/net/connections.ts";
 import {
   addAddressToInterface,
@@ -36,7 +36,7 @@ const RT_SCOPE_HOST = 254;
 /** Returns null on success, or the problem. */
 export async function runNft(script: string): Promise<string | null> {
   const outcome = await runProgram(
-    { programs: ["/usr/sbin/nft", "/sbin/nft"], args: ["-f", "-"], env: CHILD_PROCESS_BASE_ENV },
+    { programs: NFT_PATHS, args: ["-f", "-"], env: CHILD_PROCESS_BASE_ENV },
     { timeout: NFT_TIMEOUT, input: script },
   );
   if (outcome.kind === "notSpawned") return `nft cannot run (${outcome.why}); install nftables`;

@@ -2,7 +2,7 @@
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
 import { readNetworkInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
-import { readPathComponentPermissions } from "./path.ts";
+import { followLinks, readPathComponentPermissions } from "./path.ts";
 import { statOrNull } from "../file/stat.ts";
 import { describeReadError } from "../file/text_file.ts";
 
@@ -26,6 +26,7 @@ export function collectHostFacts(keysFile: string): HostFacts {
     })),
     keysFile: keysFileFacts(keysFile),
     fileExists,
+    followLinks,
     wayTo: readPathComponentPermissions,
     self: { uid: Deno.uid() ?? 0, gid: Deno.gid() ?? 0 },
     commandPath: (name) =>

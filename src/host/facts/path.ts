@@ -2,6 +2,7 @@
  * Lists the directories and symbolic links that lead to a file. A user who can modify any of them
  * can replace the file.
  */
+import { dirname, resolve } from "node:path";
 import type { PathPermissions } from "../../config/mod.ts";
 
 /** The kernel's limit on nested symbolic links (path_resolution(7)). */
@@ -73,4 +74,17 @@ function unknownId(): number | null {
     unknown = null;
   }
   return unknown;
+}
+
+/** Resolves the symbolic links in an absolute path, also if their target is missing. */
+export function followLinks(path: string, limit: number = MAX_LINKS): string {
+  for (let prefix = path; prefix !== dirname(prefix) && limit > 0; prefix = dirname(prefix)) {
+    try {
+      const target = Deno.readLinkSync(prefix) + path.slice(prefix.length);
+      return followLinks(resolve(dirname(prefix), target), limit - 1);
+    } catch {
+      // This component is missing, or is no link.
+    }
+  }
+  return path;
 }

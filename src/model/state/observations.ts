@@ -56,6 +56,8 @@ export const OBSERVATIONS_SCHEMA = v.object({
   /** A port is omitted if its state is unknown. */
   firewall: v.array(FIREWALL_VERDICT),
   files: v.array(FILE_DIGESTS),
+  /** Describes each file or program that a key needs and the host lacks. Absent if empty. */
+  missing: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
   /** Describes each limit or error that left the observations incomplete. */
   gaps: v.array(LENGTH_LIMITED_TEXT_SCHEMA),
 });

@@ -143,6 +143,49 @@ Deno.test("hb check warns of a slow stop, but the stock nginx unit passes --stri
   }
 });
 
+Deno.test("hb check names each missing file or program, and --strict still passes", async () => {
+  const text = toml(
+    ["n1"],
+    `[[group]]
+name = "web"
+members = ["front", "app"]
+[[resource]]
+name = "front"
+agent = "hb:vip"
+params = { address = "10.0.0.10/24", drain = "60s" }
+[[resource]]
+name = "app"
+agent = "systemd:app"
+stateless = true
+preflight = ["/no/preflight"]
+compare = ["/etc/app", "/no/*.conf"]
+check = { command = ["/no/check", "--password=x7"] }
+[[resource]]
+name = "api"
+agent = "systemd:api"
+check = { http = "https://127.0.0.1/", ca_file = "/no/ca.pem" }
+[[alert]]
+name = "ops"
+command = "/no/alert"
+`,
+  );
+  const io = fakeIo({ files: { "/c.toml": text, "/keys": KEYS } });
+  const fileExists = (path: string): boolean => !/^\/no\/|nft$/.test(path);
+  const hostFacts: typeof io.hostFacts = (keys) => ({ ...io.hostFacts(keys), fileExists });
+  const code = await main(["check", "/c.toml", "--strict"], { ...io, hostFacts });
+  const printed = io.printed.join("\n");
+  assertEquals(printed.match(/(?<=warning: .*(cannot find|needs) )[^;]+/g), [
+    "nft",
+    "/no/preflight",
+    "/no/*.conf",
+    "/no/check",
+    "/no/ca.pem",
+    "/no/alert",
+  ]);
+  assertStringIncludes(printed, "compare takes no patterns");
+  assertEquals(code, 0, printed);
+});
+
 Deno.test("hb check reports every error with its line and column, and exits with 78", async () => {
   const { code, text } = await check(toml(["n1", "n2"], "intreval = 3\n[satus]\n"));
   assertEquals(code, 78);

@@ -1,7 +1,7 @@
 /** Hashes the files that each resource lists in `compare`. */
 import type { Result } from "../../../base/mod.ts";
-import { type ComparedFiles, mountPointOf, type ObservedHost } from "../../../engine/node/mod.ts";
-import { FILE_SYSTEM_AGENT, type ResourceConfig } from "../../../model/mod.ts";
+import type { ComparedFiles, ObservedHost } from "../../../engine/node/mod.ts";
+import { FILE_SYSTEM_AGENT, mountPointOf, type ResourceConfig } from "../../../model/mod.ts";
 import { type FileHashes, hashFiles } from "../../../host/file/file_hashes.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 

@@ -1,9 +1,9 @@
 /**
- * Gathers the facts for this node's observations: its listening sockets, its firewall and its
- * files. Each has its own task, so that a hung mount or firewalld delays nothing else.
+ * Gathers the facts for this node's observations: its listening sockets, its firewall, its
+ * files and the requirements that it lacks. Each has its own task, so that a hung mount or firewalld delays nothing else.
  */
 import { getOrInsertComputed, ok, refuse } from "../../../base/mod.ts";
-import type { InterfaceFacts } from "../../../config/mod.ts";
+import type { InterfaceFacts, Requirement } from "../../../config/mod.ts";
 import {
   type ClientFirewall,
   NOTHING_OBSERVED,
@@ -29,6 +29,7 @@ import { placesOfVirtualIp } from "./vip_places.ts";
 import { hashComparedFiles } from "./files.ts";
 import { FirewallWatch } from "./firewall_watch.ts";
 import { ListenerScanner } from "./listeners.ts";
+import { findMissingRequirements } from "./requirements.ts";
 
 const INTERVAL: Millis = 10_000;
 /** The delay before the scan that confirms a new socket. */
@@ -72,16 +73,23 @@ export class HostObserver {
     "the file scan",
     () => this.#update({ files: [], fileGaps: [`the files: ${BUG}`] }),
   );
+  readonly #requirementTask = new PeriodicTask(
+    (isCancelled) => this.#testRequirements(isCancelled),
+    "the check of required files",
+    () => this.#update({ missing: refuse(BUG) }),
+  );
 
   constructor(
     private readonly self: NodeName,
     private readonly interfaces: () => readonly InterfaceFacts[],
     private readonly report: (facts: ObservedHost) => void,
+    private readonly requirements: () => readonly Requirement[] = () => [],
   ) {}
 
   /** Adopts the resources and reports the sockets now, so that a planned move sees fresh facts. */
   async refresh(resources: readonly ResourceConfig[]): Promise<void> {
     if (resources !== this.#resources) guard.run(PORT_SCAN, () => this.#configure(resources));
+    this.#requirementTask.runNow();
     if (this.#listeners === null) return;
     await awaitWithTimeout(REFRESH_LIMIT, this.#scanListeners(true));
   }
@@ -89,6 +97,7 @@ export class HostObserver {
   close(): void {
     this.#isClosed = true;
     for (const task of [this.#listenerTask, this.#firewallTask, this.#fileTask]) task.close();
+    this.#requirementTask.close();
   }
 
   #configure(resources: readonly ResourceConfig[]): void {
@@ -148,6 +157,14 @@ export class HostObserver {
     }));
     this.#update({ firewalls: ok(firewalls) });
     return INTERVAL;
+  }
+
+  /** Each readiness verification runs this, so it sets no timer. */
+  async #testRequirements(isCancelled: () => boolean): Promise<Millis> {
+    const missing = await findMissingRequirements(this.requirements(), this.#resources, run);
+    const isNews = this.#facts.missing !== undefined || !missing.ok || missing.value.length > 0;
+    if (isNews && !isCancelled()) this.#update({ missing });
+    return Infinity;
   }
 
   async #hashFiles(isCancelled: () => boolean): Promise<Millis> {

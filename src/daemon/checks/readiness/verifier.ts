@@ -2,7 +2,7 @@
  * Checks whether this node would be able to start its resources. The check is due every minute, and
  * after a network interface changes.
  */
-import type { HostFacts } from "../../../config/mod.ts";
+import type { HostFacts, Requirement } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
 import {
   type EngineInput,
@@ -41,11 +41,13 @@ export class StartPrerequisiteVerifier {
     private readonly host: () => HostFacts,
     private readonly privateRun: Pick<PrivateRunDirectory, "wrap">,
     private readonly turn: (input: EngineInput) => void,
+    requirements?: () => readonly Requirement[],
   ) {
     this.#observer = new HostObserver(
       self,
       () => host().interfaces,
       (facts) => turn({ kind: "hostObserved", facts }),
+      requirements,
     );
   }
 

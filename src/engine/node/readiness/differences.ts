@@ -14,6 +14,8 @@ export interface NodeDifferences {
   readonly closedPorts?: readonly ClosedPort[];
   /** A difference between two nodes is listed under the later one. */
   readonly differentFiles?: readonly FileDifference[];
+  /** Describes each file or program that a key needs and the node lacks. */
+  readonly missing?: readonly string[];
   /** Describes what the node could not compare. */
   readonly notCompared?: readonly string[];
 }
@@ -45,6 +47,7 @@ export function differencesOf(
   return {
     ...closedPorts.length > 0 && { closedPorts },
     ...differentFiles.length > 0 && { differentFiles },
+    ...own.missing && { missing: own.missing },
     ...own.gaps.length > 0 && { notCompared: own.gaps },
   };
 }

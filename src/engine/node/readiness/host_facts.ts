@@ -43,6 +43,11 @@ export interface ObservedHost {
   readonly files: readonly ComparedFiles[];
   /** Describes the files that were skipped. */
   readonly fileGaps: readonly string[];
+  /** The files and programs that the configuration needs and this host lacks. */
+  readonly missing?: Result<
+    readonly { readonly resource?: ResourceId; readonly message: string }[],
+    string
+  >;
 }
 
 export const NOTHING_OBSERVED: ObservedHost = {

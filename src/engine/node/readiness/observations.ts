@@ -4,7 +4,7 @@
  * Only an occupied port affects placement, through the node's readiness. A closed port and a
  * different file are warnings, because a degraded service is better than none.
  */
-import { getOrInsertComputed } from "../../../base/mod.ts";
+import { getOrInsertComputed, ok } from "../../../base/mod.ts";
 import { ipAddressesAddedByResource } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -112,7 +112,7 @@ export class ObservationTracker {
     const { resources } = this.executor.changesSince(0, now);
     const peers = this.membership.names.filter((node) => node !== this.self)
       .flatMap((node) => this.#peerReport(node) ?? []);
-    const { listeners, firewalls, files, fileGaps } = this.#host;
+    const { listeners, firewalls, files, fileGaps, missing = ok([]) } = this.#host;
     const ports = portsInUse(listeners.ok ? listeners.value : [], (id) => isStarted(resources, id));
     for (const { resource } of ports) this.#served.add(resource);
     this.#learnPorts(config, ports.slice(0, MAX_PORTS), resources, peers, now);
@@ -129,10 +129,14 @@ export class ObservationTracker {
       ports: ports.slice(0, MAX_PORTS),
       firewall: firewall.slice(0, MAX_PORTS),
       files: compared.files,
+      missing: (missing.ok ? missing.value : [])
+        .filter(({ resource }) => resource === undefined || mayRun(resource))
+        .map(({ message }) => message),
       gaps: [
         ...listeners.ok ? [] : [`the ports: ${listeners.problem}`],
         ...firewalls.ok ? [] : [`the firewall: ${firewalls.problem}`],
         ...isTruncated ? [`more than ${MAX_PORTS} ports`] : [],
+        ...missing.ok ? [] : [`the required files: ${missing.problem}`],
         ...fileGaps,
         ...compared.gaps,
       ],
@@ -224,19 +228,21 @@ export class ObservationTracker {
     }));
   }
 
-  #publish({ gaps, ...rest }: Observations): void {
-    const unlisted = gaps.length - MAX_GAPS;
+  #publish({ gaps, missing = [], ...rest }: Observations): void {
     const next = {
       ...rest,
-      gaps: [
-        ...gaps.slice(0, MAX_GAPS).map((gap) => truncateWithEllipsis(gap, MAX_GAP_LENGTH)),
-        ...unlisted > 0 ? [`${unlisted} more items`] : [],
-      ],
+      ...missing.length > 0 && { missing: shortened(missing) },
+      gaps: shortened(gaps),
     };
     const isSame = JSON.stringify(next) === JSON.stringify(this.#report ?? NO_OBSERVATIONS);
     if (!isSame) this.#report = next;
   }
 }
+
+const shortened = (texts: readonly string[]): readonly string[] => [
+  ...texts.slice(0, MAX_GAPS).map((text) => truncateWithEllipsis(text, MAX_GAP_LENGTH)),
+  ...texts.length > MAX_GAPS ? [`${texts.length - MAX_GAPS} more items`] : [],
+];
 
 function isStarted(resources: Resources, id: ResourceId): boolean {
   const report = resources[id];

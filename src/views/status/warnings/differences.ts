@@ -18,7 +18,8 @@ const LISTED = 5;
 
 export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Condition[] =>
   nodes.flatMap(({ name, readiness }) => {
-    const { closedPorts = [], differentFiles = [], notCompared = [] } = readiness ?? {};
+    const { closedPorts = [], differentFiles = [], missing = [], notCompared = [] } = readiness ??
+      {};
     const byResource = Map.groupBy(differentFiles, ({ resource }) => resource);
     return [
       ...closedPorts.map((port) =>
@@ -30,6 +31,12 @@ export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Co
       ...[...byResource].map(([resource, files]) =>
         conditionOf("files_differ", describeFiles(name, resource, files), { node: name, resource })
       ),
+      // One condition for each node, because conditions with the same subject share a key.
+      ...missing.length === 0 ? [] : [
+        conditionOf("file_missing", `File or program missing on ${name}: ${missing.join(". ")}`, {
+          node: name,
+        }),
+      ],
       ...notCompared.map((gap) =>
         conditionOf(
           "comparison_incomplete",

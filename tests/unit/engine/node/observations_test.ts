@@ -341,3 +341,16 @@ Deno.test("the report names one different file among a thousand, and stays small
   assert(JSON.stringify(sent[0]).length < 9500);
   assert(found[0]?.path !== null && found.at(-1)?.path === null);
 });
+
+Deno.test("a missing file or program is a warning on all nodes, and refuses no move", () => {
+  const cluster = new Cluster();
+  cluster.observe(n2, { missing: ok([{ resource: vip, message: "drain needs nft" }]) });
+  const { code, line } = nagiosResultOf(statusDocumentOf(cluster.snapshot(n1)));
+  assertEquals(code, 1);
+  assertMatch(line, /File or program missing on n2: drain needs nft/);
+  assertEquals(cluster.rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);
+  cluster.rig.run(5000);
+  assertEquals(cluster.rig.runsOn(n2), ["vip", "nginx"]);
+  cluster.observe(n2, { missing: ok([]) });
+  assertEquals(warnOfDifferences(cluster.snapshot(n1)), []);
+});
