@@ -53,6 +53,7 @@ export * from "./config/resource_options.ts";
 export * from "./state/on_fail.ts";
 export * from "./state/retry.ts";
 export * from "./config/revision.ts";
+export * from "./config/mail_servers.ts";
 export * from "./config/mount_point.ts";
 export * from "./config/notify.ts";
 export * from "./config/rule.ts";

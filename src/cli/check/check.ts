@@ -15,6 +15,7 @@ import {
 import {
   asNodeName,
   type ClusterConfig,
+  isMailServer,
   type NodeName,
   sbdFenceDevicesTargeting,
 } from "../../model/mod.ts";
@@ -112,6 +113,7 @@ export const checkCommand: Command = {
       const promises = guaranteesOf(parsed.config);
       if (errors.length === 0) io.print(riskLines(promises));
       conditionAlertAdvice(parsed.config).forEach((line) => io.print(line));
+      mailServerAdvice(parsed.config).forEach((line) => io.print(line));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, io);
         io.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);
@@ -136,6 +138,15 @@ const conditionAlertAdvice = ({ alerts }: ClusterConfig): readonly string[] =>
     'No alert reports a split brain or a loss of quorum. Add "condition" to the key on of an ' +
     "[[alert]], once all nodes run this version of hb.",
   ];
+
+function mailServerAdvice({ alerts, resources }: ClusterConfig): readonly string[] {
+  const server = resources.find(isMailServer)?.id;
+  return server === undefined || alerts.every(({ mail }) => mail === null) ? [] : [
+    `Mail alerts depend on ${server}, which hb manages. A node where it is stopped sends them to ` +
+    `port 25 of its virtual IP, so ${server} must relay mail from all nodes. To be alerted while ` +
+    "it runs nowhere, add an [[alert]] with a webhook or a command.",
+  ];
+}
 
 /** Returns the node to run the host checks for, or null if this host is not a cluster node. */
 function nodeOf(given: ParsedArgs, config: ClusterConfig | null, io: CliIo): NodeName | null {

@@ -3,10 +3,12 @@
  * queue and receives its events in order. A target that hangs or fails delays neither other targets
  * nor the engine.
  */
-import { type AlertConfig, type Instant, SENDMAIL_PATH } from "../../model/mod.ts";
+import { type AlertConfig, type Instant, type Millis, SENDMAIL_PATH } from "../../model/mod.ts";
 import { type Alert, formatAlertMail, formatAlertWebhookBody } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { type MailOptions, MailSender } from "./mail.ts";
 import { type WebhookOptions, WebhookSender } from "./webhook.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 
@@ -15,6 +17,9 @@ import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
  * that a mass failover cannot displace a fencing alert.
  */
 const MAX_WAITING = 100;
+
+/** The longest time that an exit waits for mail to reach a server or the local queue. */
+const MAIL_EXIT_LIMIT: Millis = 3000;
 
 /** The Pacemaker version whose alert interface hb implements. */
 const VERSION = "2.1.5";
@@ -35,13 +40,15 @@ interface QueuedAlert extends Alert {
   readonly recipient: string;
 }
 
-export interface AlertDispatcherOptions extends WebhookOptions {
+export interface AlertDispatcherOptions extends WebhookOptions, MailOptions {
   readonly sendmail?: string;
 }
 
 export class AlertDispatcher {
   readonly #queues = new Map<string, Queue>();
   readonly #webhooks: WebhookSender;
+  readonly #mail: MailSender;
+  readonly #pendingMail = new Set<Promise<void>>();
   #sequence = 0;
 
   /**
@@ -50,9 +57,14 @@ export class AlertDispatcher {
    */
   constructor(
     private readonly logError: (text: string) => void,
-    private readonly options: AlertDispatcherOptions = {},
+    options: AlertDispatcherOptions = {},
   ) {
     this.#webhooks = new WebhookSender(options);
+    const { sendmail = SENDMAIL_PATH } = options;
+    this.#mail = new MailSender(
+      (message, timeout) => run([sendmail, "-t", "-i"], {}, timeout, message),
+      options,
+    );
   }
 
   /**
@@ -81,9 +93,13 @@ export class AlertDispatcher {
     }));
   }
 
-  /** Aborts pending webhook requests. Running programs continue. */
+  /** Aborts pending webhook requests, and briefly waits for mail. Running programs continue. */
   async close(): Promise<void> {
-    await this.#webhooks.close();
+    this.#mail.hurry();
+    await Promise.all([
+      this.#webhooks.close(),
+      awaitWithTimeout(MAIL_EXIT_LIMIT, Promise.allSettled(this.#pendingMail)),
+    ]);
   }
 
   /** Drops the empty queues of targets that are no longer configured. */
@@ -115,7 +131,9 @@ export class AlertDispatcher {
       else logProblem(why);
       queue.waiting.shift();
     });
-    await queue.last;
+    const { last } = queue;
+    if (alert.mail !== null) this.#pendingMail.add(last);
+    await last.finally(() => this.#pendingMail.delete(last));
   }
 
   /**
@@ -128,8 +146,8 @@ export class AlertDispatcher {
       return this.#webhooks.post(alert, formatAlertWebhookBody(queued), queued.at);
     }
     if (mail !== null) {
-      const { sendmail = SENDMAIL_PATH } = this.options;
-      return run([sendmail, "-t", "-i"], {}, timeout, formatAlertMail(queued, mail));
+      const format = (to: readonly string[]): string => formatAlertMail(queued, to);
+      return this.#mail.send({ to: mail, format, at: queued.at, timeout });
     }
     const facts = { kind: queued.kind, ...queued.facts, recipient: queued.recipient };
     const variables = Object.entries(facts).map(([fact, value]) => [`CRM_alert_${fact}`, value]);

@@ -609,7 +609,7 @@ export class Daemon {
     this.#services.close(code !== 1);
     // Wait for the notify scripts only after closing the services, which normally disarms the
     // watchdog. Otherwise a slow script could let the watchdog reset the host.
-    await this.#notifier.close();
+    await Promise.all([this.#notifier.close(), this.#services.closeAlerts()]);
     this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);
     this.#logger.error(`Cannot re-execute the daemon: ${await this.signals.reexec()}`);

@@ -15,6 +15,7 @@ import type { ClusterStatusSnapshot, EngineInput } from "../../engine/node/mod.t
 import { type Alert, alertForEvent, type SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { SystemdDropInWriter } from "../agent/unit_overrides.ts";
 import { AlertDispatcher } from "../alert/alerts.ts";
+import { findStoppedMailServer } from "../alert/mail.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { guard } from "../../host/system/guard.ts";
 import { missingSwapProtectionWarning } from "./swap.ts";
@@ -108,7 +109,10 @@ export class DaemonBackgroundServices {
       () => addressesOfVipResources(this.config.resources),
       logProblem,
     );
-    this.#alerts = new AlertDispatcher(logProblem);
+    this.#alerts = new AlertDispatcher(logProblem, {
+      stoppedMailServer: () =>
+        guard.run(ALERTS, () => findStoppedMailServer(this.config, snapshot)) ?? null,
+    });
     this.#units = new SystemdDropInWriter(logProblem);
     this.#strays = new StrayCandidateScanner(
       self,
@@ -233,8 +237,13 @@ export class DaemonBackgroundServices {
     await Promise.all([this.arbiter.close(), this.#programs.close()]);
   }
 
+  /** Call it after `close`, because it can wait for a mail server. */
+  closeAlerts(): Promise<void> {
+    return guard.runAsync(ALERTS, () => this.#alerts.close());
+  }
+
   /**
-   * Closes all services, and disarms the watchdog if that is safe.
+   * Closes all other services, and disarms the watchdog if that is safe.
    * @param isIdle false if a resource could not be stopped. The watchdog then stays armed, because
    * nothing monitors that resource any more.
    */
@@ -246,7 +255,6 @@ export class DaemonBackgroundServices {
     this.#units.close();
     this.#addresses.close();
     this.udpFlows.close();
-    void this.#alerts.close();
     if (isIdle) return this.watchdog.disarm();
     if (!this.watchdog.isArmed) return;
     this.log(

@@ -186,6 +186,15 @@ command = "/no/alert"
   assertEquals(code, 0, printed);
 });
 
+Deno.test("hb check mentions that mail alerts depend on a managed mail server", async () => {
+  for (const [unit, depends] of [["exim4", true], ["nginx", false]] as const) {
+    const more = `[[resource]]\nname = "app"\nagent = "systemd:${unit}"\n` +
+      '[[alert]]\nname = "ops"\nmail = ["ops@example.org"]\n';
+    const { code, text } = await check(toml(["n1"], more), "--strict");
+    assertEquals([code, text.includes("Mail alerts depend on app")], [0, depends], text);
+  }
+});
+
 Deno.test("hb check reports every error with its line and column, and exits with 78", async () => {
   const { code, text } = await check(toml(["n1", "n2"], "intreval = 3\n[satus]\n"));
   assertEquals(code, 78);
