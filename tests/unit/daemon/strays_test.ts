@@ -9,7 +9,7 @@ import {
   indexResourcesByVirtualIp,
 } from "../../../src/daemon/checks/strays/addresses.ts";
 import { ActiveOrEnabledSystemdUnitFinder } from "../../../src/daemon/checks/strays/units.ts";
-import { singleInstanceResources } from "../../../src/model/mod.ts";
+import { interfaceOfStray, singleInstanceResources } from "../../../src/model/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import { n1 } from "../views/status/documents.ts";
@@ -31,7 +31,7 @@ function found(agent: string, params: Readonly<Record<string, string>>): readonl
     indexResourcesByVirtualIp([resource(agent, params)]),
     interfaces,
   )
-    .map((stray) => `${stray.name} ${stray.interface}`);
+    .map((stray) => `${stray.name} ${interfaceOfStray(stray)}`);
 }
 
 Deno.test("the scan for stray virtual IPs ignores loopback and tunnel interfaces unless the resource is configured to use them", () => {
