@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
+import { readSmtpReply } from "../../host/net/smtp_reply.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
@@ -20,8 +21,6 @@ export interface Rejections {
   readonly recipients: readonly string[];
   readonly reply: string;
 }
-
-const MAX_REPLY = 16 * 1024;
 
 /** A problem is temporary: the server was unreachable, or requested another attempt. */
 export async function submitMail(
@@ -84,22 +83,11 @@ class Session {
   async send(command: string | null): Promise<boolean> {
     let unsent = new TextEncoder().encode(command === null ? "" : `${command}\r\n`);
     while (unsent.length > 0) unsent = unsent.subarray(await this.connection.write(unsent));
-    const last = await this.#readReply();
+    const { text, last } = await readSmtpReply(this.connection);
+    this.reply = text;
     if (/^[23]/.test(last)) return true;
     if (!last.startsWith("5")) throw new Error(last);
     this.rejection = last;
     return false;
-  }
-
-  async #readReply(): Promise<string> {
-    const buffer = new Uint8Array(1024);
-    for (this.reply = ""; this.reply.length < MAX_REPLY;) {
-      const length = await this.connection.read(buffer);
-      if (length === null) throw new Error("the server closed the connection");
-      this.reply += new TextDecoder().decode(buffer.subarray(0, length));
-      const last = /^(\d{3}(?: .*)?)\r?\n/m.exec(this.reply)?.[1];
-      if (last !== undefined) return last.slice(0, 200);
-    }
-    throw new Error("the reply is not SMTP");
   }
 }
