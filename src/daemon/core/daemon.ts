@@ -288,7 +288,10 @@ export class Daemon {
       wall: wallNow,
       send: (datagram, to, messageKind) => this.#links.send(datagram, to, messageKind),
       waiting: () => this.#links.waiting(),
-      runAgent: (operation) => this.#runner.run(operation),
+      runAgent: (operation) => {
+        if (operation.action === "start") this.#services.nonlocalBind.ensure();
+        return this.#runner.run(operation);
+      },
       cancelAgent: (operation) => this.#runner.cancel(operation),
       runFence: (operation) => fencer.run(operation),
       askArbiter: (request) => this.#services.arbiter.ask(request),

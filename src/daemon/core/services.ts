@@ -35,7 +35,7 @@ import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
 import { addressesOfVipResources } from "../checks/readiness/verify.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
-import { allowNonlocalBind } from "../vip/nonlocal_bind.ts";
+import { NonlocalBind } from "../vip/nonlocal_bind.ts";
 import { VipInterfaceMonitor } from "../vip/address_interfaces.ts";
 import { UdpFlowSweeper } from "../vip/udp_flows.ts";
 import {
@@ -55,6 +55,7 @@ export class DaemonBackgroundServices {
   readonly readiness: StartPrerequisiteVerifier;
   readonly #sbd: SbdMonitor;
   readonly udpFlows: UdpFlowSweeper;
+  readonly nonlocalBind: NonlocalBind;
   readonly #alerts: AlertDispatcher;
   readonly #units: SystemdDropInWriter;
   readonly #strays: StrayCandidateScanner;
@@ -120,7 +121,8 @@ export class DaemonBackgroundServices {
       logProblem,
       snapshot,
     );
-    allowNonlocalBind(config, self, log);
+    this.nonlocalBind = new NonlocalBind(self, log);
+    this.nonlocalBind.configure(config);
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
     hostAddressTracker.configure(addressesOfVipResources(config.resources), config.links, self);
     this.#addresses = new VipInterfaceMonitor(self, hostAddressTracker, missingVipRestorer, {
@@ -187,7 +189,7 @@ export class DaemonBackgroundServices {
    */
   configure(config: ClusterConfig): void {
     this.config = config;
-    allowNonlocalBind(config, this.self, this.log);
+    this.nonlocalBind.configure(config);
     hostAddressTracker.configure(
       addressesOfVipResources(config.resources),
       config.links,
@@ -255,6 +257,7 @@ export class DaemonBackgroundServices {
     this.#units.close();
     this.#addresses.close();
     this.udpFlows.close();
+    this.nonlocalBind.close();
     if (isIdle) return this.watchdog.disarm();
     if (!this.watchdog.isArmed) return;
     this.log(
