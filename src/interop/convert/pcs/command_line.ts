@@ -32,9 +32,9 @@ export function parsePcsCommandLine(args: readonly string[]): PcsCommandLine {
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
     if (arg === "--") words.push(...rest.splice(0));
     else if (!/^-./.test(arg) || isPcsScore(arg)) words.push(arg);
-    else if (arg === "--clone" && words[0] === "resource" && words[1] === "create") {
+    else if (/^--(?:clone|master)$/.test(arg) && words[0] === "resource" && words[1] === "create") {
       // RHEL 7's spelling of the keyword. The clone's options follow it.
-      words.push("clone");
+      words.push(arg.slice(2));
     } else {
       const [, name = arg, attached] = /^(--[^=]*)=(.*)$/s.exec(arg) ?? /^(-\w)(.+)$/s.exec(arg) ??
         [];

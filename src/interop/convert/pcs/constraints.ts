@@ -169,6 +169,9 @@ function rejectDuplicate(
 
 export const readColocationAddCommand: PcsCommandToCibChanges = (command, { config }) => {
   const rest = [...command.words];
+  // RHEL 7 also accepts two resources without "with", but then no role before either.
+  const [, second, third = "="] = rest;
+  if (second !== "with" && (isPcsScore(third) || third.includes("="))) rest.splice(1, 0, "with");
   const roles = rest[1] === "with" ? [] : [`rsc-role=${rest.shift()}`];
   const [rsc = "", keyword] = rest.splice(0, 2);
   const next = rest[1] ?? "=";

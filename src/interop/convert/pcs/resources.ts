@@ -79,14 +79,26 @@ const operationElement = (
 const newOperation = (operation: PcsOperationAttributes): XmlElement =>
   operationElement({ interval: operation["name"] === "monitor" ? "60s" : "0s", ...operation });
 
+/**
+ * Converts the operands of RHEL 7's `pcs resource master [CLONE] RESOURCE`, which names the clone
+ * first, to those of `pcs resource promotable`.
+ */
+function promotableOperandsOf([first = "", ...rest]: readonly string[]): readonly string[] {
+  const [second = "meta", ...options] = rest;
+  return second === "meta" || second.includes("=")
+    ? [first, `${first}-master`, ...rest]
+    : [second, first, ...options];
+}
+
 /** The agent that a `create` command names, or the agent of the resource that is changed. */
 export function agentOfPcsCommand(
-  { name, words: [id, typed] }: PcsSubcommand<unknown>,
+  { name, words }: PcsSubcommand<unknown>,
   config: ClusterConfig | null,
 ): string | undefined {
+  const [id, typed] = name === "resource master" ? promotableOperandsOf(words) : words;
   if (name === "resource create") return typed;
   if (name === "stonith create") return typed?.replace(/^(?:stonith:)?/, "stonith:");
-  if (!/^(?:resource|stonith) (?:update|promotable)$/.test(name)) return undefined;
+  if (!/^(?:resource|stonith) (?:update|promotable|master)$/.test(name)) return undefined;
   const device = config?.fencing.devices.find(({ name }) => name === id)?.agent;
   if (device?.kind === "fence") return `stonith:${device.name}`;
   const resource = config?.resources.find((resource) => resource.id === id);
@@ -98,6 +110,9 @@ export function agentOfPcsCommand(
  * is added only in that case. Otherwise the operation would never run, and hb would warn about it.
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
+
+const isPromotableKeyword = (keyword: string | undefined): boolean =>
+  keyword === "promotable" || keyword === "master";
 
 export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (
   command,
@@ -111,7 +126,7 @@ export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (
   const agent = findPcsAgent(agentOfPcsCommand(command, config) ?? "", agents, force);
   const clauses = splitPcsClauses(
     rest,
-    (word) => /^(?:op|meta|clone|promotable|group)$/.test(word),
+    (word) => /^(?:op|meta|clone|promotable|master|group)$/.test(word),
   );
   const [parent, second] = clauses.filter(({ keyword }) => !["", "op", "meta"].includes(keyword));
   if (second !== undefined || (parent !== undefined && options.has("--group"))) {
@@ -131,7 +146,7 @@ export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (
   const given = readOperations(clauses);
   const onlyMonitors = options.has("--no-default-ops") || agent.name.startsWith("stonith:");
   const wanted: readonly string[] = onlyMonitors ? ["monitor"] : ACTIONS_WITH_CONFIGURABLE_TIMEOUT;
-  const isPromotable = parent?.keyword === "promotable" || rest.includes("promotable=true");
+  const isPromotable = isPromotableKeyword(parent?.keyword) || rest.includes("promotable=true");
   const defaults = defaultOperationsOfAgent(agent, isPromotable).filter(({ name = "" }) =>
     wanted.includes(name) && (name !== "notify" || notifies(rest)) &&
     given.every((operation) => operation["name"] !== name)
@@ -203,9 +218,9 @@ function cloneElement(
   const isNamed = first !== "meta" && !first.includes("=");
   const id = isNamed
     ? requireValidCibId(first)
-    : uniqueCibId(`${child.attributes["id"]}-clone`, config);
+    : uniqueCibId(`${child.attributes["id"]}-${keyword === "master" ? keyword : "clone"}`, config);
   const meta = parseNameValueUpdates([
-    ...keyword === "promotable" ? ["promotable=true"] : [],
+    ...isPromotableKeyword(keyword) ? ["promotable=true"] : [],
     ...words.slice(isNamed ? 1 : 0).filter((word) => word !== "meta"),
   ]);
   return buildCibElement("clone", { id }, [child, ...attributeSet("meta_attributes", meta)]);
@@ -244,6 +259,12 @@ export const pcsResourceCloneToCibChanges: PcsCommandToCibChanges = (command, co
     ...missing.map((op): CibChange => ({ kind: "op-set", id, op: newOperation(op) })),
   ];
 };
+
+export const pcsResourceMasterToCibChanges: PcsCommandToCibChanges = (command, context) =>
+  pcsResourceCloneToCibChanges(
+    { ...command, name: "resource promotable", words: promotableOperandsOf(command.words) },
+    context,
+  );
 
 export const pcsResourceUpdateToCibChanges: PcsCommandToCibChanges = (command, context) => {
   const [id = "", ...rest] = command.words;

@@ -38,6 +38,7 @@ import {
   pcsResourceCloneToCibChanges,
   pcsResourceCreateToCibChanges,
   pcsResourceDeleteToCibChanges,
+  pcsResourceMasterToCibChanges,
   pcsResourceUpdateToCibChanges,
 } from "./resources.ts";
 
@@ -105,6 +106,7 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
   "resource group delete|remove": groupRemove,
   "resource ungroup": groupRemove,
   "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", pcsResourceCloneToCibChanges),
+  "resource master": edit("[CLONE] RESOURCE [NAME=VALUE…]", pcsResourceMasterToCibChanges),
   "resource unclone": edit("RESOURCE", ({ words: [id = ""] }) => [{ kind: "unclone", id }]),
   "resource enable": edit("RESOURCE…", pcsConverterUnsettingMetaAttribute("target-role")),
   "resource disable": setMeta("target-role", "Stopped"),
@@ -119,7 +121,7 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
   "constraint location add": edit("ID RESOURCE NODE SCORE [NAME=VALUE…]", readLocationAddCommand),
   "constraint location delete|remove": edit("ID…", readConstraintRemoveCommand),
   "constraint colocation add": edit(
-    "[ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE…] [--force]",
+    "[ROLE] RESOURCE [with] [ROLE] RESOURCE [SCORE] [NAME=VALUE…] [--force]",
     readColocationAddCommand,
   ),
   "constraint colocation set": edit(SETS, resourceSetConstraintReader("colocation")),
@@ -226,7 +228,6 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
   "resource debug-start|debug-stop|debug-monitor|debug-promote|debug-demote": "hb agent test",
   "resource defaults set": "pcs resource defaults update",
   "resource op defaults set": "pcs resource op defaults update",
-  "resource master": "pcs resource promotable",
   "resource relations": "hb explain RESOURCE",
   "resource relocate": "hb move",
   "resource safe-disable": "hb simulate, then hb stop",

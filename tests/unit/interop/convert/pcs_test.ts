@@ -120,3 +120,36 @@ Deno.test("pcs resource create accepts RHEL 7's --clone, followed by the clone's
   assertEquals(config.clones.map(({ of }) => String(of)), ["a"]);
   assertEquals(config, configOf(`${SETUP}\n${CREATE} x=1 clone clone-max=1`));
 });
+
+Deno.test("RHEL 7's master resources become promotable clones", () => {
+  for (
+    const [old, modern] of [
+      ["\npcs resource master all a master-max=1 notify=true", "all promoted-max=1 notify=true"],
+      ["\npcs resource master a notify=true", "a-master notify=true"],
+      ["\npcs resource master a", "a-master"],
+      [" --master notify=true", "a-master notify=true"],
+      [" master", "a-master"],
+    ]
+  ) {
+    assertEquals(
+      configOf(`${SETUP}\n${CREATE}${old}`),
+      configOf(`${SETUP}\n${CREATE}\npcs resource promotable a ${modern}`),
+      old,
+    );
+  }
+});
+
+Deno.test("a colocation may omit the word with, as on RHEL 7, unless it names a role", () => {
+  const add = `${SETUP}\n${CREATE}\npcs resource create b App promotable\n` +
+    "pcs constraint colocation add";
+  for (const rest of ["", "INFINITY", "-100", "INFINITY with-rsc-role=Master", "id=x"]) {
+    assertEquals(
+      configOf(`${add} a b-clone ${rest}`),
+      configOf(`${add} a with b-clone ${rest}`),
+      rest,
+    );
+  }
+  for (const words of ["a master b-clone", "master b-clone a", "a with"]) {
+    assertMatch(remarksOf(`${add} ${words}`), /4:1 refused: usage/, words);
+  }
+});
