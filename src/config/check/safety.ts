@@ -113,6 +113,12 @@ const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }
     );
   } else if (properties.fencing.kind === "none") {
     checking.warning(["fence", 0], `Fencing is incomplete: ${properties.fencing.why}`);
+  } else if (properties.unfenceable !== null) {
+    checking.warning(
+      ["fence", 0],
+      `Fencing is incomplete: ${properties.unfenceable}, so a failover after a power loss or ` +
+        "network partition waits for hb fence confirm; add a power fence device on a later level",
+    );
   }
 };
 

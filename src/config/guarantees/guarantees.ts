@@ -72,7 +72,11 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
   const hasArbiter = properties.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && heartbeat3Guarantees(config.deadtime);
   return FAILURE_SCENARIO_KINDS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
-    .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, properties, config) }))
+    .map((fault) => ({
+      fault,
+      ...ofHeartbeat?.[fault] ??
+        withUnfenceable(fault, judge(fault, properties, config), properties),
+    }))
     .map((row) =>
       row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
         ? {
@@ -81,6 +85,33 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
         }
         : row
     );
+}
+
+/** The faults in which a node is unreachable when it must be fenced. */
+const UNREACHABLE_IN: readonly FailureScenarioKind[] = [
+  "crash",
+  "hang",
+  "vmPause",
+  "cut",
+  "oneWayCut",
+  "slowStop",
+  "powerUp",
+];
+
+/** Withdraws the guarantee of a failover if the fence devices need a reachable target. */
+function withUnfenceable(
+  fault: FailureScenarioKind,
+  bounds: ActiveNodeBounds,
+  { unfenceable, runners }: ConfigSafetyProperties,
+): ActiveNodeBounds {
+  const applies = runners.length > 1 && bounds.atLeastOne && UNREACHABLE_IN.includes(fault);
+  if (unfenceable === null || !applies) return bounds;
+  return bounds.atMostOne
+    ? outagePossible(
+      `${unfenceable}, so the failover may wait for hb fence confirm`,
+      "a fencing level with only a power fence device",
+    )
+    : { ...bounds, atLeastOne: false };
 }
 
 /**

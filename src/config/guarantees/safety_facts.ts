@@ -53,6 +53,11 @@ export interface ConfigSafetyProperties {
    */
   readonly halvable: boolean;
   readonly fencing: FencingEffectiveness;
+  /**
+   * Describes a node whose fencing levels all need its cooperation, so that its failover may wait
+   * for an administrator. Null if there is none.
+   */
+  readonly unfenceable: string | null;
   /** True if the watchdog resets a hung node before its peers take over. */
   readonly watchdogInTime: boolean;
   /**
@@ -116,6 +121,7 @@ export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyPropertie
     indispensable: bound ? indispensableOf(config, votes) : null,
     halvable: bound && isHalvable(config, votes),
     fencing: fencingOf(config),
+    unfenceable: describeUnfenceable(config),
     watchdogInTime: watchdog !== null && watchdog.timeout < latestWatchdog,
     watchdogInTimeAfterKill: watchdog !== null &&
       maxWatchdogResetDelay(watchdog.timeout) < latestWatchdog,
@@ -126,6 +132,33 @@ export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyPropertie
       config.resources.find(({ onFail }) => onFail.stop === "ignore" || onFail.demote === "ignore")
         ?.id ?? null,
   };
+}
+
+/** These log in to the target, and take a target that does not answer for a fenced one. */
+const SSH_AGENTS: readonly string[] = ["ssh", "external/ssh"];
+
+/** The agents that can fence a node only while it runs and is reachable. */
+const IN_BAND_AGENTS: readonly string[] = [
+  ...SSH_AGENTS,
+  "suicide",
+  "fence_kdump",
+  "external/kdumpcheck",
+];
+
+const agentNameOf = ({ agent }: FenceDeviceConfig): string =>
+  "name" in agent ? agent.name : agent.kind;
+
+function describeUnfenceable({ nodes, fencing }: ClusterConfig): string | null {
+  if (!fencing.enabled) return null;
+  for (const { name } of nodes.filter(({ witness }) => !witness)) {
+    const own = fencing.devices.filter(({ targets }) => name in targets);
+    const inBand = own.filter((device) => IN_BAND_AGENTS.includes(agentNameOf(device)));
+    // A level fails if one of its devices does.
+    if (inBand[0] && own.every(({ level }) => inBand.some((device) => device.level === level))) {
+      return `${agentNameOf(inBand[0])} cannot fence ${name} if it is unreachable`;
+    }
+  }
+  return null;
 }
 
 function indispensableOf(
@@ -172,6 +205,13 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
     return none(
       `no device can fence ${nodeWithoutDevice}`,
       `a [[fence]] device for ${nodeWithoutDevice}`,
+    );
+  }
+  const ssh = devices.map(agentNameOf).find((name) => SSH_AGENTS.includes(name));
+  if (ssh !== undefined) {
+    return none(
+      `${ssh} may report success for a node that it cannot reach`,
+      `a power fence device instead of ${ssh}`,
     );
   }
   const unfencedResource = startedUnfenced(config);

@@ -3,7 +3,9 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
 import {
   type FailureScenarioKind,
+  formatConfigAsToml,
   guaranteesOf,
+  parseConfig,
   summarizeGuarantee,
 } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
@@ -142,4 +144,41 @@ Deno.test("the guarantee table gives a reason for every fault, and a remedy if t
       assert(atMostOne || strengthen.length > 0, fault);
     }
   }));
+});
+
+/** Builds a pair with one fencing level for each agent. */
+const fencedBy = (...agents: readonly string[]): ClusterConfig =>
+  cluster({
+    nodes: 2,
+    more: agents.map((agent, at) =>
+      `[[fence]]\nname = "f${at}"\nagent = "${agent}"\nlevel = ${at + 1}`
+    ),
+  });
+
+const fencingWarningsOf = (config: ClusterConfig): string =>
+  parseConfig(formatConfigAsToml(config), "").problems.map(({ message }) => message)
+    .filter((message) => message.startsWith("Fencing is incomplete")).join();
+
+Deno.test("fencing through SSH covers neither a crash nor a partition", () => {
+  for (const agent of ["external/ssh", "stonith:ssh"]) {
+    const config = fencedBy(agent);
+    assertEquals(summaryOf(config, "crash"), "at most one");
+    assertMatch(guaranteeFor(config, "crash").because, /ssh cannot fence n1 if it is unreachable/);
+    assertEquals(summaryOf(config, "cut"), "split brain or outage possible");
+    assertMatch(fencingWarningsOf(config), /ssh may report success/);
+  }
+  const first = fencedBy("external/ssh", "fence_ipmilan");
+  assertEquals(summaryOf(first, "crash"), "exactly one");
+  assertEquals(summaryOf(first, "cut"), "split brain possible");
+});
+
+Deno.test("fence_kdump allows a failover only with another level", () => {
+  const alone = fencedBy("fence_kdump");
+  for (const fault of ["crash", "hang", "cut"] as const) {
+    assertEquals(summaryOf(alone, fault), "at most one");
+  }
+  assertMatch(fencingWarningsOf(alone), /fence_kdump cannot fence n1/);
+  const first = fencedBy("fence_kdump", "fence_ipmilan");
+  assertEquals(guaranteesOf(first), guaranteesOf(fencedBy("fence_ipmilan")));
+  assertEquals(fencingWarningsOf(first), "");
 });
