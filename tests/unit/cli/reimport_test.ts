@@ -229,6 +229,30 @@ Deno.test("batch files that earlier releases saved can be edited and pushed", as
   assertEquals((await hb(PUSH[1], active, saved("0.3.0-redirected") + table)).text, active + table);
 });
 
+Deno.test("a CIB that hb 0.3.0 redirected can be pushed if a health check lacks fall", async () => {
+  const saved = Deno.readTextFileSync(
+    new URL("../../golden/batch_files/0.3.0-redirected-check.txt", import.meta.url),
+  );
+  const active = `[cluster]
+name = "shop"
+[[node]]
+name = "n1"
+[[node]]
+name = "n2"
+[[link]]
+kind = "bcast"
+interface = "eth0"
+[[resource]]
+name = "app"
+agent = "ocf:heartbeat:Dummy"
+params = { password = "Hush" }
+check = { command = ["/bin/true"] }
+`;
+  const { text, errors } = await hb(PUSH[1], active, saved);
+  assertEquals(text, active, errors);
+  assertMatch((await hb(PUSH[1], active.replace("true", "false"), saved)).errors, /has changed/);
+});
+
 const COMMENTED = `# Remark: the BMC login is admin / Tr0ub4dor
 
 ${EMPTY}

@@ -51,6 +51,17 @@ import { requirePcsToolDependencies, unwrapOrThrowPcsError } from "./host.ts";
 
 const digestOfShown = (shown: ClusterConfig): string => pcsBatchTextDigest(JSON.stringify(shown));
 
+/** The digest as hb 0.3.0 computed it. Its health checks lack the field `isPatient`. */
+const legacyDigestOfShown = (shown: ClusterConfig): string =>
+  digestOfShown({
+    ...shown,
+    resources: shown.resources.map((resource) =>
+      resource.check
+        ? { ...resource, check: { ...resource.check, isPatient: undefined } }
+        : resource
+    ),
+  });
+
 /** Returns the digest that `batch.base` would have if the batch file had been saved from `text`. */
 const baseOf = (text: string, { omitsComments }: PcsBatchFile): string =>
   pcsBatchTextDigest(omitsComments ? withoutComments(text) : text);
@@ -121,7 +132,9 @@ async function withActiveSource(
     parseIncompleteClusterConfig(active).config,
     stamp.hasSecrets,
   );
-  if (digestOfShown(shown) !== stamp.shown) throwPcsError(outdated(file));
+  if (![digestOfShown(shown), legacyDigestOfShown(shown)].includes(stamp.shown)) {
+    throwPcsError(outdated(file));
+  }
   const { snapshot } = unwrapOrThrowPcsError(await call.status());
   // hb 0.3.0 exported fewer defaults.
   const exports = [withAllDefaults(shown, active), shown]
