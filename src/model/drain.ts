@@ -11,8 +11,11 @@ import type { ResourceId } from "./names.ts";
 /** The DC puts this key into the `meta` of a stop that may drain. */
 export const DRAIN_MARK = "drain";
 
+/** `drain = false` reaches the parameters as text. */
+export const isDrainOff = (drain: string = "off"): boolean => drain === "off" || drain === "false";
+
 export const mayDrain = ({ agent, params }: Pick<ResourceConfig, "agent" | "params">): boolean =>
-  (params["drain"] ?? "off") !== "off" && isVirtualIp(agent);
+  !isDrainOff(params["drain"]) && isVirtualIp(agent);
 
 export const drainAttributeName = (vip: ResourceId): string => `drain-${vip}`;
 export const forwardAttributeName = (vip: ResourceId): string => `forward-${vip}`;

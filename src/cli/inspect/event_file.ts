@@ -56,9 +56,7 @@ export const nodeThatRecordedEvents = (
  * `yesterday` (from midnight, as in journalctl) or a date. Returns null for any other text.
  */
 export function parseTimestampOrAgeArgument(typed: string, now: WallTime): WallTime | null {
-  const ago = parseDurationMillis(
-    typed.replace(/min$/, "m").replace(/^(\d+)d/, (_, days) => `${days * 24}h`),
-  );
+  const ago = parseDurationMillis(typed.replace(/min$/, "m"));
   if (ago !== null) return now - ago;
   const daysAgo = ["today", "yesterday"].indexOf(typed);
   if (daysAgo >= 0) {

@@ -25,6 +25,8 @@ const IN_OTHER_TABLES = Object.fromEntries(
     "a key of a [[clone]]": "promotable notify interleave",
     "a key of [status]": "listen hosts allow tls token_file",
     "a key of a [[group]]": "members",
+    'one of the params of a [[resource]] with agent = "hb:vip"':
+      "address drain garp_delay garp_refresh preferred_lft reset_connections routes",
   }).flatMap(([here, keys]) => keys.split(" ").map((key) => [key, here])),
 );
 
@@ -133,7 +135,6 @@ const EQUIVALENTS: Readonly<Record<string, Equivalent>> = {
   nopreempt: "auto_failback = false in [cluster]",
   ...IN_OTHER_TABLES,
   ocf_check_level: "depth of a [[resource.operation]]",
-  address: 'one of the params of a [[resource]] with agent = "hb:vip"',
 };
 
 /** Maps Pacemaker's values to the values that hb uses instead. */

@@ -16,6 +16,7 @@ import {
   tableArrayReader,
   tomlListReader,
   tomlTableReader,
+  type TomlValueReader,
   withConfigValueHelp,
 } from "./decode.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
@@ -431,14 +432,22 @@ const COMPARED_PATH = tomlStringReader(
   "/etc/nginx",
 );
 
-const EXCLUDED_PATTERN = tomlStringReader(
-  (pattern) =>
-    /^[^/]+$|^[/*].*[^/]$/s.test(pattern)
-      ? explainControlCharacter(pattern)
-      : 'it must match a name, such as "*.bak", or a whole path, such as "/etc/nginx/local"',
-  "shell pattern",
-  "*.bak",
-);
+function explainExcludedPattern(pattern: string): string | null {
+  if (!/^(?:[^/]+|[/*].*[^/])\/?$/s.test(pattern)) {
+    return 'it must match a name, such as "*.bak", or a whole path, such as "/etc/nginx/local"';
+  }
+  // In a shell, the slash would restrict the wildcard to directories.
+  return /[*?[][^/]*\/$/.test(pattern)
+    ? "a wildcard also matches files; remove the final slash, or list the directories"
+    : explainControlCharacter(pattern);
+}
+
+const EXCLUDED_PATTERN: TomlValueReader<string> = withConfigValueHelp((tree, reading) => {
+  const pattern = tomlStringReader(explainExcludedPattern)(tree, reading);
+  if (!pattern?.endsWith("/")) return pattern;
+  reading.problems.noteSyntax({ what: "a final slash in compare_exclude", since: "0.5.0" });
+  return pattern.slice(0, -1);
+}, { is: "shell pattern", example: "*.bak" });
 
 const SETTINGS = {
   agent: markKeySensitive(

@@ -96,12 +96,13 @@ const UNITS: Readonly<Record<string, Millis>> = {
   s: 1000,
   m: 60_000,
   h: 3_600_000,
+  d: 86_400_000,
 };
 
 const USUAL_TIMES = ["5s", "1s"];
 
 /**
- * Reads a duration from `low` to `high`, such as "200ms", "0.5s", "10s", "1m" or "1h30m".
+ * Reads a duration from `low` to `high`, such as "200ms", "0.5s", "10s", "1h 30m" or "1d".
  * @param words keywords that are also accepted, with their values: `{ off: 0 }`.
  */
 export function tomlDurationReader(
@@ -148,12 +149,16 @@ function explainTime(found: string, words: readonly string[]): string {
   return hint === "" ? 'it must be a number with a unit, e.g. "200ms", "10s", "1m"' : hint.slice(2);
 }
 
-export const newerDuration = (text: string): NewerSyntax | null =>
-  /[a-z]\d/.test(text) ? { what: `several units in a time ("${text}")`, since: "0.4.0" } : null;
+export function newerDuration(text: string): NewerSyntax | null {
+  if (/[d ]/.test(text)) return { what: `days or spaces in a time ("${text}")`, since: "0.5.0" };
+  return /[a-z]\d/.test(text)
+    ? { what: `several units in a time ("${text}")`, since: "0.4.0" }
+    : null;
+}
 
 /** Parses a duration into milliseconds. Returns null if `value` is not a valid duration. */
 export function parseDurationMillis(value: string): Millis | null {
-  const parts = [...value.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];
+  const parts = [...value.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)(?: +(?=\d))?/gy)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== value) return null;
   return Math.round(
     parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (UNITS[unit] ?? 0), 0),

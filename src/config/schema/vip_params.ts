@@ -2,7 +2,7 @@
 import type { NewerSyntax } from "../toml/problem.ts";
 import { newerDuration, parseDurationMillis } from "./values.ts";
 import { formatSpellingSuggestion } from "../../base/mod.ts";
-import type { Millis, Release } from "../../model/mod.ts";
+import { isDrainOff, type Millis, type Release } from "../../model/mod.ts";
 import { explainUnusableAddress, isIpv6, isLinkLocalIpv6, parseIpv4Cidr } from "./address.ts";
 import { parseVipRoutes } from "./vip_routes.ts";
 
@@ -113,11 +113,15 @@ export const VIP_PARAMS = {
       'move, up to "10m", or "off". It needs nft and a stateless service in the same group. ' +
       'Default: "off".',
     explain: (text, { routes, source }) =>
-      parseDrainTime(text) === null
+      parseDrainTime(`${text}s`) !== null && /^\d+$/.test(text)
+        ? `a time needs a unit; write drain = "${text}s"`
+        : parseDrainTime(text) === null
         ? 'it must be "off" or a duration from "1s" to "10m"'
-        : text !== "off" && (routes !== undefined || source === "true")
+        : !isDrainOff(text) && (routes !== undefined || source === "true")
         ? "the old node would need the routes too; remove drain, or routes and source"
         : null,
+    newerValue: (text) =>
+      text === "false" ? { what: "drain = false", since: "0.5.0" } : newerDuration(text),
   },
   label: {
     since: "0.1.0",
@@ -183,7 +187,7 @@ export function parseGarpRefresh(text = "60s"): Millis | null {
 
 /** Returns 0 for "off", and null for an invalid value. A drain must fit into hb.service's stop. */
 export function parseDrainTime(text = "off"): Millis | null {
-  if (text === "off") return 0;
+  if (isDrainOff(text)) return 0;
   const time = parseDurationMillis(text);
   return time !== null && time >= 1000 && time <= 600_000 ? time : null;
 }

@@ -27,7 +27,7 @@ hb reads \`/etc/hb/cluster.toml\`. Use the same file on every node, and validate
 \`hb help config\` prints this reference in a terminal.
 
 Tables in double brackets can be repeated. Times are strings with a unit: \`"200ms"\`, \`"2s"\`,
-\`"1m"\` or \`"1h"\`.`;
+\`"1m"\`, \`"1h 30m"\` or \`"1d"\`.`;
 
 /** Formats quoted values, table headers and patterns as code, and wraps the text. */
 function paragraph(text: string, indent: string = ""): string {
