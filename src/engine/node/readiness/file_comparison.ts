@@ -4,6 +4,8 @@
  * A digest for every file would not fit a serial link, and one digest for all could not name a
  * file. A node therefore sorts the files into buckets and reports a digest for each bucket. It
  * lists the files of a bucket only after that bucket has differed from a peer's for some time.
+ * A node that joins with different files has missed a deployment, so that difference is listed
+ * immediately. Only the nodes that saw its absence know this, and the new node follows their list.
  *
  * The digests are keyed with the signing key, because the files may contain weak secrets. Nodes
  * switch that key at different moments, so they compare only digests with the same basis.
@@ -14,6 +16,7 @@ import {
   type ClusterKey,
   type FileDigests,
   type Instant,
+  instantAfter,
   type Millis,
   millisBetween,
   type NodeName,
@@ -24,6 +27,8 @@ import type { ComparedFiles } from "./host_facts.ts";
 
 /** A shorter difference is a deployment in progress. Each node reads its files once a minute. */
 const LASTING: Millis = 180_000;
+/** A shorter absence is a restart of the daemon, which may be part of a deployment. */
+const ABSENCE: Millis = 60_000;
 const BUCKETS = 16;
 /** The room in one report for lists of files, in characters. */
 const LIST_BUDGET = 8192;
@@ -40,6 +45,8 @@ export class FileComparison {
   #summaries = new WeakMap<ComparedFiles, Summary>();
   /** The beginning of each present difference, by resource and bucket. */
   #since = new Map<string, Instant>();
+  /** The number of peers that report each resource's files, and the time of its last change. */
+  #peers = new Map<ResourceId, { readonly count: number; readonly since: Instant }>();
 
   /** Returns this node's digests, and a gap for each resource that cannot be compared. */
   update(
@@ -51,8 +58,10 @@ export class FileComparison {
     if (key !== this.#key) [this.#key, this.#summaries] = [key, new WeakMap()];
     const before = this.#since;
     this.#since = new Map();
-    const hasLasted = (name: string): boolean => {
-      const since = before.get(name) ?? now;
+    const peersBefore = this.#peers;
+    this.#peers = new Map();
+    const hasLasted = (name: string, isOld: boolean = false): boolean => {
+      const since = isOld ? instantAfter(now, -LASTING) : before.get(name) ?? now;
       this.#since.set(name, since);
       return millisBetween(since, now) >= LASTING;
     };
@@ -66,6 +75,10 @@ export class FileComparison {
         () => summarize(compared, key),
       );
       const others = peers.filter((peer) => peer.resource === resource);
+      const count = others.length;
+      const last = peersBefore.get(resource) ?? { count, since: now };
+      this.#peers.set(resource, count === last.count ? last : { count, since: now });
+      const hasJoined = count > last.count && millisBetween(last.since, now) >= ABSENCE;
       const comparable = others.filter((peer) => peer.basis === basis);
       const isUncertain = comparable.length < others.length;
       if (isUncertain && hasLasted(resource)) {
@@ -73,9 +86,11 @@ export class FileComparison {
       }
       const differing = buckets.flatMap((digest, bucket) => {
         const name = `${resource} ${bucket}`;
-        const differs = comparable.some((peer) => peer.buckets[bucket] !== digest) ||
-          (isUncertain && before.has(name));
-        if (!differs || !hasLasted(name)) return [];
+        const unequal = comparable.filter((peer) => peer.buckets[bucket] !== digest);
+        const differs = unequal.length > 0 || (isUncertain && before.has(name));
+        const isOld = (hasJoined && !before.has(name)) ||
+          unequal.some((peer) => peer.differing.some((listed) => listed.bucket === bucket));
+        if (!differs || !hasLasted(name, isOld)) return [];
         const files = room > 0 ? list(bucket) : null;
         room -= JSON.stringify(files).length;
         return [{ bucket, files: room < 0 ? null : files }];

@@ -267,6 +267,16 @@ Deno.test("only a lasting difference between files is a warning, which names the
   assertEquals(cluster.store(n2, files).warnings(), "");
 });
 
+Deno.test("a node that joins with different files causes a warning immediately", () => {
+  const files = { "/etc/haproxy.cfg": "1" };
+  const joined = (content: Readonly<Record<string, string>>): Cluster =>
+    new Cluster().store(n1, files).wait(70).store(n2, content);
+  for (const node of [n1, n2]) {
+    assertMatch(joined({ "/etc/haproxy.cfg": "2" }).warnings(node), /^Files differ: .etc.haproxy/);
+  }
+  assertEquals(joined(files).store(n2, {}).wait(150).warnings(), "");
+});
+
 Deno.test("unchanged observations are not sent again", () => {
   const cluster = new Cluster().listen(n1, HTTPS).store(n1, { "/etc/a": "1" });
   const { rig } = cluster;
