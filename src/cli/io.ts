@@ -146,7 +146,10 @@ export interface UnescapedCliIo {
   readonly runOperation: (
     operation: ResourceAgentOperation,
     host: AgentExecutionEnvironment,
+    options?: { readonly sparedMark?: string },
   ) => Promise<RawAgentRunResult>;
+  /** Returns the PIDs of the processes that remain from the operations with this `sparedMark`. */
+  readonly findProcesses: (mark: string) => Promise<readonly number[]>;
   /**
    * Runs an agent's meta-data or validate-all action. Returns null if the agent's class does not
    * support it.

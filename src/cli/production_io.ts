@@ -23,6 +23,7 @@ import {
   detectTerminal,
   diagnoseExecFailure,
   fetchUrlAsText,
+  findProcessTreeLazily,
   hostname,
   installFileAtomically,
   listDirectoryNames,
@@ -92,6 +93,7 @@ export const productionCliIo: UnescapedCliIo = {
   runDaemon,
   agentHost: (node) => buildAgentExecutionEnvironment("test", node, null),
   runOperation: runAgentOperationLazily,
+  findProcesses: findProcessTreeLazily,
   queryAgent: runAgentMetadataOrValidationLazily,
   whyNotRun: async (file) =>
     (await diagnoseExecFailure(file, CHILD_PROCESS_PATH_DIRS.join(":")))?.why ?? null,

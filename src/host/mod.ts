@@ -40,6 +40,7 @@ export type { RootShell, ShellScriptResult, ShellScriptStdin } from "./process/r
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export {
   closedLinkPorts,
+  findProcessTreeLazily,
   findUnitPortsLazily,
   hashFilesLazily,
   openRootShell,

@@ -3,6 +3,7 @@ import type * as listeners from "./net/listeners.ts";
 import type * as hashes from "./file/file_hashes.ts";
 import type * as firewalld from "./facts/firewalld.ts";
 import type * as linkPorts from "./facts/closed_link_ports.ts";
+import type * as kill from "./process/kill.ts";
 import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
 
@@ -23,6 +24,9 @@ export const openRootShell: typeof shells.openRootShell = async (...args) =>
 
 export const findUnitPortsLazily: typeof listeners.findUnitPorts = async (...args) =>
   await (await import("./net/listeners.ts")).findUnitPorts(...args);
+
+export const findProcessTreeLazily: typeof kill.findProcessTree = async (...args) =>
+  await (await import("./process/kill.ts")).findProcessTree(...args);
 
 export const hashFilesLazily: typeof hashes.hashFiles = async (...args) =>
   await (await import("./file/file_hashes.ts")).hashFiles(...args);

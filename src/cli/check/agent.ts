@@ -27,6 +27,9 @@ const DEFAULT_TIMEOUT = "20s";
 
 const OCF_ERR_UNIMPLEMENTED = 3;
 
+/** The time for an agent's background helpers, such as send_arp, to exit after the cycle. */
+const EXIT_GRACE: Millis = 5000;
+
 export const agentCommand: Command = {
   name: "agent",
   operands: "WHAT [AGENT…]",
@@ -40,7 +43,8 @@ export const agentCommand: Command = {
     "parameters, actions and timeouts.\n\n" +
     "test --cycle really starts the resource twice and stops it twice, and checks its status\n" +
     "after each step. This is the ClusterLabs compliance test for init scripts. hb refuses to\n" +
-    "run the cycle if the resource is already running.",
+    "run the cycle if the resource is already running. The test also fails if a process that a\n" +
+    "start created survives the stops. hb names that process, but does not end it.",
   examples: [
     { args: "meta ocf:heartbeat:Filesystem", purpose: "Show the parameters of an agent" },
     { args: "test systemd:nginx --cycle", purpose: "Check that nginx starts and stops correctly" },
@@ -210,8 +214,34 @@ async function testAgent(trial: Trial, cycle: boolean, io: CliIo): Promise<reado
   }
   if (row.wrong !== null) return rows(row.wrong);
   const steps: Row[] = [];
-  for (const step of CYCLE) steps.push((await runStep(step, trial, io)).row);
-  return [...rows(null), ...steps];
+  const mark = io.randomBytes(16).join("-");
+  for (const step of CYCLE) steps.push((await runStep(step, trial, io, mark)).row);
+  return [...rows(null), ...steps, ...await checkSurvivors(mark, io)];
+}
+
+/**
+ * Returns a failed step if processes outlive the cycle. The agent's own status cannot reveal them:
+ * a second start may have overwritten the PID file of the first.
+ */
+async function checkSurvivors(mark: string, io: CliIo): Promise<readonly Row[]> {
+  const start = io.now();
+  let pids = await io.findProcesses(mark);
+  while (pids.length > 0 && io.now() - start < EXIT_GRACE) {
+    await io.pause(EXIT_GRACE / 10);
+    pids = await io.findProcesses(mark);
+  }
+  if (pids.length === 0) return [];
+  const named = await Promise.all(pids.map(async (pid) => {
+    const name = await io.readFile(`/proc/${pid}/comm`);
+    return name.ok ? `${name.value.trim()} (PID ${pid})` : `PID ${pid}`;
+  }));
+  return [{
+    step: "processes",
+    status: null,
+    meaning: `still running: ${named.join(", ")}`,
+    took: io.now() - start,
+    wrong: "expected: none; the service could run on two nodes",
+  }];
 }
 
 async function validate(
@@ -229,14 +259,14 @@ async function validate(
   return [{ step: "validate", status, meaning, took: io.now() - start, wrong }];
 }
 
-async function runStep([step, action, expected]: Step, trial: Trial, io: CliIo) {
+async function runStep([step, action, expected]: Step, trial: Trial, io: CliIo, mark?: string) {
   const { resource, host, timeout } = trial;
   const operation = asked(resource, action, timeout);
   const start = io.now();
   const meaning = interpretAgentOutcome(
     resource.agent,
     action,
-    await io.runOperation(operation, host),
+    await io.runOperation(operation, host, action === "start" ? { sparedMark: mark } : {}),
   );
   const { status, text, reason, verdict, severity } = meaning;
   const row: Row = {

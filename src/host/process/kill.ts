@@ -21,7 +21,7 @@ const ROUNDS = 5;
 /** Kills all processes whose HB_RUN environment variable equals `mark`. */
 export async function killProcessTreeById(mark: string): Promise<void> {
   for (let round = 0; round < ROUNDS; round += 1) {
-    const found = await findEscaped(mark);
+    const found = await findProcessTree(mark);
     if (found.length === 0) return;
     for (const pid of found) {
       try {
@@ -33,7 +33,8 @@ export async function killProcessTreeById(mark: string): Promise<void> {
   }
 }
 
-async function findEscaped(mark: string): Promise<readonly number[]> {
+/** Returns the PIDs of the processes whose HB_RUN environment variable equals `mark`. */
+export async function findProcessTree(mark: string): Promise<readonly number[]> {
   const sought = `${PROCESS_TREE_ID_VARIABLE}=${mark}`;
   const pids: number[] = [];
   for await (const { name } of Deno.readDir("/proc")) {

@@ -1,6 +1,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { CliIo } from "../../../src/cli/io.ts";
+import { productionCliIo } from "../../../src/cli/production_io.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
@@ -173,4 +174,39 @@ Deno.test("hb agent validate checks an OCF agent's parameters and starts nothing
     /only OCF agents support validation/,
   );
   assertEquals(steps, []);
+});
+
+/** Runs the cycle on a real init script. `guard` precedes the start of its daemon. */
+async function cycleWith(guard: string): Promise<{ code: number; text: string; pids: string[] }> {
+  const initDir = await Deno.makeTempDir();
+  const script = `#!/bin/sh
+cd ${initDir}
+case $1 in
+start) ${guard}
+  setsid sleep 60 >/dev/null 2>&1 &
+  echo $! | tee pid >>all ;;
+stop) [ ! -f pid ] || kill $(cat pid); rm -f pid ;;
+status) [ -f pid ] || exit 3 ;;
+esac
+`;
+  await Deno.writeTextFile(`${initDir}/app`, script, { mode: 0o755 });
+  const { runOperation, findProcesses, readFile, randomBytes, agentHost } = productionCliIo;
+  const result = await tryOut("lsb:app --cycle", {
+    runOperation,
+    findProcesses,
+    readFile,
+    randomBytes,
+    agentHost: (node) => ({ ...agentHost(node), initDir }),
+  });
+  const pids = (await Deno.readTextFile(`${initDir}/all`)).trim().split("\n");
+  for (const pid of pids.slice(0, -1)) Deno.kill(Number(pid));
+  await Deno.remove(initDir, { recursive: true });
+  return { ...result, pids };
+}
+
+Deno.test("hb agent test --cycle fails if a process survives the stops", async () => {
+  const { code, text, pids } = await cycleWith("");
+  assertEquals(code, 1);
+  assertStringIncludes(text, `still running: sleep (PID ${pids[0]})  ←`);
+  assertEquals((await cycleWith("[ ! -f pid ] || exit 0")).code, 0);
 });

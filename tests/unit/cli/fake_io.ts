@@ -125,6 +125,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
       return Promise.resolve(null);
     },
     createDraft: () => Promise.resolve(refuse("read-only file system")),
+    findProcesses: () => Promise.resolve([]),
     answersOn: () => Promise.resolve(false),
     confirm: () => null,
     onInterrupt: () => () => {},
