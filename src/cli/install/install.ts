@@ -42,8 +42,8 @@ export const installCommand: Command = {
   summary: "Install hb, its systemd units and its support files",
   details:
     "hb writes and lists the files that are missing or out of date. It first backs up a text\n" +
-    `file with different contents as FILE.old. It creates ${DEFAULT_CONFIG_PATH} only if that file\n` +
-    "does not exist. It does not start the daemon.\n\n" +
+    "file with different contents as FILE.old, except for a man page. It creates\n" +
+    `${DEFAULT_CONFIG_PATH} only if that file does not exist. It does not start the daemon.\n\n` +
     "hb links itself and the emulated Pacemaker commands into /usr/sbin, except for names that\n" +
     "another program has. If firewalld runs, hb opens the port of each link in its zone.\n\n" +
     "If the hb package is installed, the package manager owns the executable and the support\n" +
@@ -119,7 +119,7 @@ async function runForPackage(
   return problem;
 }
 
-async function prepareHost(
+export async function prepareHost(
   job: HbInstallContext,
   commands: CommandRegistry,
 ): Promise<InstallStepErrorOrNull> {
@@ -130,7 +130,8 @@ async function prepareHost(
   const placed = job.layout === RPM_DEB_INSTALL_LAYOUT
     ? await replaceStandaloneInstall(job, files)
     : await putFiles(job, [INSTALLED_EXECUTABLE, ...files]);
-  const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job) ??
+  const problem = placed ?? await removeManPageBackups(job, files) ??
+    await putFiles(job, example) ?? await makeGroup(job) ??
     await detachSbd(job);
   if (problem === null) await createCommandSymlinks(job);
   return problem;
@@ -204,6 +205,22 @@ const filesOf = async (
     async (directory) => (await io.namesIn(directory)).ok,
   );
 
+/** A man page gets no backup, because man warns of every file with an unknown suffix. */
+const isManPage = ({ path }: FileToInstall): boolean => path.includes("/share/man/");
+
+/** Removes the backups that hb 0.4.0 and earlier made. */
+async function removeManPageBackups(
+  job: HbInstallContext,
+  files: readonly FileToInstall[],
+): Promise<InstallStepErrorOrNull> {
+  for (const { path } of files.filter(isManPage)) {
+    if (!(await job.io.readFile(`${path}.old`)).ok) continue;
+    const problem = await removeInstalledFile(job, `${path}.old`);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
 async function putFiles(
   job: HbInstallContext,
   files: readonly FileToInstall[],
@@ -217,7 +234,7 @@ async function putFiles(
       io.print(`unchanged: ${path}`);
       continue;
     }
-    const isKept = found.value === "other" && text !== null;
+    const isKept = found.value === "other" && text !== null && !isManPage(file);
     const problem = isTrial ? null : await (isKept ? backUpFile(path, io) : null) ??
       await io.putInPlace(file);
     if (problem !== null) return `Cannot write ${path}: ${problem}`;
