@@ -14,18 +14,32 @@ export const groupCommandsByHeading = (
   ...Map.groupBy(commands, ({ heading }) => heading),
 ];
 
+/** The commands that `hb help` repeats at its top. */
+const DAILY_COMMANDS: readonly string[] = [
+  "status",
+  "why",
+  "move",
+  "standby",
+  "online",
+  "cleanup",
+  "config edit",
+  "check",
+];
+
 /** Returns the output of `hb help`: a one-line summary of every command. */
 export function formatHelpOverview(
   commands: readonly CommandWithHeading[],
   oldNames: readonly string[],
 ): readonly string[] {
   const width = Math.max(...commands.map((command) => commandUsageOf(command).length));
+  const daily = DAILY_COMMANDS.flatMap((name) => commands.filter((one) => one.name === name));
+  const blocks = [["Daily use", daily] as const, ...groupCommandsByHeading(commands)];
   return [
     "hb: high availability for Linux hosts",
     "",
     "Usage: hb COMMAND [OPTIONS]",
     "",
-    ...groupCommandsByHeading(commands).flatMap(([heading, group]) => [
+    ...blocks.flatMap(([heading, group]) => [
       heading,
       ...formatAlignedTable(
         group.map((command) => [commandUsageOf(command).padEnd(width), command.summary]),

@@ -136,3 +136,14 @@ Deno.test("the control socket is chosen by --socket, then $HB_SOCKET, then the d
     assertEquals([...io.sockets], [socket]);
   }
 });
+
+Deno.test("hb help opens with the eight commands of daily use", async () => {
+  const io = fakeIo();
+  await main(["help"], io);
+  const [heading, ...rows] = io.printed.join("\n").split("\n\n")[2]!.split("\n");
+  assertEquals(heading, "Daily use");
+  assertEquals(
+    rows.map((row) => /^ {2}([a-z]+(?: [a-z]+)?)/.exec(row)?.[1]),
+    ["status", "why", "move", "standby", "online", "cleanup", "config edit", "check"],
+  );
+});
