@@ -1,7 +1,7 @@
 /** The HTTP client that commands use to reach the local daemon through its control socket. */
 import type { ControlRequestError } from "../daemon/mod.ts";
 import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
-import type { ClusterState } from "../model/mod.ts";
+import { type ClusterState, spellNodeName } from "../model/mod.ts";
 import {
   CLUSTER_STATE_URL_PATH,
   CONFIG_URL_PATH,
@@ -50,6 +50,12 @@ export async function fetchDaemonStatus(
       }`,
     })
     : ok(document);
+}
+
+/** Applies `spellNodeName`. The command's own request reports an unreachable daemon. */
+export async function fetchNodeName(typed: string, given: ParsedArgs, io: CliIo): Promise<string> {
+  const status = await fetchDaemonStatus(given, io);
+  return status.ok ? spellNodeName(typed, status.value.snapshot.nodes) : typed;
 }
 
 /**

@@ -96,6 +96,16 @@ export const VIP_CONNECTIVITY_LOSS_TEXTS = {
   none: "has no carrier or has lost the host's address",
 } as const;
 
+/**
+ * Returns the configured spelling of a node name that was typed in any case, or else `typed`. The
+ * result is unambiguous, because two nodes' names must differ in more than case.
+ */
+export const spellNodeName = (
+  typed: string,
+  nodes: readonly { readonly name: string }[],
+): NodeName =>
+  (nodes.find(({ name }) => name.toLowerCase() === typed.toLowerCase())?.name ?? typed) as NodeName;
+
 /** Compares names in natural order, ignoring case, so that node2 precedes node10. */
 export function compareNames(one: string, other: string): number {
   const ours = one.toLowerCase().match(PARTS) ?? [];

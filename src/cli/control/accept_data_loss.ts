@@ -1,8 +1,8 @@
 /** `hb accept-data-loss`: allows the promotion of a replica that may lack writes. */
 import {
-  asNodeName,
   describeOutdatedReplica,
   findOutdatedReplica,
+  spellNodeName,
   type UnitName,
 } from "../../model/mod.ts";
 import { promotedNodesOf, type StatusDocument } from "../../views/status/mod.ts";
@@ -31,11 +31,12 @@ export const acceptDataLossCommand: Command = {
     { name: "yes", help: "State that you accept the loss of acknowledged writes" },
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: statusDependentCommand(({ operands: [name = "", node = ""], flags }, before, io) => {
+  run: statusDependentCommand(({ operands: [name = "", typed = ""], flags }, before, io) => {
+    const node = spellNodeName(typed, before.snapshot.nodes);
     const unit = resolveResourceOperand(name, before)?.unit.name ?? name as UnitName;
     const what = `promote ${unit} on ${node}`;
     if (!flags.has("yes")) {
-      const replica = findOutdatedReplica(before.snapshot, unit, asNodeName(node));
+      const replica = findOutdatedReplica(before.snapshot, unit, node);
       io.printError(
         replica === undefined
           ? `Cannot ${what}: no such replica is marked as outdated; see hb status`

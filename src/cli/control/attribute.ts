@@ -1,4 +1,5 @@
 /** `hb attribute`: shows and sets the node attributes that rules and resource agents read. */
+import { spellNodeName } from "../../model/mod.ts";
 import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
@@ -8,6 +9,7 @@ import {
   type CommandFailure,
   CONTROL_SOCKET_OPTION,
   fetchDaemonStatus,
+  fetchNodeName,
   postToDaemon,
   printCommandFailure,
 } from "../daemon_client.ts";
@@ -46,11 +48,12 @@ export const attributeCommand: Command = {
     CONTROL_SOCKET_OPTION,
   ],
   run: async (given, io) => {
-    const [node = "", name, value] = given.operands;
+    const [typed = "", name, value] = given.operands;
     if (value === undefined && !given.flags.has("delete")) return await show(given, io);
     if (name === undefined || (value !== undefined && given.flags.has("delete"))) {
       return printUsageError("attribute", "--delete needs a NAME and no VALUE", io);
     }
+    const node = await fetchNodeName(typed, given, io);
     const scope = { permanent: "forever", transient: "reboot", utilization: "utilization" };
     const body = { node, name, value: value ?? null, scope: scope[kindOf(given)] };
     const what = value === undefined ? `delete ${name} of ${node}` : `set ${name} of ${node}`;
@@ -101,7 +104,7 @@ async function show(given: ParsedArgs, io: CliIo): Promise<number> {
 }
 
 const nodeOf = (name: string, { snapshot }: StatusDocument): NodeView | undefined =>
-  snapshot.nodes.find((node) => (node.name as string) === name);
+  snapshot.nodes.find((node) => node.name === spellNodeName(name, snapshot.nodes));
 
 function showAll({ attributes }: NodeView, io: CliIo): ExitCode {
   const kinds: readonly Kind[] = ["permanent", "transient", "utilization"];

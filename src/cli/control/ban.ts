@@ -5,6 +5,7 @@ import {
   describeBan,
   explainWhyBansAreUnsupported,
   type NodeName,
+  spellNodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
 import {
@@ -26,7 +27,7 @@ import {
   statusDependentCommand,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
-import { printCommandFailure } from "../daemon_client.ts";
+import { fetchNodeName, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import { describeNewResourceLocation } from "../format.ts";
@@ -64,7 +65,8 @@ export const banCommand: Command = {
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: statusDependentCommand((given, before, io) => {
-    const [typed = "", named] = given.operands;
+    const [typed = "", typedNode] = given.operands;
+    const named = typedNode && spellNodeName(typedNode, before.snapshot.nodes);
     const name = stripInstanceSuffix(typed);
     const lasts = parseSettingLifetimeOption(given);
     if (!lasts.ok) return printUsageError("ban", lasts.problem, io);
@@ -117,12 +119,13 @@ export const clearBansCommand: Command = {
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: async (given, io) => {
-    const [name = "", node = null] = given.operands;
+    const [name = "", typed = null] = given.operands;
     const id = given.values.get("id") ?? null;
     const promoted = given.flags.has("promoted");
-    if (id !== null && (node !== null || promoted)) {
+    if (id !== null && (typed !== null || promoted)) {
       return printUsageError("clear", "--id cannot be combined with NODE or --promoted", io);
     }
+    const node = typed && await fetchNodeName(typed, given, io);
     const what = `${name}${node === null ? "" : ` on ${node}`}`;
     const order = {
       what: `clear ${what}`,

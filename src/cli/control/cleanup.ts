@@ -1,5 +1,5 @@
 /** `hb cleanup`: clears fail counts, so that the actions that they blocked are retried. */
-import type { NodeName, ResourceId } from "../../model/mod.ts";
+import { type NodeName, type ResourceId, spellNodeName } from "../../model/mod.ts";
 import { allReportedResources, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
@@ -22,7 +22,8 @@ export const cleanupCommand: Command = {
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: statusDependentCommand(({ operands: [resource = null], values }, before) => {
-    const node = values.get("node") ?? null;
+    const typed = values.get("node") ?? null;
+    const node = typed && spellNodeName(typed, before.snapshot.nodes);
     const failed = failuresOf(resource, node, before);
     const summary = failed.length === 0
       ? "no failures were recorded; cleanup requested anyway"

@@ -3,7 +3,7 @@
  * devices.
  */
 import * as v from "valibot";
-import { FENCE_ACTION_SCHEMA, type NodeName } from "../../model/mod.ts";
+import { FENCE_ACTION_SCHEMA, type NodeName, spellNodeName } from "../../model/mod.ts";
 import { filterFencingByNode, renderFencingStatusSections } from "../../views/status/mod.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, postToDaemon, printCommandFailure } from "../daemon_client.ts";
@@ -79,13 +79,13 @@ export const fenceCommand: Command = {
       case "confirm":
         return second === undefined
           ? printUsageError("fence", "confirm needs the node's name", io)
-          : await confirm([...new Set(names)] as NodeName[], given, io);
+          : await confirm(names, given, io);
       case "test":
         return second === undefined
           ? printUsageError("fence", "test needs the device's name", io)
           : await testFenceDevice(second, given.values.get("config") ?? DEFAULT_CONFIG_PATH, io);
     }
-    return second === undefined ? await order(first as NodeName, given, io) : printUsageError(
+    return second === undefined ? await order(first, given, io) : printUsageError(
       "fence",
       `unknown subcommand ${first}; expected add, confirm, list, remove or test`,
       io,
@@ -93,11 +93,12 @@ export const fenceCommand: Command = {
   },
 };
 
-async function list(node: string | null, given: ParsedArgs, io: CliIo): Promise<ExitCode> {
+async function list(typed: string | null, given: ParsedArgs, io: CliIo): Promise<ExitCode> {
   const document = await fetchDaemonStatus(given, io);
   if (!document.ok) return printCommandFailure(document.problem, io);
   const { nodes } = document.value.snapshot;
-  if (node !== null && !nodes.some(({ name }) => name as string === node)) {
+  const node = typed === null ? null : spellNodeName(typed, nodes);
+  if (node !== null && !nodes.some(({ name }) => name === node)) {
     io.printError(
       `Cannot show fencing for ${node}: there is no such node; the nodes are ${
         nodes.map(({ name }) => name).join(", ")
@@ -107,22 +108,23 @@ async function list(node: string | null, given: ParsedArgs, io: CliIo): Promise<
   }
   if (given.flags.has("json")) {
     io.print(
-      jsonLines(filterFencingByNode(node as NodeName | null, document.value.snapshot.fencing)),
+      jsonLines(filterFencingByNode(node, document.value.snapshot.fencing)),
     );
     return ExitCode.done;
   }
   io.draw(
-    renderFencingStatusSections(document.value, node as NodeName | null, { colour: io.colour }),
+    renderFencingStatusSections(document.value, node, { colour: io.colour }),
   );
   return ExitCode.done;
 }
 
-async function order(node: NodeName, given: ParsedArgs, io: CliIo): Promise<number> {
+async function order(typed: string, given: ParsedArgs, io: CliIo): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
   if (!v.is(FENCE_ACTION_SCHEMA, action)) {
     return printUsageError("fence", `--action must be reboot, off or on, not ${action}`, io);
   }
   return await statusDependentCommand((_, before) => {
+    const node = spellNodeName(typed, before.snapshot.nodes);
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
@@ -144,13 +146,14 @@ async function order(node: NodeName, given: ParsedArgs, io: CliIo): Promise<numb
 }
 
 async function confirm(
-  nodes: readonly NodeName[],
+  typed: readonly string[],
   given: ParsedArgs,
   io: CliIo,
 ): Promise<number> {
-  if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, io);
+  if (given.flags.has("override-quorum")) return await overrideQuorum(typed, given, io);
   const before = await fetchDaemonStatus(given, io);
   if (!before.ok) return printCommandFailure(before.problem, io);
+  const nodes = [...new Set(typed.map((name) => spellNodeName(name, before.value.snapshot.nodes)))];
   if (!given.flags.has("yes")) {
     io.printError(nodes.flatMap((node) => formatFenceConfirmWarning(node, before.value)));
     return ExitCode.usage;

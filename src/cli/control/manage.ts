@@ -16,6 +16,7 @@ import {
   sendControlRequestAndAwaitEffect,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
+import { fetchNodeName } from "../daemon_client.ts";
 import { printUsageError } from "../exit_code.ts";
 import {
   parseSettingLifetimeOption,
@@ -83,7 +84,7 @@ export const maintenanceCommand: Command = {
   ],
   options: [SETTING_LIFETIME_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: async (given, io) => {
-    const [how, node = null] = given.operands;
+    const [how, typed = null] = given.operands;
     if (how !== "on" && how !== "off") {
       return printUsageError("maintenance", `expected on or off, not ${how}`, io);
     }
@@ -93,6 +94,7 @@ export const maintenanceCommand: Command = {
     if (!on && lasts.value !== null) {
       return printUsageError("maintenance", "--for is valid only with hb maintenance on", io);
     }
+    const node = typed && await fetchNodeName(typed, given, io);
     const what = node ?? "the cluster";
     return await sendControlRequestAndAwaitEffect(
       {

@@ -1,5 +1,5 @@
 /** `hb move`: moves a resource once, without leaving a location constraint. */
-import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
+import { type NodeName, type ResourceId, spellNodeName, type UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
   firstActiveNodeOf,
@@ -33,7 +33,8 @@ export const moveCommand: Command = {
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: statusDependentCommand((given, before) => {
-    const [resource = "", node] = given.operands;
+    const [resource = "", typed] = given.operands;
+    const node = typed && spellNodeName(typed, before.snapshot.nodes);
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : firstActiveNodeOf(unit, before.snapshot);
     if (unit !== undefined && from !== null && from === node) {

@@ -2,7 +2,7 @@
  * `hb fence confirm --override-quorum`: lets a partition that has no majority run the resources.
  */
 import type { TextLines } from "../../base/mod.ts";
-import type { NodeName } from "../../model/mod.ts";
+import { type NodeName, spellNodeName } from "../../model/mod.ts";
 import {
   describeMissingQuorum,
   quorumOverrideCommand,
@@ -23,13 +23,14 @@ import type { CliIo } from "../io.ts";
 import { outdatedReplicaNotes } from "./outdated_replicas.ts";
 
 export async function overrideQuorum(
-  nodes: readonly NodeName[],
+  typed: readonly string[],
   given: ParsedArgs,
   io: CliIo,
 ): Promise<ExitCode> {
   if (parseTimeoutOption(given, io) === null) return ExitCode.usage;
   const before = await fetchDaemonStatus(given, io);
   if (!before.ok) return printCommandFailure(before.problem, io);
+  const nodes = [...new Set(typed.map((name) => spellNodeName(name, before.value.snapshot.nodes)))];
   const { node: self, quorum: { overrideDelay }, units } = before.value.snapshot;
   if (!given.flags.has("yes")) {
     io.printError([

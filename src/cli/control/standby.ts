@@ -1,7 +1,7 @@
 /**
  * `hb standby` and `hb online`: move all resources off a node, and allow it to run resources again.
  */
-import type { NodeName, UnitName } from "../../model/mod.ts";
+import { type NodeName, spellNodeName, type UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
@@ -94,7 +94,7 @@ export const onlineCommand: Command = {
 };
 
 const nodeOf = (given: ParsedArgs, document: StatusDocument): NodeName =>
-  given.operands[0] as NodeName | undefined ?? document.madeBy;
+  spellNodeName(given.operands[0] ?? document.madeBy, document.snapshot.nodes);
 
 const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
   snapshot.units.filter((unit) => nodesWithAnyResourceActive(unit, snapshot).includes(node));

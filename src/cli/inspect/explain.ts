@@ -2,7 +2,7 @@
  * `hb explain`: shows why a resource is placed on its node, and what must change for it to run on
  * another.
  */
-import { formatScore, type ResourceRole } from "../../model/mod.ts";
+import { formatScore, type ResourceRole, spellNodeName } from "../../model/mod.ts";
 import {
   explainPlacement as explainResource,
   type NodePlacementAssessment,
@@ -43,11 +43,12 @@ export const explainCommand: Command = {
     { name: "json", help: "Print the explanation as JSON" },
   ],
   run: async (given, io) => {
-    const [resource = "", node] = given.operands;
+    const [resource = "", typed] = given.operands;
     const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
     const source = await prepareSimulation(given, io, { file, running: true });
     if (!source.ok) return printCommandFailure(source.problem, io);
     const simulation = source.value.simulate();
+    const node = typed && spellNodeName(typed, simulation.scene.problem.hosts);
     const nodeError = node === undefined ? null : unknownNodeError(simulation.scene, node);
     const found = explainResource(simulation, resource);
     const problem = found.length === 0 ? unknownResourceError(simulation, resource) : nodeError;

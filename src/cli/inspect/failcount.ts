@@ -1,6 +1,6 @@
 /** `hb failcount`: shows the fail counts by resource, node and operation. */
 import { findClosestSpelling } from "../../base/mod.ts";
-import { formatScore, stripInstanceSuffix } from "../../model/mod.ts";
+import { formatScore, spellNodeName, stripInstanceSuffix } from "../../model/mod.ts";
 import {
   allReportedResources,
   formatOperationWithInterval,
@@ -42,7 +42,8 @@ export const failcountCommand: Command = {
 function show(document: StatusDocument, given: ParsedArgs, io: CliIo): number {
   const { snapshot } = document;
   const [name = null] = given.operands;
-  const node = given.values.get("node") ?? null;
+  const typed = given.values.get("node") ?? null;
+  const node = typed && spellNodeName(typed, snapshot.nodes);
   const problem = unknown(name, resourceGroupAndCloneNames(snapshot), "resource, group or clone") ??
     unknown(node, snapshot.nodes.map((one) => one.name), "node");
   if (problem !== null) {

@@ -1,7 +1,7 @@
 /** Loads the cluster for `hb simulate` and `hb explain`, and applies the what-if options to it. */
 import { type CibProblem, parseIsoDateTime, readCib } from "../../interop/cib/mod.ts";
 import { findClosestSpelling, ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
-import { stripInstanceSuffix } from "../../model/mod.ts";
+import { spellNodeName, stripInstanceSuffix } from "../../model/mod.ts";
 import type { SimulatedEvent } from "../../engine/scheduler/mod.ts";
 import {
   namesOf,
@@ -217,14 +217,16 @@ function suppose(
 ): Result<PreparedSimulation["simulate"], CommandFailure<TextLines>> {
   const events: SimulatedEvent[] = [];
   for (const kind of ["down", "up", "standby"] as const) {
-    for (const node of given.lists.get(`node-${kind}`) ?? []) {
+    for (const typed of given.lists.get(`node-${kind}`) ?? []) {
+      const node = spellNodeName(typed, scene.problem.hosts);
       const problem = unknownNodeError(scene, node);
       if (problem !== null) return wrong(`Cannot simulate --node-${kind} ${node}: ${problem}`);
       events.push({ kind, node });
     }
   }
   for (const what of given.lists.get("fail") ?? []) {
-    const [resource = "", node = ""] = what.split("@");
+    const [resource = "", typed = ""] = what.split("@");
+    const node = spellNodeName(typed, scene.problem.hosts);
     const problem = unknownNodeError(scene, node);
     if (problem !== null) return wrong(`Cannot simulate --fail ${what}: ${problem}`);
     const running = runningId(scene, resource, node);

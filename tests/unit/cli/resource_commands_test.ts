@@ -204,7 +204,9 @@ Deno.test("hb maintenance on NODE puts one node in maintenance", async () => {
   const set = statusDocumentOf({
     nodes: [localNodeView(), peerView({ standing: "maintenance", maintenance: true })],
   });
-  const { printed, requests } = await order("maintenance on n2", { documents: [running, set] });
+  const { printed, requests } = await order("maintenance on n2", {
+    documents: [running, running, set],
+  });
   assertEquals(printed, [
     "n2 is in maintenance after 50 ms; hb will not start, stop or monitor its resources",
   ]);
