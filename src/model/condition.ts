@@ -73,6 +73,7 @@ export const CONDITIONS = {
   stop_failed: critical("partition", "Stop the resource manually, then run: hb cleanup RESOURCE"),
   check_failing_everywhere: critical("partition", "Fix the service or its health check"),
   check_failing: warning("partition", "Fix the service on the node"),
+  instance_recovering: warning("partition", "Wait for the restart, and find the cause in the log"),
   check_cannot_run: warning("partition", "Repair the health check"),
   external_check_failed: warning("partition", "Check the firewall on the active node"),
   certificate_expiring: warning("partition", "Renew the certificate on every node"),

@@ -40,6 +40,7 @@ import {
 import { warnOfDrains } from "./drains.ts";
 import { warnOfDifferences } from "./differences.ts";
 import { standbyReadinessWarnings } from "./readiness.ts";
+import { warnOfRecoveringInstances } from "./recoveries.ts";
 import { warnOfInternalErrors } from "./internal_errors.ts";
 import { warnOfChangedHostName } from "./host_name.ts";
 import { warnOfUnloadedConfigOrBinary } from "./rejected_files.ts";
@@ -83,6 +84,7 @@ export function statusWarningsOf(document: StatusDocument): readonly Condition[]
     () => warnOfUnits(document),
     () => warnOfUnreachableVirtualIps(snapshot),
     () => warnOfFailingHealthChecks(snapshot),
+    () => warnOfRecoveringInstances(document),
     () => warnOfExpiringCertificates(document),
     () => warnOfStrayResources(snapshot),
     () => warnOfFailedExternalChecks(snapshot),
