@@ -20,13 +20,11 @@ export async function resumeSuspendedService(
 ): Promise<void> {
   if (isInProcessAgent(agent)) return;
   if (agent.class === "systemd") {
-    await runHostUtility([
-      "systemctl",
-      "kill",
-      "--signal=SIGCONT",
-      "--",
-      fullSystemdUnitName(agent.type),
-    ]);
+    const unit = fullSystemdUnitName(agent.type);
+    await resumeUnits([unit]);
+    // The processes of a wrapper, such as Debian's postfix.service, belong to its parts.
+    const parts = await partsOf(unit);
+    if (parts.length > 0) await resumeUnits(parts);
     return;
   }
   const roots = new Set((await Promise.all(pidFiles.map(read))).map((text) => parseInt(text)));
@@ -40,6 +38,17 @@ export async function resumeSuspendedService(
       // The process has exited.
     }
   }
+}
+
+const resumeUnits = (units: readonly string[]): Promise<unknown> =>
+  runHostUtility(["systemctl", "kill", "--signal=SIGCONT", "--", ...units]);
+
+/** Returns the units with `PartOf=unit`. systemctl quotes a name that contains a backslash. */
+async function partsOf(unit: string): Promise<readonly string[]> {
+  const { status, output } = await runHostUtility(
+    ["systemctl", "show", "--property=ConsistsOf", "--value", "--", unit],
+  );
+  return status === 0 ? output.replaceAll(/"|\\(?=\\)/g, "").match(/\S+/g) ?? [] : [];
 }
 
 async function belongs(pid: number, roots: ReadonlySet<number>, mark?: string): Promise<boolean> {
