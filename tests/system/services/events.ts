@@ -32,13 +32,16 @@ export async function setUp(pair: Pair): Promise<void> {
   await service.beforeSetup?.(pair);
   const before = pair.oldestProcesses();
   assert(!before.includes(undefined), "the server does not run on both nodes");
+  const isRepeated = (await pair.nodes[0].status()) !== null;
   const { code, output } = await pair.setup();
   console.log(output);
   assertEquals(code, 0);
   assert(await pair.client.isServed(), "hb setup has succeeded, but the client is not served");
   pair.group = /hb move (\S+)/.exec(output)?.[1] ?? "";
   await pair.awaitHealthy();
-  assertEquals(pair.active.name, "n1");
+  // After a failed attempt, the health check has already decided where the virtual IP is.
+  const { active } = pair;
+  if (!isRepeated) assertEquals(active.name, "n1");
   if (service.kind !== "single") assertEquals(pair.oldestProcesses(), before, "a server restarted");
   await service.afterSetup?.(pair);
 }
