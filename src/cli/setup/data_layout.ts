@@ -16,10 +16,11 @@ export async function chooseDataLayout(
   hosts: readonly RootShellHost[],
 ): Promise<DataLayout> {
   if (service === null) return { stateless, notes: [] };
-  const running = (await runAllAndAggregateSetupErrors(
+  const units = await runAllAndAggregateSetupErrors(
     hosts,
-    async (host) => (await host.unit(service)).isActive ? [host.name] : [],
-  )).flat();
+    async (host) => ({ ...await host.unit(service), name: host.name }),
+  );
+  const running = units.filter(({ isActive }) => isActive).map(({ name }) => name);
   const layout = (notes: readonly string[], isStateless = stateless): DataLayout => ({
     stateless: isStateless,
     ...running[0] !== undefined && { preferred: running[0] },
@@ -30,6 +31,9 @@ export async function chooseDataLayout(
     return layout([
       `hb will move only the virtual IP, and never starts or stops ${service}. It does not test ` +
       "the replication: a failover loses the writes that the other node has not received.",
+      ...units.filter(({ isEnabled }) => !isEnabled).map(({ name }) =>
+        `${service} does not start at boot on ${name}. Run there: systemctl enable ${service}`
+      ),
     ]);
   }
   const places = await runAllAndAggregateSetupErrors(

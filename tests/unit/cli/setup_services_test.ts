@@ -200,6 +200,7 @@ Deno.test("with --replicated, hb setup neither stops nor manages the service", a
   const output = await plan("mariadb --replicated", up);
   assertStringIncludes(output, 'command = "client ping"');
   assertStringIncludes(output, "does not test the replication");
+  assertStringIncludes(output, "does not start at boot on node2");
   assertEquals(opened(output), ["node1 3306/tcp", "node2 3306/tcp"]);
   assert(!/systemd:|disable/.test(output), output);
   const down = await plan("mariadb --replicated", up, { "client ping": 1 }, 1);
