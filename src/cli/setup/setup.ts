@@ -99,12 +99,12 @@ export const setupCommand: Command = {
       name: "port",
       value: "PORT",
       many: true,
-      help: "A port to open and check, as in 8080 or 53/udp (default: that of a known service)",
+      help: "A port to open and check, as in 53/udp (default: that of a known service)",
     },
     {
       name: "check",
       value: "KIND",
-      help: "http, tcp, dns, smtp or none (default: a known service's protocol, otherwise tcp)",
+      help: "http, tcp, dns, smtp or none (default: by the service, otherwise tcp)",
     },
     {
       name: "url",
