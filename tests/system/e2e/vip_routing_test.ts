@@ -10,17 +10,19 @@ import {
   type LabNode,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, LONG_TIMERS, scenario } from "./scenario.ts";
 
-const configure = (lab: DemoLab, params: string, more = ""): Promise<void> =>
-  lab.configure(`${labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] })}
+const configure = (lab: DemoLab, params: string, more = "", timers = {}): Promise<void> =>
+  lab.configure(
+    `${labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [], ...timers })}
 [[resource]]
 name = "vip"
 agent = "hb:vip"
 prefer = ["n1"]
 params = { interface = "eth0", ${params} }
 ${more}
-`);
+`,
+  );
 
 const routesOn = async (node: LabNode): Promise<readonly string[]> =>
   (await node.shell("for v in 4 6; do ip -$v route show table all proto 104; done"))
@@ -137,7 +139,7 @@ scenario(
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
     const script = '[[notify]]\nresource = "vip"\ncommand = ["/bin/true"]';
-    await configure(lab, 'address = "10.77.0.200/24"', script);
+    await configure(lab, 'address = "10.77.0.200/24"', script, LONG_TIMERS);
     for (const node of lab.nodes) await node.shell("ip route add default via 10.77.0.100");
     for (const node of lab.nodes) node.start();
     await n1.sees("vip", "n1", EVENTUAL_TIMEOUT_MS);
