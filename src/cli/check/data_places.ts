@@ -4,7 +4,6 @@ import { knownServiceOf, scriptCommand } from "./known_services.ts";
 /** A directory of a service's data on one host. */
 export interface DataPlace {
   readonly path: string;
-  readonly mountPoint: string;
   /**
    * - `shared`: a network or cluster file system, or DRBD.
    * - `unmounted`, `mounted`: a file system that the unit requires, so it may move with the unit.
@@ -51,7 +50,7 @@ ${LIST_MOUNTS}`;
       : mountPoint !== "/" && required.includes(mountPoint)
       ? "mounted"
       : "local";
-    return [{ path, mountPoint, storage }];
+    return [{ path, storage }];
   });
 }
 

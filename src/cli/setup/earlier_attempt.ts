@@ -1,7 +1,7 @@
 /** Lets `hb setup` correct the cluster.toml of an attempt that failed. */
 import { parseConfig } from "../../config/mod.ts";
 import {
-  CHECK_KINDS,
+  checkKindOf,
   type HealthCheck,
   healthCheckEndpoint,
   linkInterfaceOnNode,
@@ -71,10 +71,9 @@ function requestedCheckOf(
   if (endpoint === null) {
     return { kind: "command", port: 0, command: check.command, user: check.user };
   }
-  const kind = CHECK_KINDS.find((one) => check[one] !== undefined) ?? "tcp";
   return {
     ...check.http === undefined
-      ? { kind, port: endpoint.port }
+      ? { kind: checkKindOf(check), port: endpoint.port }
       : checkOfUrl(new URL(check.http), check.host, check.insecure ?? false),
     ...!isNamed && { address: endpoint.host },
   };

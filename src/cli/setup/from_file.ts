@@ -1,13 +1,6 @@
 /** `hb setup --config`: deploys an existing configuration file. */
 import { formatConfigProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../config/mod.ts";
-import {
-  type ClusterConfig,
-  isBuiltIn,
-  isIpAddressAgent,
-  isStorageAgent,
-  type Millis,
-  type ResourceConfig,
-} from "../../model/mod.ts";
+import { type ClusterConfig, isServiceAgent, type Millis } from "../../model/mod.ts";
 import { nagiosResultOf, statusWarningsOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
@@ -263,7 +256,7 @@ async function verify(
         timeout,
         io,
       );
-    } else if (isService(resource)) untested.push(resource.id);
+    } else if (isServiceAgent(resource.agent)) untested.push(resource.id);
   }
   if (untested.length === 0) return;
   io.printError(
@@ -271,6 +264,3 @@ async function verify(
       "names a virtual IP",
   );
 }
-
-const isService = ({ agent }: ResourceConfig): boolean =>
-  !isBuiltIn(agent) && !isIpAddressAgent(agent) && !isStorageAgent(agent);

@@ -1,7 +1,7 @@
 /** Resolves the addresses of health checks, and finds checks that can never pass or never run. */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
 import {
-  CHECK_KINDS,
+  checkKindOf,
   type ClusterConfig,
   healthCheckEndpoint,
   isIpAddressAgent,
@@ -24,9 +24,10 @@ export function resolveNamedHosts(
   }));
   const resources = config.resources.map((resource, index) => {
     const { id, check } = resource;
-    const kind = CHECK_KINDS.find((one) => check?.[one] !== undefined);
-    const target = kind && check?.[kind];
-    if (!check || !kind || typeof target !== "string") return resource;
+    if (check === undefined) return resource;
+    const kind = checkKindOf(check);
+    const target = check[kind];
+    if (typeof target !== "string") return resource;
     const name = NAMED_HOST.exec(target)?.[1];
     if (name === undefined) return resource;
     const address = addresses.get(name);

@@ -37,6 +37,10 @@ export const BLOCK_DEVICE_AGENT = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|
 export const isStorageAgent = ({ type }: AgentRef): boolean =>
   FILE_SYSTEM_AGENT.test(type) || BLOCK_DEVICE_AGENT.test(type);
 
+/** False for the agents that only support a service, such as its address or its storage. */
+export const isServiceAgent = (agent: AgentRef): boolean =>
+  !isBuiltIn(agent) && !isIpAddressAgent(agent) && !isStorageAgent(agent);
+
 /**
  * True if agents of this class are given their clone instance number, which a globally unique clone
  * requires. As in Pacemaker, a clone with an agent of any other class is treated as anonymous.

@@ -103,6 +103,9 @@ export const HEALTH_CHECK_STATUS_SCHEMA = v.object({
 });
 export interface HealthCheckStatus extends Infer<typeof HEALTH_CHECK_STATUS_SCHEMA> {}
 
+export const checkKindOf = (check: CheckTarget): typeof CHECK_KINDS[number] =>
+  CHECK_KINDS.find((kind) => check[kind] !== undefined) ?? "tcp";
+
 export interface HealthCheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */
   readonly host: string;
@@ -128,7 +131,7 @@ export function healthCheckEndpoint(
  * command's arguments, which may contain secrets.
  */
 export function healthCheckDisplayName(check: CheckTarget): string {
-  const kind = CHECK_KINDS.find((one) => check[one] !== undefined) ?? "tcp";
+  const kind = checkKindOf(check);
   return check.http?.replace(/\?.*/, "") ?? check.command?.[0] ?? `${kind}://${check[kind]}`;
 }
 

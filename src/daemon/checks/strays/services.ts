@@ -19,9 +19,7 @@ import {
   fullSystemdUnitName,
   type HealthCheck,
   healthCheckEndpoint,
-  isBuiltIn,
-  isIpAddressAgent,
-  isStorageAgent,
+  isServiceAgent,
   type Millis,
   type NodeName,
   type ResourceConfig,
@@ -197,7 +195,7 @@ export class StrayServiceFinder {
 }
 
 const serves = (agent: AgentRef): boolean =>
-  !isBuiltIn(agent) && !isIpAddressAgent(agent) && !isStorageAgent(agent) &&
+  isServiceAgent(agent) &&
   !NO_SERVER.test(agent.type);
 
 const onLoopback = (address: string): string =>
