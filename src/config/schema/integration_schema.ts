@@ -215,13 +215,20 @@ export const ALERT_SCHEMA = {
   ),
   on: optionalKey(
     "0.1.0",
-    tomlListReader(withNewerValues(tomlChoiceReader([...ALERT_KINDS]), { condition: "0.4.0" })),
+    tomlListReader(
+      withNewerValues(tomlChoiceReader([...ALERT_KINDS]), {
+        condition: "0.4.0",
+        incident: "0.5.0",
+      }),
+    ),
     // Pacemaker's alert agents know only these kinds.
     ["node", "fencing", "resource"] as const,
     'The events to send. "node" covers nodes that join or leave. "fencing" covers fencing ' +
       'results. "resource" covers resource operations, except probes and successful monitors. ' +
       '"condition" covers the beginning and the end of each warning in hb status, such as a split ' +
-      "brain or a loss of quorum. All nodes must run hb 0.4.0 or later before you add it.",
+      'brain or a loss of quorum. "incident" covers each failover or recovery once, with its ' +
+      'cause and downtime. Most alerts need only ["incident", "condition"]. All nodes must run ' +
+      'hb 0.4.0 or later for "condition", and 0.5.0 or later for "incident".',
   ),
   timeout: optionalKey(
     "0.1.0",

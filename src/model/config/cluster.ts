@@ -84,7 +84,7 @@ export interface ClusterConfig {
   readonly status: HttpStatusEndpointConfig;
 }
 
-export const ALERT_KINDS = ["node", "fencing", "resource", "condition"] as const;
+export const ALERT_KINDS = ["node", "fencing", "resource", "condition", "incident"] as const;
 
 /** A destination for event alerts. Exactly one of `command`, `webhook` and `mail` is set. */
 export interface AlertConfig {

@@ -38,6 +38,7 @@ Deno.test("the parser lists the keys and values that hb 0.3.0 rejects", () => {
     [vip(', routes = "10.1.0.0/16 proto static"'), '"proto static" in params.routes'],
     [vip(', routes = ["10.1.0.0/16 table 7"]'), "a list in params.routes"],
     [`${alert}["condition"]`, '"condition" in on'],
+    [`${alert}["incident"]`, '"incident" in on'],
     [`${notify}["MASTER_RX_LOWER_PRI"]`, '"MASTER_RX_LOWER_PRI" in on'],
   ];
   for (const [text, ...expected] of cases) {

@@ -71,9 +71,11 @@ function omissionsOf(config: ClusterConfig): Lines {
       when(command === null, `[[alert]] ${name} is omitted; Pacemaker needs an alert agent`)
     ),
     ...config.alerts.flatMap(({ name, command, on }) =>
-      when(
-        command !== null && on.includes("condition"),
-        `[[alert]] ${name}: Pacemaker sends no "condition" alerts`,
+      (["condition", "incident"] as const).flatMap((kind) =>
+        when(
+          command !== null && on.includes(kind),
+          `[[alert]] ${name}: Pacemaker sends no "${kind}" alerts`,
+        )
       )
     ),
     ...when(config.notifyScripts.length, "[[notify]] is omitted; use an alert agent"),

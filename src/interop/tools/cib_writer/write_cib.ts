@@ -168,7 +168,7 @@ const alert = (
       buildXmlElement(
         "select",
         {},
-        [...new Set(on)].filter((kind) => kind !== "condition").map((kind) =>
+        [...new Set(on)].filter((kind) => kind !== "condition" && kind !== "incident").map((kind) =>
           buildXmlElement(ALERT_SELECTORS[kind])
         ),
       ),

@@ -22,6 +22,7 @@ const DETAILS_COMMAND: Readonly<Record<Alert["kind"], string>> = {
   resource: "hb status -rf",
   fencing: "hb status -m",
   condition: "hb status",
+  incident: "hb why",
 };
 
 /** The maximum length of the subject, in characters. Mail clients show fewer. */
