@@ -11,12 +11,15 @@
  * The shutdown order refers to a dedicated target, not to hb.service (see `config/hb.service`).
  * With a direct reference, systemd would not restart a killed hb daemon until the unit had finished
  * starting or stopping.
+ *
+ * If a virtual IP may drain, this file also starts the unit of `drain_unit.ts`.
  */
-import { fullSystemdUnitName, type ResourceConfig } from "../../model/mod.ts";
+import { fullSystemdUnitName, mayDrain, type ResourceConfig } from "../../model/mod.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { RESOURCES_TARGET } from "../../engine/executor/mod.ts";
+import { DRAIN_UNIT, DRAIN_UNIT_TEXT } from "./drain_unit.ts";
 import { unitsAfterHb } from "./unit_order.ts";
 
 const UNITS = "/run/systemd/system";
@@ -25,6 +28,7 @@ const UNITS = "/run/systemd/system";
  * file takes precedence over the override.conf of `systemctl edit`.
  */
 const NAME = "zz-hb.conf";
+const DRAIN_UNIT_PATH = `${UNITS}/${DRAIN_UNIT}`;
 
 export class SystemdDropInWriter {
   #units: readonly string[] = [];
@@ -49,23 +53,29 @@ export class SystemdDropInWriter {
     );
     const call = ++this.#calls;
     // The search can take a second, and a resource may start meanwhile.
-    await this.#apply(units);
+    const drains = resources.some(mayDrain);
+    await this.#apply(units, drains);
+    if (drains) await this.#systemctl("start", "--no-block", DRAIN_UNIT);
     const late = await this.#unitsAfterHb([...units]);
     if (call !== this.#calls) return;
     this.#late = late;
-    await this.#apply(units);
+    await this.#apply(units, drains);
   }
 
-  async #apply(units: ReadonlySet<string>): Promise<void> {
+  async #apply(units: ReadonlySet<string>, drains: boolean): Promise<void> {
     const gone = this.#units.filter((unit) => !units.has(unit));
     this.#units = [...units];
     const changes = [
-      ...gone.map(removeOverride),
-      ...this.#units.map((unit) => this.#writeOverride(unit, !this.#late.has(unit))),
+      ...gone.map(pathOf).map(remove),
+      ...this.#units.map((unit) => this.#write(pathOf(unit), textFor(unit, !this.#late.has(unit)))),
+      drains ? this.#write(DRAIN_UNIT_PATH, DRAIN_UNIT_TEXT) : remove(DRAIN_UNIT_PATH),
     ];
-    if (!changes.includes(true)) return;
-    const { status, output } = await runHostUtility(["systemctl", "daemon-reload"]);
-    if (status !== 0) this.logError(`Cannot reload the systemd configuration: ${output}`);
+    if (changes.includes(true)) await this.#systemctl("daemon-reload");
+  }
+
+  async #systemctl(...args: readonly string[]): Promise<void> {
+    const { status, output } = await runHostUtility(["systemctl", ...args]);
+    if (status !== 0) this.logError(`Cannot run systemctl ${args.join(" ")}: ${output}`);
   }
 
   /**
@@ -75,7 +85,7 @@ export class SystemdDropInWriter {
    */
   close(): void {
     this.#calls += 1;
-    this.#units.forEach(removeOverride);
+    [...this.#units.map(pathOf), DRAIN_UNIT_PATH].forEach(remove);
     this.#units = [];
   }
 
@@ -94,18 +104,17 @@ export class SystemdDropInWriter {
     return late.value;
   }
 
-  /** Writes hb's drop-in file for a systemd unit. Returns true if the file changed. */
-  #writeOverride(unit: string, stopsAfterHb: boolean): boolean {
-    const [path, text] = [pathOf(unit), textFor(unit, stopsAfterHb)];
+  /** Returns true if the file changed. */
+  #write(path: string, text: string): boolean {
     const there = readTextSync(path);
     if (there.ok && there.value === text) return false;
     try {
-      makeDirectory(`${UNITS}/${unit}.d`, 0o755);
+      makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755);
       Deno.writeTextFileSync(path, text);
       Deno.chmodSync(path, 0o644);
       return true;
     } catch (error) {
-      this.logError(`Cannot update the systemd override for ${unit}: ${(error as Error).message}`);
+      this.logError(`Cannot write ${path}: ${(error as Error).message}`);
       return false;
     }
   }
@@ -124,9 +133,9 @@ Description=${unit.replace(/\.\w+$/, "")} (managed by hb)
 ${stopsAfterHb ? `Before=${RESOURCES_TARGET}\n` : ""}StartLimitIntervalSec=0
 ${unit.endsWith(".service") ? "\n[Service]\nRestart=no\n" : ""}`;
 
-function removeOverride(unit: string): boolean {
+function remove(path: string): boolean {
   try {
-    Deno.removeSync(pathOf(unit));
+    Deno.removeSync(path);
     return true;
   } catch {
     return false;

@@ -18,7 +18,7 @@
 import type { Millis } from "../../../model/mod.ts";
 import type { ResourceAgentOperation } from "../operation.ts";
 import { AWAIT_PARTS, CHECK_PARTS, PARTS, STOP_PARTS } from "./systemd_parts.ts";
-import { stopWithoutSystemd, unblockStop } from "./systemd_shutdown.ts";
+import { IS_GOING_DOWN, stopWithoutSystemd, unblockStop } from "./systemd_shutdown.ts";
 
 export function shellScriptForSystemdOperation(
   { action, signalsReadiness, staleBefore, timeout }: ResourceAgentOperation,
@@ -109,7 +109,8 @@ const PROPERTIES: readonly string[] = [
  * - `read_state` puts the output of `systemctl show` in `$state`, and sets one variable for each
  *   property. Its arguments name further properties.
  * - `settle` calls `read_state` until the unit is not changing state and has no pending job. The
- *   job matters because a unit looks inactive in the middle of `systemctl restart`.
+ *   job matters because a unit looks inactive in the middle of `systemctl restart`. At a shutdown,
+ *   the stop job of an active unit waits for hb, so that unit has settled.
  */
 const READ_STATE = `read_state() {
   asked=${PROPERTIES.join(",")}
@@ -138,6 +139,7 @@ settle() {
   while :; do
     case $SubState,$ActiveState,$Job in
       auto-restart*) return ;;
+      *,active,[1-9]*) is_going_down && return; echo "the unit is still starting or stopping" ;;
       *activating,* | *,[1-9]*) echo "the unit is still starting or stopping" ;;
       *) return ;;
     esac
@@ -146,6 +148,7 @@ settle() {
     read_state
   done
 }
+${IS_GOING_DOWN}
 is_down() { [ "$ActiveState" = inactive ] || [ "$ActiveState" = failed ]; }
 stays_down() { is_down && [ -z "\${Job#0}" ]; }
 `;

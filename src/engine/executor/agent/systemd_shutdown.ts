@@ -4,6 +4,11 @@ import type { Millis } from "../../../model/mod.ts";
 /** systemd stops the units that are ordered before this target only after hb has exited. */
 export const RESOURCES_TARGET = "hb-resources.target";
 
+/** A shell function that is true during a shutdown or `systemctl isolate`. */
+export const IS_GOING_DOWN = `is_going_down() {
+  case $(systemctl show --property=Job ${RESOURCES_TARGET}) in Job=[1-9]*) ;; *) return 1 ;; esac
+}`;
+
 /**
  * Returns a background loop that prevents a deadlock at a shutdown or `systemctl isolate`.
  *
