@@ -2,11 +2,15 @@
  * Draining: after a planned move of a virtual IP, its open TCP connections finish on the old node.
  *
  * The nodes coordinate through two transient attributes. The old node sets `drain-VIP` while it has
- * connections, and the new node lists in `forward-VIP` the nodes to which it hands their segments.
+ * connections. The new node lists in `forward-VIP` the nodes to which it hands their segments, and
+ * the addresses to which it has sent some.
  */
+import type { ClusterConfig } from "./config/cluster.ts";
 import type { ResourceConfig } from "./config/resource_config.ts";
 import { isVirtualIp } from "./config/agent_ref.ts";
-import type { ResourceId } from "./names.ts";
+import type { Unit } from "./config/unit.ts";
+import type { NodeName, ResourceId } from "./names.ts";
+import { INFINITY } from "./score.ts";
 
 /** The DC puts this key into the `meta` of a stop that may drain. */
 export const DRAIN_MARK = "drain";
@@ -16,6 +20,24 @@ export const isDrainOff = (drain: string = "off"): boolean => drain === "off" ||
 
 export const mayDrain = ({ agent, params }: Pick<ResourceConfig, "agent" | "params">): boolean =>
   !isDrainOff(params["drain"]) && isVirtualIp(agent);
+
+/** The stateless resources that serve a virtual IP: those that its unit must run beside. */
+export function servicesBehind(
+  vip: ResourceId,
+  units: readonly Unit[],
+  { colocations }: Pick<ClusterConfig, "colocations">,
+): readonly ResourceConfig[] {
+  const isCalled = ({ name, clone, members }: Unit, other: string): boolean =>
+    name === other || clone?.of === other || members.some(({ id }) => id === other);
+  const reached = new Set(units.filter((unit) => isCalled(unit, vip)));
+  for (const unit of reached) {
+    for (const { resource, with: partner, score, nodeAttribute } of colocations) {
+      if (score < INFINITY || nodeAttribute !== "#uname" || !isCalled(unit, resource)) continue;
+      for (const other of units) if (isCalled(other, partner)) reached.add(other);
+    }
+  }
+  return [...reached].flatMap(({ members }) => members).filter(({ stateless }) => stateless);
+}
 
 export const drainAttributeName = (vip: ResourceId): string => `drain-${vip}`;
 export const forwardAttributeName = (vip: ResourceId): string => `forward-${vip}`;
@@ -40,6 +62,28 @@ export function drainOf(
   return /^\d+$/.test(count)
     ? { connections: Number(count), isOpen: state === "open", hops }
     : null;
+}
+
+export interface Forwarding {
+  readonly nodes: readonly NodeName[];
+  /** The hops to which the new node has sent segments. */
+  readonly sentTo: readonly string[];
+}
+
+const SENT = "sent:";
+
+export const formatForwarding = ({ nodes, sentTo }: Forwarding): string =>
+  [...nodes, ...sentTo.map((hop) => SENT + hop)].join(" ");
+
+export function forwardingOf(
+  vip: ResourceId,
+  attributes: Readonly<Record<string, string>>,
+): Forwarding {
+  const words = attributes[forwardAttributeName(vip)]?.split(" ") ?? [];
+  return {
+    nodes: words.filter((word) => !word.startsWith(SENT)) as NodeName[],
+    sentTo: words.filter((word) => word.startsWith(SENT)).map((word) => word.slice(SENT.length)),
+  };
 }
 
 export const isDraining = (

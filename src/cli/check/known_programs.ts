@@ -17,6 +17,8 @@ export interface KnownProgram {
   readonly files: readonly string[];
   /** Names of files among `files` that each host generates for itself. */
   readonly perHost?: readonly string[];
+  /** The signal for a reload that closes each connection after its current request. */
+  readonly gracefulSignal?: string;
 }
 
 const DNSMASQ_FILES: readonly string[] = ["/etc/dnsmasq.conf", "/etc/dnsmasq.d"];
@@ -29,6 +31,7 @@ const KNOWN_PROGRAMS: Readonly<Record<string, readonly KnownProgram[]>> = {
     fileOptions: ["-c"],
     options: ["-p"],
     files: ["/etc/nginx"],
+    gracefulSignal: "HUP",
   }],
   haproxy: [{
     path: "/haproxy",
@@ -36,6 +39,7 @@ const KNOWN_PROGRAMS: Readonly<Record<string, readonly KnownProgram[]>> = {
     fileOptions: ["-f"],
     options: ["-C"],
     files: ["/etc/haproxy"],
+    gracefulSignal: "USR2",
   }],
   httpd: [{
     path: "/httpd",
@@ -43,6 +47,7 @@ const KNOWN_PROGRAMS: Readonly<Record<string, readonly KnownProgram[]>> = {
     fileOptions: ["-f"],
     options: ["-d", "-D"],
     files: ["/etc/httpd/conf", "/etc/httpd/conf.d", "/etc/httpd/conf.modules.d"],
+    gracefulSignal: "USR1",
   }],
   apache2: [{
     path: "/apachectl",
@@ -50,6 +55,7 @@ const KNOWN_PROGRAMS: Readonly<Record<string, readonly KnownProgram[]>> = {
     fileOptions: ["-f"],
     options: ["-d", "-D"],
     files: ["/etc/apache2"],
+    gracefulSignal: "USR1",
   }],
   lighttpd: [{
     path: "/lighttpd",

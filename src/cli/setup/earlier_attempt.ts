@@ -55,6 +55,7 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
     preflight: service?.preflight ?? [],
     compare: service?.compare ?? [],
     compareExclude: service?.compareExclude ?? [],
+    onDrain: service?.onDrain,
   };
   return generateInitialConfig(request, members, pingNode, readiness) === text
     ? { request, members, pingNode, readiness }

@@ -134,7 +134,7 @@ const deadtimeFor = ({ service, stateless }: SetupCommandOptions): string =>
 
 function readinessLines(
   service: string,
-  { preflight, compare, compareExclude }: ReadinessKeys,
+  { preflight, compare, compareExclude, onDrain = [] }: ReadinessKeys,
 ): readonly string[] {
   const line = (key: string, value: readonly string[], comment: string): readonly string[] =>
     value.length === 0 ? [] : [`${key} = ${formatTomlValue(value)} # ${comment}`];
@@ -144,6 +144,7 @@ function readinessLines(
     ...line("preflight", preflight, `finds a broken ${tested} on a standby`),
     ...line("compare", compare, "warns if these files differ between nodes"),
     ...line("compare_exclude", compareExclude, "each host generates its own"),
+    ...line("on_drain", onDrain, "makes keep-alive clients leave the old node"),
   ];
 }
 

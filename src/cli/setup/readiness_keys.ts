@@ -12,6 +12,7 @@ export interface ReadinessKeys {
   readonly preflight: readonly string[];
   readonly compare: readonly string[];
   readonly compareExclude: readonly string[];
+  readonly onDrain?: readonly string[];
 }
 
 export const NO_READINESS_KEYS: ReadinessKeys = { preflight: [], compare: [], compareExclude: [] };
@@ -52,6 +53,16 @@ export async function chooseReadinessKeys(
     preflight: isUsable ? first.test : [],
     compare,
     compareExclude: compare.length === 0 ? [] : first.perHost,
+    // At a shutdown, systemd refuses `systemctl reload`, but still delivers a signal.
+    ...stateless && isUsable && first.gracefulSignal !== undefined && {
+      onDrain: [
+        "systemctl",
+        "kill",
+        "--kill-who=main",
+        `--signal=${first.gracefulSignal}`,
+        service,
+      ],
+    },
   };
 }
 
@@ -59,6 +70,7 @@ interface Configuration {
   readonly test: readonly string[];
   readonly paths: readonly string[];
   readonly perHost: readonly string[];
+  readonly gracefulSignal?: string;
 }
 
 /** Returns the test and the files of a unit's start command, or null for an unknown program. */
@@ -82,6 +94,7 @@ function configurationOf(
     ],
     paths: own.length > 0 && own.length === files.length ? own : [...known.files, ...own],
     perHost: known.perHost ?? [],
+    gracefulSignal: known.gracefulSignal,
   };
 }
 

@@ -53,6 +53,7 @@ export function buildResourceConfig(
     ...resource.overlap === true ? { overlap: true } : {},
     ...resource.stateless === true ? { stateless: true } : {},
     ...resource.preflight?.length ? { preflight: resource.preflight } : {},
+    ...resource.on_drain?.length ? { onDrain: resource.on_drain } : {},
     ...resource.compare?.length ? { compare: resource.compare } : {},
     ...resource.compare_exclude?.length ? { compareExclude: resource.compare_exclude } : {},
   };

@@ -32,7 +32,11 @@ export const checkStateless: ConfigValidationRule = (checking) => {
 /** Draining keeps clients on the old node, which is harmless only for a stateless service. */
 export const checkDrain: ConfigValidationRule = (checking) => {
   for (const { index, value } of definedEntriesWithIndex(checking.directory.resources)) {
-    const { name, agent, params = {} } = value;
+    const { name, agent, params = {}, on_drain, stateless } = value;
+    if (on_drain?.length && stateless === null) {
+      const problem = `Key ignored: ${name} is not stateless, so its connections never drain`;
+      checking.warning(["resource", index, "on_drain"], problem);
+    }
     const drain = params["drain"] ?? "off";
     if (name === undefined || agent === undefined || !mayDrain({ agent, params: { drain } })) {
       continue;
@@ -54,7 +58,15 @@ const explainDrain: Explain = (checking, name) => {
   const hasState = (member: string): boolean =>
     isService(member) && !directory.resource(member)?.stateless;
   const members = directory.membersOf(directory.groupOf(name)?.name ?? "");
-  if (!members.some(isService)) return "it needs a service with stateless = true in its group";
+  if (!members.some(isService)) {
+    const isServed = checking.constraints.colocations.some(({ it }) =>
+      it.score >= INFINITY && it.nodeAttribute === "#uname" &&
+      directory.unitOf(it.resource) === directory.unitOf(name) &&
+      directory.primitivesOf(it.with).some((other) => directory.resource(other)?.stateless)
+    );
+    if (!isServed) return "it needs a service with stateless = true, in its group or colocated";
+    checking.noteSyntax({ what: "drain with a colocated service", since: "0.5.0" });
+  }
   const member = members.find(hasState);
   if (member !== undefined) return `${member}, in the same group, is not stateless`;
   // A clone runs on every node, so only its promoted role moves with the virtual IP.

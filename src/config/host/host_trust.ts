@@ -40,12 +40,14 @@ export function findInsecureFilePermissions(
       host,
     ),
     ...checkAgents(resources, host),
-    ...resources.flatMap(({ id, preflight: [program] = [] }, index) =>
-      program === undefined ? [] : warnIfModifiable(
-        ["resource", index, "preflight"],
-        `the preflight command of ${id}`,
-        resolveProgramPath(program, host),
-        host,
+    ...resources.flatMap(({ id, preflight, onDrain }, index) =>
+      Object.entries({ preflight, on_drain: onDrain }).flatMap(([key, command]) =>
+        command?.[0] === undefined ? [] : warnIfModifiable(
+          ["resource", index, key],
+          `the ${key} command of ${id}`,
+          resolveProgramPath(command[0], host),
+          host,
+        )
       )
     ),
     ...resources.flatMap((resource, index) => trustOfCheck(resource, index, host, file)),

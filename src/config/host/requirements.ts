@@ -124,10 +124,13 @@ function* ofIntegrations(config: ClusterConfig, node: NodeName): Iterable<Requir
 }
 
 function* ofResource(resource: ResourceConfig): Iterable<Requirement> {
-  const { id, preflight, check, compare = [] } = resource;
+  const { id, preflight, onDrain, check, compare = [] } = resource;
   if (preflight !== undefined) {
     const lead = `The preflight of ${id} cannot run on this host`;
     yield { ...runs("advice", ["preflight"], preflight, lead), hasOwnCondition: true };
+  }
+  if (onDrain !== undefined) {
+    yield runs("advice", ["on_drain"], onDrain, `The on_drain command of ${id} cannot run`);
   }
   const lead = `The check of ${id} cannot run on this host`;
   if (check?.command !== undefined) yield runs("advice", ["check", "command"], check.command, lead);

@@ -486,6 +486,18 @@ const SETTINGS = {
         "every minute. If it fails, hb warns and refuses planned moves to that node.",
     ),
   ),
+  on_drain: markKeySensitive(
+    "command",
+    optionalKey(
+      "0.5.0",
+      withConfigValueHelp(tomlListReader(commandArgumentReader), {
+        example: ["systemctl", "kill", "--kill-who=main", "--signal=HUP", "nginx"],
+      }),
+      null,
+      "A command that makes a stateless service close each connection after its current " +
+        "request. The old node runs it as root when a drain begins, unless the preflight fails.",
+    ),
+  ),
   compare: optionalKey(
     "0.4.0",
     withConfigValueHelp(tomlListReader(COMPARED_PATH), { example: ["/etc/nginx"] }),

@@ -110,8 +110,8 @@ export const VIP_PARAMS = {
   drain: {
     since: "0.4.0",
     help: "The time for which open TCP connections may finish on the old node after a planned " +
-      'move, up to "10m", or "off". It needs nft and a stateless service in the same group. ' +
-      'Default: "off".',
+      'move, up to "10m", or "off". It needs nft and a stateless service in the same group or ' +
+      'in a mandatory colocation. Default: "off".',
     explain: (text, { routes, source }) =>
       parseDrainTime(`${text}s`) !== null && /^\d+$/.test(text)
         ? `a time needs a unit; write drain = "${text}s"`

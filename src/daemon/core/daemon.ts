@@ -87,6 +87,7 @@ import { StatusHttpServer } from "../http/status_endpoint.ts";
 import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
 import { AutoRejoin } from "../pgsql/auto_rejoin.ts";
 import { Drainer } from "../vip/drainer.ts";
+import { runOnDrain } from "../vip/on_drain.ts";
 import { missingVipRestorer } from "../vip/vip.ts";
 import { newHostNameIfRenamed } from "./node_name.ts";
 import { EarlyHeartbeatDataWriter } from "./restart_hint_writer.ts";
@@ -239,6 +240,19 @@ export class Daemon {
         this.#driver.snapshotOfStep().nodes.filter((node) => node.name !== self && isNodeUp(node))
           .map(({ name, attributes }) => ({ name, attributes: attributes.transient })),
       isReleasing: () => this.#driver.snapshotOfStep().phase === "releasing",
+      isFailing: (resource) =>
+        this.#driver.snapshotOfStep().units.flatMap(({ resources }) => resources)
+          .filter(({ id }) => id === resource).flatMap(({ on }) => on)
+          .some(({ node, state, check }) =>
+            node === self && (state === "failed" || check?.state === "failing")
+          ),
+      dismissClients: (service, isDue) =>
+        runOnDrain(
+          service,
+          isDue,
+          this.#services.privateRun,
+          (level, text) => this.#logger[level](text),
+        ),
       setAttribute: (name, value) => this.#services.setAttribute(name, value),
       report: (event) => this.#report(event),
       log: (text) => this.#logger.warning(text),

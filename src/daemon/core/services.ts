@@ -57,6 +57,7 @@ export class DaemonBackgroundServices {
   readonly udpFlows: UdpFlowSweeper;
   readonly nonlocalBind: NonlocalBind;
   readonly #alerts: AlertDispatcher;
+  readonly privateRun: PrivateRunDirectory;
   readonly #units: SystemdDropInWriter;
   readonly #strays: StrayCandidateScanner;
   readonly #programs: ProgramSupervisor;
@@ -99,10 +100,11 @@ export class DaemonBackgroundServices {
       (address) => turn({ kind: "virtualIpAnswered", address }),
       logProblem,
     );
+    this.privateRun = new PrivateRunDirectory(logProblem);
     this.readiness = new StartPrerequisiteVerifier(
       self,
       () => collectHostFacts(this.config.keysFile),
-      new PrivateRunDirectory(logProblem),
+      this.privateRun,
       turn,
       () => requirementsOf(this.config, self),
     );

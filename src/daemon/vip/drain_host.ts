@@ -16,10 +16,12 @@ import {
   readNetworkInterfaces,
   removeAddressFromInterface,
 } from "../../host/net/interfaces.ts";
+import { countTranslatedConnections } from "../../host/net/conntrack.ts";
+import { takeCounter } from "../../host/net/nftables.ts";
 import { formatIp } from "../../host/net/ip.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 import { runProgram } from "../../host/process/program.ts";
-import type { DrainRule } from "./drain_rules.ts";
+import { counterName, type DrainRule, drainScript, TABLE } from "./drain_rules.ts";
 import {
   findVipInterface,
   matchingInterfaceAddresses,
@@ -34,15 +36,29 @@ const NFT_TIMEOUT: Millis = 4000;
 const RT_SCOPE_HOST = 254;
 
 /** Returns null on success, or the problem. */
-export async function runNft(script: string): Promise<string | null> {
+export async function runNft(script: string, ...options: string[]): Promise<string | null> {
   const outcome = await runProgram(
-    { programs: NFT_PATHS, args: ["-f", "-"], env: CHILD_PROCESS_BASE_ENV },
+    { programs: NFT_PATHS, args: [...options, "-f", "-"], env: CHILD_PROCESS_BASE_ENV },
     { timeout: NFT_TIMEOUT, input: script },
   );
   if (outcome.kind === "notSpawned") return `nft cannot run (${outcome.why}); install nftables`;
   if (outcome.kind === "timedOut") return "nft timed out";
   return outcome.status === 0 ? null : `nft failed: ${outcome.output.trim().split("\n")[0]}`;
 }
+
+/** Has the kernel check the rules of both nodes without installing them. Returns the problem. */
+export function tryRules(vips: readonly VipParams[]): Promise<string | null> {
+  const addresses = vips.map(({ address }) => formatIp(address));
+  const script = drainScript(
+    addresses.map((address) => ({ address, hop: address, isOpen: false })),
+    addresses.map((address) => ({ address, hops: [address], device: 1, own: [] })),
+  );
+  return runNft(script, "--check");
+}
+
+/** Returns the forwarded segments since the last call, or null if the rules are missing. */
+export const takeSegments = (kind: "sent" | "received", address: string): number | null =>
+  takeCounter(address.includes(":") ? 6 : 4, TABLE, counterName(kind, address));
 
 export function interfaceOf(vip: VipParams): NetworkInterface | undefined {
   const interfaces = readNetworkInterfaces();
@@ -86,6 +102,15 @@ export function clientsOf(vip: VipParams): Result<readonly TcpPeer[], string> {
   const peers = listTcpPeers(vip.address);
   const own = formatIp(vip.address);
   return peers.ok ? ok(peers.value.filter(({ address }) => address !== own)) : peers;
+}
+
+/** Connection tracking can be large, so hb reads it only if the address has no socket. */
+export function countConnections(vip: VipParams): Result<number, string> {
+  const clients = clientsOf(vip);
+  if (!clients.ok) return clients;
+  return clients.value.length > 0
+    ? ok(clients.value.length)
+    : countTranslatedConnections(vip.address);
 }
 
 function loopback(): NetworkInterface | undefined {

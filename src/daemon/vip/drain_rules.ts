@@ -9,7 +9,13 @@ import type { TcpPeer } from "../../host/net/connections.ts";
 /** How long the rules work without a renewal. They must outlast the address on `lo`. */
 const LIFETIME_SECONDS = 15;
 
-const TABLE = "hb_drain";
+/**
+ * Marks a forwarded segment, so that the old node can distinguish it from one that a client sent
+ * directly. No system starts with a time to live near this value. Forwarding may subtract 1.
+ */
+const MARK_TTL = 201;
+
+export const TABLE = "hb_drain";
 const FAMILIES = ["ip", "ip6", "arp"] as const;
 type Family = (typeof FAMILIES)[number];
 
@@ -31,6 +37,10 @@ export interface ForwardRule {
   readonly own: readonly TcpPeer[];
 }
 
+/** Names the counter of the segments that the new node has sent, or that the old one has received. */
+export const counterName = (kind: "sent" | "received", address: string): string =>
+  `${kind}_${address.replaceAll(":", ".")}`;
+
 /** Returns a script for `nft -f` that replaces the rules in one transaction. */
 export function drainScript(
   drains: readonly DrainRule[],
@@ -41,7 +51,10 @@ export function drainScript(
       address.includes(":") === (family === "ip6");
     const [leaving, arrived] = [drains.filter(isOfFamily), forwards.filter(isOfFamily)];
     if (family === "arp") return table(family, leaving, arpChains(leaving));
-    return table(family, [...leaving, ...arrived], ipChains(family, leaving, arrived), arrived);
+    return table(family, [...leaving, ...arrived], ipChains(family, leaving, arrived), arrived, [
+      ...leaving.map(({ address }) => counterName("received", address)),
+      ...arrived.map(({ address }) => counterName("sent", address)),
+    ]);
   });
   return `${lines.join("\n")}\n`;
 }
@@ -63,9 +76,14 @@ function ipChains(
   forwards: readonly ForwardRule[],
 ): Chains {
   const tooBig = ip === "ip" ? "icmp type destination-unreachable" : "icmpv6 type packet-too-big";
+  const ttl = ip === "ip" ? "ip ttl" : "ip6 hoplimit";
   const prerouting = [
     `${ip} daddr != @live accept`,
     "iif lo accept",
+    ...drains.map(({ address }) =>
+      `${ip} daddr ${address} ${ttl} ${MARK_TTL - 1}-${MARK_TTL} ` +
+      `counter name "${counterName("received", address)}"`
+    ),
     ...drains.filter(({ isOpen }) => !isOpen).flatMap(({ address }) => [
       `${ip} daddr ${address} tcp flags & syn == syn drop`,
       `${ip} daddr ${address} meta l4proto != { tcp, icmp, ipv6-icmp } drop`,
@@ -74,7 +92,8 @@ function ipChains(
       const copy = hops.map((hop) => `dup to ${hop} device ${device}`).join(" ");
       return [
         `${ip} daddr ${address} tcp flags & syn == 0 ct state new,invalid ` +
-        `${ip} saddr . tcp sport . tcp dport != @own ${copy} drop`,
+        `${ip} saddr . tcp sport . tcp dport != @own ${ttl} set ${MARK_TTL} ` +
+        `counter name "${counterName("sent", address)}" ${copy} drop`,
         `${ip} daddr ${address} ${tooBig} ${copy}`,
       ];
     }),
@@ -93,6 +112,7 @@ function table(
   live: readonly { readonly address: string }[],
   chains: Chains,
   forwards: readonly ForwardRule[] = [],
+  counters: readonly string[] = [],
 ): readonly string[] {
   const name = `${family} ${TABLE}`;
   if (live.length === 0) return [`add table ${name}`, `delete table ${name}`];
@@ -111,6 +131,7 @@ function table(
     ...family === "arp"
       ? []
       : set("own", `type ${type} . inet_service . inet_service;`, [...new Set(own)]),
+    ...counters.map((counter) => `add counter ${name} ${counter}`),
     ...Object.entries(chains).flatMap(([hook, rules]) => [
       // After connection tracking, and before NAT and firewalld.
       `add chain ${name} ${hook} { type filter hook ${hook} priority -150; }`,

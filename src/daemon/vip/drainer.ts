@@ -7,7 +7,10 @@
  *
  * A drain is open until the new node forwards: the old node still accepts new connections. To drop
  * them from the beginning would fail clients while both nodes run `nft`, for most of a second on
- * busy hosts.
+ * busy hosts. The old node then runs `on_drain`, so that keep-alive clients reconnect.
+ *
+ * A drain ends early if a reset is better for its clients: if the service or its check fails, or if
+ * the network drops the forwarded segments.
  *
  * Invariants:
  * - A parked address has rules, unless the virtual IP is starting on this node.
@@ -25,7 +28,10 @@ import {
   drainOf,
   type Event,
   formatDrain,
+  formatForwarding,
   forwardAttributeName,
+  type Forwarding,
+  forwardingOf,
   type Instant,
   instantAfter,
   mayDrain,
@@ -34,15 +40,17 @@ import {
   type NodeName,
   type ResourceConfig,
   type ResourceId,
+  servicesBehind,
+  unitsOf,
 } from "../../model/mod.ts";
-import type { TcpPeer } from "../../host/net/connections.ts";
-import { formatIp } from "../../host/net/ip.ts";
+import { guard } from "../../host/system/guard.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 import { addressesOfVipResources } from "../checks/readiness/verify.ts";
 import * as host from "./drain_host.ts";
-import { type DrainRule, drainScript, type ForwardRule } from "./drain_rules.ts";
+import { type DrainRule, drainScript } from "./drain_rules.ts";
+import { type DrainPeer, Forwarder } from "./forwarder.ts";
 import { readVipParams, type VipParams } from "./params.ts";
 
 const TICK: Millis = 500;
@@ -53,16 +61,15 @@ const POLL: Millis = 20;
 
 const NO_RULES = drainScript([], []);
 
-export interface DrainPeer {
-  readonly name: NodeName;
-  readonly attributes: Readonly<Record<string, string>>;
-}
-
 export interface DrainerHost {
   /** The other nodes that are online. */
   readonly peers: () => readonly DrainPeer[];
   /** True while this node must stop its resources before a peer takes over. */
   readonly isReleasing: () => boolean;
+  /** True if the resource or its health check has failed on this node. */
+  readonly isFailing: (id: ResourceId) => boolean;
+  /** Runs `on_drain`, unless `isDue` has become false after the preflight. */
+  readonly dismissClients: (service: ResourceConfig, isDue: () => boolean) => Promise<void>;
   readonly setAttribute: (name: string, value: string | null) => void;
   readonly report: (event: Event) => void;
   readonly log: (text: string) => void;
@@ -72,6 +79,9 @@ export interface DrainerHost {
 interface Leaving {
   readonly vips: readonly VipParams[];
   readonly rules: readonly Omit<DrainRule, "isOpen">[];
+  readonly services: readonly ResourceConfig[];
+  /** The hops at which forwarded segments have arrived. */
+  readonly reached: Set<string>;
   readonly began: Instant;
   readonly deadline: Instant;
   isOpen: boolean;
@@ -79,17 +89,10 @@ interface Leaving {
   connections: number;
 }
 
-/** A virtual IP that has just started on this node, or for which this node forwards. */
-interface Arrived {
-  readonly vips: readonly VipParams[];
-  readonly began: Instant;
-  /** The connections that each address had when the forwarding began. */
-  own: readonly (readonly TcpPeer[])[] | null;
-}
-
 export class Drainer {
   readonly #leaving = new Map<ResourceId, Leaving>();
-  readonly #arrived = new Map<ResourceId, Arrived>();
+  /** The virtual IPs that have just started on this node, or for which this node forwards. */
+  readonly #arrived = new Map<ResourceId, Forwarder>();
   #hasRules = false;
   #queue: Promise<unknown> = Promise.resolve();
   #isQueued = false;
@@ -154,13 +157,16 @@ export class Drainer {
     const { id, params } = resource;
     const [vips, began] = [this.#vipsOf(resource), bootNow()];
     if (this.#leaving.has(id) || !vips.every(host.isAssigned)) return false;
-    const virtualIps = addressesOfVipResources([...this.config().resources, resource]);
+    const config = this.config();
+    const virtualIps = addressesOfVipResources([...config.resources, resource]);
     const found = vips.map((vip) => host.drainRuleFor(vip, virtualIps));
     const rules = found.flatMap((one) => one.ok ? one.value : []);
     const deadline = instantAfter(began, parseDrainTime(params["drain"]) ?? 0);
     const drain = {
       vips,
       rules,
+      services: servicesBehind(id, unitsOf(config), config),
+      reached: new Set<string>(),
       began,
       deadline,
       isOpen: true,
@@ -190,7 +196,7 @@ export class Drainer {
     if (returned === undefined && !mayDrain(resource)) return await run();
     // The addresses stay parked until the start has assigned them, so the connections survive.
     this.#leaving.delete(id);
-    this.#arrived.set(id, { vips: this.#vipsOf(resource), began: bootNow(), own: null });
+    this.#arrived.set(id, new Forwarder(id, this.#vipsOf(resource), (why) => this.#warn(why)));
     if (this.daemon.peers().some(({ attributes }) => drainOf(id, attributes)?.isOpen)) {
       await this.#awaitRules();
     } else void this.#sync();
@@ -221,78 +227,73 @@ export class Drainer {
   }
 
   #isForwarded(id: ResourceId): boolean {
-    return this.daemon.peers().some(({ attributes }) =>
-      attributes[forwardAttributeName(id)]?.split(" ").includes(this.self)
-    );
+    return this.#forwardingsOf(id).length > 0;
+  }
+
+  #forwardingsOf(id: ResourceId): readonly Forwarding[] {
+    return this.daemon.peers().map(({ attributes }) => forwardingOf(id, attributes))
+      .filter(({ nodes }) => nodes.includes(this.self));
   }
 
   async #apply(): Promise<void> {
     const peers = this.daemon.peers();
     const leaving = [...this.#leaving];
+    const closing = leaving.filter(([id, { isOpen }]) => isOpen && this.#isForwarded(id));
     for (const [id, drain] of leaving) {
       if (this.#isForwarded(id)) [drain.isOpen, drain.forwardedAt] = [false, bootNow()];
     }
-    const forwards = [...this.#arrived].map(([id, one]) => this.#forwarding(id, one, peers));
+    const forwards = [...this.#arrived].map(([id, one]) => ({ id, ...one.update(peers) }));
+    for (const [id, { began, rules }] of this.#arrived) {
+      if (rules.length === 0 && millisBetween(began, bootNow()) > GRACE) this.#arrived.delete(id);
+    }
     const script = drainScript(
       leaving.flatMap(([, { rules, isOpen }]) => rules.map((rule) => ({ ...rule, isOpen }))),
-      forwards.flatMap(({ rules }) => rules),
+      [...this.#arrived.values()].flatMap(({ rules }) => rules),
     );
     const problem = script === NO_RULES && !this.#hasRules ? null : await host.runNft(script);
     this.#hasRules = script !== NO_RULES;
-    for (const { id, nodes } of forwards) {
-      const isForwarding = problem === null && nodes.length > 0 && this.#arrived.has(id);
-      this.daemon.setAttribute(forwardAttributeName(id), isForwarding ? nodes.join(" ") : null);
+    for (const { id, ...forwarding } of forwards) {
+      const isActive = problem === null && forwarding.nodes.length > 0 && this.#arrived.has(id);
+      const value = isActive ? formatForwarding(forwarding) : null;
+      this.daemon.setAttribute(forwardAttributeName(id), value);
     }
     if (problem !== null) this.#warn(problem);
     for (const [id, drain] of leaving) {
       if (this.#leaving.get(id) !== drain) continue;
-      const why = problem ?? drain.vips.map(host.park).find(Boolean) ?? this.#count(id, drain);
+      const why = problem ?? drain.vips.map(host.park).find(Boolean) ?? this.#count(id, drain) ??
+        this.#findHarm(id, drain);
       const end: DrainEnd | null = why ? { kind: "failed", why } : endOf(drain, bootNow());
       if (end !== null) this.#end(id, end);
     }
+    // A connection that the service accepts after its reload would stay, so this follows the rules.
+    for (const service of new Set(closing.flatMap(([, { services }]) => services))) {
+      const isDue = (): boolean => closing.some(([id, drain]) => this.#leaving.get(id) === drain);
+      void guard.runAsync("on_drain", () => this.daemon.dismissClients(service, isDue));
+    }
   }
 
-  /** Returns the rules for the peers that are draining this virtual IP, and those peers. */
-  #forwarding(
-    id: ResourceId,
-    arrived: Arrived,
-    peers: readonly DrainPeer[],
-  ): { id: ResourceId; nodes: readonly NodeName[]; rules: readonly ForwardRule[] } {
-    const { vips, began } = arrived;
-    const draining = peers.flatMap(({ name, attributes }) => {
-      const drain = drainOf(id, attributes);
-      if (drain === null) return [];
-      const hops = vips.flatMap((vip) => host.neighbourAmong(drain.hops, vip) ?? []);
-      if (hops.length === vips.length) return [{ name, hops }];
-      this.#warn(`${name} is not on this node's network`);
-      return [];
-    });
-    if (draining.length === 0) {
-      arrived.own = null;
-      if (millisBetween(began, bootNow()) > GRACE) this.#arrived.delete(id);
-      return { id, nodes: [], rules: [] };
+  /** Returns the reason why the clients are better off with a reset, if there is one. */
+  #findHarm(id: ResourceId, { services, rules, reached, connections }: Leaving): string | null {
+    if (connections === 0) return null;
+    const failing = services.find((service) => this.daemon.isFailing(service.id));
+    if (failing !== undefined) return `${failing.id} or its health check failed on this node`;
+    for (const { address, hop } of rules) {
+      // A counter that cannot be read proves no loss.
+      if (!reached.has(hop) && host.takeSegments("received", address) !== 0) reached.add(hop);
     }
-    const own = arrived.own ??= vips.map(host.clientsOf).map((clients) => {
-      if (!clients.ok) {
-        this.#warn(`connections to ${id} on this node may be cut: ${clients.problem}`);
-      }
-      return clients.ok ? clients.value : [];
-    });
-    const rules = vips.map((vip, index): ForwardRule => ({
-      address: formatIp(vip.address),
-      hops: draining.flatMap(({ hops }) => hops[index] ?? []),
-      device: host.interfaceOf(vip)?.index ?? 0,
-      own: own[index] ?? [],
-    }));
-    return { id, nodes: draining.map(({ name }) => name), rules };
+    const sentTo = this.#forwardingsOf(id).flatMap(({ sentTo }) => sentTo);
+    return rules.some(({ hop }) => sentTo.includes(hop) && !reached.has(hop))
+      ? "the network drops the packets that the active node forwards; allow them, or set " +
+        'drain = "off"'
+      : null;
   }
 
   /** Counts and announces the connections. Returns the problem, if any. */
   #count(id: ResourceId, drain: Leaving): string | null {
     let connections = 0;
-    for (const clients of drain.vips.map(host.clientsOf)) {
-      if (!clients.ok) return clients.problem;
-      connections += clients.value.length;
+    for (const count of drain.vips.map(host.countConnections)) {
+      if (!count.ok) return count.problem;
+      connections += count.value;
     }
     drain.connections = connections;
     const hops = [...new Set(drain.rules.map(({ hop }) => hop))];

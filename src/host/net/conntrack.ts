@@ -1,15 +1,17 @@
 /**
- * Deletes connection tracking entries, as `conntrack --delete` does. Source:
+ * Counts and deletes connection tracking entries, as `conntrack` does. Source:
  * linux/netfilter/nfnetlink_conntrack.h.
  */
-import type { IpAddress } from "../../base/mod.ts";
+import { type IpAddress, ok, refuse, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../file/text_file.ts";
 import { AF_INET, AF_INET6, type FfiByteBuffer } from "../system/libc.ts";
 import { ipAddressBytes } from "./ip.ts";
 import {
   buildNetlinkBody,
   dumpNetlinkObjectsUpTo,
+  nestedNetlinkAttributes as nested,
   NETLINK_NETFILTER,
+  NLA_F_NESTED as NESTED,
   readNetlinkAttributes,
   sendNetlinkChangesWithoutAck,
 } from "./netlink.ts";
@@ -18,24 +20,39 @@ const CT_GET = 0x101;
 const CT_DELETE = 0x102;
 const SIZE_OF_NFGENMSG = 4;
 
-const NESTED = 0x8000;
 const CTA_TUPLE_ORIG = NESTED | 1;
 const CTA_STATUS = 3;
+const CTA_PROTOINFO = NESTED | 4;
 const CTA_ID = 12;
 const CTA_ZONE = 18;
 const CTA_FILTER = NESTED | 25;
 const CTA_STATUS_MASK = 26;
 const CTA_TUPLE_IP = NESTED | 1;
 const CTA_TUPLE_PROTO = NESTED | 2;
+const CTA_IP_V4_SRC = 1;
 const CTA_IP_V4_DST = 2;
+const CTA_IP_V6_SRC = 3;
 const CTA_IP_V6_DST = 4;
 const CTA_PROTO_NUM = 1;
+const CTA_PROTOINFO_TCP = NESTED | 1;
+const CTA_PROTOINFO_TCP_STATE = 1;
 const CTA_FILTER_ORIG_FLAGS = 1;
 const FILTER_BY_PROTO_NUM = 1 << 3;
 
-const IPPROTO_UDP = 17;
 /** IPS_SEEN_REPLY and IPS_DST_NAT, which are in the last byte of the status. */
-const ANSWERED_OR_TRANSLATED = 1 << 1 | 1 << 5;
+const [ANSWERED, TRANSLATED] = [1 << 1, 1 << 5];
+/** SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT: one side may still send. */
+const OPEN_STATES: readonly (number | undefined)[] = [2, 3, 4, 5];
+
+/** Selects the entries of a protocol that have exactly `status` among the bits of `mask`. */
+interface Selection {
+  readonly protocol: number;
+  readonly status: number;
+  readonly mask: number;
+}
+
+const UNANSWERED_UDP: Selection = { protocol: 17, status: 0, mask: ANSWERED | TRANSLATED };
+const TRANSLATED_TCP: Selection = { protocol: 6, status: TRANSLATED, mask: TRANSLATED };
 
 /** The number of entries that one call reads for each family, because it blocks the main thread. */
 const MAX_ENTRIES = 5000;
@@ -47,57 +64,75 @@ const DELETIONS_PER_CALL = 200;
  * NAT. Returns null on success, or the reason why some may remain.
  */
 export function deleteUnansweredUdpFlows(addresses: readonly IpAddress[]): string | null {
-  // A request would load the kernel's modules on a host that tracks nothing.
-  const count = readTextSync("/proc/sys/net/netfilter/nf_conntrack_count");
-  if (!count.ok || Number(count.value) === 0) return null;
-  const wanted = new Set(addresses.map((address) => String(ipAddressBytes(address))));
-  const families = new Set(addresses.map((one) => typeof one === "number" ? AF_INET : AF_INET6));
   let problem: string | null = null;
-  for (const family of families) {
-    const header = Uint8Array.of(family, 0, 0, 0);
-    const found = dumpNetlinkObjectsUpTo(MAX_ENTRIES, CT_GET, query(header), NETLINK_NETFILTER);
-    if (!found.ok) return `cannot list them: ${found.problem.text}`;
-    const deletions = found.value.flatMap(({ body }) => {
-      const entry = readNetlinkAttributes(body, SIZE_OF_NFGENMSG);
-      if (!isUnansweredUdp(entry, wanted)) return [];
-      const identity = [...entry].filter(([type]) =>
-        [CTA_TUPLE_ORIG, CTA_ID, CTA_ZONE].includes(type)
-      );
-      return [buildNetlinkBody(header, identity)];
-    });
+  for (const family of new Set(addresses.map(familyOf))) {
+    const found = listEntries(family, UNANSWERED_UDP, addresses);
+    if (!found.ok) return `cannot list them: ${found.problem}`;
+    const deletions = found.value.entries.map((entry) =>
+      buildNetlinkBody(
+        headerOf(family),
+        [...entry].filter(([type]) => [CTA_TUPLE_ORIG, CTA_ID, CTA_ZONE].includes(type)),
+      )
+    );
     while (deletions.length > 0) {
       const next = deletions.splice(0, DELETIONS_PER_CALL);
       sendNetlinkChangesWithoutAck(CT_DELETE, 0, next, NETLINK_NETFILTER);
     }
-    if (found.value.length >= MAX_ENTRIES) problem = `hb reads only ${MAX_ENTRIES} entries`;
+    if (found.value.isTruncated) problem = `hb reads only ${MAX_ENTRIES} entries`;
   }
   return problem;
 }
 
-/** Builds a dump request with a filter. Older kernels ignore it, so it only saves time. */
-function query(header: FfiByteBuffer): FfiByteBuffer {
-  const nest = (type: number, value: FfiByteBuffer): FfiByteBuffer =>
-    buildNetlinkBody(new Uint8Array(), [[type, value]]);
-  return buildNetlinkBody(header, [
-    [CTA_TUPLE_ORIG, nest(CTA_TUPLE_PROTO, nest(CTA_PROTO_NUM, Uint8Array.of(IPPROTO_UDP)))],
-    [CTA_FILTER, nest(CTA_FILTER_ORIG_FLAGS, Uint8Array.of(FILTER_BY_PROTO_NUM, 0, 0, 0))],
-    [CTA_STATUS, new Uint8Array(4)],
-    [CTA_STATUS_MASK, Uint8Array.of(0, 0, 0, ANSWERED_OR_TRANSLATED)],
-  ]);
+/** Counts the open TCP connections from other hosts that NAT passes on, as to a container. */
+export function countTranslatedConnections(address: IpAddress): Result<number, string> {
+  const found = listEntries(familyOf(address), TRANSLATED_TCP, [address]);
+  if (!found.ok) return refuse(`the kernel cannot list them: ${found.problem}`);
+  const isOpen = (entry: Attributes): boolean => {
+    const ip = nested(nested(entry, CTA_TUPLE_ORIG), CTA_TUPLE_IP);
+    const tcp = nested(nested(entry, CTA_PROTOINFO), CTA_PROTOINFO_TCP);
+    return OPEN_STATES.includes(tcp.get(CTA_PROTOINFO_TCP_STATE)?.[0]) &&
+      String(ip.get(CTA_IP_V4_SRC) ?? ip.get(CTA_IP_V6_SRC)) !== String(ipAddressBytes(address));
+  };
+  return ok(found.value.entries.filter(isOpen).length);
 }
 
 type Attributes = ReadonlyMap<number, FfiByteBuffer>;
 
-function isUnansweredUdp(entry: Attributes, destinations: ReadonlySet<string>): boolean {
-  const tuple = nested(entry, CTA_TUPLE_ORIG);
-  const ip = nested(tuple, CTA_TUPLE_IP);
-  const status = entry.get(CTA_STATUS)?.[3];
-  return status !== undefined && (status & ANSWERED_OR_TRANSLATED) === 0 &&
-    nested(tuple, CTA_TUPLE_PROTO).get(CTA_PROTO_NUM)?.[0] === IPPROTO_UDP &&
-    destinations.has(String(ip.get(CTA_IP_V4_DST) ?? ip.get(CTA_IP_V6_DST)));
+const familyOf = (address: IpAddress): number => typeof address === "number" ? AF_INET : AF_INET6;
+const headerOf = (family: number): FfiByteBuffer => Uint8Array.of(family, 0, 0, 0);
+
+function listEntries(
+  family: number,
+  selection: Selection,
+  destinations: readonly IpAddress[],
+): Result<{ entries: readonly Attributes[]; isTruncated: boolean }, string> {
+  // A request would load the kernel's modules on a host that tracks nothing.
+  const count = readTextSync("/proc/sys/net/netfilter/nf_conntrack_count");
+  if (!count.ok || Number(count.value) === 0) return ok({ entries: [], isTruncated: false });
+  const request = query(family, selection);
+  const found = dumpNetlinkObjectsUpTo(MAX_ENTRIES, CT_GET, request, NETLINK_NETFILTER);
+  if (!found.ok) return refuse(found.problem.text);
+  const wanted = new Set(destinations.map((address) => String(ipAddressBytes(address))));
+  const isSelected = (entry: Attributes): boolean => {
+    const tuple = nested(entry, CTA_TUPLE_ORIG);
+    const ip = nested(tuple, CTA_TUPLE_IP);
+    const status = entry.get(CTA_STATUS)?.[3];
+    return status !== undefined && (status & selection.mask) === selection.status &&
+      nested(tuple, CTA_TUPLE_PROTO).get(CTA_PROTO_NUM)?.[0] === selection.protocol &&
+      wanted.has(String(ip.get(CTA_IP_V4_DST) ?? ip.get(CTA_IP_V6_DST)));
+  };
+  const entries = found.value.map(({ body }) => readNetlinkAttributes(body, SIZE_OF_NFGENMSG));
+  return ok({ entries: entries.filter(isSelected), isTruncated: entries.length >= MAX_ENTRIES });
 }
 
-function nested(attributes: Attributes, type: number): Attributes {
-  const { buffer, byteOffset, length } = attributes.get(type) ?? new Uint8Array();
-  return readNetlinkAttributes(new DataView(buffer, byteOffset, length), 0);
+/** Builds a dump request with a filter. Older kernels ignore it, so it only saves time. */
+function query(family: number, { protocol, status, mask }: Selection): FfiByteBuffer {
+  const nest = (type: number, value: FfiByteBuffer): FfiByteBuffer =>
+    buildNetlinkBody(new Uint8Array(), [[type, value]]);
+  return buildNetlinkBody(headerOf(family), [
+    [CTA_TUPLE_ORIG, nest(CTA_TUPLE_PROTO, nest(CTA_PROTO_NUM, Uint8Array.of(protocol)))],
+    [CTA_FILTER, nest(CTA_FILTER_ORIG_FLAGS, Uint8Array.of(FILTER_BY_PROTO_NUM, 0, 0, 0))],
+    [CTA_STATUS, Uint8Array.of(0, 0, 0, status)],
+    [CTA_STATUS_MASK, Uint8Array.of(0, 0, 0, mask)],
+  ]);
 }

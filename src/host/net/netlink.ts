@@ -34,6 +34,7 @@ export const NETLINK_NETFILTER = 12;
 export const NLM_F_REPLACE = 0x100;
 export const NLM_F_EXCL = 0x200;
 export const NLM_F_CREATE = 0x400;
+export const NLA_F_NESTED = 0x8000;
 const NLM_F_REQUEST = 1;
 const NLM_F_ACK = 4;
 const NLM_F_DUMP = 0x300;
@@ -166,6 +167,16 @@ export function readNetlinkAttributes(
     offset += align(length);
   }
   return attributes;
+}
+
+/** Reads the attributes inside another. The kernel does not always flag that one as nested. */
+export function nestedNetlinkAttributes(
+  attributes: ReadonlyMap<number, FfiByteBuffer>,
+  type: number,
+): Map<number, FfiByteBuffer> {
+  const { buffer, byteOffset, length } = attributes.get(type | NLA_F_NESTED) ??
+    attributes.get(type) ?? new Uint8Array();
+  return readNetlinkAttributes(new DataView(buffer, byteOffset, length), 0);
 }
 
 /** Builds a message body from its fixed part and its attributes. */

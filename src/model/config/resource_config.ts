@@ -118,6 +118,8 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
   check: v.optional(HEALTH_CHECK_SCHEMA),
   /** A command that tests whether a node could start the resource. Never empty. */
   preflight: v.optional(v.array(v.string())),
+  /** A command that makes a stateless service close its connections gracefully. Never empty. */
+  onDrain: v.optional(v.array(v.string())),
   /** The files and directories that should be the same on all nodes. Never empty. */
   compare: v.optional(v.array(v.string())),
   /** Shell patterns for the files that `compare` omits. Never empty. */

@@ -57,7 +57,7 @@ function openClient(lab: DemoLab) {
   });
 }
 
-async function startCluster(lab: DemoLab, drain: string, deadtime = "4s") {
+async function startCluster(lab: DemoLab, drain: string, deadtime = "4s", keys = "") {
   const base = labClusterToml({
     nodes: lab.names,
     directory: lab.directory,
@@ -78,6 +78,7 @@ params = { address = ["${SERVICE_ADDRESS}/24", "fd00::200/64"], interface = "eth
 name = "service"
 agent = "lsb:${lab.service}"
 stateless = true
+${keys}
 `);
   await runLabCommand(lab.client.enter("ip address add fd00::100/64 dev eth0 nodad".split(" ")));
   for (const [index, node] of lab.nodes.entries()) {
@@ -216,6 +217,81 @@ scenario("connections are reset after the drain time, after a failure, and witho
     /Warning: Draining failed: hb cut 2 connections to vip because nft cannot run/,
   );
   assertEquals([await client.ask("plain"), await client.ask("new")], ["reset", "n2"]);
+});
+
+/** Each node has its own /run. */
+const REACTIONS = `preflight = ["test", "!", "-e", "/run/misspelled"]
+on_drain = ["sh", "-c", "echo reload >>/run/reloads"]
+check = { command = ["test", "!", "-e", "/run/broken"], interval = "300ms" }`;
+
+scenario("on_drain needs a passing preflight, and a failing check ends the drain", {
+  needs,
+}, async (lab) => {
+  const client = await startCluster(lab, "5m", "4s", REACTIONS);
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const logs = (node: LabNode, text: string) =>
+    eventually(() => Deno.readTextFileSync(node.logFile).includes(text), text);
+  const reloads = async (node: LabNode) => (await node.shell("cat /run/reloads 2>&-; true")).trim();
+  assertEquals(await client.ask("first"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  await logs(n1, "on_drain asked the clients of service to leave");
+  assertEquals(await client.ask("first"), "n1");
+  await n1.shell("touch /run/broken");
+  await logs(n1, "hb cut 2 connections to vip because service or its health check failed");
+  assertEquals(await client.ask("first"), "reset");
+  assertEquals([await reloads(n1), await reloads(n2)], ["reload", ""]);
+
+  await n1.shell("rm /run/broken");
+  await hb(n1, "cleanup");
+  await eventually(async () => (await n1.hb("status", "--nagios")).code === 0);
+  assertEquals(await client.ask("second"), "n2");
+  await n2.shell("touch /run/misspelled");
+  await hb(n1, "move", GROUP_NAME, "n1");
+  await logs(n2, "Clients not asked to leave: preflight test failed");
+  assertEquals([await client.ask("second"), await reloads(n2)], ["n2", ""]);
+});
+
+scenario("a drain counts connections behind NAT, and ends if forwarded packets are dropped", {
+  needs,
+}, async (lab) => {
+  const client = await startCluster(lab, "5m");
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  // As with a container, the host then has no socket on the virtual IP.
+  await n1.shell(`nft 'add table inet nat
+    add chain inet nat in { type nat hook prerouting priority -100; }
+    add rule inet nat in tcp dport 7 dnat ip to 10.77.0.1
+    add rule inet nat in tcp dport 7 dnat ip6 to fd00::1'`);
+  assertEquals(await client.ask("first"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  await eventually(async () => /drain-vip.*2 closed/.test(await hb(n2, "status", "-A")));
+  for (const _ of [1, 2, 3]) assertEquals(await client.ask("first"), "n1");
+  await eventually(async () => /sent:.*sent:/.test(await hb(n1, "status", "-A")));
+  assertEquals(await client.ask("first"), "n1");
+  await client.close("first");
+  await n1.shell("nft delete table inet nat");
+  await awaitClean(n1, n2);
+  assertMatch(Deno.readTextFileSync(n1.logFile), /Draining finished: all connections/);
+
+  // Only IPv6 is filtered, as a switch with source guard would do it.
+  await n1.shell(`nft 'add table inet guard
+    add chain inet guard out { type filter hook postrouting priority 0; }
+    add rule inet guard out ip6 saddr fd00::100 drop'`);
+  assertEquals(await client.ask("second"), "n2");
+  await hb(n1, "move", GROUP_NAME, "n1");
+  assertEquals(await client.ask("second"), "n2 reset");
+  await awaitClean(n2);
+  assertMatch(Deno.readTextFileSync(n2.logFile), /because the network drops the packets/);
+});
+
+scenario("the status warns before a move if nft refuses the rules", { needs }, async (lab) => {
+  await startCluster(lab, "5m");
+  const n2 = lab.node(2);
+  assertEquals(await n2.stop(), 0);
+  await n2.shell(`printf '#!/bin/sh\\necho Error: Operation not supported; exit 1' >/run/nft
+    chmod +x /run/nft; mount --bind /run/nft $(readlink -f /usr/sbin/nft)`);
+  n2.start();
+  const warning = /CLUSTER WARN: .*on n2: Moving vip resets its connections: .*not supported/;
+  await eventually(async () => warning.test((await lab.node(1).hb("status", "--nagios")).output));
 });
 
 scenario("a crash during a drain leaves nothing behind, and does not delay the failover", {

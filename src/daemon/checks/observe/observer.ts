@@ -26,6 +26,7 @@ import { guard } from "../../../host/system/guard.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { placesOfVirtualIp } from "./vip_places.ts";
+import { DrainTrial } from "./drain_trial.ts";
 import { hashComparedFiles } from "./files.ts";
 import { FirewallWatch } from "./firewall_watch.ts";
 import { ListenerScanner } from "./listeners.ts";
@@ -59,6 +60,7 @@ export class HostObserver {
     { runTool: runSlowly, readFile: readText },
     readRuleSetGeneration,
   );
+  readonly #drainTrial = new DrainTrial();
   readonly #listenerTask = new PeriodicTask(async () => {
     await this.#scanListeners(false);
     return this.#listeners === null ? Infinity : this.#listeners.hasNewSocket ? RECHECK : INTERVAL;
@@ -161,7 +163,13 @@ export class HostObserver {
 
   /** Each readiness verification runs this, so it sets no timer. */
   async #testRequirements(isCancelled: () => boolean): Promise<Millis> {
-    const missing = await findMissingRequirements(this.requirements(), this.#resources, run);
+    const absent = await findMissingRequirements(this.requirements(), this.#resources, run);
+    const missing = absent.ok
+      ? ok([
+        ...absent.value,
+        ...await this.#drainTrial.run(this.#resources, this.self, absent.value),
+      ])
+      : absent;
     const isNews = this.#facts.missing !== undefined || !missing.ok || missing.value.length > 0;
     if (isNews && !isCancelled()) this.#update({ missing });
     return Infinity;

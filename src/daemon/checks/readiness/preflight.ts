@@ -17,7 +17,7 @@ export async function runPreflightCommand(
   command: readonly string[],
   lateAddresses: ReadonlySet<string>,
   privateRun: Pick<PrivateRunDirectory, "wrap">,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<StandbyReadinessProblem | null> {
   // Name only the program. Its arguments may contain a password, and every user can read this
   // message in the cluster status.

@@ -212,7 +212,16 @@ function detached(file: ClusterTomlEditBuffer, table: TomlTable): TomlTable {
 const nativeKeys = (table: TomlTable): TomlTable =>
   Object.fromEntries(
     Object.entries(table).filter(([key]) =>
-      ["prefer", "overlap", "stateless", "check", "preflight", "compare", "compare_exclude"]
+      [
+        "prefer",
+        "overlap",
+        "stateless",
+        "check",
+        "preflight",
+        "on_drain",
+        "compare",
+        "compare_exclude",
+      ]
         .includes(key)
     ),
   );

@@ -99,6 +99,7 @@ function omissionsOf(config: ClusterConfig): Lines {
 export const UNEXPORTED_KEYS = [
   "check",
   "preflight",
+  "onDrain",
   "overlap",
   "stateless",
   "compare",

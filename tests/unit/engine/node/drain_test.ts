@@ -19,8 +19,8 @@ class DrainRig extends ServiceRig {
   readonly drains: NodeName[] = [];
   isBroken = false;
 
-  constructor() {
-    super(shape());
+  constructor(cluster = shape()) {
+    super(cluster);
     this.agent = (node, { resource, action, meta }) => {
       if ("drain" in meta) this.drains.push(node);
       return this.isBroken && node === n1 && resource.id === "nginx" && action === "monitor"
@@ -54,6 +54,20 @@ const MOVE = ["stop vip n1", "start vip n2"];
 
 Deno.test("a standby stops the service only after the drain", () => {
   const rig = new DrainRig();
+  rig.sendRequest(n1, { kind: "standby", node: n1, on: true });
+  assertEquals([rig.drain(), rig.drains], [MOVE, [n1]]);
+  rig.announce(null);
+  assertEquals(rig.during(1000), ["stop nginx n1"]);
+});
+
+const beside = (service: string, score = '"INFINITY"'): ClusterShape => ({
+  ...shape(service),
+  groups: ["web: vip prefer n1", "proxy: other nginx prefer n2"],
+  more: ["[[colocation]]", 'resource = "web"', 'with = "nginx"', `score = ${score}`],
+});
+
+Deno.test("an address that is colocated with another group's service drains too", () => {
+  const rig = new DrainRig(beside("stateless = true"));
   rig.sendRequest(n1, { kind: "standby", node: n1, on: true });
   assertEquals([rig.drain(), rig.drains], [MOVE, [n1]]);
   rig.announce(null);
@@ -106,6 +120,8 @@ Deno.test("drain is refused beside a service with state, and with routes", () =>
   };
   assertMatch(errorOf(shape("")), /Cannot drain vip: nginx, in the same group, is not stateless/);
   assertMatch(errorOf({ ...shape(), groups: ["web: vip"] }), /needs a service with stateless/);
+  assertMatch(errorOf(beside("")), /needs a service with stateless/);
+  assertMatch(errorOf(beside("stateless = true", "10")), /needs a service with stateless/);
   assertMatch(errorOf(shape(undefined, ", source = true")), /remove drain, or routes and source/);
   const colocated = (resource: string, other: string, score: string): ClusterShape => ({
     ...shape(),

@@ -14,7 +14,7 @@ import {
   type ResourceHierarchyEntry,
   type ResourceId,
   type Score,
-  statelessClonesOf,
+  servicesBehind,
   stripInstanceSuffix,
   type Unit,
   type UnitName,
@@ -68,7 +68,7 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
       isStateless: resource.stateless,
       isVirtualIp: isVirtualIp(resource.agent),
       drainsTo: mayDrain(resource)
-        ? statelessClonesOf(config, unit.name).map(({ of }) => of as ResourceId)
+        ? servicesBehind(id, units, config).map(({ id }) => id)
         : undefined,
     };
   }

@@ -1,0 +1,80 @@
+/** The new node's side of a drain: the rules that hand a virtual IP's old connections to peers. */
+import {
+  drainOf,
+  type Forwarding,
+  type Instant,
+  type NodeName,
+  type ResourceId,
+} from "../../model/mod.ts";
+import type { TcpPeer } from "../../host/net/connections.ts";
+import { formatIp } from "../../host/net/ip.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import * as host from "./drain_host.ts";
+import type { ForwardRule } from "./drain_rules.ts";
+import type { VipParams } from "./params.ts";
+
+/** The old node judges the network by this many segments, because a healthy one can lose one. */
+const ENOUGH_SEGMENTS = 2;
+
+export interface DrainPeer {
+  readonly name: NodeName;
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
+export class Forwarder {
+  readonly began: Instant = bootNow();
+  rules: readonly ForwardRule[] = [];
+  /** The connections that each address had when the forwarding began. */
+  #own: readonly (readonly TcpPeer[])[] | null = null;
+  /** The number of segments that were sent to each hop. */
+  readonly #sent = new Map<string, number>();
+
+  constructor(
+    private readonly id: ResourceId,
+    private readonly vips: readonly VipParams[],
+    private readonly warn: (problem: string) => void,
+  ) {}
+
+  /** Sets `rules` for the peers that are draining, and returns what to announce to them. */
+  update(peers: readonly DrainPeer[]): Forwarding {
+    const { id, vips } = this;
+    this.#countSent();
+    const draining = peers.flatMap(({ name, attributes }) => {
+      const drain = drainOf(id, attributes);
+      if (drain === null) return [];
+      const hops = vips.flatMap((vip) => host.neighbourAmong(drain.hops, vip) ?? []);
+      if (hops.length === vips.length) return [{ name, hops }];
+      this.warn(`${name} is not on this node's network`);
+      return [];
+    });
+    const own = this.#own = draining.length === 0 ? null : this.#own ?? this.#listOwn();
+    this.rules = own === null ? [] : vips.map((vip, index) => ({
+      address: formatIp(vip.address),
+      hops: draining.flatMap(({ hops }) => hops[index] ?? []),
+      device: host.interfaceOf(vip)?.index ?? 0,
+      own: own[index] ?? [],
+    }));
+    return {
+      nodes: draining.map(({ name }) => name),
+      sentTo: [...this.#sent].filter(([, count]) => count >= ENOUGH_SEGMENTS).map(([hop]) => hop),
+    };
+  }
+
+  /** Credits the segments to the hops of the previous rules, which discards those of a past drain. */
+  #countSent(): void {
+    for (const address of this.vips.map((vip) => formatIp(vip.address))) {
+      const count = host.takeSegments("sent", address) ?? 0;
+      for (const hop of this.rules.find((rule) => rule.address === address)?.hops ?? []) {
+        this.#sent.set(hop, (this.#sent.get(hop) ?? 0) + count);
+      }
+    }
+  }
+
+  #listOwn(): readonly (readonly TcpPeer[])[] {
+    return this.vips.map(host.clientsOf).map((clients) => {
+      if (clients.ok) return clients.value;
+      this.warn(`connections to ${this.id} on this node may be cut: ${clients.problem}`);
+      return [];
+    });
+  }
+}
