@@ -4,7 +4,7 @@
  * - `side-by-side [ROUNDS]` also runs the other cluster managers.
  * - `overload [MINUTES]` tries short deadtimes on a busy host.
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
- * - `moves [MOVES]` counts the connections that planned work cuts, beside keepalived.
+ * - `moves [MOVES [PROXY]]` counts the connections that planned work cuts, beside keepalived.
  * - `baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * - `systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * - `routed [ROUNDS]` compares a routed network with one subnet.
@@ -56,7 +56,7 @@ if (first === "incidents") {
   Deno.exit(0);
 }
 if (first === "moves" && Number(second ?? 20) >= 1) {
-  await comparePlannedMoves(HB, Number(second ?? 20));
+  await comparePlannedMoves(HB, Number(second ?? 20), third);
   Deno.exit(0);
 }
 if (first === "baseline" && second !== undefined && Number(third) >= 1) {

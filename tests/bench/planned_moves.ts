@@ -1,12 +1,13 @@
 /**
- * `deno task bench moves [MOVES]`: counts the failed requests and cut transfers in planned moves,
- * and in a reboot of each node, for the README's cluster and for keepalived.
+ * `deno task bench moves [MOVES [PROXY]]`: counts the failed requests and cut transfers in planned
+ * moves, a standby and a reboot, for the README's cluster with and without `drain`, and keepalived.
  */
 import { type HbExecutableArgv, labNow, sleepMillis } from "../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
 import { GATEWAY } from "../support/lab/nmcli.ts";
-import { installTransferSite, type Transfer, Transfers } from "../support/lab/transfers.ts";
+import { installTransferSite, type Proxy } from "../support/lab/transfer_site.ts";
+import { type Transfer, Transfers } from "../support/lab/transfers.ts";
 import { enableSsh } from "../system/hosts/ssh_access.ts";
 import { BENCHMARK_VIRTUAL_IP } from "./contenders.ts";
 import { type ClusterManager, clusterManagers } from "./incidents/clusters.ts";
@@ -16,19 +17,30 @@ const MOVE_INTERVAL = 3000;
 /** Long enough for keepalived to elect a master. */
 const SETTLE_TIME = 6000;
 
-interface Commands {
+interface Contender {
+  readonly title: string;
+  /** The name of its `ClusterManager`. */
+  readonly manager: string;
+  readonly afterSetUp?: string;
   readonly move: (from: BootedHost, to: BootedHost) => Promise<unknown>;
   readonly standby: string;
   readonly online: string;
 }
 
-const COMMANDS: Readonly<Record<string, Commands>> = {
-  hb: {
-    move: (from, to) => from.shell(`hb move web ${to.name}`),
-    standby: "hb standby",
-    online: "until hb online; do sleep 0.5; done",
-  },
-  keepalived: {
+const HB: Contender = {
+  title: "hb",
+  manager: "hb",
+  move: (from, to) => from.shell(`hb move web ${to.name}`),
+  standby: "hb standby",
+  online: "hb online",
+};
+
+const CONTENDERS: readonly Contender[] = [
+  HB,
+  { ...HB, title: "hb, no drain", afterSetUp: "hb set resource.vip.params.drain off" },
+  {
+    title: "keepalived",
+    manager: "keepalived",
     // n1 has the higher priority, so it takes the address back when it starts.
     move: (from, to) =>
       from.name === "n1"
@@ -38,68 +50,103 @@ const COMMANDS: Readonly<Record<string, Commands>> = {
     standby: "systemctl stop keepalived",
     online: "systemctl start keepalived",
   },
+];
+
+const COLUMNS: Readonly<Record<string, readonly Transfer["kind"][]>> = {
+  "New connections": ["request"],
+  "Keep-alive": ["keepalive"],
+  "HTTP/2": ["http2"],
+  "Transfers": ["download", "upload", "websocket"],
 };
 
-export async function comparePlannedMoves(hb: HbExecutableArgv, moves: number): Promise<void> {
-  console.log("| Manager | Work | Failed requests | Cut transfers | Slowest request |");
-  for (const manager of clusterManagers(hb[0])) {
-    const commands = COMMANDS[manager.name];
-    if (commands === undefined) continue;
-    const lab = await BootedLab.open(hb, 2);
-    const transfers = new Transfers(lab, [BENCHMARK_VIRTUAL_IP]);
-    try {
-      await measure(lab, manager, commands, transfers, moves);
-    } finally {
-      await transfers.end();
-      await lab.close();
+const printRow = (cells: readonly string[]): void => console.log(`| ${cells.join(" | ")} |`);
+
+export async function comparePlannedMoves(
+  hb: HbExecutableArgv,
+  moves: number,
+  only?: string,
+): Promise<void> {
+  printRow(["Proxy", "Work", "Manager", ...Object.keys(COLUMNS), "Slowest request"]);
+  for (const proxy of (["nginx", "haproxy"] as const).filter((one) => one === (only ?? one))) {
+    for (const contender of CONTENDERS) {
+      const manager = clusterManagers(hb[0], proxy).find(({ name }) => name === contender.manager)!;
+      const lab = await BootedLab.open(hb, 2);
+      const transfers = new Transfers(lab, [BENCHMARK_VIRTUAL_IP]);
+      try {
+        await measure(lab, proxy, manager, contender, transfers, moves);
+      } finally {
+        await transfers.end();
+        await lab.close();
+      }
     }
   }
 }
 
 async function measure(
   lab: BootedLab,
-  { title, setUp }: ClusterManager,
-  { move, standby, online }: Commands,
+  proxy: Proxy,
+  { setUp }: ClusterManager,
+  { title, afterSetUp = "true", move, standby, online }: Contender,
   transfers: Transfers,
   moves: number,
 ): Promise<void> {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+  const active = async (): Promise<BootedHost> =>
+    (await n1.shell("ip address show eth0")).includes(BENCHMARK_VIRTUAL_IP) ? n1 : n2;
   await enableSsh(lab.hosts);
-  for (const host of lab.hosts) {
-    await installTransferSite(host);
-    await host.shell(`ip route replace default via ${GATEWAY}`);
-  }
+  const authority = await installTransferSite(lab.hosts, proxy, [BENCHMARK_VIRTUAL_IP]);
+  for (const host of lab.hosts) await host.shell(`ip route replace default via ${GATEWAY}`);
   await setUp(lab.hosts);
+  await n1.shell(afterSetUp);
   await sleepMillis(SETTLE_TIME);
-  await transfers.start();
-  const row = async (work: string, run: () => Promise<void>): Promise<void> => {
+  await transfers.start(authority);
+  /** `run` returns the name of its work. */
+  const row = async (run: () => Promise<string>): Promise<void> => {
     const began = labNow();
-    await run();
+    const work = await run();
     await transfers.settle();
-    console.log(`| ${title} | ${work} | ${cells(transfers.all.filter(({ at }) => at > began))} |`);
+    const ended = transfers.all.filter(({ at }) => at > began);
+    printRow([proxy, work, title, ...cells(ended)]);
+    const problems = new Set(
+      ended.flatMap(({ kind, problem }) => problem ? `${kind}: ${problem}` : []),
+    );
+    for (const problem of problems) console.error(`  ${problem}`);
   };
-  await row(`${moves} moves`, async () => {
+  await row(async () => {
     for (let done = 0; done < moves; done++) {
       await (done % 2 === 0 ? move(n1, n2) : move(n2, n1));
       await sleepMillis(MOVE_INTERVAL);
     }
+    return `${moves} moves`;
   });
-  await row("standby and reboot of each node", async () => {
-    for (const host of lab.hosts) {
-      await host.shell(standby);
-      await host.run("systemctl", "reboot");
-      await host.booted();
-      await host.shell(`ip route replace default via ${GATEWAY}; ${online}`);
-      await sleepMillis(SETTLE_TIME);
-    }
+  const resting = await active();
+  await row(async () => {
+    const began = labNow();
+    await resting.shell(standby);
+    const took = seconds(labNow() - began);
+    await sleepMillis(MOVE_INTERVAL);
+    return `Standby, ${took}`;
+  });
+  await resting.shell(online);
+  await sleepMillis(SETTLE_TIME);
+  await transfers.settle();
+  await row(async () => {
+    const host = await active();
+    await host.run("systemctl", "reboot");
+    await host.booted();
+    await host.shell(`ip route replace default via ${GATEWAY}`);
+    await sleepMillis(SETTLE_TIME);
+    return "Reboot";
   });
 }
 
-function cells(all: readonly Transfer[]): string {
-  const requests = all.filter(({ kind }) => kind === "request");
-  const long = all.filter(({ kind }) => kind !== "request");
-  const failed = (some: readonly Transfer[]): string =>
-    `${some.filter(({ problem }) => problem).length} of ${some.length}`;
-  const slowest = Math.max(...requests.map(({ began, at }) => at - began));
-  return `${failed(requests)} | ${failed(long)} | ${(slowest / 1000).toFixed(1)} s`;
+const seconds = (time: number): string => `${(time / 1000).toFixed(1)} s`;
+
+function cells(all: readonly Transfer[]): readonly string[] {
+  const failures = Object.values(COLUMNS).map((kinds) => {
+    const some = all.filter(({ kind }) => kinds.includes(kind));
+    return `${some.filter(({ problem }) => problem).length} of ${some.length}`;
+  });
+  const short = all.filter(({ kind }) => !COLUMNS["Transfers"]?.includes(kind));
+  return [...failures, seconds(Math.max(...short.map(({ began, at }) => at - began)))];
 }

@@ -25,7 +25,13 @@ export interface ClusterManager {
   readonly moveTo: (node: string) => string;
 }
 
-const hb = (executable: string, name: string, title: string, flags: string): ClusterManager => ({
+const hb = (
+  executable: string,
+  name: string,
+  title: string,
+  flags: string,
+  service: string,
+): ClusterManager => ({
   name,
   title,
   needs: [],
@@ -34,12 +40,14 @@ const hb = (executable: string, name: string, title: string, flags: string): Clu
     // Create nginx's SysV runlevel links, which the test hosts lack. Debian's `systemctl disable
     // nginx` fails without them.
     await Promise.all(
-      hosts.map((host) => host.shell("update-rc.d -f nginx remove; update-rc.d nginx defaults")),
+      hosts.map((host) =>
+        host.shell(`update-rc.d -f ${service} remove; update-rc.d ${service} defaults`)
+      ),
     );
     const [n1] = hosts as readonly [BootedHost];
     await n1.copy(executable, "/opt/hb", 0o755);
     await n1.shell(
-      `/opt/hb setup n1 n2 --vip ${BENCHMARK_VIRTUAL_IP} --service nginx --yes ${flags}`,
+      `/opt/hb setup n1 n2 --vip ${BENCHMARK_VIRTUAL_IP} --service ${service} --yes ${flags}`,
     );
   },
   start: "systemctl start hb",
@@ -73,7 +81,12 @@ vrrp_instance web {
 }
 `;
 
-const keepalived = (name: string, title: string, check: readonly string[]): ClusterManager => ({
+const keepalived = (
+  name: string,
+  title: string,
+  check: readonly string[],
+  service: string,
+): ClusterManager => ({
   name,
   title,
   needs: ["keepalived", "curl"],
@@ -84,10 +97,10 @@ const keepalived = (name: string, title: string, check: readonly string[]): Clus
       await host.shell(`set -e
         firewall-cmd --add-protocol=vrrp
         firewall-cmd --permanent --add-protocol=vrrp
-        systemctl add-wants multi-user.target nginx keepalived
-        systemctl start nginx keepalived`);
+        systemctl add-wants multi-user.target ${service} keepalived
+        systemctl start ${service} keepalived`);
     })),
-  start: "systemctl start nginx && systemctl start keepalived",
+  start: `systemctl start ${service} && systemctl start keepalived`,
   stop: "systemctl stop keepalived",
   restart: "systemctl restart keepalived",
   reset: "systemctl stop keepalived",
@@ -127,10 +140,19 @@ const PACEMAKER: ClusterManager = {
   moveTo: (node) => `crm_resource --move --resource web --node ${node}`,
 };
 
-export const clusterManagers = (hbExecutable: string): readonly ClusterManager[] => [
-  hb(hbExecutable, "hb", "hb", "--stateless"),
-  hb(hbExecutable, "hb-single", "hb, single instance", ""),
-  keepalived("keepalived", "keepalived", WEIGHTED_CHECK),
-  keepalived("keepalived-default", "keepalived, default check", []),
+export const clusterManagers = (
+  executable: string,
+  service = "nginx",
+): readonly ClusterManager[] => [
+  hb(
+    executable,
+    "hb",
+    "hb",
+    `--stateless${service === "nginx" ? "" : " --check http --port 80"}`,
+    service,
+  ),
+  hb(executable, "hb-single", "hb, single instance", "", service),
+  keepalived("keepalived", "keepalived", WEIGHTED_CHECK, service),
+  keepalived("keepalived-default", "keepalived, default check", [], service),
   PACEMAKER,
 ];

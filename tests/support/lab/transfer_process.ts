@@ -1,6 +1,6 @@
 /**
  * The helper process of `transfers.ts`. It runs on the lab's client, as both the backend of the web
- * site and its users. It starts the users when it reads a line.
+ * site and its users. It starts the users when it reads a line with the site's certificate.
  */
 import { createHash } from "node:crypto";
 import { printJsonLineForParent } from "../../../src/cli/demo/lab/child_process.ts";
@@ -52,6 +52,32 @@ function nodeIfIntact(response: Response, digest: string, wanted: string): strin
   return response.headers.get("x-node") ?? "";
 }
 
+const connections = new Map<string, Deno.Conn>();
+
+/** Sends a POST on the site's keep-alive connection. Unlike `fetch`, it never repeats a request. */
+async function postOnce(site: string, signal: AbortSignal): Promise<string> {
+  const connection = connections.get(site) ??
+    await Deno.connect({ hostname: site.replaceAll(/[[\]]/g, ""), port: 8080, signal });
+  const close = () => connections.delete(site) && connection.close();
+  connections.set(site, connection);
+  signal.onabort = close;
+  try {
+    const request = "POST / HTTP/1.1\r\nHost: site\r\nContent-Length: 1\r\n\r\nx";
+    await connection.write(new TextEncoder().encode(request));
+    const buffer = new Uint8Array(4096);
+    const reply = new TextDecoder().decode(buffer.subarray(0, await connection.read(buffer) ?? 0));
+    if (reply === "") throw new Error("closed without a reply");
+    if (!reply.startsWith("HTTP/1.1 200")) throw new Error(`status ${reply.split(" ")[1]}`);
+    if (/^connection: close/im.test(reply)) close();
+    return /^x-node: (\S+)/im.exec(reply)?.[1] ?? "";
+  } catch (error) {
+    close();
+    throw error;
+  } finally {
+    signal.onabort = null;
+  }
+}
+
 /** Each kind of user makes one transfer, and returns the node that served it. */
 const USERS: Record<string, (site: string, signal: AbortSignal) => Promise<string>> = {
   async request(site, signal) {
@@ -67,6 +93,12 @@ const USERS: Record<string, (site: string, signal: AbortSignal) => Promise<strin
     const body = slowBody(CHUNK_BYTES.upload);
     const response = await fetch(`http://${site}/app`, { method: "PUT", body, signal });
     return nodeIfIntact(response, await response.text(), DIGESTS.upload);
+  },
+  keepalive: postOnce,
+  async http2(site, signal) {
+    const options = { method: "POST", body: "x", client: http2, signal };
+    const response = await fetch(`https://${site}:8443/`, options);
+    return nodeIfIntact(response, await response.text(), "");
   },
   websocket: (site, signal) =>
     new Promise((resolve, reject) => {
@@ -88,17 +120,19 @@ async function use(kind: string, site: string): Promise<never> {
     const result = await USERS[kind]!(site, AbortSignal.timeout(TIMEOUT))
       .then((node) => ({ node }), (error) => ({ problem: String(error) }));
     printJsonLineForParent({ kind, site, began, ...result });
-    await sleepMillis(20);
+    if ("problem" in result || kind === "request") await sleepMillis(20);
   }
 }
 
 const [hostname = "", ...sites] = Deno.args;
 Deno.serve({ hostname, port: 8080, onListen() {}, onError: () => new Response(null) }, backend);
-await Deno.stdin.read(new Uint8Array(1));
+const line = new Uint8Array(4096);
+const authority = new TextDecoder().decode(line.subarray(0, await Deno.stdin.read(line) ?? 0));
+const http2 = Deno.createHttpClient({ caCerts: [JSON.parse(authority)], http1: false });
 // Staggered, so that a transfer is always in progress.
 for (const site of sites) {
   for (const kind of Object.keys(USERS)) {
     void use(kind, site);
-    await sleepMillis(CHUNKS * PAUSE / sites.length / 4);
+    await sleepMillis(CHUNKS * PAUSE / sites.length / Object.keys(USERS).length);
   }
 }

@@ -1,16 +1,16 @@
 /**
  * Users of a web site who verify their data: short requests, downloads, 20 MB uploads and
- * WebSockets. Each kind repeats without a pause, and every transfer has its own connection.
+ * WebSockets, each on its own connection, and POSTs on a keep-alive and an HTTP/2 connection. Each
+ * kind repeats without a pause.
  */
 import { HelperProcess } from "../../../src/cli/demo/lab/child_process.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import type { BootedHost } from "./booted_host.ts";
 import type { BootedLab } from "./booted_lab.ts";
 import { GATEWAY } from "./nmcli.ts";
 import { scriptCommand } from "./script_command.ts";
 
 export interface Transfer {
-  readonly kind: "request" | "download" | "upload" | "websocket";
+  readonly kind: "request" | "download" | "upload" | "websocket" | "keepalive" | "http2";
   readonly site: string;
   readonly began: number;
   /** The time at which it ended. */
@@ -19,24 +19,7 @@ export interface Transfer {
   readonly problem?: string;
 }
 
-const KINDS = 4;
-
-const PROXY = `server {
-  listen 80; listen [::]:80;
-  access_log off; keepalive_timeout 0; client_max_body_size 0;
-  add_header X-Node $hostname;
-  location / { return 200 "$hostname\\n"; }
-  location /app {
-    proxy_pass http://${GATEWAY}:8080;
-    proxy_http_version 1.1; proxy_buffering off; proxy_request_buffering off;
-    proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection $http_connection;
-    proxy_set_header X-Node $hostname;
-  }
-}
-`;
-
-export const installTransferSite = (host: BootedHost): Promise<void> =>
-  host.write("/etc/nginx/sites-available/default", PROXY);
+const KINDS = 6;
 
 export class Transfers {
   readonly #process: HelperProcess<Transfer>;
@@ -51,8 +34,9 @@ export class Transfers {
     return this.#process.messages;
   }
 
-  async start(): Promise<void> {
-    await this.#process.write("\n");
+  /** @param authority the certificate that `installTransferSite` returned. */
+  async start(authority: string): Promise<void> {
+    await this.#process.write(`${JSON.stringify(authority)}\n`);
     await this.settle();
   }
 

@@ -3,7 +3,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { enableNetworkManager, moveClientBehindRouter } from "../../support/lab/nmcli.ts";
-import { installTransferSite, Transfers } from "../../support/lab/transfers.ts";
+import { installTransferSite } from "../../support/lab/transfer_site.ts";
+import { type Transfer, Transfers } from "../../support/lab/transfers.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { expectExit } from "./expect_exit.ts";
 import { bareHostScenario } from "./host_scenario.ts";
@@ -12,8 +13,12 @@ import { enableSsh } from "./ssh_access.ts";
 /** The lab configures eth0 at boot, so NetworkManager does not activate the profile by itself. */
 const CONNECT = "nmcli --wait 30 connection up lan";
 
+/** nginx closes a connection that is idle at its reload, and a request can cross that close. */
+const hasFailed = ({ kind, problem }: Transfer) =>
+  problem !== undefined && !(kind === "keepalive" && /closed without|reset/i.test(problem));
+
 bareHostScenario(
-  "downloads, uploads and WebSockets arrive intact while the nodes are rebooted one by one",
+  "transfers and busy connections stay intact while the nodes are rebooted one by one",
   async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
     const healthy = () =>
@@ -26,8 +31,8 @@ bareHostScenario(
       );
     await enableSsh(lab.hosts);
     await enableNetworkManager(lab.hosts);
+    const authority = await installTransferSite(lab.hosts, "nginx", [SERVICE_ADDRESS, "fd00::200"]);
     for (const [index, host] of lab.hosts.entries()) {
-      await installTransferSite(host);
       await host.shell(`set -e; update-rc.d -f nginx remove; update-rc.d nginx defaults
         nmcli connection modify lan ipv6.method manual ipv6.addresses fd00::${index + 1}/64
         ${CONNECT}`);
@@ -49,12 +54,12 @@ bareHostScenario(
       await leave();
       await transfers.settle();
       const since = transfers.all.filter(({ at }) => at > began);
-      assertEquals(since.filter(({ problem }) => problem), []);
+      assertEquals(since.filter(hasFailed), []);
       const takeover = since.find(({ node }) => node !== old.name)?.at ?? Infinity;
       assert(since.some(({ node, at }) => node === old.name && at > takeover), "no drain");
     };
     try {
-      await transfers.start();
+      await transfers.start(authority);
       await drains(n1, async () => {
         await expectExit(n1.hb("move", "web", "n2"), 0);
         await Promise.all(lab.hosts.map((host) => host.shell("firewall-cmd --reload")));
@@ -75,7 +80,9 @@ bareHostScenario(
       await n1.booted();
       await n1.shell(CONNECT);
       await healthy();
-      assertEquals(transfers.all.filter(({ problem }) => problem), []);
+      assertEquals(transfers.all.filter(hasFailed), []);
+      // Only a drain that cuts nothing excuses the errors that `hasFailed` ignores.
+      assertEquals((await n1.journal() + await n2.journal()).match(/.*hb cut.*/g), null);
       await until(
         "no rule is left",
         EVENTUAL_TIMEOUT_MS,
