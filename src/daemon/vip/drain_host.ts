@@ -50,7 +50,7 @@ export async function runNft(script: string, ...options: string[]): Promise<stri
 export function tryRules(vips: readonly VipParams[]): Promise<string | null> {
   const addresses = vips.map(({ address }) => formatIp(address));
   const script = drainScript(
-    addresses.map((address) => ({ address, hop: address, isOpen: false })),
+    addresses.map((address) => ({ address, hop: address, device: 1, isOpen: false })),
     addresses.map((address) => ({ address, hops: [address], device: 1, own: [] })),
   );
   return runNft(script, "--check");
@@ -83,7 +83,7 @@ export function drainRuleFor(
   const hop = own.find((one) => one.startsWith("fe80:")) ?? own[0];
   return hop === undefined
     ? refuse(`${place.name} has no IPv${vip.version} address of its own`)
-    : ok({ address, hop });
+    : ok({ address, hop, device: place.index });
 }
 
 /** Returns the first of a peer's addresses that is on the virtual IP's link, in canonical form. */

@@ -23,6 +23,8 @@ type Family = (typeof FAMILIES)[number];
 export interface DrainRule {
   readonly address: string;
   readonly hop: string;
+  /** The index of the interface. */
+  readonly device: number;
   /** True while the node accepts new connections. */
   readonly isOpen: boolean;
 }
@@ -84,9 +86,10 @@ function ipChains(
       `${ip} daddr ${address} ${ttl} ${MARK_TTL - 1}-${MARK_TTL} ` +
       `counter name "${counterName("received", address)}"`
     ),
-    ...drains.filter(({ isOpen }) => !isOpen).flatMap(({ address }) => [
-      `${ip} daddr ${address} tcp flags & syn == syn drop`,
-      `${ip} daddr ${address} meta l4proto != { tcp, icmp, ipv6-icmp } drop`,
+    // A container's replies to the health check arrive on another interface.
+    ...drains.filter(({ isOpen }) => !isOpen).flatMap(({ address, device }) => [
+      `iif ${device} ${ip} daddr ${address} tcp flags & syn == syn drop`,
+      `iif ${device} ${ip} daddr ${address} meta l4proto != { tcp, icmp, ipv6-icmp } drop`,
     ]),
     ...forwards.flatMap(({ address, hops, device }) => {
       const copy = hops.map((hop) => `dup to ${hop} device ${device}`).join(" ");

@@ -49,6 +49,7 @@ listen busy
 /** Answers a POST after 200 ms with the node's name. */
 const APPLICATION = `import http.server, socket, time
 class Post(http.server.BaseHTTPRequestHandler):
+  protocol_version = "HTTP/1.1"
   def do_POST(self):
     self.rfile.read(int(self.headers["content-length"])); time.sleep(0.2)
     self.send_response(200); self.send_header("x-node", socket.gethostname())

@@ -256,21 +256,33 @@ scenario("a drain counts connections behind NAT, and ends if forwarded packets a
 }, async (lab) => {
   const client = await startCluster(lab, "5m");
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  // As with a container, the host then has no socket on the virtual IP.
-  await n1.shell(`nft 'add table inet nat
-    add chain inet nat in { type nat hook prerouting priority -100; }
-    add rule inet nat in tcp dport 7 dnat ip to 10.77.0.1
-    add rule inet nat in tcp dport 7 dnat ip6 to fd00::1'`);
+  // A container with a published port: the host has no socket on the virtual IP.
+  await n1.shell(`set -e; ip netns add box; ip link add box up type veth peer name eth0 netns box
+    ip address add 172.31.0.1/24 dev box; ip address add fd01::1/64 dev box nodad
+    ip netns exec box sh -ec 'ip link set eth0 up
+      ip address add 172.31.0.2/24 dev eth0; ip route add default via 172.31.0.1
+      ip address add fd01::2/64 dev eth0 nodad; ip route add default via fd01::1'
+    ip netns exec box python3 -c '${SERVER}' >/dev/null 2>&1 &
+    until ip netns exec box ss -Hlnt | grep -q ':7 '; do sleep 0.05; done
+    sysctl -q net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1
+    for hook in prerouting output; do nft "add table inet nat
+      add chain inet nat $hook { type nat hook $hook priority -100; }
+      add rule inet nat $hook ip daddr ${SERVICE_ADDRESS} tcp dport 7 dnat ip to 172.31.0.2
+      add rule inet nat $hook ip6 daddr fd00::200 tcp dport 7 dnat ip6 to fd01::2"; done`);
   assertEquals(await client.ask("first"), "n1");
   await hb(n1, "move", GROUP_NAME, "n2");
   await eventually(async () => /drain-vip.*2 closed/.test(await hb(n2, "status", "-A")));
   for (const _ of [1, 2, 3]) assertEquals(await client.ask("first"), "n1");
   await eventually(async () => /sent:.*sent:/.test(await hb(n1, "status", "-A")));
+  // The old node's health check must still reach the container.
+  await n1.shell(
+    `python3 -c 'import socket; socket.create_connection(("${SERVICE_ADDRESS}", 7), 5)'`,
+  );
   assertEquals(await client.ask("first"), "n1");
   await client.close("first");
+  await eventually(() => Deno.readTextFileSync(n1.logFile).includes("Draining finished: all"));
   await n1.shell("nft delete table inet nat");
   await awaitClean(n1, n2);
-  assertMatch(Deno.readTextFileSync(n1.logFile), /Draining finished: all connections/);
 
   // Only IPv6 is filtered, as a switch with source guard would do it.
   await n1.shell(`nft 'add table inet guard

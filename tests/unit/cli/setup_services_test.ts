@@ -122,6 +122,18 @@ Deno.test("hb setup reports a syntax test that fails, and omits it if it passes 
   }
 });
 
+Deno.test("hb setup writes on_drain only for a stateless proxy that has a preflight", async () => {
+  const onDrain = async (options: string, replies: ShellReplies) =>
+    valueOf("on_drain", await plan(`${options} --check none`, replies));
+  const haproxy = unit("/usr/sbin/haproxy -Ws -f /etc/haproxy/haproxy.cfg");
+  const signal = "systemctl kill --kill-who=main --signal";
+  assertEquals(await onDrain("nginx --stateless", {}), `${signal}=HUP nginx`);
+  assertEquals(await onDrain("haproxy --stateless", haproxy), `${signal}=USR2 haproxy`);
+  assertEquals(await onDrain("nginx", {}), undefined);
+  assertEquals(await onDrain("nginx --stateless", { "nginx -t": 1 }), undefined);
+  assertEquals(await onDrain("caddy --stateless", unit("/usr/bin/caddy run")), undefined);
+});
+
 Deno.test("hb setup lists a service's files and certificates only if they agree", async () => {
   const files = (digests: Readonly<Record<string, string>>): ShellReplies => ({
     "grep -R": "ssl_certificate /etc/pki/a.crt; # ssl_certificate /old;\nssl_certificate /x/$name;",
