@@ -67,6 +67,10 @@ export const isVipConnectivityAttribute = (name: string): boolean => /^(cable|ro
 export const VIP_CONNECTIVITY_LEVELS = ["full", "subnet", "none"] as const;
 export type VirtualIpConnectivity = typeof VIP_CONNECTIVITY_LEVELS[number];
 
+/** True if no client can reach one of the virtual IPs on the node with these attributes. */
+export const hasCarrierLoss = (attributes: Readonly<Record<string, string>>): boolean =>
+  Object.entries(attributes).some(([name, value]) => name.startsWith("cable-") && value === "out");
+
 export function virtualIpConnectivityOf(
   address: ResourceId,
   attributes: Readonly<Record<string, string>>,

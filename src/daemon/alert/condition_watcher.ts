@@ -4,6 +4,9 @@
  *
  * `/var/lib/hb/conditions.json` holds the open conditions and the undelivered alerts, so that a
  * restart neither repeats a beginning nor loses an end.
+ *
+ * A target that also asks for incidents gets each consequence within the alert of its cause. The
+ * log and the other targets get every condition separately, because their rules may match any code.
  */
 import * as v from "valibot";
 import {
@@ -25,6 +28,7 @@ import {
   describeConditionChange,
   type EventLogLevel,
   type StatusDocument,
+  statusWarningsOf,
 } from "../../views/status/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { statOrNull } from "../../host/file/stat.ts";
@@ -51,15 +55,44 @@ const CONDITION = v.pipe(
   v.transform(({ code, text, ...subject }): Condition => conditionOf(code, text, subject)),
 );
 
-const SAVED = v.object({
+const FOLDED = v.pipe(
+  v.looseObject({ consequences: v.optional(v.array(CONDITION)) }),
+  v.transform(({ consequences, ...rest }) => ({
+    ...v.parse(CONDITION, rest),
+    ...consequences && { consequences },
+  })),
+);
+
+const FEED = v.object({
   /** The names of the alerts that have received the open conditions. */
   targets: v.array(v.string()),
-  open: v.array(v.object({ condition: CONDITION, owner: v.string() })),
-  unsent: v.array(v.object({ condition: CONDITION, state: v.picklist(["began", "ended"]) })),
+  open: v.array(v.object({ condition: FOLDED, owner: v.string() })),
+  unsent: v.array(v.object({ condition: FOLDED, state: v.picklist(["began", "ended"]) })),
 });
+const SAVED = v.object({ ...FEED.entries, folded: v.optional(FEED) });
 type Saved = v.InferOutput<typeof SAVED>;
 
 const NOTHING: Saved = { targets: [], open: [], unsent: [] };
+
+/** The alerts of the targets that fold consequences, or of those that do not. */
+class Feed {
+  readonly tracker: ConditionTracker;
+  readonly unsent = new Set<ConditionChange>();
+  /** The alerts that the previous daemon did not deliver. The first poll sends them. */
+  leftOver: readonly ConditionChange[];
+  targets: readonly string[];
+
+  constructor(readonly folds: boolean, { open, unsent, targets }: Saved, now: Instant) {
+    this.tracker = new ConditionTracker(now, open, folds);
+    this.leftOver = unsent;
+    this.targets = targets;
+  }
+
+  get saved(): object | undefined {
+    const { targets, tracker: { open }, unsent } = this;
+    return targets.length === 0 ? undefined : { targets, open, unsent: [...unsent] };
+  }
+}
 
 export interface ConditionWatcherHost {
   readonly now: () => Instant;
@@ -71,11 +104,7 @@ export interface ConditionWatcherHost {
 }
 
 export class ConditionWatcher {
-  readonly #tracker: ConditionTracker;
-  readonly #unsent = new Set<ConditionChange>();
-  /** The alerts that the previous daemon did not deliver. The first poll sends them. */
-  #leftOver: readonly ConditionChange[];
-  #targets: readonly string[];
+  readonly #feeds: readonly [separate: Feed, folded: Feed];
   #saved: string;
   #writing: Promise<void> = Promise.resolve();
   readonly #task = new PeriodicTask(inBackground(() => this.poll()), PART);
@@ -86,9 +115,10 @@ export class ConditionWatcher {
 
   constructor(private readonly directory: string, private readonly host: ConditionWatcherHost) {
     const saved = read(`${directory}/${FILE}`) ?? this.#startAfresh();
-    this.#tracker = new ConditionTracker(host.now(), saved.open);
-    this.#leftOver = saved.unsent;
-    this.#targets = saved.targets;
+    this.#feeds = [
+      new Feed(false, saved, host.now()),
+      new Feed(true, saved.folded ?? NOTHING, host.now()),
+    ];
     this.#saved = JSON.stringify(saved);
   }
 
@@ -128,43 +158,51 @@ export class ConditionWatcher {
   poll(proven?: ConditionCode): Millis {
     if (this.#isClosed) return Infinity;
     const began = this.host.now();
-    this.#announce(this.host.document(), began, proven);
-    const interval = this.#tracker.isWaiting ? BUSY_INTERVAL : IDLE_INTERVAL;
+    const document = this.host.document();
+    const conditions = statusWarningsOf(document);
+    for (const feed of this.#feeds) this.#announce(feed, document, conditions, proven);
+    this.#save();
+    const isWaiting = this.#feeds.some(({ tracker }) => tracker.isWaiting);
     const pause = PAUSE_FACTOR * millisBetween(began, this.host.now());
-    this.#isIdle = !this.#tracker.isWaiting && pause < BUSY_INTERVAL;
-    return Math.min(IDLE_INTERVAL, Math.max(interval, pause));
+    this.#isIdle = !isWaiting && pause < BUSY_INTERVAL;
+    return Math.min(IDLE_INTERVAL, Math.max(isWaiting ? BUSY_INTERVAL : IDLE_INTERVAL, pause));
   }
 
-  #announce(document: StatusDocument, now: Instant, proven?: ConditionCode): void {
+  #announce(
+    feed: Feed,
+    document: StatusDocument,
+    conditions: readonly Condition[],
+    proven?: ConditionCode,
+  ): void {
     const { snapshot } = document;
-    const targets = this.host.alerts().filter(({ on }) => on.includes("condition"));
-    const added = targets.filter(({ name }) => !this.#targets.includes(name));
-    this.#targets = targets.map(({ name }) => name);
+    const targets = this.host.alerts().filter(({ on }) =>
+      on.includes("condition") && on.includes("incident") === feed.folds
+    );
+    const added = targets.filter(({ name }) => !feed.targets.includes(name));
+    feed.targets = targets.map(({ name }) => name);
     const send = (change: ConditionChange, to: readonly AlertConfig[]): void => {
       if (to.length === 0) return;
-      this.#unsent.add(change);
+      feed.unsent.add(change);
       void this.host.send(alertForCondition(change, snapshot), to).then(() => {
-        this.#unsent.delete(change);
+        feed.unsent.delete(change);
         this.#save();
       });
     };
-    for (const change of this.#leftOver) send(change, targets);
-    this.#leftOver = [];
-    for (const { condition, owner } of this.#tracker.open) {
+    for (const change of feed.leftOver) send(change, targets);
+    feed.leftOver = [];
+    for (const { condition, owner } of feed.tracker.open) {
       if (owner === snapshot.node) send({ state: "began", condition }, added);
     }
-    const { toLog, toSend } = this.#tracker.update(document, now, proven);
-    for (const { level, text } of toLog.map(describeConditionChange)) this.host.log(level, text);
+    const { toLog, toSend } = feed.tracker.update(document, conditions, this.host.now(), proven);
+    for (const { level, text } of feed.folds ? [] : toLog.map(describeConditionChange)) {
+      this.host.log(level, text);
+    }
     for (const change of toSend) send(change, targets);
-    this.#save();
   }
 
   #save(): void {
-    const text = JSON.stringify(
-      this.#targets.length === 0
-        ? NOTHING
-        : { targets: this.#targets, open: this.#tracker.open, unsent: [...this.#unsent] },
-    );
+    const [separate, folded] = this.#feeds;
+    const text = JSON.stringify({ ...separate.saved ?? NOTHING, folded: folded.saved });
     if (this.#isClosed || text === this.#saved) return;
     this.#saved = text;
     this.#writing = this.#writing.then(async () => {

@@ -36,6 +36,7 @@ import {
 } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
 import { ConditionWatcher } from "../alert/condition_watcher.ts";
+import { IncidentWatcher } from "../alert/incident_watcher.ts";
 import { ExternalCheckScheduler } from "../checks/external/monitor.ts";
 import { handleUncaughtErrors } from "../../host/system/own_process.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
@@ -115,6 +116,7 @@ export class Daemon {
   readonly #services: DaemonBackgroundServices;
   readonly #notifier: NotifyScriptDispatcher;
   readonly #conditions: ConditionWatcher;
+  readonly #incidents: IncidentWatcher;
   readonly #autoRejoin: AutoRejoin;
   readonly #external: ExternalCheckScheduler | null;
   /**
@@ -214,6 +216,14 @@ export class Daemon {
       alerts: () => this.#config.alerts,
       send: (alert, targets) => this.#services.sendAlert(alert, targets),
       log: (level, text) => this.#logger[level](text),
+    });
+    this.#incidents = new IncidentWatcher({
+      now: bootNow,
+      wall: wallNow,
+      snapshot: () => this.#driver.snapshot(),
+      timeline: () => this.#clusterHistory.recent(),
+      alerts: () => this.#config.alerts,
+      send: (alert, targets) => this.#services.sendAlert(alert, targets),
     });
     missingVipRestorer.supervisor = {
       mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
@@ -491,6 +501,7 @@ export class Daemon {
     if (level === "debug") return;
     this.#notifier.onEvent(event);
     this.#conditions.onEvent(event);
+    this.#incidents.onEvent(event);
   }
 
   async #leave(): Promise<void> {
@@ -608,6 +619,7 @@ export class Daemon {
     this.#failover?.close();
     this.#unloadedFile.close();
     this.#conditions.close();
+    this.#incidents.close();
     this.#autoRejoin.close();
     this.#events.flush();
     this.#nodeHistory.close();

@@ -12,7 +12,12 @@ import {
   vipConnectivityAttributeUpdates,
 } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, EngineInput } from "../../engine/node/mod.ts";
-import { type Alert, alertForEvent, type SupervisedProgramStatus } from "../../views/status/mod.ts";
+import {
+  type Alert,
+  alertForEvent,
+  type SupervisedProgramStatus,
+  targetsForEvent,
+} from "../../views/status/mod.ts";
 import { SystemdDropInWriter } from "../agent/unit_overrides.ts";
 import { AlertDispatcher } from "../alert/alerts.ts";
 import { findStoppedMailServer } from "../alert/mail.ts";
@@ -208,7 +213,7 @@ export class DaemonBackgroundServices {
 
   /** Sends the alerts for an event. `snapshot` is called only if alerts are configured. */
   sendAlerts(event: Event, snapshot: () => ClusterStatusSnapshot): void {
-    const { alerts } = this.config;
+    const alerts = targetsForEvent(event, this.config.alerts);
     if (alerts.length === 0) return;
     void guard.runAsync(ALERTS, async () => {
       const alert = alertForEvent(event, snapshot());

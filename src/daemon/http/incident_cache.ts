@@ -64,5 +64,7 @@ const unreadable = (): LatestIncidentSummary => ({
   cause: "Cannot summarize the event history because of an internal error",
   actions: [],
   downtime: [],
+  isPlanned: false,
+  recoveries: [],
   missing: [],
 });

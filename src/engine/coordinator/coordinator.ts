@@ -15,6 +15,7 @@ import {
   type ClusterConfig,
   type ClusterDecisionReason,
   type ClusterNodeState,
+  DRAIN_MARK,
   earliestInstant,
   type Epoch,
   type Event,
@@ -393,12 +394,13 @@ function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] 
   return isMember(node) ? node.resources : null;
 }
 
-const actionEvent = ({ node, resource, kind, because }: PlannedAction): Event => ({
+const actionEvent = ({ node, resource, kind, because, meta }: PlannedAction): Event => ({
   kind: "action",
   node,
   resource,
   action: kind,
   because: formatReasonClause(because),
+  ...DRAIN_MARK in meta && { drains: true },
 });
 
 const planKeyOf = nodeKeyFor("plan");

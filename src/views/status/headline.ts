@@ -10,8 +10,10 @@ import { nagiosResultOf } from "./text/nagios.ts";
 import { pastSplitBrainHeadlineParts } from "./warnings/split_brains.ts";
 import {
   activeResourceStatesOf,
+  hasLostNetwork,
   isNodeUp,
   isTargetRoleStopped,
+  servicesOf,
   splitBrainUnits,
 } from "./queries.ts";
 
@@ -44,6 +46,8 @@ export function statusHeadlineOf(document: StatusDocument): StatusHeadline {
     on: activeOrPromotedNodes(unit, snapshot),
   }));
   const clauses = [
+    ...snapshot.nodes.filter((node) => isNodeUp(node) && hasLostNetwork(node))
+      .map(({ name }) => `${name} has lost connectivity`),
     ...partitionClauses(snapshot),
     ...unitClauses(places, snapshot),
     ...failoverHeadlineClauses(document),
@@ -77,6 +81,8 @@ function unitClauses(
   snapshot: ClusterStatusSnapshot,
 ): readonly string[] {
   const splitBrain = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
+  // The group stands for its stateless members while they run.
+  const services = new Set(servicesOf(snapshot).map(({ name }) => name));
   const problems: string[] = [];
   const healthy: string[] = [];
   const running = new Map<string, UnitView[]>();
@@ -92,6 +98,7 @@ function unitClauses(
       problems.push(`SPLIT BRAIN: ${name} runs on ${joinWithAnd(on ?? [])}`);
     } else if (on === null) problems.push(`the state of ${name} is unknown`);
     else if (on.length > 0) {
+      if (!services.has(name)) continue;
       running.set(joinWithAnd(on), [...running.get(joinWithAnd(on)) ?? [], unit]);
     } else if (isTargetRoleStopped(unit) || unit.resources.every(isTargetRoleStopped)) {
       healthy.push(`${name} is stopped`);

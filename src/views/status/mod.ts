@@ -56,7 +56,13 @@ export {
   RECHECK_FAILOVER_STATUS_URL_PATH,
 } from "./http/control.ts";
 export { describeEvent, type EventDescription, type EventLogLevel } from "./events/describe.ts";
-export { type Alert, alertForCondition, alertForEvent } from "./events/alert.ts";
+export {
+  type Alert,
+  alertForCondition,
+  alertForEvent,
+  alertForIncident,
+  targetsForEvent,
+} from "./events/alert.ts";
 export {
   type ConditionChange,
   ConditionTracker,
@@ -88,11 +94,13 @@ export {
   allReportedResources,
   countResourceInstances,
   firstActiveNodeOf,
+  isAnyResourceBusy,
   isInLocalClusterPartition,
   isNodeUp,
   nodesWithAnyResourceActive,
   possiblyActiveNodesOf,
   promotedNodesOf,
+  reachesNoPingNode,
   type ReportedResource,
   reportedResourcesByNode,
   resourceGroupAndCloneNames,

@@ -5,6 +5,7 @@
 import type { ResourceInstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
   cloneInstanceNumberOf,
+  hasCarrierLoss,
   isResourceKnownToHaveRun,
   isUnitFullyActiveOnNode,
   type NodeName,
@@ -28,6 +29,25 @@ export const localNodeOf = (snapshot: ClusterStatusSnapshot): NodeView | undefin
  */
 export const isNodeUp = ({ standing, because }: NodeView): boolean =>
   standing !== "offline" && (because === "heard" || because === "self");
+
+export function reachesNoPingNode({ pings }: NodeView): boolean {
+  const results = Object.values(pings);
+  return results.length > 0 && !results.includes(true);
+}
+
+/** True if the node has lost its own network. Another link may still carry its heartbeats. */
+export const hasLostNetwork = (node: NodeView): boolean =>
+  reachesNoPingNode(node) || hasCarrierLoss(node.attributes.transient);
+
+/** True while an online node runs any operation except a monitor. */
+export function isAnyResourceBusy(snapshot: ClusterStatusSnapshot): boolean {
+  const up = upNodeNames(snapshot);
+  return snapshot.units.some(({ resources }) =>
+    resources.some(({ on }) =>
+      on.some(({ node, busy }) => up.has(node) && busy !== null && busy !== "monitor")
+    )
+  );
+}
 
 /** Whether the node is a member of the partition, including in standby or maintenance. */
 export const isInLocalClusterPartition = ({ standing }: NodeView): boolean =>

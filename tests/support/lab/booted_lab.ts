@@ -25,8 +25,8 @@ export class BootedLab {
    * @param hb the command that runs the lab's helper processes. hb is not installed on the hosts.
    * @throws {DemoLabError} if `bootProblem` reports a problem.
    */
-  static async open(hb: HbExecutableArgv, count: number): Promise<BootedLab> {
-    const site = await LabInfrastructure.open(1);
+  static async open(hb: HbExecutableArgv, count: number, networks = 1): Promise<BootedLab> {
+    const site = await LabInfrastructure.open(networks);
     try {
       const client = await addClientHostToLab(site);
       const hosts: BootedHost[] = [];

@@ -4,37 +4,32 @@ import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { bareHostScenario, setUpWebCluster } from "./host_scenario.ts";
+import { alertsIn, WEBHOOK } from "./webhook.ts";
 
 const ALERT = `[[alert]]
 name = "pager"
 webhook = "http://127.0.0.1:8099/"
 on = ["condition"]
+
+[[alert]]
+name = "chat"
+webhook = "http://127.0.0.1:8099/"
+on = ["incident"]
 `;
 
-/** Appends each request body to a file. It listens on loopback, which a partition does not cut. */
-const WEBHOOK = String.raw`use IO::Socket::INET;
-my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:8099", Listen => 9, ReuseAddr => 1) or die;
-while (my $client = $server->accept) {
-  my $length = 0;
-  while (<$client>) { last if /^\r$/; $length = $1 if /^content-length: (\d+)/i }
-  read $client, my $body, $length;
-  open my $file, ">>", "/root/alerts" or die;
-  print $file "$body\n";
-  close $file;
-  print $client "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n";
-}
-`;
-
+/** The webhook listens on loopback, which a partition does not cut. */
 const UNIT = `[Service]
-ExecStart=/usr/bin/perl /root/webhook.pl
+ExecStart=/usr/bin/perl /root/webhook.pl 127.0.0.1:8099 /root/alerts
 [Install]
 WantedBy=multi-user.target
 `;
 
+const alertsOf = async (hosts: readonly BootedHost[]) =>
+  alertsIn((await Promise.all(hosts.map((host) => host.shell("cat /root/alerts")))).join(""));
+
 /** Returns the critical alerts that the hosts have sent, such as `n1 began no_quorum`. */
 async function criticalAlerts(hosts: readonly BootedHost[]): Promise<readonly string[]> {
-  const files = await Promise.all(hosts.map((host) => host.shell("cat /root/alerts")));
-  return (files.join("").match(/.*\n/g) ?? []).map((line) => JSON.parse(line))
+  return (await alertsOf(hosts))
     .filter(({ severity }) => severity === "critical")
     .map(({ reporter, state, code }) => `${reporter} ${state} ${code}`);
 }
@@ -98,6 +93,8 @@ bareHostScenario(
     );
     await awaitAlert(/began no_quorum/);
     assertEquals(await criticalAlerts(hosts), [`${isolated.name} began no_quorum`]);
+    const isOutage = ({ downtime = "" }) => downtime.includes(`last heartbeat from ${holder}`);
+    assertEquals((await alertsOf(hosts)).filter(isOutage).length, 1);
     await isolated.reconnectSilently();
     await awaitAlert(/began split_brain/);
     await awaitAlert(/ended split_brain/);

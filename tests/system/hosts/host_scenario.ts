@@ -52,12 +52,13 @@ export function bareHostScenario(
   name: string,
   play: (lab: BootedLab) => Promise<void>,
   count = 2,
+  networks = 1,
 ): void {
   Deno.test({
     name: problem === null ? name : `${name} (because ${problem})`,
     ignore: problem !== null,
     fn: async () => {
-      const lab = await BootedLab.open(HB, count);
+      const lab = await BootedLab.open(HB, count, networks);
       try {
         await play(lab);
       } catch (cause) {

@@ -1,8 +1,21 @@
 /** Runs a condition watcher beside each engine of a simulated cluster, and records its alerts. */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { ConditionWatcher } from "../../../src/daemon/alert/condition_watcher.ts";
-import type { AlertConfig, NodeName } from "../../../src/model/mod.ts";
-import { nagiosResultOf, type StatusDocument } from "../../../src/views/status/mod.ts";
+import {
+  type AlertConfig,
+  type Condition,
+  type ConditionCode,
+  conditionOf,
+  CONDITIONS,
+  type NodeName,
+} from "../../../src/model/mod.ts";
+import {
+  nagiosResultOf,
+  renderStatusText,
+  type StatusDocument,
+  statusWarningsOf,
+} from "../../../src/views/status/mod.ts";
+import { CONSEQUENCES } from "../../../src/views/status/warnings/causes.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { isolateNode } from "../cli/simulated_cluster.ts";
 import { Rig } from "../engine/node/rig.ts";
@@ -11,6 +24,8 @@ import { statusDocumentOf, web } from "../views/status/documents.ts";
 import { alert } from "./alerts_rig.ts";
 
 const WEB = ["web: vip nginx prefer n1"];
+
+type Snapshot = StatusDocument["snapshot"];
 
 class Watched {
   readonly rig: Rig;
@@ -22,6 +37,7 @@ class Watched {
   isDelivering = true;
   /** The parts of a node's status that only its daemon knows. */
   local: (node: NodeName) => Partial<StatusDocument> = () => ({});
+  edit: (snapshot: Snapshot) => Snapshot = (snapshot) => snapshot;
 
   constructor(shape: ClusterShape, slowestStart = 50, initdead = 5000) {
     this.rig = new Rig({ ...clusterConfig(shape), initdead }, 1, {
@@ -46,9 +62,11 @@ class Watched {
       document: () => this.status(name),
       alerts: () => this.targets,
       log: (_level, text) => assert(text.startsWith("Condition "), text),
-      send: ({ facts: { state, code, node, rsc, severity } }) => {
+      send: ({ facts: { state, code, node, rsc, severity, consequences } }) => {
         if (!this.isDelivering) return new Promise(() => {});
-        const line = [name, state, code, node, rsc].filter((word) => word).join(" ");
+        const line = [name, state, code, node, rsc, consequences && `(${consequences})`].filter((
+          word,
+        ) => word).join(" ");
         this.#alerts.push({ line, severity });
         return Promise.resolve();
       },
@@ -59,7 +77,7 @@ class Watched {
   status(name: NodeName): StatusDocument {
     const { now, daemons, config: { deadtime } } = this.rig;
     const more = { madeAt: now, madeBy: name, deadtime, ...this.local(name) };
-    return statusDocumentOf(daemons.get(name)!.node.snapshot(now), more);
+    return statusDocumentOf(this.edit(daemons.get(name)!.node.snapshot(now)), more);
   }
 
   get dc(): NodeName {
@@ -314,5 +332,104 @@ Deno.test("no status is CRITICAL at any moment of a daemon's restart", async () 
       await cluster.run(3);
       assertEquals(nagiosResultOf(cluster.status(name)).code, 0);
     }
+  }
+});
+
+async function folding(nodes: number): Promise<Watched> {
+  const cluster = new Watched({ nodes, groups: WEB });
+  cluster.targets = [alert("/bin/true", { on: ["incident", "condition"] })];
+  return await cluster.boot();
+}
+
+const showing = (...conditions: readonly Condition[]) => (snapshot: Snapshot): Snapshot => ({
+  ...snapshot,
+  conditions,
+});
+const CAUSE = conditionOf("connectivity_lost", "cause", { node: n1 });
+const EFFECT = conditionOf("vip_unreachable", "effect", { node: n1 });
+
+Deno.test("a cause precedes its consequences in the table, and is no notice", () => {
+  const causes = Object.keys(CONSEQUENCES) as ConditionCode[];
+  causes.forEach((cause, index) => {
+    assert(CONDITIONS[cause].severity !== "notice", cause);
+    assertEquals(causes.slice(0, index + 1).filter((one) => one in CONSEQUENCES[cause]!), []);
+  });
+});
+
+Deno.test("a cause names its consequences and has their severity, also after a restart", async () => {
+  await using cluster = await folding(1);
+  cluster.edit = showing(CAUSE, EFFECT);
+  assertEquals(await cluster.run(60, "critical"), [
+    "n1 began connectivity_lost n1 (vip_unreachable)",
+  ]);
+  const status = cluster.status(n1);
+  assertEquals(renderStatusText(status).slice(1, 3), ["  * cause", "    * effect"]);
+  assertEquals([statusWarningsOf(status), nagiosResultOf(status).code], [[EFFECT, CAUSE], 2]);
+  await new Promise((resolve) => setTimeout(resolve));
+  await cluster.end(n1, "kill");
+  cluster.start(n1);
+  assertEquals(await cluster.run(60), []);
+  cluster.edit = showing();
+  assertEquals(await cluster.run(30, "critical"), [
+    "n1 ended connectivity_lost n1 (vip_unreachable)",
+  ]);
+});
+
+Deno.test("a consequence is sent on its own if it outlasts its cause, or the cause's alert omits it", async () => {
+  await using cluster = await folding(1);
+  const after = (...conditions: readonly Condition[]): Promise<readonly string[]> => {
+    cluster.edit = showing(...conditions);
+    return cluster.run(15, /vip_unreachable n1/);
+  };
+  const [began, ended] = [["n1 began vip_unreachable n1"], ["n1 ended vip_unreachable n1"]];
+  assertEquals([await after(CAUSE, EFFECT), await after(EFFECT)], [[], began]);
+  assertEquals([await after(CAUSE, EFFECT), await after(CAUSE)], [[], ended]);
+  assertEquals(await after(CAUSE, EFFECT), began);
+});
+
+Deno.test("a flapping cause does not hide its consequence", async () => {
+  await using cluster = await folding(1);
+  let polls = 0;
+  cluster.edit = (snapshot) => showing(EFFECT, ...polls++ % 5 === 0 ? [] : [CAUSE])(snapshot);
+  assertEquals(await cluster.run(45), ["n1 began vip_unreachable n1"]);
+});
+
+Deno.test("a condition is folded only under a cause on the node that it concerns", async () => {
+  await using cluster = await folding(3);
+  const blockedBy = (node: NodeName) => (): Partial<StatusDocument> => {
+    const obstacles = [{ node, reason: "", remedy: "" }];
+    return {
+      failover: { units: [{ unit: web, from: n1, to: null, state: "impossible", obstacles }] },
+    };
+  };
+  await cluster.end(n3, "crash");
+  const lines = (): number =>
+    renderStatusText(cluster.status(n1)).filter((line) => line.startsWith("    * Failover")).length;
+  cluster.local = blockedBy(n3);
+  assertEquals(await cluster.run(60), [
+    `${cluster.dc} began node_unreachable n3 (failover_impossible)`,
+  ]);
+  assertEquals(lines(), 1);
+  cluster.local = blockedBy(n2);
+  assertEquals(await cluster.run(20), [`${cluster.dc} began failover_impossible n1`]);
+  assertEquals(lines(), 0);
+});
+
+Deno.test("a DC that has lost its network leaves the alerts to a peer, unless versions differ", async () => {
+  for (const isMixed of [false, true]) {
+    await using cluster = await new Watched({ nodes: 2, groups: WEB }).boot();
+    const { dc } = cluster;
+    cluster.edit = (snapshot) => ({
+      ...snapshot,
+      nodes: snapshot.nodes.map((node) => ({
+        ...node,
+        pings: { router: node.name !== dc },
+        hb: isMixed ? { ...node.hb!, version: node.name } : node.hb,
+      })),
+    });
+    const sender = isMixed ? dc : dc === n1 ? n2 : n1;
+    assertEquals(await cluster.run(40, /connectivity/), [
+      `${sender} began connectivity_lost ${dc}`,
+    ]);
   }
 });

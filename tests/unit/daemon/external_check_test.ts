@@ -104,6 +104,18 @@ Deno.test("if the standby cannot reach a healthy service's port, every node warn
   assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
 });
 
+Deno.test("a standby that has lost its own network does not accuse the active node", async () => {
+  for (const [cutOff, warns] of [[[n2], false], [[n1, n2], true]] as const) {
+    const pair = new Pair();
+    for (const node of cutOff) {
+      const loss = { kind: "attribute", scope: "reboot", name: "cable-vip", value: "out" } as const;
+      assertEquals(pair.rig.sendRequest(node, { ...loss, node }), null);
+    }
+    await pair.run(8, PASSED, FAILED);
+    assertEquals(pair.alerts.includes("n1 external-check 1"), warns);
+  }
+});
+
 Deno.test("a standby that has the virtual IP on a local interface skips the external check", async () => {
   const pair = new Pair();
   pair.onEveryNode = "10.0.0.9";

@@ -5,7 +5,8 @@
  *    number of consecutive failures. Failures alone prove little, because the service may be moving
  *    or down. The active node detects the latter itself.
  * 2. The active node then runs the same check locally.
- * 3. It warns if its own check keeps passing while a standby node's number of failures rises.
+ * 3. It warns if its own check keeps passing while a standby node's number of failures rises. It
+ *    ignores a standby node that has lost its own network.
  *
  * No step depends on a clock, so a slow node cannot cause a false alarm.
  */
@@ -18,8 +19,10 @@ import {
   type ServiceUnreachableFromStandby,
   type StandbyHealthCheckFailure,
   truncateWithEllipsis,
+  virtualIpConnectivityOf,
 } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
+import { reachesNoPingNode } from "../../../views/status/mod.ts";
 import type { ServiceToHealthCheckViaVip } from "./targets.ts";
 
 export interface ServiceReachabilityCheckIo {
@@ -87,8 +90,14 @@ export class ServiceReachabilityCheck {
   }
 
   async #confirm(nodes: readonly NodeView[]): Promise<void> {
-    const { resource, check, endpoint } = this.target;
-    const failures = nodes.flatMap(({ name: from, externalChecks }) =>
+    const { resource, check, endpoint, vip } = this.target;
+    const isCutOff = (node: NodeView): boolean =>
+      reachesNoPingNode(node) || virtualIpConnectivityOf(vip, node.attributes.transient) === "none";
+    // If this node seems cut off too, the ping nodes may have failed, and all checks still count.
+    const isSuspect = nodes.some((node) => node.name === this.self && isCutOff(node));
+    const failures = nodes.filter((node) => isSuspect || !isCutOff(node)).flatMap((
+      { name: from, externalChecks },
+    ) =>
       (externalChecks?.failures ?? [])
         .filter((one) => one.resource === resource && one.active === this.self)
         .map((one) => ({ ...one, from }))

@@ -4,11 +4,14 @@
  * Agent".
  */
 import { escapeUnprintable } from "../../../base/mod.ts";
-import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
+import type { AlertConfig, Event, NodeName, WallTime } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { type ConditionChange, describeConditionChange } from "./condition_tracker.ts";
 import { describeEvent } from "./describe.ts";
+import type { IncidentSummary } from "./incident_summary.ts";
+import { formatAbbreviatedList } from "../format.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
+import { worstSeverityOf } from "../warnings/causes.ts";
 
 export interface Alert {
   readonly kind: AlertConfig["on"][number];
@@ -39,12 +42,13 @@ export function alertForCondition(
   change: ConditionChange,
   { cluster, node: reporter }: Pick<ClusterStatusSnapshot, "cluster" | "node">,
 ): Alert {
-  const { state, condition: { code, severity, node, resource, text: desc, remedy } } = change;
+  const { state, condition } = change;
+  const { code, node, resource, text: desc, remedy, consequences } = condition;
   return {
     kind: "condition",
     facts: {
       code,
-      severity,
+      severity: worstSeverityOf(condition),
       state,
       node: node ?? "",
       rsc: resource ?? "",
@@ -52,10 +56,51 @@ export function alertForCondition(
       remedy,
       cluster,
       reporter,
+      ...consequences &&
+        { consequences: [...new Set(consequences.map((one) => one.code))].join(" ") },
     },
     text: escapeUnprintable(`[${cluster}] ${reporter}: ${describeConditionChange(change).text}`),
   };
 }
+
+/** Converts an incident that began at `from`, and has at least one recovery, into an alert. */
+export function alertForIncident(
+  summary: IncidentSummary,
+  from: WallTime,
+  { cluster, node: reporter }: Pick<ClusterStatusSnapshot, "cluster" | "node">,
+): Alert {
+  const latest = [...new Map(summary.recoveries.map((one) => [one.name, one])).values()];
+  const places = [...Map.groupBy(latest, ({ node }) => node)].map(([node, all]) =>
+    `${formatAbbreviatedList(all.map(({ name }) => name))} recovered on ${node}`
+  );
+  const cause = summary.cause ?? "not recorded";
+  const downtime = summary.downtime.join("; ") || "not measured";
+  const desc = `${places.join("; ")}. Cause: ${cause}. Downtime: ${downtime}`;
+  return {
+    kind: "incident",
+    facts: {
+      node: latest[0]?.node ?? "",
+      rsc: latest[0]?.name ?? "",
+      desc,
+      cause,
+      actions: summary.actions.join("; "),
+      downtime,
+      began: new Date(from).toISOString(),
+      cluster,
+      reporter,
+    },
+    text: escapeUnprintable(`[${cluster}] ${reporter}: Incident: ${desc}`),
+  };
+}
+
+/** The condition `failover_impossible` reports the same as these events, so no target gets both. */
+export const targetsForEvent = (
+  { kind }: Event,
+  alerts: readonly AlertConfig[],
+): readonly AlertConfig[] =>
+  kind === "failoverImpossible" || kind === "failoverPossible"
+    ? alerts.filter(({ on }) => !on.includes("condition"))
+    : alerts;
 
 function factsOf(event: Event, snapshot: ClusterStatusSnapshot): Facts | null {
   const self = localNodeOf(snapshot)?.name ?? "";

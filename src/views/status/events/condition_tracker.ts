@@ -10,6 +10,10 @@
  * - The owner announces the end. If it is unreachable, the sender becomes the owner.
  * - A node assumes that a peer has sent an alert only if that peer was alive well after the alert
  *   was due. A failure can therefore repeat an alert, but does not lose it.
+ * - A node that has lost its own network cannot deliver alerts, so it is the last choice as a sender.
+ *
+ * A tracker that folds omits each consequence that the alert of its cause names, or is about to
+ * name. Any other consequence, such as one that outlasts its cause, is tracked on its own.
  */
 import {
   type Condition,
@@ -23,8 +27,8 @@ import {
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { isNodeUp } from "../queries.ts";
-import { statusWarningsOf } from "../warnings/warnings.ts";
+import { hasLostNetwork, isNodeUp } from "../queries.ts";
+import { foldConditions, type FoldedCondition, worstSeverityOf } from "../warnings/causes.ts";
 import type { EventDescription } from "./describe.ts";
 
 /** A change must last this much longer than `deadtime`, so that a failover can finish first. */
@@ -37,16 +41,18 @@ const PEER_LAG: Millis = 15_000;
 const WARM_UP: Millis = 60_000;
 /** The open conditions of one code. One more, without a subject, stands for all further ones. */
 const MAX_PER_CODE = 10;
+/** An alert counts the consequences of one code if there are more than this. */
+const MAX_NAMED = 3;
 
 /** A condition that has begun, and whose end this node has not yet seen announced. */
 export interface OpenCondition {
-  readonly condition: Condition;
+  readonly condition: FoldedCondition;
   readonly owner: string;
 }
 
 export interface ConditionChange {
   readonly state: "began" | "ended";
-  readonly condition: Condition;
+  readonly condition: FoldedCondition;
 }
 
 export interface ConditionChanges {
@@ -71,9 +77,15 @@ export class ConditionTracker {
   readonly #inherited: Set<string>;
   readonly #pending = new Map<string, Pending>();
   /** The last description of each condition that is pending or open. */
-  readonly #known = new Map<string, Condition>();
+  readonly #known = new Map<string, FoldedCondition>();
+  /** For a tracker that folds: the time since which each condition has been present. */
+  #presentSince = new Map<string, Instant>();
 
-  constructor(private readonly startedAt: Instant, open: readonly OpenCondition[] = []) {
+  constructor(
+    private readonly startedAt: Instant,
+    open: readonly OpenCondition[],
+    private readonly folds: boolean,
+  ) {
     this.#open = new Map(open.map((one) => [conditionKey(one.condition), one]));
     this.#inherited = new Set(this.#open.keys());
     for (const [key, { condition }] of this.#open) this.#known.set(key, condition);
@@ -89,10 +101,17 @@ export class ConditionTracker {
   }
 
   /** @param proven a code that needs no delay now, because the DC has acted on it. */
-  update(document: StatusDocument, now: Instant, proven?: ConditionCode): ConditionChanges {
+  update(
+    document: StatusDocument,
+    conditions: readonly Condition[],
+    now: Instant,
+    proven?: ConditionCode,
+  ): ConditionChanges {
     const { snapshot } = document;
     const changes: ConditionChanges = { toLog: [], toSend: [] };
-    const present = this.#limited(statusWarningsOf(document));
+    const present = this.#limited(
+      this.folds ? this.#folded(conditions, document, now) : conditions,
+    );
     for (const [key, condition] of present) this.#known.set(key, condition);
     for (const [key, condition] of this.#known) {
       const isPresent = present.has(key);
@@ -134,6 +153,40 @@ export class ConditionTracker {
     return changes;
   }
 
+  #folded(
+    conditions: readonly Condition[],
+    document: StatusDocument,
+    now: Instant,
+  ): readonly FoldedCondition[] {
+    const { snapshot, deadtime } = document;
+    this.#presentSince = new Map(
+      conditions.map(conditionKey).map((key) => [key, this.#presentSince.get(key) ?? now]),
+    );
+    // A peer sends what it sees when the alert is due, and later consequences are not in that alert.
+    const announced = (key: string): FoldedCondition | undefined =>
+      this.#open.has(key) || this.#awaitsPeer(key) ? this.#known.get(key) : undefined;
+    const named = new Set(
+      [...this.#known.keys()].flatMap((key) =>
+        announced(key)?.consequences?.map((one) => key + conditionKey(one)) ?? []
+      ),
+    );
+    const mayFold = (root: Condition, effect: Condition): boolean => {
+      const [rootKey, key] = [conditionKey(root), conditionKey(effect)];
+      const isLocal = CONDITIONS[effect.code].scope === "node";
+      if (announced(key) || (isLocal && this.#ownerOf(rootKey, root, snapshot) !== snapshot.node)) {
+        return false;
+      }
+      // A cause that flaps is never announced, and must not hide its consequence for ever.
+      return announced(rootKey)
+        ? named.has(rootKey + key)
+        : millisBetween(this.#presentSince.get(key) ?? now, now) < 2 * (deadtime + DELAY);
+    };
+    return foldConditions(conditions, document, mayFold).map((one) => ({
+      ...one,
+      consequences: (announced(conditionKey(one)) ?? one).consequences ?? [],
+    }));
+  }
+
   /** True if a change is due and logged, but a peer must announce it. */
   #awaitsPeer(key: string): boolean {
     return (this.#pending.get(key)?.dueAt ?? null) !== null;
@@ -142,7 +195,7 @@ export class ConditionTracker {
   /** Returns the node that announces the next change, and replaces an unreachable owner. */
   #ownerOf(key: string, { code }: Condition, snapshot: ClusterStatusSnapshot): string {
     const open = this.#open.get(key);
-    const senders = snapshot.nodes.filter(canSend).map(({ name }): string => name);
+    const senders = sendersIn(snapshot);
     // A daemon that is starting has not met its peers yet.
     if (open && (snapshot.phase === "starting" || senders.includes(open.owner))) return open.owner;
     const owner = CONDITIONS[code].scope === "node"
@@ -164,15 +217,15 @@ export class ConditionTracker {
   }
 
   /** Returns the conditions to track, by key. Their number does not grow with the resources. */
-  #limited(all: readonly Condition[]): ReadonlyMap<string, Condition> {
-    const tracked = new Map<string, Condition>();
+  #limited(all: readonly FoldedCondition[]): ReadonlyMap<string, FoldedCondition> {
+    const tracked = new Map<string, FoldedCondition>();
     const alertable = all.filter(({ severity }) => severity !== "notice");
     for (const [code, conditions] of Map.groupBy(alertable, ({ code }) => code)) {
       const restKey = conditionKey(conditionOf(code, ""));
       const known = [...this.#known.values()].filter((one) => one.code === code).length;
       // While the summary stands for the others, none of them takes a place that becomes free.
       let room = this.#known.has(restKey) ? 0 : MAX_PER_CODE - known;
-      const rest: Condition[] = [];
+      const rest: FoldedCondition[] = [];
       for (const condition of conditions) {
         const key = conditionKey(condition);
         if (tracked.has(key)) continue;
@@ -191,6 +244,14 @@ export class ConditionTracker {
 /** A peer with another configuration, such as an older hb, may send no alerts for conditions. */
 const canSend = (node: NodeView): boolean => isNodeUp(node) && node.sameConfig !== false;
 
+function sendersIn({ nodes }: ClusterStatusSnapshot): readonly string[] {
+  const able = nodes.filter(canSend);
+  const connected = able.filter((node) => !hasLostNetwork(node));
+  // An older hb expects the DC to send, even without a network, and would not take its place.
+  const isMixed = new Set(able.map(({ hb }) => hb?.version)).size > 1;
+  return (connected.length === 0 || isMixed ? able : connected).map(({ name }) => name);
+}
+
 /** True if the peer was alive long enough to send an alert that has been due for `overdue`. */
 const hasOutlived = (peer: string, overdue: Millis, { nodes }: ClusterStatusSnapshot): boolean =>
   nodes.some(({ name, heardAgo }) =>
@@ -198,14 +259,19 @@ const hasOutlived = (peer: string, overdue: Millis, { nodes }: ClusterStatusSnap
   );
 
 export function describeConditionChange({ state, condition }: ConditionChange): EventDescription {
-  const { code, severity, node, resource, text } = condition;
-  if (state === "began") {
-    const level = severity === "critical" ? "error" : "warning";
-    return { level, text: `Condition began: ${code} (${severity}): ${text}` };
-  }
   // The last text would describe the problem, and recommend a command, as if it still existed.
-  const subject = `${resource === null ? "" : ` of ${resource}`}${
-    node === null ? "" : ` on ${node}`
-  }`;
-  return { level: "info", text: `Condition ended: ${code}${subject}` };
+  if (state === "ended") return { level: "info", text: `Condition ended: ${nameOf(condition)}` };
+  const { code, text, consequences = [] } = condition;
+  const severity = worstSeverityOf(condition);
+  const names = [...Map.groupBy(consequences, ({ code }) => code)].flatMap(([code, all]) =>
+    all.length > MAX_NAMED ? `${code} (${all.length} times)` : all.map(nameOf)
+  );
+  const more = names.length === 0 ? "" : `. Consequences: ${names.join(", ")}`;
+  return {
+    level: severity === "critical" ? "error" : "warning",
+    text: `Condition began: ${code} (${severity}): ${text}${more}`,
+  };
 }
+
+const nameOf = ({ code, node, resource }: Condition): string =>
+  `${code}${resource === null ? "" : ` of ${resource}`}${node === null ? "" : ` on ${node}`}`;

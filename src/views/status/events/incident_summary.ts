@@ -1,5 +1,5 @@
 /** Condenses the events of one incident into its cause, hb's actions and the downtime. */
-import type { Event, Millis, NodeName } from "../../../model/mod.ts";
+import type { Event, Millis, NodeName, WallTime } from "../../../model/mod.ts";
 import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime } from "../format.ts";
@@ -13,7 +13,20 @@ export interface IncidentSummary {
    * downtime was measured.
    */
   readonly downtime: readonly string[];
+  /** True if an administrator or a node's start or shutdown caused the incident, and nothing failed. */
+  readonly isPlanned: boolean;
+  /** The services that became active, oldest first. */
+  readonly recoveries: readonly Recovery[];
 }
+
+export interface Recovery {
+  readonly at: WallTime;
+  /** A resource, group or clone. */
+  readonly name: string;
+  readonly node: NodeName;
+}
+
+export type Serves = Extract<Event, { kind: "serves" }>;
 
 /**
  * An event that belongs to an incident. It includes the node that recorded the event, and the
@@ -64,11 +77,53 @@ const DONE: Readonly<Record<string, string>> = {
 export function summarizeIncident(events: readonly DescribedIncidentEvent[]): IncidentSummary {
   const cause = causeOf(events);
   const scheduled = events.map(({ event }) => event).find((event) => event.kind === "action");
+  const isPlanned = !hasFailure(events) &&
+    (beforeReaction(events).some(isDeliberate) ||
+      events.some(({ event }) => event.kind === "peerLeft"));
   return {
     cause: cause?.text ?? scheduled?.because ?? null,
     actions: shorten(actionsOf(events.filter((each) => each !== cause))),
-    downtime: shorten(events.flatMap((each) => downtimeOf(each, events) ?? [])),
+    downtime: shorten(events.flatMap((each) => downtimeOf(each, events, isPlanned) ?? [])),
+    isPlanned,
+    recoveries: recoveriesOf(events),
   };
+}
+
+/** A node that shuts down also gives up its quorum, so few later events count as failures. */
+const hasFailure = (events: readonly RecordedEvent[]): boolean =>
+  beforeReaction(events).some(isFault) ||
+  events.some(({ event }) =>
+    event.kind === "peerDead" || (event.kind === "operation" && !event.good)
+  );
+
+/** A setting without a user comes from a resource agent, or has expired. */
+const isDeliberate = ({ event }: RecordedEvent): boolean =>
+  CHANGES.has(event.kind) && (event.kind !== "setting" || event.user !== null);
+
+/** The DC records no recovery of a clone instance, so starts count if it has recorded none. */
+function recoveriesOf(events: readonly DescribedIncidentEvent[]): readonly Recovery[] {
+  const served = events.flatMap(({ event, wall: at }) =>
+    event.kind === "serves" ? { at, name: event.unit, node: event.node } : []
+  );
+  return served.length > 0
+    ? served
+    : events.flatMap(({ event, wall: at, node }) =>
+      event.kind === "operation" && event.good && ["start", "promote"].includes(event.action)
+        ? { at, name: event.resource, node }
+        : []
+    );
+}
+
+/** True if the old node served clients during the move, so that the stop caused no downtime. */
+export function isDrained({ resources }: Serves, events: readonly RecordedEvent[]): boolean {
+  const stops = events.flatMap(({ event }) =>
+    event.kind === "action" && event.action === "stop" && resources.includes(event.resource)
+      ? event
+      : []
+  );
+  return stops.length > 0 && stops.every(({ drains }) => drains) &&
+    !hasFailure(events) &&
+    !events.some(({ event }) => event.kind === "drained" && event.end.kind === "failed");
 }
 
 const isFault = ({ event }: RecordedEvent): boolean =>
@@ -81,11 +136,15 @@ const isFault = ({ event }: RecordedEvent): boolean =>
  * such as a command or a shutdown.
  */
 function causeOf(events: readonly DescribedIncidentEvent[]): DescribedIncidentEvent | undefined {
+  const before = beforeReaction(events);
+  return before.find(isFault) ?? before.findLast(({ event }) => CHANGES.has(event.kind));
+}
+
+function beforeReaction<One extends RecordedEvent>(events: readonly One[]): readonly One[] {
   const reaction = events.findIndex(({ event }) =>
     event.kind === "action" || (event.kind === "operation" && event.good)
   );
-  const before = reaction < 0 ? events : events.slice(0, reaction);
-  return before.find(isFault) ?? before.findLast(({ event }) => CHANGES.has(event.kind));
+  return reaction < 0 ? events : events.slice(0, reaction);
 }
 
 interface ActionLine {
@@ -127,6 +186,7 @@ function actionsOf(events: readonly DescribedIncidentEvent[]): readonly string[]
           add(`Scheduled the ${event.action} of`, event.node, event.resource);
         }
         break;
+      case "drained":
       case "fenced":
       case "fencingFailed":
       case "severalHolders":
@@ -147,8 +207,11 @@ function actionsOf(events: readonly DescribedIncidentEvent[]): readonly string[]
 function downtimeOf(
   { event: serves, wall, outage }: DescribedIncidentEvent,
   events: readonly DescribedIncidentEvent[],
+  isPlanned: boolean,
 ): string | null {
-  if (serves.kind !== "serves" || outage === undefined) return null;
+  if (serves.kind !== "serves") return null;
+  if (isDrained(serves, events)) return `${serves.unit} moved with draining, which has no downtime`;
+  if (outage === undefined) return null;
   const hasStarted = events.some(({ event, node, wall: at }) =>
     (event.kind === "operation" || event.kind === "action") &&
     (event.action === "start" || event.action === "promote") &&
@@ -158,13 +221,9 @@ function downtimeOf(
   if (!hasStarted) return null;
   const { length, after, began } = outage;
   // The measured downtime may be inexact. If a node was declared dead, the real downtime may be
-  // shorter, because that node may have kept serving. If a resource failed, the real downtime is
+  // shorter, because that node may have kept serving. After any other failure, the real downtime is
   // longer, because the failure began before hb detected it.
-  const bound = began.kind === "peerDead"
-    ? "up to "
-    : began.kind === "operation" && !began.good
-    ? "at least "
-    : "";
+  const bound = began.kind === "peerDead" ? "up to " : isPlanned ? "" : "at least ";
   return `${serves.unit} was down for ${bound}${formatElapsedTime(length)} after ${after}`;
 }
 

@@ -19,7 +19,13 @@ import {
 import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
-import { type IncidentSummary, type ServiceOutage, summarizeIncident } from "./incident_summary.ts";
+import {
+  type IncidentSummary,
+  isDrained,
+  type Serves,
+  type ServiceOutage,
+  summarizeIncident,
+} from "./incident_summary.ts";
 
 /** An event with the node that recorded it. A missing `node` means the local node. */
 export interface EventWithRecordingNode extends RecordedEvent {
@@ -77,6 +83,7 @@ function maxPauseAfter(event: Event): Millis {
     case "fencing":
       return 120_000;
     case "peerDead":
+    case "link":
     case "releasing":
     case "blocked":
     case "fenced":
@@ -99,6 +106,8 @@ const REMOTE_ACTION_WAIT: Millis = 30_000;
  * long enough to include the node's return and a failback.
  */
 const REJOIN: Millis = 120_000;
+/** A peer leaves this long after the move that its shutdown caused, and takes its events along. */
+const SHUTDOWN: Millis = 10_000;
 
 /** Returns the incidents in which something failed or moved. Input and output are oldest first. */
 export function narrateIncidents(
@@ -164,7 +173,11 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
   let rejoinEnd = -Infinity;
   for (const one of events) {
     const { wall, event } = one;
-    if (beginOf(one) > Math.max(rejoinEnd, ...ends.values(), ...ordered.values())) {
+    if (event.kind === "drained") rejoinSince(beginOf(one), incidents);
+    // The results of a dead node's last actions are missing, which would keep the incident open.
+    const recovery = event.kind === "peerDead" ? incidents.at(-1)?.findLast(isRecovery) : undefined;
+    const end = recovery?.wall ?? Math.max(rejoinEnd, ...ends.values(), ...ordered.values());
+    if (beginOf(one) - (event.kind === "peerLeft" ? SHUTDOWN : 0) > end) {
       incidents.push([]);
       ordered.clear();
     }
@@ -176,6 +189,17 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
     if (event.kind === "serves") event.resources.forEach((id) => ordered.delete(id));
   }
   return incidents;
+}
+
+const isRecovery = ({ event }: RecordedEvent): boolean => event.kind === "serves";
+
+/** Reopens the incident in which a drain began, unless something has failed or moved since. */
+function rejoinSince(began: WallTime, incidents: Entry[][]): void {
+  const isAside = ({ wall, event }: Entry): boolean => wall > began && !isSignificant(event);
+  while (incidents.length > 1 && incidents.at(-1)?.every(isAside)) {
+    const aside = incidents.pop() ?? [];
+    incidents.at(-1)?.push(...aside);
+  }
 }
 
 /** Whether the event is routine or redundant, and therefore omitted from incidents. */
@@ -280,7 +304,9 @@ function narrate(
         return addStep(`${describeEvent(event).text} (DC: ${recorder})`);
       case "serves": {
         const { unit, node, promoted } = event;
-        const outage = outageBefore(incident.slice(0, index), event, wall, activeNodes.get(unit));
+        const outage = isDrained(event, incident)
+          ? null
+          : outageBefore(incident.slice(0, index), event, wall, activeNodes.get(unit));
         activeNodes.set(unit, node);
         const runs = `${unit} ${promoted ? "is promoted" : "runs"} on ${node}`;
         if (outage === null) return addStep(runs);
@@ -369,8 +395,6 @@ class Reasons {
   }
 }
 
-type Serves = Extract<Event, { kind: "serves" }>;
-
 /**
  * Returns the outage that ended when a resource or group became active again (a `serves` event).
  * Returns null if no earlier event shows that the service was interrupted.
@@ -383,7 +407,11 @@ function outageBefore(
   previousNode: NodeName | undefined,
 ): ServiceOutage | null {
   const last = before.findLastIndex(({ event }) => event.kind === "serves" && event.unit === unit);
-  const first = firstInterruption(before.slice(last + 1), new Set(resources), previousNode);
+  const [since, ids] = [before.slice(last + 1), new Set(resources)];
+  // `previousNode` is outdated if a former DC, whose events are missing, recorded the last move.
+  const isDcNew = since.some(({ event }) => event.kind === "coordinator");
+  const first = firstInterruption(since, ids, previousNode) ??
+    (isDcNew ? firstInterruption(since, ids, undefined) : undefined);
   return first === undefined
     ? null
     : { length: wall - first.at, after: first.text, began: first.event };
@@ -408,7 +436,7 @@ const isStart = ({ event }: RecordedEvent): boolean =>
  * recovery.
  */
 const lastStart = (incident: readonly RecordedEvent[]): RecordedEvent | undefined =>
-  incident.some(({ event }) => event.kind === "serves") ? undefined : incident.findLast(isStart);
+  incident.some(isRecovery) ? undefined : incident.findLast(isStart);
 
 function endingWith(
   last: RecordedEvent,

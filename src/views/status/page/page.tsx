@@ -10,9 +10,9 @@ import { raw } from "hono/html";
 import { FAILURE_SCENARIO_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
 import { MAINTENANCE_BANNER } from "../../crm_mon/mod.ts";
 import { escapeUnprintable } from "../../../base/mod.ts";
-import type { WallTime } from "../../../model/mod.ts";
+import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { formatQuorumVotes, formatWallTime } from "../format.ts";
+import { countWithNoun, formatQuorumVotes, formatWallTime } from "../format.ts";
 import { type StatusHeadline, statusHeadlineOf } from "../headline.ts";
 import type { LatestIncidentSummary } from "../events/incident.ts";
 import { selectStatusSections } from "../text/screen.ts";
@@ -31,6 +31,7 @@ import {
   type StatusSection,
   type StatusSectionRenderer,
 } from "../text/section.ts";
+import { foldConditions, type FoldedCondition, worstSeverityOf } from "../warnings/causes.ts";
 import { crmMonMixedVersionLabel } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { ActiveNodeHistorySection } from "./activity.tsx";
@@ -173,30 +174,38 @@ interface PageProps {
   readonly headline: StatusHeadline;
 }
 
-const Main = (
+/** For this long, the page opens with an incident that nobody planned. */
+const RECENT: Millis = 3_600_000;
+
+function Main(
   { screen, headline, incident }: PageProps & { readonly incident: LatestIncidentSummary | null },
-) => (
-  <>
-    <Banner screen={screen} headline={headline} />
-    <Warnings screen={screen} />
-    <NodesSection screen={screen} />
-    <div class="columns">
-      <div>
-        <ResourcesSection screen={screen} />
-        <LatestIncidentSection screen={screen} incident={incident} />
-        <EventsSection screen={screen} />
+) {
+  const summary = <LatestIncidentSection screen={screen} incident={incident} />;
+  const isNews = incident?.isPlanned === false && screen.document.madeAt - incident.from < RECENT;
+  return (
+    <>
+      <Banner screen={screen} headline={headline} />
+      {isNews && summary}
+      <Warnings screen={screen} />
+      <NodesSection screen={screen} />
+      <div class="columns">
+        <div>
+          <ResourcesSection screen={screen} />
+          {!isNews && summary}
+          <EventsSection screen={screen} />
+        </div>
+        <div>
+          <ActiveNodeHistorySection screen={screen} />
+          <LinksSection screen={screen} />
+          {selectStatusSections(FLAGS).filter((draw) => !CUSTOM_SECTIONS.has(draw)).map((draw) => (
+            <Lines section={draw(screen)} />
+          ))}
+        </div>
       </div>
-      <div>
-        <ActiveNodeHistorySection screen={screen} />
-        <LinksSection screen={screen} />
-        {selectStatusSections(FLAGS).filter((draw) => !CUSTOM_SECTIONS.has(draw)).map((draw) => (
-          <Lines section={draw(screen)} />
-        ))}
-      </div>
-    </div>
-    <GuaranteesSection promises={screen.document.promises} />
-  </>
-);
+      <GuaranteesSection promises={screen.document.promises} />
+    </>
+  );
+}
 
 /**
  * Separates the parts of the headline sentence. It is hidden if the next part begins a new line.
@@ -236,19 +245,28 @@ function Banner({ screen: { document }, headline: { state, clauses } }: PageProp
 }
 
 function Warnings({ screen: { document } }: { screen: StatusRenderInput }) {
-  const warnings = statusWarningsOf(document);
+  const warnings = foldConditions(statusWarningsOf(document), document);
   if (warnings.length === 0) return null;
   return (
     <section id="warnings">
       <h2>Warnings</h2>
-      <ul class="rows">
-        {warnings.map(({ code, severity, text }) => (
-          <li class={severity} title={`Condition ${code}`}>
-            <StatusIcon tone={SEVERITY_ICON_KINDS[severity]} /> <span>{withCommands(text)}</span>
-          </li>
-        ))}
-      </ul>
+      <ul class="rows">{warnings.map((one) => <Warning condition={one} />)}</ul>
     </section>
+  );
+}
+
+function Warning({ condition }: { condition: FoldedCondition }) {
+  const { code, node, text, consequences = [] } = condition;
+  const severity = worstSeverityOf(condition);
+  return (
+    <li class={severity} title={`Condition ${code}`}>
+      <StatusIcon tone={SEVERITY_ICON_KINDS[severity]} /> <span>{withCommands(text)}</span>
+      {consequences.length > 0 && (
+        <Fold id={`${code}-${node}`} summary={countWithNoun(consequences.length, "consequence")}>
+          <ul>{consequences.map((one) => <Warning condition={one} />)}</ul>
+        </Fold>
+      )}
+    </li>
   );
 }
 

@@ -12,17 +12,22 @@ import {
   MAINTENANCE_BANNER,
   nodeLinesWithResources,
 } from "../../crm_mon/mod.ts";
+import type { Condition } from "../../../model/mod.ts";
 import { countWithNoun, formatQuorumVotes, formatWallTime } from "../format.ts";
 import { resourceRowsOnNode } from "./rows.ts";
 import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { countResourceInstances } from "../queries.ts";
+import { foldConditions } from "../warnings/causes.ts";
 import { crmMonMixedVersionLabel } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 
 export function warningsSection({ document, paint }: StatusRenderInput): StatusSection {
-  const lines = statusWarningsOf(document).map(({ severity, text }) =>
-    `  * ${severity === "notice" ? text : paint(text, severity === "critical" ? "red" : "yellow")}`
-  );
+  const painted = ({ severity, text }: Condition): string =>
+    severity === "notice" ? text : paint(text, severity === "critical" ? "red" : "yellow");
+  const lines = foldConditions(statusWarningsOf(document), document).flatMap((cause) => [
+    `  * ${painted(cause)}`,
+    ...cause.consequences?.map((one) => `    * ${painted(one)}`) ?? [],
+  ]);
   return { title: "WARNINGS", lines };
 }
 

@@ -2,7 +2,7 @@
 import type { Condition, Millis } from "../../../model/mod.ts";
 import type { UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { upNodeNames } from "../queries.ts";
+import { isAnyResourceBusy } from "../queries.ts";
 
 /** For this long after a failure, a start is a recovery attempt rather than planned work. */
 const RECENT_FAILURE: Millis = 600_000;
@@ -14,12 +14,7 @@ const RECENT_FAILURE: Millis = 600_000;
 export function progressMarkerOf(
   { snapshot, madeAt }: StatusDocument,
 ): (unit: UnitView, condition: Condition) => Condition {
-  const up = upNodeNames(snapshot);
-  const isBusy = snapshot.units.some(({ resources }) =>
-    resources.some(({ on }) =>
-      on.some(({ node, busy }) => up.has(node) && busy !== null && busy !== "monitor")
-    )
-  );
+  const isBusy = isAnyResourceBusy(snapshot);
   const hasFailed = ({ resources }: UnitView): boolean =>
     resources.some(({ on }) =>
       on.some(({ lastFailure }) => lastFailure && madeAt - lastFailure.wall < RECENT_FAILURE)

@@ -7,7 +7,7 @@ import {
   uncleanReasonOf,
 } from "../fence_state.ts";
 import { countReachablePingNodes, nodesWithUnarmedWatchdog } from "../text/screen_safeguards.ts";
-import { isNodeUp } from "../queries.ts";
+import { isNodeUp, reachesNoPingNode } from "../queries.ts";
 import { joinWithAnd } from "../format.ts";
 
 export function warnOfSplitBrainProtectionFaults(
@@ -143,9 +143,7 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Condition[] =
  * there is one warning per unreachable ping node.
  */
 function warnOfPings(up: readonly NodeView[]): readonly Condition[] {
-  const lost = up.filter((node) =>
-    countReachablePingNodes(node).of > 0 && countReachablePingNodes(node).reached === 0
-  );
+  const lost = up.filter(reachesNoPingNode);
   const partly = up.filter((node) => !lost.includes(node))
     .flatMap((node) =>
       countReachablePingNodes(node).missed.map((ping) => ({ ping, node: node.name }))

@@ -7,7 +7,9 @@ import {
   alertForEvent,
   formatAlertMail,
   formatAlertWebhookBody,
+  targetsForEvent,
 } from "../../../../src/views/status/mod.ts";
+import { alert } from "../../daemon/alerts_rig.ts";
 import { dummyResource, ExecutorRig, exited } from "../../engine/executor/executor_rig.ts";
 import { resource } from "../../engine/executor/agents.ts";
 import { localNodeView, n1, n2, peerView, statusDocumentOf } from "./documents.ts";
@@ -120,4 +122,12 @@ Deno.test("an alert email has the event, node, resource, time and a command to r
   for (const part of [ALERT.text, "Node:      n1", "web", "08:52:13", "hb status -rf"]) {
     assertStringIncludes(body, part);
   }
+});
+
+Deno.test("a target that receives conditions is not notified twice that a failover is impossible", () => {
+  const both = alert(null, { on: ["condition", "resource"] });
+  const released = alert(null, { on: ["node", "fencing", "resource"] });
+  const impossible: Event = { kind: "failoverImpossible", units: ["web"], why: "" };
+  assertEquals(targetsForEvent(impossible, [both, released]), [released]);
+  assertEquals(targetsForEvent({ kind: "leaving" }, [both, released]), [both, released]);
 });

@@ -83,7 +83,7 @@ const CASES: Readonly<Record<CriticalCode, StatusDocument>> = {
   vip_unreachable: onDc({
     nodes: [
       localNodeView({ attributes: { transient: noCarrier, permanent: {}, utilization: {} } }),
-      peerView(),
+      peerView({ attributes: { transient: noCarrier, permanent: {}, utilization: {} } }),
     ],
   }),
   failover_config_mismatch: onDc({}, {
@@ -139,9 +139,13 @@ for (const [code, document] of Object.entries(CASES)) {
         `resource="${resource ?? ""}"} 1\n`,
     );
 
-    const tracker = new ConditionTracker(asInstant(0));
+    const tracker = new ConditionTracker(asInstant(0), [], false);
     const announced = (status: StatusDocument, seconds: number) => {
-      const { toLog, toSend } = tracker.update(status, asInstant(seconds * 1000));
+      const { toLog, toSend } = tracker.update(
+        status,
+        statusWarningsOf(status),
+        asInstant(seconds * 1000),
+      );
       assertEquals(toLog, toSend);
       return toSend.filter((change) => change.condition.code === code).map((change) => {
         const { facts } = alertForCondition(change, status.snapshot);

@@ -61,6 +61,8 @@ Deno.test("if a node is declared dead, the incident summary gives the maximum do
     cause: "n2 was declared dead after 3s without heartbeats",
     actions: ["Started vip on n1"],
     downtime: ["web was down for up to 3.2s after the last heartbeat from n2"],
+    isPlanned: false,
+    recoveries: [{ at: 5200, name: "web", node: asNodeName("n1") }],
     missing: [asNodeName("n2")],
   });
 });
@@ -75,6 +77,8 @@ Deno.test("the incident summary names a resource failure as the cause, rather th
     cause: "vip failed on n2: monitor returned 'error'",
     actions: ["Stopped vip on n2", "Started vip on n1"],
     downtime: ["web was down for at least 200ms after the failure of vip was detected"],
+    isPlanned: false,
+    recoveries: [{ at: 1200, name: "web", node: asNodeName("n1") }],
     missing: [],
   });
 });
@@ -90,6 +94,69 @@ Deno.test("the incident summary omits the downtime if the resource started befor
     ["vip failed on n1: start returned 'error'"],
     [],
   ]);
+});
+
+const STOP = { kind: "action", node: "n2", resource: "vip", action: "stop", because: "of standby" };
+
+const drainedMove = (drains: boolean, end: string) =>
+  incidentOf([
+    [900, STANDBY],
+    [950, { ...STOP, ...drains && { drains } }],
+    [1100, operation("start")],
+    [1200, SERVES],
+    [11_000, { kind: "failoverImpossible", units: ["web"], why: "n2 is in standby" }],
+  ], [
+    [1000, operation("stop")],
+    [61_000, {
+      kind: "drained",
+      resource: "vip",
+      end: { kind: end },
+      connections: 2,
+      took: 60_010,
+    }],
+    [61_100, { ...operation("stop"), resource: "nginx" }],
+  ]);
+
+Deno.test("a long drain belongs to the incident of its move, which has no downtime", async () => {
+  const incident = await drainedMove(true, "expired");
+  assertEquals([incident?.from, incident?.isPlanned, incident?.downtime], [900, true, [
+    "web moved with draining, which has no downtime",
+  ]]);
+  assertEquals(incident?.actions.at(-1)?.startsWith("Draining timed out: hb cut 2"), true);
+  for (
+    const undrained of [await drainedMove(false, "finished"), await drainedMove(true, "failed")]
+  ) {
+    assertEquals(undrained?.downtime, [
+      "web was down for 250ms after the stop of vip was scheduled",
+    ]);
+  }
+});
+
+Deno.test("the move before a peer's shutdown is planned, although the peer's events are missing", async () => {
+  const left = { kind: "peerLeft", node: "n2" };
+  assertEquals((await incidentOf([[1100, operation("start")], [3500, left]]))?.isPlanned, true);
+});
+
+Deno.test("a change that a resource agent makes is not planned", async () => {
+  const incident = await incidentOf([[900, { ...STANDBY, user: null }], [
+    1100,
+    operation("start"),
+  ]]);
+  assertEquals(incident?.isPlanned, false);
+});
+
+Deno.test("a node's death is a new incident, with a downtime, although its earlier events are missing", async () => {
+  const incident = await incidentOf([
+    [1000, SERVES],
+    [1100, { ...STOP, resource: "nginx" }],
+    [9000, DEAD],
+    [9010, { kind: "coordinator", node: "n1", epoch: 2 }],
+    [9100, operation("start")],
+    [9200, SERVES],
+  ]);
+  assertEquals([incident?.from, incident?.downtime], [6000, [
+    "web was down for up to 3.2s after the last heartbeat from n2",
+  ]]);
 });
 
 Deno.test("if a node's event history is truncated, the incident summary reports that events from that node are missing", async () => {

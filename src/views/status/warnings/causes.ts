@@ -1,0 +1,107 @@
+/**
+ * Folds each condition that follows from another under its cause. The JSON, the metrics, the log
+ * and `--nagios` do not fold.
+ */
+import {
+  type Condition,
+  type ConditionCode,
+  SEVERITIES,
+  type Severity,
+} from "../../../model/mod.ts";
+import type { StatusDocument } from "../document.ts";
+import { hasLostNetwork, localNodeOf } from "../queries.ts";
+
+export interface FoldedCondition extends Condition {
+  /** The conditions that follow from this one, directly or indirectly. */
+  readonly consequences?: readonly Condition[];
+}
+
+/** Decides whether `effect` follows from `cause`, given that their codes are related. */
+type Relation = (cause: Condition, effect: Condition, document: StatusDocument) => boolean;
+
+const always: Relation = () => true;
+const sameNode: Relation = (cause, effect) => cause.node === effect.node;
+
+/** A direct link also fails if the peer loses power, so a failed link alone proves nothing. */
+const cutsOff: Relation = ({ node }, _, { snapshot }) => {
+  const self = localNodeOf(snapshot);
+  return self?.name === node && hasLostNetwork(self);
+};
+
+/** An obstacle without a node, such as a lack of votes, counts for every node. */
+const obstructs: Relation = (cause, effect, { failover }) =>
+  failover?.units.some(({ from, obstacles }) =>
+    from === (effect.node ?? from) &&
+    obstacles.some(({ node }) => (node ?? cause.node) === cause.node)
+  ) ?? false;
+
+const NETWORK_LOSS = {
+  node_isolated: sameNode,
+  vip_unreachable: sameNode,
+  vip_not_routed: sameNode,
+  node_unreachable: cutsOff,
+  arbiter_unreachable: cutsOff,
+  no_quorum: cutsOff,
+  failover_impossible: obstructs,
+};
+
+/** The consequences of each cause. A cause must precede its consequences, and is never a notice. */
+export const CONSEQUENCES: {
+  readonly [Cause in ConditionCode]?: { readonly [Effect in ConditionCode]?: Relation };
+} = {
+  link_down: {
+    ...NETWORK_LOSS,
+    connectivity_lost: sameNode,
+    // A node that has only lost a redundant link can still take over.
+    failover_impossible: (cause, effect, document) =>
+      document.snapshot.nodes.some((node) => node.name === cause.node && hasLostNetwork(node)) &&
+      obstructs(cause, effect, document),
+  },
+  connectivity_lost: NETWORK_LOSS,
+  node_isolated: { node_unreachable: cutsOff, no_quorum: cutsOff },
+  no_quorum: {
+    no_dc: always,
+    not_running: always,
+    resource_blocked: always,
+    failover_impossible: always,
+  },
+  node_unclean: { resource_state_unknown: sameNode, failover_impossible: obstructs },
+  node_unreachable: { resource_state_unknown: sameNode, failover_impossible: obstructs },
+  node_never_seen: { failover_impossible: obstructs },
+  node_not_ready: { failover_impossible: obstructs },
+  check_failing: { failover_impossible: obstructs },
+  instance_recovering: { failover_impossible: obstructs },
+};
+
+/**
+ * Returns the conditions that follow from no other, the most severe first.
+ * @param mayFold returns false to keep a consequence separate from the cause that would contain it.
+ */
+export function foldConditions(
+  conditions: readonly Condition[],
+  document: StatusDocument,
+  mayFold: (root: Condition, effect: Condition) => boolean = () => true,
+): readonly FoldedCondition[] {
+  const roots = new Map<Condition, Condition>();
+  for (const [code, effects] of Object.entries(CONSEQUENCES)) {
+    for (const cause of conditions.filter((one) => one.code === code)) {
+      const root = roots.get(cause) ?? cause;
+      for (const effect of conditions) {
+        const follows = !roots.has(effect) && effects[effect.code]?.(cause, effect, document);
+        if (follows && mayFold(root, effect)) roots.set(effect, root);
+      }
+    }
+  }
+  const byRoot = Map.groupBy(conditions, (one) => roots.get(one));
+  return (byRoot.get(undefined) ?? [])
+    .map((root) => ({ ...root, consequences: byRoot.get(root) ?? [] }))
+    .sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+const rankOf = (one: FoldedCondition): number => SEVERITIES.indexOf(worstSeverityOf(one));
+
+/** A cause is as severe as its worst consequence. */
+export const worstSeverityOf = ({ severity, consequences = [] }: FoldedCondition): Severity =>
+  SEVERITIES.find((level) =>
+    level === severity || consequences.some((one) => one.severity === level)
+  ) ?? severity;

@@ -1,0 +1,90 @@
+/** Runs an incident watcher beside each engine of a simulated cluster, and records its alerts. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { IncidentWatcher } from "../../../src/daemon/alert/incident_watcher.ts";
+import type { NodeName } from "../../../src/model/mod.ts";
+import { buildClusterEventTimeline, isNodeUp } from "../../../src/views/status/mod.ts";
+import { Rig } from "../engine/node/rig.ts";
+import { n1, n2 } from "../engine/node/service_rig.ts";
+import { alert } from "./alerts_rig.ts";
+
+class Watched {
+  readonly rig: Rig;
+  readonly #texts: string[] = [];
+  readonly #histories = new Map<NodeName, string[]>();
+  readonly #watchers = new Map<NodeName, IncidentWatcher>();
+
+  constructor(nodes: number, groups: readonly string[]) {
+    const rig = this.rig = Rig.settled({ nodes, groups, defaults: ['monitor = "1s"'] });
+    const tailOf = (name: NodeName) => ({ lines: this.#histories.get(name)!, truncated: false });
+    for (const name of rig.names) {
+      const snapshot = () => rig.daemons.get(name)!.node.snapshot(rig.now);
+      const fetch = (peer: NodeName) =>
+        Promise.resolve(
+          snapshot().nodes.some((node) => node.name === peer && isNodeUp(node))
+            ? ok({ ...tailOf(peer), clockOffset: 0 })
+            : refuse("unreachable"),
+        );
+      const peers = rig.names.filter((peer) => peer !== name);
+      const watcher = new IncidentWatcher({
+        now: () => rig.now,
+        wall: () => rig.now,
+        snapshot,
+        timeline: () => buildClusterEventTimeline(name, tailOf(name), peers, fetch),
+        alerts: () => [alert("/bin/true", { on: ["incident"] })],
+        send: ({ text }) => Promise.resolve(void this.#texts.push(text)),
+      });
+      // The test polls by the simulated clock.
+      watcher.close();
+      this.#watchers.set(name, watcher);
+      this.#histories.set(name, []);
+    }
+    rig.onEffect = (name, effect) => {
+      if (effect.kind !== "report") return;
+      this.#histories.get(name)!.push(JSON.stringify({ at: rig.now, event: effect.event }));
+      this.#watchers.get(name)!.onEvent(effect.event);
+    };
+  }
+
+  async run(seconds: number): Promise<readonly string[]> {
+    for (let second = 0; second < seconds; second++) {
+      this.rig.run(1000);
+      for (const name of this.rig.daemons.keys()) await this.#watchers.get(name)!.poll();
+    }
+    return this.#texts.splice(0);
+  }
+}
+
+const WEB = "web: vip nginx prefer n1";
+
+Deno.test("the loss of a node is one alert, even if its groups recover on different nodes", async () => {
+  const cluster = new Watched(3, ["web: vip nginx prefer n1 n2", "db: disk sql prefer n1 n3"]);
+  cluster.rig.crash(n1);
+  const [text = "", ...others] = await cluster.run(40);
+  assertEquals(others, []);
+  assertMatch(text, /web recovered on n2/);
+  assertMatch(text, /db recovered on n3/);
+  assertMatch(text, /Cause: .*n1 was declared dead after 2s.*web was down for up to 2\.\ds/);
+});
+
+Deno.test("each restart of a failed resource is reported once", async () => {
+  const cluster = new Watched(2, [WEB]);
+  for (let count = 0; count < 2; count++) {
+    const running = cluster.rig.host(n1).running;
+    running.delete([...running].at(-1)!);
+    const [text = "", ...others] = await cluster.run(8);
+    assertMatch(text, /n1: Incident: web recovered on n1. Cause: nginx failed on n1.* at least/);
+    assertEquals(others, []);
+  }
+});
+
+Deno.test("a clean shutdown is no incident, but a crash after it is", async () => {
+  const cluster = new Watched(2, [WEB]);
+  cluster.rig.sendInput(n1, { kind: "leave" });
+  assertEquals(await cluster.run(10), []);
+  assertEquals(cluster.rig.runsOn(n2), ["vip", "nginx"]);
+  cluster.rig.start(n1);
+  assertEquals(await cluster.run(10), []);
+  cluster.rig.crash(cluster.rig.runsOn(n1).length > 0 ? n1 : n2);
+  assertEquals((await cluster.run(10)).length, 1);
+});
