@@ -94,6 +94,7 @@ export {
   type FailureScenarioKind,
   type Guarantee,
   guaranteesOf,
+  splitBrainRisksOf,
   summarizeGuarantee,
 } from "./guarantees/guarantees.ts";
 export { redactAgentArguments, redactConfig } from "./secrets/redact_config.ts";

@@ -18,9 +18,12 @@ export const formatConfigAsToml = (config: ClusterConfig): string =>
   formatTomlFile(encodeConfigTables({
     cluster: { ...config, ...config.options },
     node: config.nodes,
-    link: config.links.map((link) =>
-      link.kind !== "serial" && link.port === config.udpport ? { ...link, port: null } : link
-    ),
+    link: config.links.map((link) => ({
+      ...link,
+      ...link.kind !== "serial" && link.port === config.udpport && { port: null },
+      // The schema reads the key `nodes` from the field that a fence device has for it.
+      ..."nodes" in link && { targets: link.nodes },
+    })),
     defaults: config.defaults,
     group: config.groups.map((group) => ({ ...group, ...group.meta })),
     clone: config.clones.map((clone) => ({ ...clone, ...clone.meta })),

@@ -10,6 +10,7 @@ import {
   guaranteesOf,
   parseConfig,
   parseKeysFile,
+  splitBrainRisksOf,
   summarizeGuarantee,
 } from "../../config/mod.ts";
 import {
@@ -144,7 +145,7 @@ function mailServerAdvice({ alerts, resources }: ClusterConfig): readonly string
   return server === undefined || alerts.every(({ mail }) => mail === null) ? [] : [
     `Mail alerts depend on ${server}, which hb manages. A node where it is stopped sends them to ` +
     `port 25 of its virtual IP, so ${server} must relay mail from all nodes. To be alerted while ` +
-    "it runs nowhere, add an [[alert]] with a webhook or a command.",
+    "it runs nowhere, add a webhook or a command with hb alert add.",
   ];
 }
 
@@ -294,7 +295,13 @@ function verdict(
 
 /** The one-line verdict with which other commands refer to `hb check`. */
 export function splitBrainProtectionLines(promises: readonly Guarantee[]): readonly [string] {
-  const risks = promises.filter(({ atMostOne }) => !atMostOne).length;
+  const risks = splitBrainRisksOf(promises).length;
+  if (risks === 0 && promises.some(({ harmless }) => harmless)) {
+    return [
+      "Split-brain protection: sufficient for stateless services. A node that hangs can keep a " +
+      "virtual IP until it resumes, which puts no data at risk.",
+    ];
+  }
   return [
     risks === 0
       ? `Split-brain protection: covers all ${promises.length} types of fault.`
@@ -305,9 +312,11 @@ export function splitBrainProtectionLines(promises: readonly Guarantee[]): reado
 
 /** Lists the faults that can cause a split brain, with the preferred remedies. */
 function riskLines(promises: readonly Guarantee[]): readonly string[] {
-  const risks = promises.filter(({ atMostOne }) => !atMostOne);
+  const risks = splitBrainRisksOf(promises);
   if (risks.length === 0) return splitBrainProtectionLines(promises);
-  const remedies = new Set(risks.flatMap(({ strengthen }) => strengthen.slice(0, 1)));
+  const remedies = new Set(
+    risks.flatMap(({ strengthen, harmless }) => harmless ? [] : strengthen.slice(0, 1)),
+  );
   return [
     "Split-brain protection: incomplete. A resource may run on two nodes if:",
     ...risks.map(({ fault }) => `  - ${FAILURE_SCENARIO_DESCRIPTIONS[fault]}`),

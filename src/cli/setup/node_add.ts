@@ -8,23 +8,20 @@ import {
 } from "../../config/mod.ts";
 import {
   type ClusterConfig,
+  isAttachedToLink,
   isFencingEnabled,
   isTwoNodeCluster,
   type LinkConfig,
   linkInterfaceOnNode,
   type Millis,
+  type NetworkLinkConfig,
 } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { waitUntilClusterIsIdle } from "../control/await_idle.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
-import {
-  abortSetup,
-  parseConfigOrAbort,
-  runAllAndAggregateSetupErrors,
-  unwrapOrAbortSetup,
-} from "./failure.ts";
+import { abortSetup, parseConfigOrAbort, unwrapOrAbortSetup } from "./failure.ts";
 import { RootShellHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
@@ -41,6 +38,7 @@ import {
   prepareConfigCommitStep,
 } from "./local_cluster.ts";
 import {
+  canPingAddress,
   dynamicAddressWarnings,
   findHostAddressInSameSubnet,
   requireAddressInSubnet,
@@ -62,7 +60,8 @@ export const nodeAddCommand: Command = {
   summary: "Install hb on a host over SSH and add it to the cluster",
   details:
     "Run this command as root on a cluster node. HOST is [USER@]HOST or an SSH alias, as in\n" +
-    "hb setup. Install the cluster's services and agents on the host first.\n\n" +
+    "hb setup. Install the cluster's services and agents on the host first. The host\n" +
+    "joins each link whose network it is connected to.\n\n" +
     "If the configuration already lists the host, hb only installs and starts it. This resumes\n" +
     "an interrupted command, or replaces a dead node that had the same name and addresses.",
   examples: [
@@ -109,10 +108,7 @@ async function planAddition(
         `${host.name} --yes`,
     );
   }
-  const ends = await runAllAndAggregateSetupErrors(
-    listed ? [] : cluster.config.links,
-    (link) => findEnd(link, inventory, cluster, io),
-  );
+  const ends = listed ? [] : await findEnds(inventory, cluster, io);
   dynamicAddressWarnings(host.name, ends).forEach((line) => io.printError(line));
   const fenceDevice = listed || witness || !isFencingEnabled(cluster.config.fencing)
     ? null
@@ -247,29 +243,51 @@ function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, io: 
   }
 }
 
-async function findEnd(
-  link: LinkConfig,
+/**
+ * Returns the host's end of each link, or null if the link will omit the host. A default route
+ * also matches a direct cable between other nodes, so a route alone does not prove a connection.
+ */
+async function findEnds(
   inventory: HostInspectionResult,
   { config, snapshot: { node } }: ClusterStatusConfigAndKeys,
   io: CliIo,
-): Promise<InspectedHostAddress | null> {
-  if (link.kind === "serial") return null;
-  if (link.kind === "ucast") {
-    const peer = link.addresses[node] ?? "";
-    if (findHostAddressInSameSubnet(inventory, peer) === undefined) {
-      io.printError(
-        `Warning: ${inventory.host.name} is not in the subnet of the link ${link.name}, ` +
-          "so that link needs a route in both directions",
-      );
-    }
-    return await sourceAddressForPeer(inventory, peer);
+): Promise<readonly (InspectedHostAddress | null)[]> {
+  const { host } = inventory;
+  const { interfaces } = io.hostFacts(config.keysFile);
+  const peerOn = (link: NetworkLinkConfig): string | undefined => {
+    if (link.kind === "ucast") return link.addresses[node] ?? Object.values(link.addresses)[0];
+    const local = interfaces.find(({ name }) => name === linkInterfaceOnNode(link, node));
+    return isAttachedToLink(link, node) ? local?.addresses[0]?.replace(/\/.*/, "") : undefined;
+  };
+  const links = config.links.filter((link) => link.kind !== "serial").map((link) => ({
+    link,
+    peer: peerOn(link) ?? abortSetup(
+      `${node} has no address on the link ${link.name}; run the command on a node that has one`,
+    ),
+  }));
+  const ends = new Map<LinkConfig, InspectedHostAddress>();
+  for (const { link, peer } of links) {
+    const near = findHostAddressInSameSubnet(inventory, peer);
+    if (near !== undefined) ends.set(link, near);
   }
-  const local = io.hostFacts(config.keysFile).interfaces.find(({ name }) =>
-    name === linkInterfaceOnNode(link, node)
-  );
-  const address = local?.addresses[0] ??
-    abortSetup(`${node} has no address on the link ${link.name}`);
-  return requireAddressInSubnet(inventory, address.replace(/\/.*/, ""));
+  const routed = links.filter(({ link }) => link.kind === "ucast" && !ends.has(link));
+  const route = async ({ link, peer }: typeof links[number]): Promise<void> => {
+    const end = await sourceAddressForPeer(inventory, peer);
+    if (ends.values().some((other) => other.interface === end.interface)) return;
+    ends.set(link, end);
+    io.printError(
+      `Warning: ${host.name} is not in the subnet of the link ${link.name}, ` +
+        "so that link needs a route in both directions",
+    );
+  };
+  for (const one of routed) if (await canPingAddress(host, one.peer)) await route(one);
+  // A firewall may drop pings, and the host needs at least one link.
+  if (ends.size === 0 && routed[0] !== undefined) await route(routed[0]);
+  if (ends.size === 0 && links[0] !== undefined) requireAddressInSubnet(inventory, links[0].peer);
+  for (const { link } of links.filter(({ link }) => !ends.has(link))) {
+    io.print(`${host.name} will not use the link ${link.name}: it has no address in that subnet`);
+  }
+  return config.links.map((link) => ends.get(link) ?? null);
 }
 
 /**

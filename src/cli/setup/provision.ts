@@ -5,7 +5,7 @@
  */
 import { generateKeysFileText, parseKeysFile } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../host/mod.ts";
-import { type ClusterConfig, linkInterfaceOnNode } from "../../model/mod.ts";
+import { type ClusterConfig, linkInterfaceOnNode, networkLinksOfNode } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
@@ -107,7 +107,7 @@ export async function planHbInstallation(
 
 const requireFreePorts = (host: RootShellHost, { links }: ClusterConfig): Promise<unknown> =>
   runAllAndAggregateSetupErrors(
-    links.filter((link) => link.kind !== "serial"),
+    networkLinksOfNode(links, host.name),
     async ({ port }) => {
       if ((await listeningAddressesOnPort(host, "udp", port)).length > 0) {
         host.fail(`another program uses the heartbeat port ${port}/udp`);
@@ -123,7 +123,7 @@ const checkLinks = (
   { host, addresses }: HostInspectionResult,
   { links }: ClusterConfig,
 ): Promise<readonly string[]> =>
-  runAllAndAggregateSetupErrors(links.filter((link) => link.kind !== "serial"), (link) => {
+  runAllAndAggregateSetupErrors(networkLinksOfNode(links, host.name), (link) => {
     const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
     // Do not check a link-local address, because the host's address list contains only addresses of
     // global scope.

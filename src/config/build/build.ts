@@ -138,7 +138,7 @@ function buildLink(
   }
   const port = link.port ?? udpport;
   const defaultInterface = (each: WithoutInvalidValues<ParsedLinkTable>): string =>
-    each.interface ?? nodes.map(({ name }) => each.interfaces?.[name])[0] ?? "";
+    each.interface ?? nodes.flatMap(({ name }) => each.interfaces?.[name] ?? [])[0] ?? "";
   const name = defaultInterface(link);
   const alike = links.filter((other) => other.kind === kind && defaultInterface(other) === name);
   const short = `${kind}:${name}`;
@@ -146,6 +146,7 @@ function buildLink(
     name: asLinkName(alike.length > 1 ? `${short}:${port}` : short),
     interface: name,
     ...link.interfaces === null ? {} : { interfaces: link.interfaces },
+    ...link.nodes === null ? {} : { nodes: link.nodes.map(asNodeName) },
     port,
   };
   switch (kind) {

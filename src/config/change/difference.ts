@@ -333,6 +333,7 @@ function weaker(before: ClusterConfig, after: ClusterConfig): ConfigDifference["
  */
 function isWeaker(before: Guarantee, after: Guarantee): boolean {
   if (before.atMostOne !== after.atMostOne) return before.atMostOne;
+  if (before.harmless && !after.harmless) return true;
   if (before.atLeastOne !== after.atLeastOne) return before.atLeastOne;
   return after.atMostOne && before.provided === null && after.provided !== null;
 }

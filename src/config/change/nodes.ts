@@ -39,7 +39,7 @@ const nodeNames = (text: string): readonly string[] =>
 
 /**
  * Adds a [[node]] to cluster.toml, and updates the links and fence devices for it.
- * @param ends the new node's interface and address on each link; null for a serial link.
+ * @param ends the new node's interface and address on each link; null if the link omits it.
  */
 export const addNodeToConfig = (
   name: string,
@@ -58,7 +58,7 @@ export const addNodeToConfig = (
         ? insertTomlItem([...path, "from"], name)
         : ok;
     }),
-    editTables("link", ({ kind, device, interface: usual }, path) => {
+    editTables("link", ({ kind, device, nodes, interface: usual }, path) => {
       if (device !== undefined) {
         // A serial link's single `device` key is valid only in a two-node cluster. Replace it
         // with a `devices` table that gives the same device for each existing node.
@@ -69,8 +69,13 @@ export const addNodeToConfig = (
         ]);
       }
       const end = ends[path[1]];
-      return !end ? ok : composeTomlEdits([
+      if (!end) {
+        const connectsAll = (kind === "bcast" || kind === "mcast") && nodes === undefined;
+        return connectsAll ? setTomlValue([...path, "nodes"], nodeNames(text)) : ok;
+      }
+      return composeTomlEdits([
         kind === "ucast" ? setTomlValue([...path, "addresses", name], end.address) : ok,
+        nodes === undefined ? ok : insertTomlItem([...path, "nodes"], name),
         usual === end.interface ? ok : setTomlValue([...path, "interfaces", name], end.interface),
       ]);
     }),
@@ -119,11 +124,12 @@ export function removeNodeFromConfig(name: string): ConfigTextTransform {
     editTables(
       "link",
       (link, path) =>
-        link.device !== undefined || namesIn(link.devices).includes(name)
+        link.device !== undefined || namesIn(link.devices).includes(name) ||
+          isAlone(link.addresses ?? link.nodes)
           ? unsetTomlValue(path)
           : composeTomlEdits([
             keepLinkName(link, path),
-            prune(link, path, "addresses", "interfaces"),
+            prune(link, path, "addresses", "interfaces", "nodes"),
           ]),
     ),
     editTables("location", ({ node }, path) => node === name ? unsetTomlValue(path) : ok),
@@ -157,12 +163,13 @@ export function removeNodeFromConfig(name: string): ConfigTextTransform {
 
 /**
  * Keeps the link's name unchanged when a node is removed, by setting the link's `interface` key.
- * Without that key, a link is named after the interface of the first node.
+ * Without that key, a link is named after the interface of its first node.
  */
 const keepLinkName = (link: TomlTable, path: TomlPath): ConfigTextTransform => (text) => {
-  const first = isTable(link.interfaces)
-    ? getOwnProperty(link.interfaces, nodeNames(text)[0] ?? "")
-    : undefined;
+  const { interfaces } = link;
+  const [first] = isTable(interfaces)
+    ? nodeNames(text).flatMap((node) => getOwnProperty(interfaces, node) ?? [])
+    : [];
   return link.interface !== undefined || first === undefined
     ? ok(text)
     : setTomlValue([...path, "interface"], first)(text);

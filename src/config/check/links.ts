@@ -28,7 +28,57 @@ export const checkHeartbeatLinks: ConfigValidationRule = (checking) => {
     checkAddresses(checking, index, link);
     checkSocket(checking, index, link, lines);
   }
+  checkConnections(checking);
 };
+
+/** The nodes that a link connects. An invalid list, which was reported, counts as all nodes. */
+function nodesOn(checking: ConfigValidationContext, link: ParsedLinkTable): readonly string[] {
+  const ends = link.kind === "ucast" ? link.addresses : link.devices;
+  const listed = ends ? Object.keys(ends) : link.nodes;
+  const all = nodeNames(checking);
+  return listed?.length && listed.every((node) => all.some((name) => name === node))
+    ? all.filter((name) => listed.some((node) => node === name))
+    : all;
+}
+
+/** Two nodes that a network link does not connect. */
+interface OmittedPair {
+  readonly pair: readonly [string, string];
+  /** The index of that link. */
+  readonly index: number;
+  /** The number of other links that connect the two nodes. */
+  readonly shared: number;
+}
+
+export function omittedPairsOf(checking: ConfigValidationContext): readonly OmittedPair[] {
+  const links = (checking.draft.link ?? []).map((link) => ({
+    isSerial: link?.kind === "serial",
+    ends: link === undefined ? nodeNames(checking) : nodesOn(checking, link),
+  }));
+  return nodeNames(checking).flatMap((one, at, all) =>
+    all.slice(at + 1).flatMap((other) => {
+      const joining = links.filter(({ ends }) => ends.includes(one) && ends.includes(other));
+      const index = links.findIndex((link) => !link.isSerial && !joining.includes(link));
+      return index < 0 ? [] : { pair: [one, other] as const, index, shared: joining.length };
+    })
+  );
+}
+
+/**
+ * A third node could relay between two nodes without a common link. Its crash would then also be a
+ * network partition, which the guarantees for a crash do not cover.
+ */
+function checkConnections(checking: ConfigValidationContext): void {
+  const omitted = omittedPairsOf(checking);
+  if (omitted.length > 0) checking.noteSyntax({ what: "a link that omits a node", since: "0.5.0" });
+  const apart = omitted.find(({ shared }) => shared === 0);
+  if (apart === undefined) return;
+  const key = checking.draft.link?.[apart.index]?.kind === "ucast" ? "addresses" : "nodes";
+  checking.error(
+    ["link", apart.index, key],
+    `Cannot form a cluster: no link connects ${apart.pair.join(" and ")}; list both in ${key}`,
+  );
+}
 
 /** Maps each [[link]] key to the kinds of link that accept it. */
 const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
@@ -36,6 +86,7 @@ const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   interfaces: ["ucast", "bcast", "mcast"],
   port: ["ucast", "bcast", "mcast"],
   addresses: ["ucast"],
+  nodes: ["bcast", "mcast"],
   group: ["mcast"],
   ttl: ["mcast"],
   device: ["serial"],
@@ -64,15 +115,19 @@ function checkAddresses(
         `remove it, or set kind = "${kinds[0]}"`,
     );
   }
+  if (link.nodes?.length === 0) {
+    checking.error([...path, "nodes"], "Cannot use nodes = []: list the nodes on this link");
+  }
+  for (const { index: at, value: node } of definedEntriesWithIndex(link.nodes ?? [])) {
+    const why = checking.directory.explainUnknownNode(node);
+    if (why !== null) checking.error([...path, "nodes", at], `Cannot link ${node}: ${why}`);
+  }
   if (kind !== "ucast" || addresses === undefined) return;
   const nodes = nodeNames(checking);
-  const absent = nodes.filter((node) => !Object.hasOwn(addresses ?? {}, node));
-  // Report missing addresses only if all node names are valid. If a name is invalid, the link may
-  // list the address under that name.
-  if (absent.length > 0 && nodes.length === checking.draft.node?.length) {
+  if (Object.keys(addresses ?? {}).length === 0 && nodes.length > 0) {
     checking.error(
       addresses === null ? path : [...path, "addresses"],
-      `Cannot use this ucast link: it has no address for ${absent.join(", ")}; ` +
+      `Cannot use this ucast link: it has no address for ${nodes.join(", ")}; ` +
         `write addresses = ${
           formatTomlValue(Object.fromEntries(nodes.map((node) => [node, "…"])))
         }`,
@@ -95,7 +150,7 @@ function checkInterfaces(
       checking.error([...path, node], `Cannot use the interface of ${node}: ${why}`);
     }
   }
-  const absent = nodeNames(checking).filter((node) => !Object.hasOwn(interfaces, node));
+  const absent = nodesOn(checking, link).filter((node) => !Object.hasOwn(interfaces, node));
   if (link.interface !== null || absent.length === 0) return;
   checking.error(
     path,
@@ -175,8 +230,9 @@ function checkSocket(
   const path = ["link", index];
   // Check the link's default interface, and then each node's own interface. In the loop, an empty
   // node name selects the default interface.
-  const nodes = nodeNames(checking);
-  const fallback = link.interface ?? getOwnProperty(link.interfaces ?? {}, nodes[0] ?? "");
+  const nodes = nodesOn(checking, link);
+  const fallback = link.interface ??
+    nodeNames(checking).flatMap((node) => getOwnProperty(link.interfaces ?? {}, node) ?? [])[0];
   for (const node of ["", ...nodes]) {
     const name = getOwnProperty(link.interfaces ?? {}, node) ?? fallback;
     if (!name) continue;

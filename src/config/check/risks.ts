@@ -15,6 +15,7 @@ import {
   definedEntriesWithIndex,
 } from "./checking.ts";
 import { warnOfAgentsNeedingCorosync } from "./corosync_agents.ts";
+import { omittedPairsOf } from "./links.ts";
 import { warnOfMissingNfsServerScope } from "./nfs.ts";
 import { warnIfDeadtimeTooShortForVips } from "./stop_time.ts";
 import type { ParsedGroupTable } from "../schema/resource_schema.ts";
@@ -71,14 +72,24 @@ const warnOfNoResources: ConfigValidationRule = (checking) => {
   );
 };
 
+/** A witness needs only one link, because the other nodes keep quorum without it. */
 const warnOfSingleLink: ConfigValidationRule = (checking) => {
-  const { node, link } = checking.draft;
-  if (link?.length !== 1 || (node?.length ?? 0) < 2) return;
-  checking.warning(
-    ["link", 0],
-    "No redundant link: one cable or switch failure causes a network partition; add a " +
-      "second [[link]] on another interface",
+  const { draft: { node, link }, directory } = checking;
+  const weak = omittedPairsOf(checking).find(({ pair, shared }) =>
+    shared === 1 && !pair.some((name) => directory.isWitness(name))
   );
+  if (weak !== undefined) {
+    checking.warning(
+      ["link", weak.index],
+      `No redundant link: only one link connects ${weak.pair.join(" and ")}; add both to this link`,
+    );
+  } else if (link?.length === 1 && (node?.length ?? 0) > 1) {
+    checking.warning(
+      ["link", 0],
+      "No redundant link: one cable or switch failure causes a network partition; add a " +
+        "second [[link]] on another interface (hb link add)",
+    );
+  }
 };
 
 /**

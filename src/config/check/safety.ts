@@ -55,8 +55,10 @@ const splitBrain: SafetyCheck = (checking, { noQuorum }, properties) => {
     checking.warning(
       path,
       "Two nodes without fencing: a network partition causes a split brain, in which both " +
-        "nodes run all resources and virtual IPs until they reconnect; add a [[fence]] " +
-        "device, a third node with witness = true, or an [arbiter]",
+        "nodes run all resources and virtual IPs until they reconnect; add " +
+        (properties.isStateless
+          ? "a witness (hb node add HOST --witness) or an [arbiter]"
+          : "a [[fence]] device, a third node with witness = true, or an [arbiter]"),
     );
   } else if (noQuorum === "ignore") {
     checking.warning(

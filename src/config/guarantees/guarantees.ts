@@ -59,6 +59,11 @@ interface ActiveNodeBounds {
   readonly because: string;
   /** Configuration changes that would strengthen the guarantee, alone or in combination. */
   readonly strengthen: readonly string[];
+  /**
+   * Set if this fault can only leave the virtual IP of a stateless service on a second node, until
+   * that node resumes. Both nodes can serve the clients, and no data is at risk.
+   */
+  readonly harmless?: true;
 }
 
 export type Guarantee = ActiveNodeBounds & { readonly fault: FailureScenarioKind };
@@ -84,7 +89,29 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
           provided: both(row.provided, describeStopDeadlineCondition(config, properties)),
         }
         : row
-    );
+    )
+    .map((row) => properties.isStateless ? forStateless(row, properties) : row);
+}
+
+/** The faults in which a node keeps a resource only because it is too slow to stop it. */
+const STALLS: readonly FailureScenarioKind[] = ["hang", "vmPause", "slowStop"];
+
+/** Stateless services need a third vote, but no fencing. */
+function forStateless(row: Guarantee, properties: ConfigSafetyProperties): Guarantee {
+  const strengthen = row.strengthen.includes(THIRD_VOTE)
+    ? [THIRD_VOTE]
+    : row.strengthen.filter((one) => !fencingFor(properties).includes(one));
+  return {
+    ...row,
+    strengthen,
+    ...!row.atMostOne && STALLS.includes(row.fault) && { harmless: true },
+  };
+}
+
+/** The faults that can cause a split brain. The list is empty if all of them are harmless. */
+export function splitBrainRisksOf(guarantees: readonly Guarantee[]): readonly Guarantee[] {
+  const risks = guarantees.filter(({ atMostOne }) => !atMostOne);
+  return risks.every(({ harmless }) => harmless) ? [] : risks;
 }
 
 /** The faults in which a node is unreachable when it must be fenced. */
@@ -155,7 +182,8 @@ function judge(
  * Summarizes how many nodes can run a resource, for example "exactly one" or "split brain
  * possible".
  */
-export function summarizeGuarantee({ atMostOne, atLeastOne }: ActiveNodeBounds): string {
+export function summarizeGuarantee({ atMostOne, atLeastOne, harmless }: ActiveNodeBounds): string {
+  if (harmless && atLeastOne) return "duplicate virtual IP possible";
   if (atMostOne) return atLeastOne ? "exactly one" : "at most one";
   return atLeastOne ? "split brain possible" : "split brain or outage possible";
 }

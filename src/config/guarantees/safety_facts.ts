@@ -2,6 +2,8 @@
 import {
   type ClusterConfig,
   type FenceDeviceConfig,
+  INFINITY,
+  isIpAddressAgent,
   isTwoNodeCluster,
   maxWatchdogResetDelay,
   type Millis,
@@ -9,6 +11,8 @@ import {
   type NodeName,
   safetyPolicyOf,
   startedUnfenced,
+  type Unit,
+  unitsOf,
   usesSbdFenceAgent,
 } from "../../model/mod.ts";
 
@@ -77,6 +81,8 @@ export interface ConfigSafetyProperties {
    * The first resource that ignores a failed stop or demotion (`on_fail = "ignore"`), or null.
    */
   readonly ignoresStop: string | null;
+  /** True if the cluster runs only stateless services and their virtual IPs, without fencing. */
+  readonly isStateless: boolean;
 }
 
 /**
@@ -131,7 +137,25 @@ export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyPropertie
     ignoresStop:
       config.resources.find(({ onFail }) => onFail.stop === "ignore" || onFail.demote === "ignore")
         ?.id ?? null,
+    isStateless: isStateless(config),
   };
+}
+
+/**
+ * A virtual IP without a stateless service may lead to a database that hb does not manage, and a
+ * notify script may start or promote one.
+ */
+function isStateless(config: ClusterConfig): boolean {
+  const units = unitsOf(config);
+  const services = units.filter(({ members }) => members.every(({ stateless }) => stateless));
+  const followsService = ({ name, members }: Unit): boolean =>
+    members.every(({ agent }) => isIpAddressAgent(agent)) &&
+    config.colocations.some((one) =>
+      one.resource === name && one.score >= INFINITY &&
+      services.some((service) => service.name === one.with)
+    );
+  return services.length > 0 && config.notifyScripts.length + config.fencing.devices.length === 0 &&
+    units.every((unit) => services.includes(unit) || followsService(unit));
 }
 
 /** These log in to the target, and take a target that does not answer for a fenced one. */

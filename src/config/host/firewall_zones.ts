@@ -1,7 +1,12 @@
 /** firewalld's zones, and the ports that they accept for one protocol. */
-import { type ClusterConfig, linkInterfaceOnNode, type NodeName } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  isAttachedToLink,
+  linkInterfaceOnNode,
+  type NodeName,
+} from "../../model/mod.ts";
 import { isInNetwork, parseIpNetwork } from "../schema/address.ts";
-import type { HostFacts } from "./host.ts";
+import type { InterfaceFacts } from "./host.ts";
 
 export type FirewallProtocol = "tcp" | "udp";
 
@@ -69,10 +74,10 @@ export function heartbeatFirewallPorts(
   firewall: FirewalldRules,
   config: ClusterConfig,
   node: NodeName,
-  { interfaces }: HostFacts,
+  { interfaces }: { readonly interfaces: readonly Pick<InterfaceFacts, "name" | "addresses">[] },
 ): readonly (FirewallZonePort & { readonly link: number })[] {
   return config.links.flatMap((link, index) => {
-    if (link.kind === "serial") return [];
+    if (link.kind === "serial" || !isAttachedToLink(link, node)) return [];
     const local = { ...link, interface: linkInterfaceOnNode(link, node) };
     const subnets = interfaces.find(({ name }) => name === local.interface)?.addresses;
     if (subnets === undefined) return [];

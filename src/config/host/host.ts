@@ -1,6 +1,7 @@
 /** Checks a configuration against the local host. */
 import { formatSpellingSuggestion, haveSameNetworkPrefix } from "../../base/mod.ts";
 import {
+  isAttachedToLink,
   isVirtualIp,
   type LinkConfig,
   linkInterfaceOnNode,
@@ -140,7 +141,7 @@ function checkLink(
   { interfaces }: HostFacts,
   problems: ConfigProblemList,
 ): void {
-  if (link.kind === "serial") return;
+  if (link.kind === "serial" || !isAttachedToLink(link, node)) return;
   const at = locate(["link", index, link.interfaces ? "interfaces" : "interface"]);
   const found = interfaces.find(({ name }) => name === linkInterfaceOnNode(link, node));
   if (found === undefined) {

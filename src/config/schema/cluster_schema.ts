@@ -307,7 +307,7 @@ const LINK = {
     "0.1.0",
     interfaceNameReader,
     null,
-    "The network interface. Required, unless the link is serial or interfaces lists every node.",
+    "The network interface. Required, unless the link is serial or interfaces lists all its nodes.",
   ),
   interfaces: optionalKey(
     "0.2.0",
@@ -323,7 +323,15 @@ const LINK = {
       example: { node1: "192.168.1.1", node2: "192.168.1.2" },
     }),
     null,
-    "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast.",
+    "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast. A node that is not " +
+      "listed does not use the link. Every two nodes must share at least one link.",
+  ),
+  nodes: optionalKey(
+    "0.5.0",
+    tomlListReader(nodeReferenceReader),
+    null,
+    "The nodes on a bcast or mcast link.",
+    "all nodes",
   ),
   port: optionalKey(
     "0.1.0",

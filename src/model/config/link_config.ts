@@ -22,11 +22,17 @@ const NETWORK_LINK = {
   port: wholeNumberSchemaUpTo(65535),
 };
 
+const SHARED_MEDIUM_LINK = {
+  ...NETWORK_LINK,
+  /** The nodes on the link. Absent if it connects all nodes. */
+  nodes: v.optional(v.array(brandedNameSchema<NodeName>())),
+};
+
 export const LINK_CONFIG_SCHEMA = v.variant("kind", [
-  v.object({ kind: v.literal("bcast"), ...NETWORK_LINK }),
+  v.object({ kind: v.literal("bcast"), ...SHARED_MEDIUM_LINK }),
   v.object({
     kind: v.literal("mcast"),
-    ...NETWORK_LINK,
+    ...SHARED_MEDIUM_LINK,
     /** The multicast group, as an IPv4 or IPv6 address. */
     group: v.string(),
     /** The multicast TTL. With 1, datagrams stay on the local network. */
@@ -35,7 +41,7 @@ export const LINK_CONFIG_SCHEMA = v.variant("kind", [
   v.object({
     kind: v.literal("ucast"),
     ...NETWORK_LINK,
-    /** Each node's address on this link, all IPv4 or all IPv6. */
+    /** The nodes on the link, each with its address: all IPv4 or all IPv6. */
     addresses: nameKeyedRecordSchema(v.string(), brandedNameSchema<NodeName>()),
   }),
   v.object({
@@ -48,9 +54,19 @@ export const LINK_CONFIG_SCHEMA = v.variant("kind", [
 ]);
 export type LinkConfig = Infer<typeof LINK_CONFIG_SCHEMA>;
 type LinkOf<Kind extends LinkConfig["kind"]> = Extract<LinkConfig, { readonly kind: Kind }>;
-/** True if the node is attached to the link. A serial link connects only two nodes. */
-export const isAttachedToLink = (link: LinkConfig, node: NodeName): boolean =>
-  link.kind !== "serial" || Object.hasOwn(link.devices, node);
+
+export function isAttachedToLink(link: LinkConfig, node: NodeName): boolean {
+  if (link.kind === "serial") return Object.hasOwn(link.devices, node);
+  if (link.kind === "ucast") return Object.hasOwn(link.addresses, node);
+  return link.nodes?.includes(node) ?? true;
+}
+
+/** The links over UDP to which the node is attached. */
+export const networkLinksOfNode = (
+  links: readonly LinkConfig[],
+  node: NodeName,
+): readonly NetworkLinkConfig[] =>
+  links.filter((link) => link.kind !== "serial").filter((link) => isAttachedToLink(link, node));
 
 export type UcastLinkConfig = LinkOf<"ucast">;
 export type SerialLinkConfig = LinkOf<"serial">;

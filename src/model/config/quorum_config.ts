@@ -113,9 +113,13 @@ export function mergeLinkConfigs(
     if (same === undefined || link.kind === "serial" || same.kind === "serial") return link;
     const interfaces = same.interfaces &&
       { interfaces: { ...same.interfaces, ...link.interfaces } };
-    return link.kind === "ucast" && same.kind === "ucast"
-      ? { ...link, ...interfaces, addresses: { ...same.addresses, ...link.addresses } }
-      : { ...link, ...interfaces };
+    if (link.kind === "ucast" && same.kind === "ucast") {
+      return { ...link, ...interfaces, addresses: { ...same.addresses, ...link.addresses } };
+    }
+    if (link.kind === "ucast" || same.kind === "ucast") return { ...link, ...interfaces };
+    const { nodes, ...rest } = link;
+    const union = nodes && same.nodes && { nodes: [...new Set([...nodes, ...same.nodes])] };
+    return { ...rest, ...interfaces, ...union };
   });
   return [...known, ...other.filter(({ name }) => !one.some((link) => link.name === name))];
 }

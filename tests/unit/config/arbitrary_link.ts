@@ -19,7 +19,7 @@ export function arbitraryLink(
     const base = { name: asLinkName(`${kind}:eth${index}`), interface: `eth${index}`, port };
     switch (kind) {
       case "bcast":
-        return { ...base, kind };
+        return { ...base, kind, ...ttl % 2 === 0 && { nodes } };
       case "mcast":
         return { ...base, kind, ttl, group: ttl % 2 === 0 ? "239.1.2.3" : "ff05::694" };
       case "serial":

@@ -107,7 +107,9 @@ const clusterConfig = ({ name, nodes, links, deadtime }: ClusterConfig): Lines =
   ...nodes.flatMap((node, at) => [
     `  ${node.name}:`,
     ...links.flatMap((link, number) =>
-      link.kind === "ucast" ? `    Link ${number} address: ${link.addresses[node.name]}` : []
+      link.kind === "ucast" && node.name in link.addresses
+        ? `    Link ${number} address: ${link.addresses[node.name]}`
+        : []
     ),
     `    nodeid: ${at + 1}`,
   ]),

@@ -298,8 +298,9 @@ function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
           <div>
             <dt>{FAILURE_SCENARIO_DESCRIPTIONS[promise.fault]}</dt>
             <dd>
-              <b class={promise.atMostOne ? "good" : "moving"}>{summarizeGuarantee(promise)}</b>
-              {" "}
+              <b class={promise.atMostOne || promise.harmless ? "good" : "moving"}>
+                {summarizeGuarantee(promise)}
+              </b>{" "}
               {promise.provided === null ? "" : `if ${promise.provided}; `}
               because {promise.because}
             </dd>

@@ -142,11 +142,11 @@ export function explainUnknownResourceState(
 /**
  * True if no report on the resource is outstanding from this node. That is the case if:
  * - the node has reported the resource's state;
- * - the node is not up; or
+ * - the node is not up, or is a witness; or
  * - the node has a different cluster.toml, which may lack the resource.
  */
 const hasReported = (node: NodeView, on: readonly ResourceStatusOnNode[]): boolean =>
-  !isNodeUp(node) || node.sameConfig === false ||
+  !isNodeUp(node) || node.witness || node.sameConfig === false ||
   on.some((here) => here.node === node.name && here.state !== "unknown");
 
 /**

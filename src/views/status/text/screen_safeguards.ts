@@ -1,5 +1,6 @@
 /** The Safeguards section: one line for each configured protection against split brain. */
 import type { Colourizer } from "../../../base/mod.ts";
+import { splitBrainRisksOf } from "../../../config/mod.ts";
 import { formatMillis } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
@@ -12,9 +13,11 @@ export function renderSplitBrainProtectionSection(
   { document, paint }: Pick<StatusRenderInput, "document" | "paint">,
 ): StatusSection {
   const { snapshot, promises } = document;
-  const doubtful = promises.filter(({ atMostOne }) => !atMostOne).length;
+  const doubtful = splitBrainRisksOf(promises).length;
   const promised = doubtful === 0
-    ? "guaranteed in every failure scenario"
+    ? promises.some(({ harmless }) => harmless)
+      ? "sufficient for stateless services"
+      : "guaranteed in every failure scenario"
     : `not guaranteed in ${doubtful} of ${
       countWithNoun(promises.length, "failure scenario")
     } (see hb ` +

@@ -315,3 +315,29 @@ Deno.test("if a node shuts down and leaves a resource running, the status shows 
   assertMatch(shown("started"), /vip .*Started n2/);
   assertMatch(shown("stopped"), /vip .*Stopped/);
 });
+
+Deno.test("the status awaits no report on a clone from a witness", () => {
+  const resources = PROMOTABLE_CLONE_VIEW.resources.map((resource) => ({
+    ...resource,
+    on: resource.on.filter(({ node }) => node !== n3),
+  }));
+  const shown = (witness: boolean) =>
+    statusTextOf(
+      statusDocumentOf({
+        nodes: [localNodeView(), peerView(), peerView({ name: n3, witness })],
+        units: [{ ...PROMOTABLE_CLONE_VIEW, resources }],
+      }),
+      { inactive: true },
+    );
+  assertStringIncludes(shown(false), "not known yet: [ n3 ]");
+  assertNotMatch(shown(true), /not known yet/);
+});
+
+Deno.test("the status counts no harmless fault as a risk, unless another fault is one", () => {
+  const { promises } = statusDocumentOf();
+  const harmless = promises.map((one) => one.atMostOne ? one : { ...one, harmless: true as const });
+  const shown = (promises: StatusDocument["promises"]) =>
+    statusTextOf(statusDocumentOf({}, { promises }), {});
+  assertStringIncludes(shown(harmless), "protection: sufficient for stateless services");
+  assertStringIncludes(shown([...harmless, ...promises]), "not guaranteed in 2 of 4");
+});
