@@ -17,7 +17,7 @@
  *     install/   install: the executable, systemd units, symlinks and firewall ports
  *     rejoin/    rejoin: makes a former PostgreSQL primary a standby
  *     report/    report: collects a diagnostic archive from all nodes
- *     setup/     setup, node add, node remove, key rotate and pcs cluster, which work over SSH
+ *     setup/     setup, node add, link add, service add and the others that work over SSH
  *
  * Invariants
  * - Usage, help and argument validation come from one table of commands, so they always agree.
@@ -128,6 +128,9 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
     set: async () => (await import("./config/apply.ts")).setConfigValueCommand,
     "node add": async () => (await import("./setup/node_add.ts")).nodeAddCommand,
     "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemoveCommand,
+    "link add": async () => (await import("./setup/link.ts")).linkAddCommand,
+    "link remove": async () => (await import("./setup/link.ts")).linkRemoveCommand,
+    "service add": async () => (await import("./setup/service_add.ts")).serviceAddCommand,
     "resource add": async () => (await import("./config/edit_resources.ts")).resourceAddCommand,
     "resource remove": async () =>
       (await import("./config/edit_resources.ts")).resourceRemoveCommand,
@@ -140,6 +143,9 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
       (await import("./config/constraint.ts")).constraintRemoveCommand,
     "fence add": async () => (await import("./config/edit_fence_devices.ts")).fenceAddCommand,
     "fence remove": async () => (await import("./config/edit_fence_devices.ts")).fenceRemoveCommand,
+    "alert add": async () => (await import("./config/edit_alerts.ts")).alertAddCommand,
+    "alert remove": async () => (await import("./config/edit_alerts.ts")).alertRemoveCommand,
+    "alert test": async () => (await import("./setup/alert_trial.ts")).alertTestCommand,
     "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotateCommand,
   },
   "Migrate": {

@@ -71,7 +71,7 @@ function readKeyValues(
  */
 export function appendEditsFromSetFlags(
   edit: ConfigTextTransform,
-  kind: ConfigObjectKind,
+  kind: ConfigObjectKind | "alert",
   name: string,
   given: ParsedArgs,
 ): PreparedConfigEdit {

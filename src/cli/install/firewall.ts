@@ -29,7 +29,7 @@ const DEFAULT_PORT = 694;
  * The file that lists the permanent firewalld rules that hb added, so that uninstalling removes no
  * other rules.
  */
-const RECORD = "/etc/hb/firewall-ports";
+export const OPENED_PORTS_FILE = "/etc/hb/firewall-ports";
 
 const describe = ({ zone, port }: FirewallZonePort): string => `${port}/udp in zone ${zone}`;
 
@@ -100,8 +100,8 @@ export async function closeHeartbeatPortsInFirewall(
       }
     }
   }
-  const problem = isTrial || opened.length === 0 ? null : await io.removeFile(RECORD);
-  return problem === null ? null : `Cannot remove ${RECORD}: ${problem}`;
+  const problem = isTrial || opened.length === 0 ? null : await io.removeFile(OPENED_PORTS_FILE);
+  return problem === null ? null : `Cannot remove ${OPENED_PORTS_FILE}: ${problem}`;
 }
 
 async function change(
@@ -117,7 +117,7 @@ async function change(
 }
 
 async function recordedPorts(io: CliIo): Promise<readonly FirewallZonePort[]> {
-  const text = await io.readFile(RECORD);
+  const text = await io.readFile(OPENED_PORTS_FILE);
   const lines = text.ok ? [...text.value.matchAll(/^([^#\s]+) (\d+)$/gm)] : [];
   return lines.map(([, zone = "", port]) => ({ zone, port: Number(port) }));
 }
@@ -125,6 +125,6 @@ async function recordedPorts(io: CliIo): Promise<readonly FirewallZonePort[]> {
 async function record(added: FirewallZonePort, io: CliIo): Promise<InstallStepErrorOrNull> {
   const lines = [...await recordedPorts(io), added].map(({ zone, port }) => `${zone} ${port}\n`);
   const text = ["# hb install --uninstall closes these UDP ports.\n", ...new Set(lines)].join("");
-  const problem = await io.putInPlace({ path: RECORD, mode: 0o644, text });
-  return problem === null ? null : `Cannot write ${RECORD}: ${problem}`;
+  const problem = await io.putInPlace({ path: OPENED_PORTS_FILE, mode: 0o644, text });
+  return problem === null ? null : `Cannot write ${OPENED_PORTS_FILE}: ${problem}`;
 }

@@ -32,7 +32,7 @@ import {
   requireAddressInSubnet,
   sourceAddressForPeer,
 } from "./network.ts";
-import { chooseReadinessKeys, NO_READINESS_KEYS } from "./readiness_keys.ts";
+import { chooseReadinessKeys, NO_READINESS_KEYS, type ReadinessKeys } from "./readiness_keys.ts";
 import { DEFAULT_NAMES, type RequestedCheck, type SetupCommandOptions } from "./request.ts";
 import { resourceOfVirtualIp } from "./services.ts";
 
@@ -193,10 +193,11 @@ async function discoverConfig(
   io: CliIo,
 ): Promise<ChosenConfig> {
   const { vip } = request;
-  const hosts = serviceHosts(all, witness);
-  const { notes, ...layout } = await chooseDataLayout(request, hosts);
-  const { check, warnings } = await resolveCheck(request, hosts);
-  warnings.forEach((line) => io.printError(line));
+  const { options, readiness, notes } = await discoverService(
+    request,
+    serviceHosts(all, witness),
+    io,
+  );
   const members = await runAllAndAggregateSetupErrors(
     all,
     async (inventory): Promise<InitialConfigNode> => {
@@ -215,6 +216,31 @@ async function discoverConfig(
   if (!pingNode.ok) {
     io.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
   }
+  const text = generateInitialConfig(
+    options,
+    members,
+    pingNode.ok ? pingNode.value : null,
+    readiness,
+  );
+  return { text, origin: "new", notes };
+}
+
+export interface DiscoveredService {
+  /** The request, with the check and the layout that the hosts allow. */
+  readonly options: SetupCommandOptions;
+  readonly readiness: ReadinessKeys;
+  readonly notes: readonly string[];
+}
+
+/** Inspects the service on the hosts. Aborts if a move would leave its data behind. */
+export async function discoverService(
+  request: SetupCommandOptions,
+  hosts: readonly RootShellHost[],
+  io: CliIo,
+): Promise<DiscoveredService> {
+  const { notes, ...layout } = await chooseDataLayout(request, hosts);
+  const { check, warnings } = await resolveCheck(request, hosts);
+  warnings.forEach((line) => io.printError(line));
   if (request.service !== null && request.check === null) {
     io.printError(`Warning: ${request.service} has no health check`);
   }
@@ -226,12 +252,5 @@ async function discoverConfig(
       layout.stateless,
       (text) => io.printError(`Warning: ${text}`),
     );
-  const options = { ...request, ...layout, check };
-  const text = generateInitialConfig(
-    options,
-    members,
-    pingNode.ok ? pingNode.value : null,
-    readiness,
-  );
-  return { text, origin: "new", notes };
+  return { options: { ...request, ...layout, check }, readiness, notes };
 }

@@ -22,17 +22,15 @@ export function generateInitialConfig(
   pingNode: string | null,
   readiness: ReadinessKeys,
 ): string {
-  const { name, vip, prefix, service, stateless, replicated, preferred } = request;
   const [first] = members as readonly [InitialConfigNode];
   const byNode = (some: readonly InitialConfigNode[], key: keyof NodeLinkAddress): string =>
     formatTomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
   const different = members.filter((member) => member.interface !== first.interface);
-  const resource = resourceNameOf(request);
   return [
     "# Change this file on all nodes with `hb config edit`. See `man cluster.toml`.",
     "",
     "[cluster]",
-    `name = ${formatTomlValue(name)}`,
+    `name = ${formatTomlValue(request.name)}`,
     "# A failover begins after deadtime without a heartbeat. Raise deadtime if a virtual machine can",
     "# pause for longer, or if a resource must stop before a takeover and needs over a quarter of it.",
     'keepalive = "200ms"',
@@ -56,6 +54,19 @@ export function generateInitialConfig(
       "[[ping]]",
       `address = ${formatTomlValue(pingNode)}`,
     ],
+    generateServiceTables(request, first, readiness),
+  ].join("\n");
+}
+
+/** The group, virtual IP and service, which `hb service add` appends to an existing file. */
+export function generateServiceTables(
+  request: SetupCommandOptions,
+  first: Pick<InitialConfigNode, "name" | "prefix">,
+  readiness: ReadinessKeys,
+): string {
+  const { name, vip, vipName = "vip", prefix, service, stateless, replicated, preferred } = request;
+  const resource = resourceNameOf(request);
+  return [
     "",
     stateless || replicated
       ? "# The virtual IP runs on a node on which the service works."
@@ -63,10 +74,12 @@ export function generateInitialConfig(
     "[[group]]",
     `name = ${formatTomlValue(name)}`,
     `prefer = ${formatTomlValue([preferred ?? first.name])}`,
-    `members = ${formatTomlValue(service === null || replicated ? ["vip"] : ["vip", resource])}`,
+    `members = ${
+      formatTomlValue(service === null || replicated ? [vipName] : [vipName, resource])
+    }`,
     "",
     "[[resource]]",
-    'name = "vip"',
+    `name = ${formatTomlValue(vipName)}`,
     'agent = "hb:vip"',
     ...stateless ? ["# After a planned move, open connections have the drain time to finish."] : [],
     `params = ${
@@ -129,7 +142,7 @@ function followLines({ name, check }: SetupCommandOptions, resource: string): re
  * No timer can distinguish a pause from a crash. If a needless failover costs little, hb takes over
  * about as soon as keepalived does (2.6 to 3.6 s). Otherwise it waits for longer pauses to end.
  */
-const deadtimeFor = ({ service, stateless }: SetupCommandOptions): string =>
+export const deadtimeFor = ({ service, stateless }: SetupCommandOptions): string =>
   stateless || service === null || isCheapToRestart(service) ? "2800ms" : "10s";
 
 function readinessLines(
@@ -156,7 +169,7 @@ export function urlOfCheck(host: string, { port, page }: RequestedCheck): string
   return url.href.replace("host", host.startsWith("[") ? host : hostOf(host));
 }
 
-function checkLines({ check, stateless }: SetupCommandOptions): readonly string[] {
+function checkLines({ check, stateless, vipName = "vip" }: SetupCommandOptions): readonly string[] {
   if (check === null) return [];
   const often = check.kind === "command" ? "three times" : "twice";
   return [
@@ -168,10 +181,10 @@ function checkLines({ check, stateless }: SetupCommandOptions): readonly string[
       : `# If this check fails ${often} in a row, hb moves the service to another node.`,
     "# If the check fails on every node, the service keeps running.",
     ...check.address === undefined && check.kind !== "command"
-      ? ["# [vip] stands for the address of the resource vip."]
+      ? [`# [${vipName}] stands for the address of the resource ${vipName}.`]
       : [],
     "[resource.check]",
-    ...checkKeys(check, check.address === undefined ? "[vip]" : hostOf(check.address)),
+    ...checkKeys(check, check.address === undefined ? `[${vipName}]` : hostOf(check.address)),
   ];
 }
 

@@ -90,6 +90,6 @@ export function abortIfHbRunsOrHasSavedState(inventory: HostInspectionResult): v
 
 export const abortForExistingCluster = ({ host }: HostInspectionResult, reason: string): never =>
   host.fail(
-    `existing cluster found: ${reason}. Change it with hb config edit or hb node add. To ` +
+    `existing cluster found: ${reason}. Change it with hb service add, hb node add or hb config edit. To ` +
       `discard it, stop hb on all its nodes and remove /etc/hb, ${STATE_DIRECTORY} and /run/hb`,
   );

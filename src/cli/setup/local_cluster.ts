@@ -1,18 +1,18 @@
-/**
- * Reads and changes the running cluster through this host's daemon, for `hb node add` and `hb node
- * remove`.
- */
-import { diffConfigs, parseConfig } from "../../config/mod.ts";
+/** Reads and changes the running cluster through this host's daemon, for commands that use SSH. */
+import { diffConfigs, hashOfConfigText, parseConfig } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { RECHECK_FAILOVER_STATUS_URL_PATH, type StatusDocument } from "../../views/status/mod.ts";
 import { editConfigOnAllNodes } from "../config/change_config.ts";
+import { commitConfigChange } from "../config/commit_change.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { describeIntroducedFenceConflicts } from "../config/fence_guard.ts";
 import type { CliIo } from "../io.ts";
 import { abortSetup, parseConfigOrAbort } from "./failure.ts";
+import type { RootShellHost } from "./host.ts";
 import type { SetupStep } from "./procedure.ts";
 import type { ClusterConfigAndKeys } from "./provision.ts";
 
@@ -110,4 +110,35 @@ export function prepareConfigCommitStep(
       if (status !== ExitCode.done) abortSetup("The configuration change did not complete");
     },
   };
+}
+
+/** Aborts if an online node would reject `text`, for example because it runs an older hb. */
+export async function validateOnAllNodes(
+  cluster: ClusterStatusConfigAndKeys,
+  text: string,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<void> {
+  const request = {
+    id: hashOfConfigText(io.randomBytes(16).join() + text),
+    base: hashOfConfigText(cluster.text),
+    text,
+    what: "validate",
+    ...{ login: null, force: false, withoutQuorum: false, dryRun: true },
+  };
+  const result = await commitConfigChange(request, io.now() + VALIDATION_LIMIT, given, io);
+  if (result.kind !== "validated" && result.kind !== "active") abortSetup(result.why);
+}
+
+const VALIDATION_LIMIT: Millis = 30_000;
+
+/** Aborts unless the host is a node of this cluster, which its name alone does not prove. */
+export async function requireClusterNode(
+  host: RootShellHost,
+  { config, keys }: ClusterConfigAndKeys,
+): Promise<void> {
+  const isListed = config.nodes.some(({ name }) => name === host.name);
+  if (!isListed || await host.read(config.keysFile) !== keys) {
+    host.fail(`this host is not a node of the cluster ${config.name}, or has different keys`);
+  }
 }

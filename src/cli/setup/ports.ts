@@ -1,5 +1,5 @@
 /**
- * Opens the services' ports in firewalld. `hb install` opens the heartbeat ports.
+ * Opens the services' ports in firewalld, and that of a link that a running cluster gains.
  *
  * A port that only one node admits fails at the first move, but a service may also listen on ports
  * that must stay closed. So hb opens a port only if it was requested, or if a node already admits it
@@ -11,11 +11,14 @@ import {
   type FirewalldRules,
   type FirewallProtocol,
   firewallRuleSetsBlockingPort,
+  type FirewallZonePort,
   firewallZonesForClientTraffic,
+  heartbeatFirewallPorts,
 } from "../../config/mod.ts";
 import { readFirewalldRulesLazily, type ShellScriptResult } from "../../host/mod.ts";
 import { getOrInsertComputed, ok, refuse, shellCommand } from "../../base/mod.ts";
-import type { ClusterConfig } from "../../model/mod.ts";
+import type { ClusterConfig, LinkConfig } from "../../model/mod.ts";
+import { OPENED_PORTS_FILE } from "../install/firewall.ts";
 import type { CliIo } from "../io.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
@@ -185,11 +188,7 @@ function accessTo({ node, rules }: Firewall, vip: string, { port, protocol }: Se
     !firewallRuleSetsBlockingPort(view, { zone, port }).includes("runtime");
   const commands = zones.map((zone) => ({
     zone,
-    command: firewallRuleSetsBlockingPort(complete, { zone, port }).map((scope) =>
-      shellCommand(
-        buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, protocol)),
-      )
-    ).join(" && "),
+    command: commandToOpen(complete, { zone, port }, protocol),
   })).filter(({ command }) => command !== "");
   return {
     node: host.name,
@@ -207,6 +206,42 @@ function accessTo({ node, rules }: Firewall, vip: string, { port, protocol }: Se
     })),
     command: commands.map(({ command }) => command).join(" && "),
   };
+}
+
+/** Empty if the port is open in the runtime and the permanent rules. */
+const commandToOpen = (
+  rules: FirewalldRules,
+  port: FirewallZonePort,
+  protocol: FirewallProtocol,
+): string =>
+  firewallRuleSetsBlockingPort(rules, port).map((scope) =>
+    shellCommand(buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", port, protocol)))
+  ).join(" && ");
+
+/** Returns the steps that open a link's port, and record it for `hb install --uninstall`. */
+export async function planLinkPorts(
+  node: ServiceNode,
+  config: ClusterConfig,
+  link: LinkConfig,
+): Promise<readonly SetupStep[]> {
+  const { host, addresses } = node;
+  const rules = (await readFirewall(node))?.rules.udp.complete;
+  if (rules === undefined) return [];
+  const interfaces = addresses.map((one) => ({ name: one.interface, addresses: [one.address] }));
+  const ports = heartbeatFirewallPorts(rules, { ...config, links: [link] }, host.name, {
+    interfaces,
+  });
+  return ports.flatMap((one) => {
+    const command = commandToOpen(rules, one, "udp");
+    const record = firewallRuleSetsBlockingPort(rules, one).includes("permanent")
+      ? sh` && echo ${one.zone} ${one.port} >>${OPENED_PORTS_FILE}`
+      : "";
+    return command === "" ? [] : {
+      where: host.name,
+      what: `open ${one.port}/udp in firewalld zone ${one.zone}`,
+      run: () => host.run(command + record),
+    };
+  });
 }
 
 interface Firewall {

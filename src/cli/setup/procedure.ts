@@ -36,11 +36,21 @@ export interface SetupPlan {
   readonly finish: (timeout: Millis) => void | Promise<void>;
 }
 
+/** Connects to the hosts on the command line, or to `defaults` if it names none. */
+export type Connect = (defaults?: readonly string[]) => Promise<readonly RootShellHost[]>;
+
 /**
  * The accepted form of an SSH destination. It excludes shell metacharacters, because ssh may pass
  * the destination to a shell, as in a ProxyCommand.
  */
 const DESTINATION = /^(ssh:\/\/)?(\w[\w.@-]*@)?[\w:][\w.:%-]*$/;
+
+export function explainInvalidDestination(destinations: readonly string[]): string | null {
+  const invalid = destinations.find((one) => !DESTINATION.test(one));
+  return invalid === undefined
+    ? null
+    : `invalid host ${JSON.stringify(invalid)}; expected [USER@]HOST`;
+}
 
 const INTERRUPTED = "Interrupted";
 
@@ -51,18 +61,12 @@ const INTERRUPTED = "Interrupted";
 export async function runSetupProcedure(
   command: string,
   destinations: readonly string[],
-  makePlan: (connect: () => Promise<readonly RootShellHost[]>) => Promise<SetupPlan>,
+  makePlan: (connect: Connect) => Promise<SetupPlan>,
   given: ParsedArgs,
   io: CliIo,
 ): Promise<ExitCode> {
-  const invalid = destinations.find((one) => !DESTINATION.test(one));
-  if (invalid !== undefined) {
-    return printUsageError(
-      command,
-      `invalid host ${JSON.stringify(invalid)}; expected [USER@]HOST`,
-      io,
-    );
-  }
+  const invalid = explainInvalidDestination(destinations);
+  if (invalid !== null) return printUsageError(command, invalid, io);
   const timeout = parseTimeoutOption(given, io);
   if (timeout === null) return ExitCode.usage;
   const shells: RootShell[] = [];
@@ -70,8 +74,8 @@ export async function runSetupProcedure(
   let restoreSignal = (): void => {};
   let outcome = "Nothing was changed";
   try {
-    const { phases, finish } = await makePlan(() =>
-      openRootShellsOnHosts(destinations, shells, io)
+    const { phases, finish } = await makePlan((defaults = []) =>
+      openRootShellsOnHosts(destinations.length > 0 ? destinations : defaults, shells, io)
     );
     const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
     io.print(steps.length === 0 ? "No changes are needed" : ["Plan:", ...steps]);

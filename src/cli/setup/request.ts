@@ -3,13 +3,15 @@ import { canonicalIpv6, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { knownServiceOf, WEB_SERVERS } from "../check/known_services.ts";
 import type { CHECK_KINDS } from "../../model/mod.ts";
-import type { ParsedArgs } from "../command.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
 import type { ServicePort } from "./listeners.ts";
 
 export interface SetupCommandOptions {
   /** The name of the cluster, which is also used for its resource group. */
   readonly name: string;
   readonly vip: string;
+  /** The name of the virtual IP's resource. The default is `vip`. */
+  readonly vipName?: string;
   /** The prefix length of the virtual IP, or null to use that of the nodes' subnet. */
   readonly prefix: number | null;
   readonly service: string | null;
@@ -69,6 +71,46 @@ export const DEFAULT_NAMES = { http: "web", other: "main" } as const;
 export interface MissingPortOptionError {
   readonly service: string;
 }
+
+export const describeMissingPort = ({ service }: MissingPortOptionError): string =>
+  `specify the TCP port of ${service} with --port, or use --check none`;
+
+/** The options that `hb setup` and `hb service add` share. */
+export const SERVICE_OPTIONS: readonly CommandOption[] = [
+  {
+    name: "vip",
+    value: "ADDRESS",
+    many: true,
+    help: "The virtual IP: an unused address in the nodes' subnet",
+  },
+  {
+    name: "service",
+    value: "UNIT",
+    many: true,
+    help: "The systemd unit that runs with the virtual IP",
+  },
+  { name: "stateless", help: "Run the service on every node, and move only the virtual IP" },
+  { name: "replicated", help: "Move only the virtual IP, and never start or stop the service" },
+  { name: "local-data", help: "Run one instance, although each node has its own data" },
+  {
+    name: "port",
+    value: "PORT",
+    many: true,
+    help: "A port to open and check, as in 53/udp (default: that of a known service)",
+  },
+  {
+    name: "check",
+    value: "KIND",
+    help: "http, tcp, dns, smtp or none (default: by the service, otherwise tcp)",
+  },
+  {
+    name: "url",
+    value: "URL",
+    many: true,
+    help: "The HTTP or HTTPS page to check; hb requests it from the virtual IP",
+  },
+  { name: "insecure", help: "Check HTTPS, and accept any certificate (default port: 443)" },
+];
 
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(

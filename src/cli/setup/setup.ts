@@ -1,40 +1,32 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
 import { guaranteesOf } from "../../config/mod.ts";
-import type { ResourceConfig } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
-import { knownServiceOf } from "../check/known_services.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";
-import { chooseConfig, requestedResources, withRunningDefaultName } from "./choose_config.ts";
+import { chooseConfig, withRunningDefaultName } from "./choose_config.ts";
 import { planCheckCorrection } from "./earlier_attempt.ts";
-import {
-  abortSetup,
-  parseConfigOrAbort,
-  runAllAndAggregateSetupErrors,
-  SetupAbortedError,
-  SetupUsageError,
-} from "./failure.ts";
+import { parseConfigOrAbort, runAllAndAggregateSetupErrors, SetupUsageError } from "./failure.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";
 import type { RootShellHost } from "./host.ts";
-import { type HostInspectionResult, inspectSetupHost } from "./inventory.ts";
-import { describeUnitPorts, formatPort } from "./listeners.ts";
+import { inspectSetupHost } from "./inventory.ts";
 import { abortIfVirtualIpsInUse } from "./network.ts";
-import { announcePorts, planPorts } from "./ports.ts";
 import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./procedure.ts";
 import {
   groupStepsIntoPhases,
   planHostProvisioning,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import { type MissingPortOptionError, parseSetupRequest, type SetupRequest } from "./request.ts";
-import { checkService, getLoadedSystemdUnitOrFail } from "./services.ts";
 import {
-  awaitNodesJoined,
-  awaitServiceRespondingOnVip,
-  fetchClusterSnapshotViaHost,
-} from "./verify.ts";
+  describeMissingPort,
+  type MissingPortOptionError,
+  parseSetupRequest,
+  SERVICE_OPTIONS,
+  type SetupRequest,
+} from "./request.ts";
+import { planService } from "./service_plan.ts";
+import { getLoadedSystemdUnitOrFail } from "./services.ts";
+import { awaitNodesJoined, fetchClusterSnapshotViaHost } from "./verify.ts";
 
 export const setupCommand: Command = {
   name: "setup",
@@ -56,7 +48,8 @@ export const setupCommand: Command = {
     "--config deploys an existing file instead, with the keys file in its directory if there is\n" +
     "one. List one HOST for each node of the file, including witnesses.\n\n" +
     "The command never overwrites an existing cluster. Repeat it to resume after a failure,\n" +
-    "if necessary with another --port, --check, --url or --insecure.",
+    "if necessary with another --port, --check, --url or --insecure. For a second service, use\n" +
+    "hb service add.",
   examples: [
     {
       args: "node1 node2 --vip 192.168.1.100 --service nginx --stateless",
@@ -80,39 +73,7 @@ export const setupCommand: Command = {
     },
   ],
   options: [
-    {
-      name: "vip",
-      value: "ADDRESS",
-      many: true,
-      help: "The virtual IP: an unused address in the nodes' subnet",
-    },
-    {
-      name: "service",
-      value: "UNIT",
-      many: true,
-      help: "The systemd unit that runs with the virtual IP",
-    },
-    { name: "stateless", help: "Run the service on every node, and move only the virtual IP" },
-    { name: "replicated", help: "Move only the virtual IP, and never start or stop the service" },
-    { name: "local-data", help: "Run one instance, although each node has its own data" },
-    {
-      name: "port",
-      value: "PORT",
-      many: true,
-      help: "A port to open and check, as in 53/udp (default: that of a known service)",
-    },
-    {
-      name: "check",
-      value: "KIND",
-      help: "http, tcp, dns, smtp or none (default: by the service, otherwise tcp)",
-    },
-    {
-      name: "url",
-      value: "URL",
-      many: true,
-      help: "The HTTP or HTTPS page to check; hb requests it from the virtual IP",
-    },
-    { name: "insecure", help: "Check HTTPS, and accept any certificate (default port: 443)" },
+    ...SERVICE_OPTIONS,
     { name: "witness", value: "HOST", many: true, help: "An additional host that only votes" },
     {
       name: "name",
@@ -163,29 +124,14 @@ function rejectRequest(
       await connect(),
       (host) => getLoadedSystemdUnitOrFail(host, service),
     );
-    throw new SetupUsageError(
-      `specify the TCP port of ${service} with --port, or use --check none`,
-    );
+    throw new SetupUsageError(describeMissingPort(problem));
   };
   return runSetupProcedure("setup", given.operands, checkUnit, given, io);
 }
 
 function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Promise<ExitCode> {
-  const conflict = [
-    "vip",
-    "service",
-    "stateless",
-    "replicated",
-    "local-data",
-    "port",
-    "check",
-    "url",
-    "insecure",
-    "witness",
-    "name",
-  ].find((
-    name,
-  ) => given.values.has(name) || given.flags.has(name));
+  const conflict = [...SERVICE_OPTIONS.map(({ name }) => name), "witness", "name"]
+    .find((name) => given.values.has(name) || given.flags.has(name));
   if (conflict !== undefined) {
     return printUsageError(
       "setup",
@@ -210,7 +156,7 @@ async function planSetup(
   io: CliIo,
 ): Promise<SetupPlan> {
   const all = await runAllAndAggregateSetupErrors(hosts, inspectSetupHost);
-  const request = isNamed ? typed : withRunningDefaultName(typed, all);
+  const request = isNamed ? typed : { ...typed, ...withRunningDefaultName(typed, all) };
   const { text, origin, notes = [] } = await chooseConfig(request, all, witness, io);
   const config = parseConfigOrAbort(text);
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
@@ -228,35 +174,21 @@ async function planSetup(
       : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
   );
   if (notes.length > 0) io.print([...notes, ""]);
-  const { service, vip } = request;
-  const nodes = all.filter(({ host }) => host !== witness);
-  const resources = requestedResources(request, config) ?? [];
-  if (origin !== "existing" && resources[1] !== undefined) {
-    await adviseOnCheck(nodes, request.vip, resources[1], io);
-  }
-  const target = {
-    vip,
-    check: resources[1]?.check,
-    unit: service ?? undefined,
-    port: request.check?.port,
-  };
-  if (!all.some(({ isRunning }) => isRunning)) {
-    await runAllAndAggregateSetupErrors(
-      nodes,
-      ({ host }) => checkService(host, target, resources[1]),
-    );
-  }
-  const planCurrentPorts = () => planPorts(nodes, config, typed.ports);
-  const ports = await planCurrentPorts();
-  const phases = [
-    ports.steps,
-    ...origin === "live"
-      ? [[planCheckCorrection(hosts[0] as RootShellHost, text)]]
-      : groupStepsIntoPhases(provisions),
-  ];
-  const finishPorts = announcePorts(ports, planCurrentPorts, phases.flat().length > 0, io);
+  const steps = origin === "live"
+    ? [[planCheckCorrection(hosts[0] as RootShellHost, text)]]
+    : groupStepsIntoPhases(provisions);
+  const service = await planService({
+    request,
+    config,
+    nodes: all.filter(({ host }) => host !== witness),
+    hosts,
+    hasNewCheck: origin !== "existing",
+    isManaged: all.some(({ isRunning }) => isRunning),
+    hasOtherSteps: steps.flat().length > 0,
+    remedy: "repeat the command with --port, --url or --insecure",
+  }, io);
   return {
-    phases,
+    phases: [service.ports, ...steps],
     finish: async (timeout) => {
       await awaitNodesJoined(
         hosts.map(({ name }) => name),
@@ -264,33 +196,7 @@ async function planSetup(
         timeout,
         io,
       );
-      await awaitServiceRespondingOnVip(
-        target,
-        resources,
-        hosts,
-        timeout,
-        io,
-      ).catch(async (error) => {
-        if (!(error instanceof SetupAbortedError) || !request.check || !service) throw error;
-        abortSetup([
-          error.message,
-          ...await describeListeners(nodes, service),
-          ...[knownServiceOf(service)?.hint ?? []].flat(),
-          "If the check is wrong, repeat the command with --port, --url or --insecure",
-        ].join("\n"));
-      });
-      await finishPorts();
-      const udp = typed.ports.filter(({ port, protocol }) =>
-        protocol === "udp" && (target.check?.dns === undefined || port !== target.port)
-      );
-      if (udp.length > 0) {
-        io.printError(
-          `Warning: not tested: hb sent no request to ${udp.map(formatPort).join(", ")}`,
-        );
-      }
-      const weakness = resources[1] &&
-        await findWeakCheck(hosts[0] as RootShellHost, request.vip, resources[1]);
-      if (weakness) io.printError(adviceAfterSetup(weakness));
+      await service.verify(timeout);
       const promises = guaranteesOf(config);
       const needsVote = hosts.length === 2 &&
         promises.some(({ fault, atMostOne }) => fault === "cut" && !atMostOne);
@@ -311,36 +217,4 @@ async function planSetup(
       ]);
     },
   };
-}
-
-/** Tests the service on loopback, because no node has the virtual IP yet. */
-async function adviseOnCheck(
-  nodes: readonly HostInspectionResult[],
-  vip: string,
-  service: ResourceConfig,
-  io: CliIo,
-): Promise<void> {
-  if (service.check === undefined) return;
-  const loopback = vip.includes(":") ? "::1" : "127.0.0.1";
-  const found = await runAllAndAggregateSetupErrors(
-    nodes,
-    async ({ host }) =>
-      service.check?.tcp !== undefined || (await host.unit(service.agent.type)).isActive
-        ? await findWeakCheck(host, loopback, service)
-        : null,
-  );
-  const weakness = found.find((one) => one !== null);
-  if (weakness !== undefined) io.printError(adviceBeforeSetup(weakness));
-}
-
-/** Also runs after a host has failed, so it omits the hosts that it cannot query. */
-async function describeListeners(
-  nodes: readonly HostInspectionResult[],
-  service: string,
-): Promise<readonly string[]> {
-  const results = await Promise.allSettled(nodes.map(async ({ host }) => {
-    const ports = await describeUnitPorts(host, service);
-    return ports === "" ? [] : [`On ${host.name}, ${service} listens on ${ports}`];
-  }));
-  return results.flatMap((one) => one.status === "fulfilled" ? one.value : []);
 }

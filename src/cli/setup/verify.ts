@@ -92,7 +92,7 @@ export async function awaitServiceRespondingOnVip(
         return `${down.id} is not running. On ${observer.name}, run hb status for the cause. ` +
           "Correct the service or its health check (hb config edit), then run hb cleanup";
       }
-      const [failing] = views.flatMap(({ on }) => on).flatMap(({ node, check }) =>
+      const [failing] = resources.flatMap(instancesOf).flatMap(({ node, check }) =>
         check === undefined || check.state === "passing" || check.state === "unknown"
           ? []
           : [`${check.name} does not pass on ${node}: ${check.detail}`]

@@ -3,8 +3,14 @@
  * queue and receives its events in order. A target that hangs or fails delays neither other targets
  * nor the engine.
  */
+import { describeBug } from "../../base/mod.ts";
 import { type AlertConfig, type Instant, type Millis, SENDMAIL_PATH } from "../../model/mod.ts";
-import { type Alert, formatAlertMail, formatAlertWebhookBody } from "../../views/status/mod.ts";
+import {
+  type Alert,
+  type AlertTrial,
+  formatAlertMail,
+  formatAlertWebhookBody,
+} from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
@@ -49,6 +55,7 @@ export class AlertDispatcher {
   readonly #webhooks: WebhookSender;
   readonly #mail: MailSender;
   readonly #pendingMail = new Set<Promise<void>>();
+  readonly #trials = new Map<string, AlertTrial>();
   #sequence = 0;
 
   /**
@@ -72,10 +79,45 @@ export class AlertDispatcher {
    * these deliveries has succeeded or failed.
    */
   async send(event: Alert, alerts: readonly AlertConfig[]): Promise<void> {
+    const facts = this.#stamp(event);
+    this.#pruneQueues(alerts);
+    const subscribed = alerts.filter(({ on }) => on.some((kind) => kind === event.kind));
+    await Promise.all(
+      subscribed.flatMap((alert) =>
+        recipientsOf(alert).map((recipient) =>
+          this.#enqueue(alert, { ...event, facts, recipient, at: bootNow() })
+        )
+      ),
+    );
+  }
+
+  /**
+   * Starts to deliver a test alert, or returns the progress of the test with this ID. It bypasses
+   * the queue, in which an earlier alert may be retried for minutes.
+   */
+  test(event: Alert, alert: AlertConfig, id: string): AlertTrial {
+    const known = this.#trials.get(id);
+    if (known !== undefined) return known;
+    const way = alert.webhook !== null ? "webhook" : alert.mail !== null ? "mail" : "command";
+    const pending: AlertTrial = { way, isPending: true, failure: null };
+    this.#trials.set(id, pending);
+    for (const old of [...this.#trials.keys()].slice(0, -MAX_WAITING)) this.#trials.delete(old);
+    const facts = this.#stamp(event);
+    void Promise.all(
+      recipientsOf(alert).map((recipient) =>
+        this.#deliver(alert, { ...event, facts, recipient, at: bootNow() })
+      ),
+    ).then((all) => all.find((why) => why !== null) ?? null, describeBug)
+      .then((failure) => this.#trials.set(id, { way, isPending: false, failure }));
+    return pending;
+  }
+
+  /** Adds the variables that Pacemaker gives every alert. */
+  #stamp(event: Alert): Alert["facts"] {
     this.#sequence += 1;
     const now = wallNow();
     const seconds = Math.floor(now / 1000);
-    const facts = {
+    return {
       ...event.facts,
       version: VERSION,
       node_sequence: String(this.#sequence),
@@ -83,14 +125,6 @@ export class AlertDispatcher {
       timestamp_epoch: String(seconds),
       timestamp_usec: String((now - seconds * 1000) * 1000),
     };
-    this.#pruneQueues(alerts);
-    const subscribed = alerts.filter(({ on }) => on.includes(event.kind));
-    await Promise.all(subscribed.flatMap((alert) => {
-      const recipients = alert.recipients.length === 0 ? [""] : alert.recipients;
-      return recipients.map((recipient) =>
-        this.#enqueue(alert, { ...event, facts, recipient, at: bootNow() })
-      );
-    }));
   }
 
   /** Aborts pending webhook requests, and briefly waits for mail. Running programs continue. */
@@ -143,7 +177,10 @@ export class AlertDispatcher {
   #deliver(alert: AlertConfig, queued: QueuedAlert): Promise<string | null> {
     const { command, webhook, mail, timeout } = alert;
     if (webhook !== null) {
-      return this.#webhooks.post(alert, formatAlertWebhookBody(queued), queued.at);
+      const body = formatAlertWebhookBody(queued);
+      return queued.kind === "test"
+        ? this.#webhooks.postOnce(alert, body)
+        : this.#webhooks.post(alert, body, queued.at);
     }
     if (mail !== null) {
       const format = (to: readonly string[]): string => formatAlertMail(queued, to);
@@ -154,6 +191,9 @@ export class AlertDispatcher {
     return run([command ?? ""], Object.fromEntries(variables), timeout);
   }
 }
+
+const recipientsOf = ({ recipients }: AlertConfig): readonly string[] =>
+  recipients.length === 0 ? [""] : recipients;
 
 /**
  * Returns the key of an alert destination's queue. The key is JSON, so it contains no newline. If

@@ -57,6 +57,11 @@ export class WebhookSender {
     }
   }
 
+  /** Like `post`, but without retries. */
+  async postOnce(alert: AlertConfig, body: string): Promise<string | null> {
+    return (await this.#tryOnce(alert, body))?.why ?? null;
+  }
+
   async close(): Promise<void> {
     this.#end.abort();
     for (const client of this.#clients.values()) (await client.catch(() => null))?.close();

@@ -392,6 +392,7 @@ export class Daemon {
         loaded: () => this.files.text,
         clusterState: () => this.#driver.clusterState(),
         uid: Deno.uid(),
+        testAlert: (name, id) => this.#services.testAlert(name, id, this.#self),
       },
     );
     addConfigRevisionRoutes(app, this.#history, Deno.uid());

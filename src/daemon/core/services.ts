@@ -15,6 +15,8 @@ import type { ClusterStatusSnapshot, EngineInput } from "../../engine/node/mod.t
 import {
   type Alert,
   alertForEvent,
+  alertForTest,
+  type AlertTrial,
   type SupervisedProgramStatus,
   targetsForEvent,
 } from "../../views/status/mod.ts";
@@ -219,6 +221,11 @@ export class DaemonBackgroundServices {
       const alert = alertForEvent(event, snapshot());
       if (alert !== null) await this.#alerts.send(alert, alerts);
     });
+  }
+
+  testAlert(name: string, id: string, self: NodeName): AlertTrial | null {
+    const target = this.config.alerts.find((alert) => alert.name === name);
+    return target ? this.#alerts.test(alertForTest(this.config.name, self), target, id) : null;
   }
 
   /** Sends an alert to `targets`, and resolves when each delivery has succeeded or failed. */

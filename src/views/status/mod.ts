@@ -46,6 +46,7 @@ export {
 } from "./http/app.ts";
 export {
   AGENT_CALL_QUERY_STRING,
+  type AlertTrial,
   CHANGE_CONFIG_URL_PATH,
   CLUSTER_STATE_URL_PATH,
   CONFIG_URL_PATH,
@@ -54,6 +55,7 @@ export {
   type OperatorRequestReply,
   type OperatorRequestSubmitter,
   RECHECK_FAILOVER_STATUS_URL_PATH,
+  TEST_ALERT_URL_PATH,
 } from "./http/control.ts";
 export { describeEvent, type EventDescription, type EventLogLevel } from "./events/describe.ts";
 export {
@@ -61,6 +63,7 @@ export {
   alertForCondition,
   alertForEvent,
   alertForIncident,
+  alertForTest,
   targetsForEvent,
 } from "./events/alert.ts";
 export {

@@ -186,6 +186,21 @@ bareHostScenario(
       );
       assertEquals(output, `${name}\n`);
     }
+    console.log("a second service and an alert take one command each");
+    await Promise.all(lab.hosts.map(async (host) => {
+      await host.write(
+        "/etc/systemd/system/app.service",
+        "[Service]\nExecStart=/usr/bin/python3 -m http.server 9100 -d /var/www/html\n",
+      );
+      await host.shell("echo $(uname -n) >/var/www/html/name; systemctl daemon-reload");
+    }));
+    await n2.shell("systemctl start app");
+    const second = labAddress(101);
+    await expectExit(hb(n1, `service add --vip ${second} --service app --port 9100 --yes`), 0);
+    const served = await lab.runOnClient(`curl -s --noproxy '*' -m 10 http://${second}:9100/name`);
+    assertEquals(served.output, "n2\n");
+    await expectExit(hb(n1, "alert add ops /usr/bin/true"), 0);
+    await expectExit(hb(n1, "alert test ops"), 0, /n1: the command.*n2: .*n3: the command/s);
     assertEquals(await pids(), before);
     await n3.shell("! systemctl is-enabled nginx && ! test -e /etc/systemd/system/nginx.service.d");
   },

@@ -14,7 +14,7 @@ import { isNodeUp, localNodeOf } from "../queries.ts";
 import { worstSeverityOf } from "../warnings/causes.ts";
 
 export interface Alert {
-  readonly kind: AlertConfig["on"][number];
+  readonly kind: AlertConfig["on"][number] | "test";
   /** The alert agent's environment variables, without the prefix `CRM_alert_`. */
   readonly facts: Readonly<Record<string, string>>;
   /** A human-readable line that starts with the cluster and the sending node: `[shop] n1: …`. */
@@ -101,6 +101,16 @@ export const targetsForEvent = (
   kind === "failoverImpossible" || kind === "failoverPossible"
     ? alerts.filter(({ on }) => !on.includes("condition"))
     : alerts;
+
+/** The alert of `hb alert test`. It has its own kind, so that no receiver takes it for a fault. */
+export function alertForTest(cluster: string, node: NodeName): Alert {
+  const desc = "Test alert: an administrator ran hb alert test. No action is needed";
+  return {
+    kind: "test",
+    facts: { node, desc, cluster, reporter: node },
+    text: escapeUnprintable(`[${cluster}] ${node}: ${desc}`),
+  };
+}
 
 function factsOf(event: Event, snapshot: ClusterStatusSnapshot): Facts | null {
   const self = localNodeOf(snapshot)?.name ?? "";

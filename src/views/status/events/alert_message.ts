@@ -18,6 +18,7 @@ export const formatAlertWebhookBody = ({ kind, facts, text }: TimestampedAlert):
 
 /** The command that shows the details for each kind of alert. */
 const DETAILS_COMMAND: Readonly<Record<Alert["kind"], string>> = {
+  test: "hb status",
   node: "hb status",
   resource: "hb status -rf",
   fencing: "hb status -m",

@@ -55,9 +55,17 @@ export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
  * each resource could fail over. Commands that poll the status do not use this path.
  */
 export const RECHECK_FAILOVER_STATUS_URL_PATH = "/api/v1/status?failover=current";
+export const TEST_ALERT_URL_PATH = "/control/test-alert";
 const PICTURE_URL_PATH = "/control/picture";
 /** Daemons up to 0.3.0 ignore the query, and have no internal fields. */
 export const CLUSTER_STATE_URL_PATH = `${PICTURE_URL_PATH}?fields=internal`;
+
+/** The delivery of one test alert. It can outlast a request, so the client repeats its ID. */
+export interface AlertTrial {
+  readonly way: "webhook" | "mail" | "command";
+  readonly isPending: boolean;
+  readonly failure: string | null;
+}
 
 /** Daemon state that only the control socket exposes, because it contains secrets. */
 export interface ControlSocketOnlyState {
@@ -72,6 +80,8 @@ export interface ControlSocketOnlyState {
   readonly clusterState: () => ClusterState | null;
   /** The daemon's user ID, which is root except in tests. */
   readonly uid: number | null;
+  /** Starts the test with this ID, or returns its progress. Null if there is no such alert. */
+  readonly testAlert?: (name: string, id: string) => AlertTrial | null;
 }
 
 /** True for root and for the daemon's own user. An unknown caller is not privileged. */
@@ -138,6 +148,8 @@ const fileRoute = (kind: "giveFile" | "applyFile"): ControlRoute => ({
   })),
   isOwn: true,
 });
+
+const TEST_ALERT_BODY = v.strictObject({ name: v.string(), id: LENGTH_LIMITED_NAME_SCHEMA });
 
 const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
   "/control/standby": controlRoute(
@@ -263,7 +275,8 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
  * - `GET /control/config` returns the active configuration, including secrets.
  * - `GET /control/picture` returns the public part of the planner's input, including secrets.
  *   `?fields=internal` adds the rest for hb's own commands; any version may change those fields.
- * - `POST /control/…` submits a JSON request, which takes effect later.
+ * - `POST /control/test-alert` delivers a test alert.
+ * - Any other `POST /control/…` submits a JSON request, which takes effect later.
  *
  * A POST returns 200 if accepted, 400 for an invalid body, 403 for an unprivileged caller, and 409
  * if the engine refuses. The response has the reason for a failure in `problem`. A successful
@@ -274,7 +287,7 @@ export function createControlApp(
   submit: OperatorRequestSubmitter,
   inside: ControlSocketOnlyState,
 ): StatusHttpApp {
-  const app = createStatusHttpApp(source, Object.keys(CONTROL_ROUTES));
+  const app = createStatusHttpApp(source, [...Object.keys(CONTROL_ROUTES), TEST_ALERT_URL_PATH]);
   app.get(
     CONFIG_URL_PATH,
     (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
@@ -285,6 +298,18 @@ export function createControlApp(
     return context.req.query("fields") === "internal"
       ? answerJson(context, { picture: state as unknown })
       : answerJson(context, { picture: state && pictureOf(state) });
+  });
+  app.post(TEST_ALERT_URL_PATH, async (context) => {
+    const body = v.safeParse(TEST_ALERT_BODY, await context.req.json().catch(() => undefined));
+    if (!body.success) {
+      const problem = 'the body must be JSON of the form {"name": "ALERT", "id": "UNIQUE ID"}';
+      return answerJson(context, { problem }, 400);
+    }
+    const { name, id } = body.output;
+    const trial = inside.testAlert?.(name, id);
+    return trial
+      ? answerJson(context, trial)
+      : answerJson(context, { problem: `there is no alert ${name}` }, 409);
   });
   for (const [path, { form, isOwn = false, read }] of Object.entries(CONTROL_ROUTES)) {
     app.post(path, async (context) => {

@@ -1,0 +1,70 @@
+/** `hb alert add` and `hb alert remove`: the [[alert]] tables of cluster.toml. */
+import {
+  type ConfigTextTransform,
+  insertTomlItem,
+  readTomlValue,
+  type TomlTable,
+  unsetTomlValue,
+} from "../../config/mod.ts";
+import { ok, refuse } from "../../base/mod.ts";
+import type { Command } from "../command.ts";
+import {
+  appendEditsFromSetFlags,
+  defineEditCommand,
+  defineSetKeyValueCliFlag,
+} from "./edit_command.ts";
+
+export const alertAddCommand: Command = defineEditCommand({
+  name: "alert add",
+  operands: "NAME DESTINATION…",
+  // A webhook's URL is a secret.
+  publicOperands: 1,
+  summary: "Send alerts by mail, to a webhook or to a program",
+  details:
+    "DESTINATION is a webhook's URL, the absolute path of a program, or email addresses. The\n" +
+    "alert reports each incident, and the beginning and end of each condition. For a Pacemaker\n" +
+    "alert agent, add --set on=node,fencing,resource. To try the alert, run hb alert test NAME.",
+  examples: [
+    { args: "ops ops@example.org", purpose: "Send mail through the local sendmail" },
+    { args: "chat https://chat.example.org/hooks/x7", purpose: "Post to Slack or Mattermost" },
+  ],
+  options: [defineSetKeyValueCliFlag("alert")],
+  prepare: (given) => {
+    const [name = "", ...words] = given.operands;
+    const destination = destinationOf(words);
+    if (destination === null) {
+      return refuse("specify one HTTP or HTTPS URL, one absolute path, or email addresses");
+    }
+    const add: ConfigTextTransform = (text) =>
+      hasAlert(text, name)
+        ? refuse(`alert ${name} already exists`)
+        : insertTomlItem(["alert"], { name, ...destination, on: ["incident", "condition"] })(text);
+    return appendEditsFromSetFlags(add, "alert", name, given);
+  },
+});
+
+export const alertRemoveCommand: Command = defineEditCommand({
+  name: "alert remove",
+  operands: "NAME",
+  summary: "Remove an alert",
+  details: "hb config show lists the alerts.",
+  examples: [{ args: "ops", purpose: "Remove the alert ops" }],
+  options: [],
+  prepare: ({ operands: [name = ""] }) =>
+    ok((text) =>
+      hasAlert(text, name)
+        ? unsetTomlValue(["alert", name])(text)
+        : refuse(`there is no alert ${name}`)
+    ),
+});
+
+const hasAlert = (text: string, name: string): boolean =>
+  readTomlValue(text, ["alert", name]) !== undefined;
+
+function destinationOf(words: readonly string[]): TomlTable | null {
+  if (words.every((word) => /^[^/:]+@[^/]+$/.test(word))) return { mail: [...words] };
+  const [word = "", second] = words;
+  if (second !== undefined) return null;
+  if (/^https?:\/\//i.test(word)) return { webhook: word };
+  return word.startsWith("/") ? { command: word } : null;
+}

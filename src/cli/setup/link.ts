@@ -1,0 +1,189 @@
+/** `hb link add` and `hb link remove`: the [[link]] tables of a running cluster. */
+import { insertTomlItem, parseConfig, unsetTomlValue } from "../../config/mod.ts";
+import { ok, refuse } from "../../base/mod.ts";
+import {
+  type ClusterConfig,
+  isAttachedToLink,
+  linkInterfaceOnNode,
+  type NetworkLinkConfig,
+  networkLinksOfNode,
+} from "../../model/mod.ts";
+import { joinWithAnd } from "../../views/status/mod.ts";
+import type { Command, ParsedArgs } from "../command.ts";
+import { defineEditCommand } from "../config/edit_command.ts";
+import type { CliIo } from "../io.ts";
+import {
+  abortSetup,
+  parseConfigOrAbort,
+  runAllAndAggregateSetupErrors,
+  unwrapOrAbortSetup,
+} from "./failure.ts";
+import { type InspectedHostAddress, readAddresses } from "./inventory.ts";
+import {
+  fetchClusterStatusConfigAndKeys,
+  prepareConfigCommitStep,
+  requireClusterNode,
+} from "./local_cluster.ts";
+import { dynamicAddressWarnings, findHostAddressInSameSubnet } from "./network.ts";
+import { planLinkPorts, type ServiceNode } from "./ports.ts";
+import {
+  type Connect,
+  pollUntilNoProblem,
+  runSetupProcedure,
+  SETUP_PROCEDURE_OPTIONS,
+  type SetupPlan,
+} from "./procedure.ts";
+import { configuredVirtualIps } from "./services.ts";
+import { fetchClusterSnapshotViaHost } from "./verify.ts";
+
+export const linkAddCommand: Command = {
+  name: "link add",
+  operands: "INTERFACE [HOST…]",
+  summary: "Add a heartbeat link over SSH, and test it",
+  details:
+    "Run this command as root on a node, after you have given each node's interface an address.\n" +
+    "The ucast link connects the nodes that have an address in the subnet of INTERFACE, under\n" +
+    "any interface name. It omits the others, such as a witness. hb opens the port in firewalld,\n" +
+    "and waits for heartbeats in both directions.\n\n" +
+    "hb connects to all nodes by their names. Otherwise, list the nodes of the link as\n" +
+    "[USER@]HOST or an SSH alias, as in hb setup.",
+  examples: [
+    { args: "eth1", purpose: "Add a second link" },
+    { args: "eth1 node1 admin@node2", purpose: "Link only these two nodes, using sudo" },
+  ],
+  options: SETUP_PROCEDURE_OPTIONS,
+  run: (given, io) => {
+    const [name = "", ...hosts] = given.operands;
+    const plan = (connect: Connect) => planLink(name, connect, given, io);
+    return runSetupProcedure("link add", hosts, plan, given, io);
+  },
+};
+
+export const linkRemoveCommand: Command = defineEditCommand({
+  name: "link remove",
+  operands: "LINK",
+  summary: "Remove a heartbeat link",
+  details: "hb status shows the names of the links. The port stays open in the firewall.",
+  examples: [{ args: "ucast:eth1", purpose: "Remove the link on eth1" }],
+  options: [],
+  prepare: ({ operands: [name = ""] }) =>
+    ok((text) => {
+      const names = parseConfig(text, "").config?.links.map((link): string => link.name) ?? [];
+      return names.includes(name)
+        ? unsetTomlValue(["link", names.indexOf(name)])(text)
+        : refuse(`there is no link ${name}; the file defines ${names.join(", ")}`);
+    }),
+});
+
+interface LinkEnd extends ServiceNode {
+  readonly end: InspectedHostAddress;
+}
+
+async function planLink(
+  name: string,
+  connect: Connect,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<SetupPlan> {
+  const cluster = await fetchClusterStatusConfigAndKeys(given, io);
+  const vips = configuredVirtualIps(cluster.config);
+  const hosts = await connect(cluster.config.nodes.map((node) => node.name));
+  const nodes = await runAllAndAggregateSetupErrors(hosts, async (host): Promise<ServiceNode> => {
+    await requireClusterNode(host, cluster);
+    const addresses = await readAddresses(host);
+    return { host, addresses: addresses.filter(({ address }) => !vips.includes(address)) };
+  });
+  const ends = findEnds(name, nodes, cluster.snapshot.node);
+  for (const { host, end } of ends) {
+    dynamicAddressWarnings(host.name, [end]).forEach((line) => io.printError(line));
+  }
+  const existing = findExisting(ends, cluster.config);
+  const byNode = (some: readonly LinkEnd[], key: "interface" | "address") =>
+    Object.fromEntries(some.map(({ host, end }) => [host.name, end[key]]));
+  const different = ends.filter(({ end }) => end.interface !== name);
+  const text = existing ? cluster.text : unwrapOrAbortSetup(
+    insertTomlItem(["link"], {
+      kind: "ucast",
+      interface: name,
+      ...different.length > 0 && { interfaces: byNode(different, "interface") },
+      addresses: byNode(ends, "address"),
+    })(cluster.text),
+  );
+  const config = parseConfigOrAbort(text);
+  const link = existing ?? config.links.at(-1) as NetworkLinkConfig;
+  for (const node of config.nodes.filter((node) => !isAttachedToLink(link, node.name))) {
+    io.print(`The link omits ${node.name}`);
+  }
+  const places = ends.map(({ host, end }) => `${host.name} ${end.address}`).join(", ");
+  const commit = existing
+    ? []
+    : [prepareConfigCommitStep(`add link ${link.name} (${places})`, cluster, text, given, io)];
+  const ports = await runAllAndAggregateSetupErrors(
+    ends,
+    (end) => planLinkPorts(end, config, link),
+  );
+  return {
+    phases: [ports.flat(), commit],
+    finish: async (timeout) => {
+      io.print(`Waiting for heartbeats on ${link.name}`);
+      await pollUntilNoProblem(() => explainSilence(ends, link), timeout, io);
+      io.print(`${link.name} works between ${joinWithAnd(ends.map(({ host }) => host.name))}.`);
+    },
+  };
+}
+
+/** The interface of the local node selects the subnet, or else that of the first node with one. */
+function findEnds(name: string, nodes: readonly ServiceNode[], local: string): readonly LinkEnd[] {
+  const named = nodes.flatMap((node) =>
+    node.addresses.filter((end) => end.interface === name).map((end) => ({ ...node, end }))
+  );
+  const first = named.find(({ host }) => host.name === local) ?? named[0] ??
+    abortSetup(`No node has an address on ${name}. Assign one on each node, and bring ${name} up`);
+  const ends = nodes.flatMap((node) => {
+    const end = node.host === first.host
+      ? first.end
+      : findHostAddressInSameSubnet(node, first.end.address);
+    return end === undefined ? [] : { ...node, end };
+  });
+  return ends.length > 1 ? ends : abortSetup(
+    `Only ${first.host.name} has an address in the subnet of ${first.end.address}/` +
+      `${first.end.prefix}. Assign one on another node, and bring its interface up`,
+  );
+}
+
+/** Finds the link that an earlier run added. Aborts if another link uses one of the interfaces. */
+function findExisting(
+  ends: readonly LinkEnd[],
+  { links }: ClusterConfig,
+): NetworkLinkConfig | undefined {
+  const used = ends.map(({ host, end }) =>
+    networkLinksOfNode(links, host.name).find((link) =>
+      linkInterfaceOnNode(link, host.name) === end.interface
+    )
+  );
+  const link = used.find((one) => one !== undefined);
+  if (link === undefined || used.every((one) => one === link)) return link;
+  const others = ends.filter((_, at) => used[at] !== link).map(({ host }) => host.name);
+  return abortSetup(
+    `The link ${link.name} already uses this network, without ${joinWithAnd(others)}. Extend it ` +
+      `with hb config edit, or first run: hb link remove ${link.name}`,
+  );
+}
+
+async function explainSilence(
+  ends: readonly LinkEnd[],
+  link: NetworkLinkConfig,
+): Promise<string | null> {
+  for (const { host } of ends) {
+    const { nodes } = await fetchClusterSnapshotViaHost(host);
+    const silent = ends.find((peer) =>
+      peer.host !== host && !nodes.find(({ name }) => name === peer.host.name)?.links
+        .some((one) => one.link === link.name && one.up)
+    );
+    if (silent === undefined) continue;
+    return `${host.name} receives no heartbeats from ${silent.host.name} on ${link.name}. Check ` +
+      `the cable, and the firewall on ${host.name} for port ${link.port}/udp. ` +
+      `To undo, run: hb link remove ${link.name}`;
+  }
+  return null;
+}

@@ -1,0 +1,211 @@
+/** `hb service add`: adds a virtual IP and its service to the running cluster. */
+import { guaranteesOf, listConfigObjects, parseDurationMillis } from "../../config/mod.ts";
+import {
+  type ClusterConfig,
+  formatMillis,
+  isWitness,
+  type ResourceConfig,
+} from "../../model/mod.ts";
+import { splitBrainProtectionLines } from "../check/check.ts";
+import type { Command, ParsedArgs } from "../command.ts";
+import { printUsageError } from "../exit_code.ts";
+import type { CliIo } from "../io.ts";
+import { discoverService, requestedResources } from "./choose_config.ts";
+import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { deadtimeFor, generateServiceTables, resourceNameOf } from "./first_config.ts";
+import { collectHostInventory, type HostInspectionResult } from "./inventory.ts";
+import {
+  type ClusterStatusConfigAndKeys,
+  fetchClusterStatusConfigAndKeys,
+  prepareConfigCommitStep,
+  requireClusterNode,
+  validateOnAllNodes,
+} from "./local_cluster.ts";
+import { abortIfVirtualIpsInUse, requireAddressInSubnet } from "./network.ts";
+import {
+  type Connect,
+  runSetupProcedure,
+  SETUP_PROCEDURE_OPTIONS,
+  type SetupPlan,
+} from "./procedure.ts";
+import {
+  describeMissingPort,
+  parseSetupRequest,
+  SERVICE_OPTIONS,
+  type SetupRequest,
+} from "./request.ts";
+import { planService } from "./service_plan.ts";
+import { planDisablingSystemdUnits, planShorterStops, resourceOfVirtualIp } from "./services.ts";
+import { hasNodeJoinedCluster } from "./verify.ts";
+
+export const serviceAddCommand: Command = {
+  name: "service add",
+  operands: "[HOST…]",
+  summary: "Add a service with its own virtual IP over SSH",
+  details:
+    "Run this command as root on a node, after you have installed the service on each node. It\n" +
+    "takes the options of hb setup, and makes the same checks and changes for the service. The\n" +
+    "other services keep running. Repeat the command to resume after a failure.\n\n" +
+    "hb connects to the nodes by their names. Otherwise, list every node except witnesses as\n" +
+    "[USER@]HOST or an SSH alias, as in hb setup.",
+  examples: [
+    {
+      args: "--vip 192.168.1.101 --service haproxy --port 8080 --stateless",
+      purpose: "Add a load balancer",
+    },
+    {
+      args: "--vip 192.168.1.102 --service mariadb --replicated --name db",
+      purpose: "Give a replicating pair one address",
+    },
+  ],
+  options: [
+    ...SERVICE_OPTIONS,
+    { name: "name", value: "NAME", help: "The group's name (default: UNIT-group)" },
+    ...SETUP_PROCEDURE_OPTIONS,
+  ],
+  run: (given, io) => {
+    const parsed = parseSetupRequest(given);
+    if (!parsed.ok) {
+      const { problem } = parsed;
+      const isPort = typeof problem !== "string" && "service" in problem;
+      return printUsageError("service add", isPort ? describeMissingPort(problem) : problem, io);
+    }
+    const named = given.values.get("name");
+    if (named === undefined && parsed.value.service === null) {
+      return printUsageError("service add", "specify --service, or --name for only an address", io);
+    }
+    const stem = named ?? resourceNameOf({ ...parsed.value, name: "", replicated: false });
+    const request = { ...parsed.value, name: named ?? `${stem}-group`, vipName: `${stem}-vip` };
+    const plan = (connect: Connect) => planAddition(request, connect, given, io);
+    return runSetupProcedure("service add", given.operands, plan, given, io);
+  },
+};
+
+type Nodes = readonly [HostInspectionResult, ...HostInspectionResult[]];
+
+async function planAddition(
+  request: SetupRequest,
+  connect: Connect,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<SetupPlan> {
+  const cluster = await fetchClusterStatusConfigAndKeys(given, io);
+  const isResumed = requestedResources(request, cluster.config)?.[0]?.id === request.vipName;
+  if (!isResumed) requireRoom(request, cluster);
+  const nodes = await inspectNodes(cluster, connect);
+  const text = isResumed ? cluster.text : await appendService(request, cluster, nodes, io);
+  const config = parseConfigOrAbort(text);
+  const own = restrictTo(requestedResources(request, config) ?? [], config);
+  const hosts = nodes.map(({ host }) => host);
+  const release = isResumed ? [] : await runAllAndAggregateSetupErrors(hosts, async (host) => [
+    ...await planShorterStops(host, own),
+    ...await planDisablingSystemdUnits(host, own),
+  ]);
+  const what = `add ${request.name} with the virtual IP ${request.vip}`;
+  const commit = isResumed ? [] : [prepareConfigCommitStep(what, cluster, text, given, io)];
+  // A rejection after the release would leave the service stopped.
+  if (!isResumed) await validateOnAllNodes(cluster, text, given, io);
+  const service = await planService({
+    request,
+    config: own,
+    nodes,
+    hosts,
+    hasNewCheck: !isResumed,
+    isManaged: isResumed,
+    hasOtherSteps: !isResumed,
+    remedy: "correct it with hb config edit. To undo the addition, run: hb config rollback",
+  }, io);
+  return {
+    phases: [service.ports, release.flat(), commit],
+    finish: async (timeout) => {
+      await service.verify(timeout);
+      io.print([
+        `The group ${request.name} is running. To move it, run: hb move ${request.name}`,
+        "",
+        ...splitBrainProtectionLines(guaranteesOf(config)),
+      ]);
+    },
+  };
+}
+
+/** Aborts if the cluster already has a part of the service, or would not start it now. */
+function requireRoom(
+  request: SetupRequest,
+  { config, text, snapshot }: ClusterStatusConfigAndKeys,
+): void {
+  const { vip, service, name, vipName } = request;
+  const owner = resourceOfVirtualIp(config, vip);
+  if (owner !== undefined) {
+    abortSetup(
+      `The virtual IP ${vip} already belongs to ${owner.id}. Choose another address, or add a ` +
+        "service to its group with hb resource add",
+    );
+  }
+  const manager = config.resources.find(({ agent }) =>
+    agent.class === "systemd" && agent.type.replace(/\.service$/, "") === service
+  );
+  if (manager !== undefined) {
+    abortSetup(
+      `The resource ${manager.id} already manages ${service}. To give it another address, use ` +
+        "hb resource add",
+    );
+  }
+  const names = [name, vipName, resourceNameOf(request)];
+  const taken = listConfigObjects(text).find((object) => names.includes(object.name));
+  if (taken !== undefined) {
+    abortSetup(`The ${taken.kind} ${taken.name} already exists. Rename it, or use another --name`);
+  }
+  if (snapshot.maintenance || snapshot.nodes.some(({ maintenance }) => maintenance)) {
+    abortSetup("hb would not start the service in maintenance mode. Run: hb maintenance off");
+  }
+  const absent = snapshot.nodes.find((node) => !node.witness && !hasNodeJoinedCluster(node));
+  if (absent !== undefined) abortSetup(`${absent.name} is ${absent.standing}; start it first`);
+}
+
+/** Every node that can run the service must be checked, and must not start it at boot. */
+async function inspectNodes(cluster: ClusterStatusConfigAndKeys, connect: Connect): Promise<Nodes> {
+  const { config } = cluster;
+  const names = config.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
+  const hosts = await connect(names);
+  await runAllAndAggregateSetupErrors(hosts, (host) => requireClusterNode(host, cluster));
+  const missing = names.filter((name) => !hosts.some((host) => host.name === name));
+  if (missing.length > 0) abortSetup(`List a host for ${missing.join(", ")} too`);
+  const runners = hosts.filter(({ name }) => !isWitness(config, name));
+  return await runAllAndAggregateSetupErrors(runners, collectHostInventory) as Nodes;
+}
+
+async function appendService(
+  request: SetupRequest,
+  { text, config }: ClusterStatusConfigAndKeys,
+  nodes: Nodes,
+  io: CliIo,
+): Promise<string> {
+  const { vip } = request;
+  const [first] = nodes;
+  const hosts = nodes.map(({ host }) => host);
+  const { options, readiness, notes } = await discoverService(request, hosts, io);
+  await runAllAndAggregateSetupErrors(nodes, (node) => requireAddressInSubnet(node, vip));
+  await abortIfVirtualIpsInUse([vip], first.host);
+  const { prefix } = requireAddressInSubnet(first, vip);
+  const tables = generateServiceTables(options, { name: first.host.name, prefix }, readiness);
+  io.print([...tables.split("\n").map((line) => `  ${line}`.trimEnd()), ...notes]);
+  const deadtime = deadtimeFor(options);
+  if ((parseDurationMillis(deadtime) ?? 0) > config.deadtime) {
+    io.printError(
+      `Warning: short deadtime: a pause of ${formatMillis(config.deadtime)} causes a failover of ` +
+        `${request.service}. If that is costly, run: hb set cluster.deadtime ${deadtime}`,
+    );
+  }
+  return text.replace(/\n?$/, "\n") + tables;
+}
+
+/** Omits the other services, whose units and ports this command must not change. */
+function restrictTo(resources: readonly ResourceConfig[], config: ClusterConfig): ClusterConfig {
+  const isOwn = (name: string): boolean => resources.some(({ id }) => id === name);
+  return {
+    ...config,
+    resources,
+    groups: config.groups.filter(({ members }) => members.every(isOwn)),
+    clones: config.clones.filter(({ of }) => isOwn(of)),
+  };
+}

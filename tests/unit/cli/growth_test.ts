@@ -1,0 +1,126 @@
+/** `hb link`, `hb alert` and `hb service add` on a simulated cluster. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { ok } from "../../../src/base/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
+import { Rig, WEB } from "../engine/node/rig.ts";
+import { fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
+import { hb } from "./simulated_cluster.ts";
+
+const n1 = asNodeName("n1");
+const KEYS = "the keys";
+
+const addresses = (...ends: readonly string[]): ShellReplies => ({
+  "ip -o address": ends.map((end) => `2: ${end.replace(" ", "    inet ")}/24 scope global \n`)
+    .join(""),
+});
+
+async function run(
+  rig: Rig,
+  line: string,
+  hosts: Readonly<Record<string, ShellReplies>> = {},
+): Promise<string> {
+  const output = await hb(rig, n1, line, {
+    randomBytes: (count) => new TextEncoder().encode(String(rig.now).padEnd(count)),
+    readFile: () => Promise.resolve(ok(KEYS)),
+    openRootShell: (destination) => {
+      const name = destination ?? n1;
+      const replies = { "uname -n": name, "cat /etc/hb/keys": KEYS, ...hosts[name] };
+      return Promise.resolve(ok(fakeShell(name.slice(1), { "uname -s": "", ...replies })));
+    },
+  });
+  rig.run(500);
+  return output;
+}
+
+Deno.test("hb link add finds the subnet under any name, and omits a node that lacks it", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  const hosts = {
+    n1: addresses("eth7 10.0.7.1"),
+    n2: { ...addresses("eth7 10.0.8.2", "ens9 10.0.7.2"), ...firewalld("") },
+  };
+  const plan = await run(rig, "link add eth7 --dry-run", hosts);
+  assertMatch(plan, /^\[0\].*omits n3.*n2: open 694\/udp.*\(n1 10.0.7.1, n2 10.0.7.2\)/s);
+  assertMatch(await run(rig, "link add eth8 --yes", hosts), /^\[1\].*No node has an address/s);
+  assertMatch(await run(rig, "link add eth7 n1 n3 --yes", hosts), /^\[1\].*Only n1 has/s);
+  const foreign = { ...hosts, n2: { ...hosts.n2, "cat /etc/hb/keys": "other" } };
+  assertMatch(await run(rig, "link add eth7 --yes", foreign), /^\[1\].*n2: .* not a node/s);
+});
+
+Deno.test("hb link add fails if no heartbeat arrives, and hb link remove undoes it", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  const status = { "hb status --json": await hb(rig, n1, "status --json").then((s) => s.slice(3)) };
+  const hosts = {
+    n1: { ...addresses("eth7 10.0.7.1"), ...status },
+    n2: { ...addresses("eth7 10.0.7.2"), ...status },
+  };
+  assertMatch(
+    await run(rig, "link add eth7 --yes --timeout 5s", hosts),
+    /^\[1\].*n1 receives no heartbeats from n2.*694\/udp.*hb link remove ucast:eth7/s,
+  );
+  assertMatch(await run(rig, "link remove ucast:eth7"), /^\[0\].*ucast:eth7 is removed/s);
+  assertMatch(await run(rig, "link remove ucast:eth7"), /^\[1\].*there is no link/s);
+});
+
+Deno.test("hb alert add chooses the key by the destination, and asks for incidents and conditions", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  for (
+    const line of [
+      "ops a@example.org b@example.org",
+      "chat https://chat.example.org/x@7",
+      "agent /usr/bin/alert --set on=node,fencing",
+    ]
+  ) assertMatch(await run(rig, `alert add ${line}`), /^\[0\]/);
+  const alerts = () =>
+    rig.host(n1).file?.alerts.map(({ mail, webhook, command, on }) =>
+      `${mail ?? ""}|${webhook ?? ""}|${command ?? ""}|${on}`
+    );
+  assertEquals(alerts(), [
+    "a@example.org,b@example.org|||incident,condition",
+    "|https://chat.example.org/x@7||incident,condition",
+    "||/usr/bin/alert|node,fencing",
+  ]);
+  assertMatch(await run(rig, "alert add ops c@example.org"), /^\[1\].*already exists/s);
+  assertMatch(await run(rig, "alert add x chat.example.org"), /^\[64\].*specify one HTTP/s);
+  assertMatch(await run(rig, "alert remove chat"), /^\[0\]/);
+  assertMatch(await run(rig, "alert remove chat"), /^\[1\].*there is no alert chat/s);
+  assertEquals(alerts()?.length, 2);
+});
+
+Deno.test("hb service add plans only the new service, and refuses what it cannot add", async () => {
+  const rig = Rig.settled({
+    nodes: 2,
+    groups: ["web: vip nginx"],
+    resource: {
+      vip: ['agent = "hb:vip"', 'params = { address = "192.168.1.100/24" }'],
+      nginx: ['agent = "systemd:nginx"'],
+    },
+  });
+  const running = {
+    ...firewalld(""),
+    "-- app": "LoadState=loaded\nActiveState=inactive\nUnitFileState=enabled",
+  };
+  const add = (options: string) =>
+    run(rig, `service add ${options} --dry-run`, { n1: running, n2: running });
+  const APP = "--vip 192.168.1.101 --service app --port 9100";
+  const plan = await add(`${APP} --stateless`);
+  assertMatch(plan, /^\[0\].*members = \["app-vip", "app"\].*drain.*tcp = "\[app-vip\]:9100"/s);
+  assertEquals(plan.split("Plan:\n")[1]?.match(/(?<=^ {2})\w+: .*/gm), [
+    "n1: open 9100/tcp in firewalld zone public",
+    "n2: open 9100/tcp in firewalld zone public",
+    "n1: disable app at boot; hb will manage it",
+    "n2: disable app at boot; hb will manage it",
+    "cluster: add app-group with the virtual IP 192.168.1.101",
+  ]);
+  for (
+    const [options, pattern] of [
+      [APP.replace("101", "100"), /already belongs to vip/],
+      ["--vip 192.168.1.101 --service nginx", /nginx already manages nginx/],
+      [`${APP} --name web`, /group web already exists/],
+      [`${APP} n1`, /List a host for n2/],
+      [APP.replace("192.168.1", "10.9.9"), /no interface is in the subnet/],
+      ["--vip 192.168.1.101 --service mariadb --stateless", /stores data/],
+    ] as const
+  ) assertMatch(await add(options), new RegExp(`^\\[(1|64)\\].*${pattern.source}`, "s"));
+  await run(rig, "maintenance on");
+  assertMatch(await add(APP), /^\[1\].*maintenance mode/s);
+});
