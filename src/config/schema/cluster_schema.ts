@@ -328,7 +328,7 @@ const LINK = {
   ),
   nodes: optionalKey(
     "0.5.0",
-    tomlListReader(nodeReferenceReader),
+    withConfigValueHelp(tomlListReader(nodeReferenceReader), { example: ["node1", "node2"] }),
     null,
     "The nodes on a bcast or mcast link.",
     "all nodes",
