@@ -33,6 +33,8 @@ const SERVICES: Readonly<Record<string, string>> = {
   limited:
     "Type=oneshot\nExecStart=/bin/false\n[Unit]\nStartLimitBurst=2\nStartLimitIntervalSec=1h",
   plain: "ExecStart=/bin/sleep 999",
+  holder: "ExecStart=/bin/sleep 999\nExecStop=/bin/sh -c 'until rm /run/go; do sleep 0.1; done'\n" +
+    "[Unit]\nAfter=plain.service hb-resources.target",
   slow:
     "KillMode=none\nExecStart=/bin/sleep 4321\nExecStop=/bin/sh -c '(sleep 1; kill $MAINPID) &'",
   guests: "KillMode=process\nExecStart=/bin/sh -c 'sleep 4321 & exec sleep 999'",
@@ -100,6 +102,14 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
       await expect("alias", "probe", "stopped");
     },
   );
+  await t.step("a unit still runs while a shutdown's stop job waits for hb", async () => {
+    await host.write("/run/systemd/system/hb-resources.target", "[Unit]\nDescription=hb\n");
+    const units = "holder hb-resources.target plain";
+    await host.shell(`systemctl start ${units} && systemctl stop --no-block ${units}`);
+    await expect("plain", "monitor", "running");
+    await host.shell(`touch /run/go; systemctl stop ${units}`);
+    await expect("plain", "monitor", "stopped");
+  });
   await t.step("a start succeeds only if the unit is active afterwards", async () => {
     assertMatch(await expect("missing", "start", "failed"), /exit-code, status 203/);
     assertMatch(await expect("skipped", "start", "failed"), /condition/);
