@@ -56,7 +56,7 @@ if (first === "incidents") {
   Deno.exit(0);
 }
 if (first === "moves" && Number(second ?? 20) >= 1) {
-  await comparePlannedMoves(HB, Number(second ?? 20), third);
+  await comparePlannedMoves(HB, Number(second ?? 20), Deno.args[2]);
   Deno.exit(0);
 }
 if (first === "baseline" && second !== undefined && Number(third) >= 1) {
