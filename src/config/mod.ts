@@ -178,4 +178,4 @@ export {
   type NodeLinkAddress,
   removeNodeFromConfig,
 } from "./change/nodes.ts";
-export { virtualIpsOf } from "./virtual_ips.ts";
+export { addressesOfVipResources, hostPart, virtualIpsOf } from "./virtual_ips.ts";

@@ -88,7 +88,7 @@ import { StatusHttpServer } from "../http/status_endpoint.ts";
 import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
 import { AutoRejoin } from "../pgsql/auto_rejoin.ts";
 import { Drainer } from "../vip/drainer.ts";
-import { runOnDrain } from "../vip/on_drain.ts";
+import { runOnDrain } from "../checks/readiness/on_drain.ts";
 import { missingVipRestorer } from "../vip/vip.ts";
 import { newHostNameIfRenamed } from "./node_name.ts";
 import { EarlyHeartbeatDataWriter } from "./restart_hint_writer.ts";

@@ -2,7 +2,7 @@
  * The services that run beside the engine, such as the watchdog, the arbiter client, pings and
  * alerts. They follow the active configuration.
  */
-import { requirementsOf } from "../../config/mod.ts";
+import { addressesOfVipResources, requirementsOf } from "../../config/mod.ts";
 import {
   type AlertConfig,
   type ClusterConfig,
@@ -39,7 +39,6 @@ import { runHostUtility } from "../../host/process/run_tool.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
 import { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
 import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
-import { addressesOfVipResources } from "../checks/readiness/verify.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
 import { NonlocalBind } from "../vip/nonlocal_bind.ts";

@@ -2,13 +2,12 @@
  * Stops the resources that a crashed daemon left running, if no new daemon can adopt them. This
  * works even without keys, a network, a valid cluster.toml or a writable disk.
  */
-import { parseConfig } from "../../config/mod.ts";
+import { addressesOfVipResources, parseConfig } from "../../config/mod.ts";
 import { asNodeName, type ClusterConfig, type NodeName } from "../../model/mod.ts";
 import { LeftoverResourceStopper } from "../../engine/node/mod.ts";
 import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
-import { addressesOfVipResources } from "../checks/readiness/verify.ts";
 import { hostAddressTracker } from "../vip/vip.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { statOrNull } from "../../host/file/stat.ts";

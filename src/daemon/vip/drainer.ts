@@ -18,7 +18,7 @@
  * - Only a marked stop, or a start during an open drain, waits for `nft`. A failover never does.
  * - A loss of quorum ends that wait.
  */
-import { parseDrainTime } from "../../config/mod.ts";
+import { addressesOfVipResources, parseDrainTime } from "../../config/mod.ts";
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import {
   type ClusterConfig,
@@ -47,7 +47,6 @@ import { guard } from "../../host/system/guard.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
-import { addressesOfVipResources } from "../checks/readiness/verify.ts";
 import * as host from "./drain_host.ts";
 import { type DrainRule, drainScript } from "./drain_rules.ts";
 import { type DrainPeer, Forwarder } from "./forwarder.ts";

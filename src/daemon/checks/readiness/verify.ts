@@ -1,10 +1,10 @@
 /** Verifies that this host could start resources, without starting them. */
 import {
-  canonicalIpv6,
+  addressesOfVipResources,
   explainMissingVipInterface,
   explainOnlyHostAddress,
   type HostFacts,
-  virtualIpsOf,
+  hostPart,
 } from "../../../config/mod.ts";
 import {
   formatAgentRef,
@@ -142,14 +142,4 @@ function asBuiltIn(resource: ResourceConfig): ResourceConfig {
   return nic
     ? { ...resource, agent: { class: "hb", type: "vip" }, params: { interface: nic } }
     : resource;
-}
-
-/** The addresses that the resources add, without their prefix lengths. */
-export const addressesOfVipResources = (
-  resources: readonly ResourceConfig[],
-): ReadonlySet<string> => new Set(resources.flatMap(virtualIpsOf).map(hostPart));
-
-function hostPart(text: string): string {
-  const [address = ""] = text.split("/");
-  return URL.canParse(`http://[${address}]`) ? canonicalIpv6(address) : address;
 }

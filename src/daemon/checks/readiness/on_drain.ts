@@ -1,8 +1,8 @@
 /** Runs a service's `on_drain` command, which asks its clients to leave a draining node. */
-import type { Millis, ResourceConfig } from "../../model/mod.ts";
-import { runHealthCheckOnce } from "../checks/probe/run_check.ts";
-import { runPreflightCommand } from "../checks/readiness/preflight.ts";
-import type { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
+import type { Millis, ResourceConfig } from "../../../model/mod.ts";
+import { runHealthCheckOnce } from "../probe/run_check.ts";
+import { runPreflightCommand } from "./preflight.ts";
+import type { PrivateRunDirectory } from "./private_run.ts";
 
 const TIMEOUT: Millis = 20_000;
 
