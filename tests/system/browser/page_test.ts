@@ -98,17 +98,18 @@ browserTest(
 );
 
 browserTest(
-  "the status page shows the latest incident above the events, and updates it",
+  "the status page shows a planned move above the events, and opens with a recent failure",
   async (stage) => {
     const page = await stage.page(1280);
     assertMatch(await page.innerText("#incident"), /Cause\s+Runtime change: n2 is in standby/);
+    assertEquals(await page.locator("#incident + #events").count(), 1);
     stage.document = CRITICAL_STATUS;
     await until(page, "document.querySelector('#incident').textContent.includes('declared dead')");
     assertMatch(
       await page.innerText("#incident"),
       /Action\s+Started db_ip on n1[^]*Downtime\s+Not measured\s+Events of n2 are missing/,
     );
-    assertEquals(await page.locator("#incident + #events").count(), 1);
+    assertEquals(await page.locator("header + #incident + #warnings").count(), 1);
   },
 );
 
