@@ -12,6 +12,7 @@
  *     config/    apply, set, config and the commands that edit cluster.toml; convert, keygen
  *     control/   move, ban, standby, start, stop, maintenance, cleanup, fence, drill and others
  *     demo/      demo; lab/ runs clusters in network namespaces, also for the tests
+ *     deploy/    deploy: copies a service's files to the other nodes over SSH
  *     help/      the text of hb help, the man pages and bash completion
  *     inspect/   status, why, history, explain, simulate, failcount, node and resource lists
  *     install/   install: the executable, systemd units, symlinks and firewall ports
@@ -146,6 +147,7 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
     "alert add": async () => (await import("./config/edit_alerts.ts")).alertAddCommand,
     "alert remove": async () => (await import("./config/edit_alerts.ts")).alertRemoveCommand,
     "alert test": async () => (await import("./setup/alert_trial.ts")).alertTestCommand,
+    deploy: async () => (await import("./deploy/deploy.ts")).deployCommand,
     "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotateCommand,
   },
   "Migrate": {

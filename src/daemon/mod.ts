@@ -49,6 +49,7 @@ export {
 export { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
 export {
   checkSbdLazily,
+  clusterMountsLazily,
   findActiveOrEnabledUnitsLazily,
   queryFenceAgentMetadataLazily,
   runAgentMetadataOrValidationLazily,
@@ -67,4 +68,5 @@ export {
 export {
   isPrivateRunDirSetupFailure,
   PRIVATE_RUN_DIR_WRAPPER_ARGV,
+  PrivateRunDirectory,
 } from "./checks/readiness/private_run.ts";

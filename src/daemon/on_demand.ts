@@ -3,6 +3,7 @@ import type * as fenceAgents from "./fence/agents.ts";
 import type * as agents from "./agent/run_agent.ts";
 import type * as fences from "./fence/run_fence.ts";
 import type * as sbd from "./fence/sbd_check.ts";
+import type * as files from "./checks/observe/files.ts";
 import type * as units from "./checks/strays/units.ts";
 
 export const runAgentOperationLazily: typeof agents.runAgentOperation = async (...args) =>
@@ -18,6 +19,9 @@ export const runFenceOperationLazily: typeof fences.runFenceOperation = async (.
 export const queryFenceAgentMetadataLazily: typeof fenceAgents.queryFenceMetadata = async (
   ...args
 ) => await (await import("./fence/agents.ts")).queryFenceMetadata(...args);
+
+export const clusterMountsLazily: typeof files.clusterMounts = async (...args) =>
+  await (await import("./checks/observe/files.ts")).clusterMounts(...args);
 
 export const checkSbdLazily: typeof sbd.checkSbd = async (...args) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...args);

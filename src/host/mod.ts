@@ -20,6 +20,13 @@ export {
 } from "./facts/host.ts";
 export { type FileToWrite, writeFileDurably, writeFilesAtomically } from "./file/durable_file.ts";
 export {
+  exclusionTests,
+  type FileSelection,
+  hashFiles,
+  listSelectedFiles,
+  MAX_TOTAL_BYTES,
+} from "./file/file_hashes.ts";
+export {
   compareWithFileOnDisk,
   type FileOnDiskComparison,
   type FileToInstall,
@@ -42,7 +49,6 @@ export {
   closedLinkPorts,
   findProcessTreeLazily,
   findUnitPortsLazily,
-  hashFilesLazily,
   openRootShell,
   readFirewalldRulesLazily,
   runFirewallCmdLazily,

@@ -1,6 +1,5 @@
 /** Functions that few commands need. Their code is loaded at the first call. */
 import type * as listeners from "./net/listeners.ts";
-import type * as hashes from "./file/file_hashes.ts";
 import type * as firewalld from "./facts/firewalld.ts";
 import type * as linkPorts from "./facts/closed_link_ports.ts";
 import type * as kill from "./process/kill.ts";
@@ -27,6 +26,3 @@ export const findUnitPortsLazily: typeof listeners.findUnitPorts = async (...arg
 
 export const findProcessTreeLazily: typeof kill.findProcessTree = async (...args) =>
   await (await import("./process/kill.ts")).findProcessTree(...args);
-
-export const hashFilesLazily: typeof hashes.hashFiles = async (...args) =>
-  await (await import("./file/file_hashes.ts")).hashFiles(...args);

@@ -89,7 +89,7 @@ export const CONDITIONS = {
   node_not_ready: warning("partition", "Fix the cause on the node"),
   readiness_unknown: notice("partition", "Test a move to the node"),
   port_closed: warning("partition", "Open the port in the node's firewall"),
-  files_differ: warning("partition", "Copy the correct files to the other nodes"),
+  files_differ: warning("partition", "Deploy the correct files with hb deploy"),
   file_missing: warning("partition", "Install the file or program, or correct cluster.toml"),
   comparison_incomplete: notice("partition", "Fix the cause, or list fewer files in compare"),
   failover_impossible: warning("partition", "Make another node available"),

@@ -43,8 +43,20 @@ export async function printConfigDiff(
     visible.push(shown.value.split("\n"));
   }
   const [oldText = [], newText = []] = visible;
-  const { hunks } = structuredPatch("", "", before.text, after.text, "", "", { context: 3 });
-  const body = hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => {
+  const body = formatHunks(before.text, after.text, oldText, newText);
+  io.tabulate([`--- ${before.name}`, `+++ ${after.name}`, ...body]);
+  return ExitCode.done;
+}
+
+/** Compares two texts, but takes the output from `oldText` and `newText`, their redacted lines. */
+export function formatHunks(
+  before: string,
+  after: string,
+  oldText: readonly string[],
+  newText: readonly string[],
+): readonly string[] {
+  const { hunks } = structuredPatch("", "", before, after, "", "", { context: 3 });
+  return hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => {
     let [oldIndex, newIndex] = [oldStart - 1, newStart - 1];
     return [
       `@@ -${rangeOf(oldStart, oldLines)} +${rangeOf(newStart, newLines)} @@`,
@@ -59,8 +71,6 @@ export async function printConfigDiff(
       }),
     ];
   });
-  io.tabulate([`--- ${before.name}`, `+++ ${after.name}`, ...body]);
-  return ExitCode.done;
 }
 
 /**

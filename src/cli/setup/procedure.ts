@@ -34,6 +34,8 @@ export interface SetupPlan {
   readonly phases: readonly (readonly SetupStep[])[];
   /** Runs after all steps, to verify and print the result. */
   readonly finish: (timeout: Millis) => void | Promise<void>;
+  /** Describes the state of the hosts after a failure, if the usual advice does not fit. */
+  readonly outcome?: () => readonly string[];
 }
 
 /** Connects to the hosts on the command line, or to `defaults` if it names none. */
@@ -53,6 +55,8 @@ export function explainInvalidDestination(destinations: readonly string[]): stri
 }
 
 const INTERRUPTED = "Interrupted";
+const RESUMABLE =
+  "The completed steps remain in effect. Fix the problem and repeat the command to resume";
 
 /**
  * Connects to the hosts, prints the planned steps, asks for confirmation and executes the steps.
@@ -72,9 +76,9 @@ export async function runSetupProcedure(
   const shells: RootShell[] = [];
   const interrupt = new AbortController();
   let restoreSignal = (): void => {};
-  let outcome = "Nothing was changed";
+  let outcome = (): readonly string[] => ["Nothing was changed"];
   try {
-    const { phases, finish } = await makePlan((defaults = []) =>
+    const { phases, finish, outcome: describe } = await makePlan((defaults = []) =>
       openRootShellsOnHosts(destinations.length > 0 ? destinations : defaults, shells, io)
     );
     const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
@@ -87,8 +91,7 @@ export async function runSetupProcedure(
           approved === null ? "There is no terminal to confirm on; add --yes" : "Cancelled",
         );
       }
-      outcome =
-        "The completed steps remain in effect. Fix the problem and repeat the command to resume";
+      outcome = describe ?? (() => [RESUMABLE]);
     }
     // Install the Ctrl-C handler only after the confirmation prompt, because the handler would keep
     // Ctrl-C from ending the prompt.
@@ -106,7 +109,7 @@ export async function runSetupProcedure(
     // be misleading.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
     const lines = message.split(/\r?\n/).map((line) => `  ${line}`);
-    io.printError([`Cannot complete hb ${command}:`, ...lines, outcome]);
+    io.printError([`Cannot complete hb ${command}:`, ...lines, ...outcome()]);
     return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.couldNot;
   } finally {
     restoreSignal();

@@ -1,6 +1,6 @@
 /** Chooses `preflight` and `compare` for a known service, from its unit and files on the nodes. */
 import { shellCommand } from "../../base/mod.ts";
-import { hashFilesLazily } from "../../host/mod.ts";
+import { hashFiles } from "../../host/mod.ts";
 import { isPrivateRunDirSetupFailure, PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../daemon/mod.ts";
 import { type KnownProgram, knownProgramsOf } from "../check/known_programs.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
@@ -169,7 +169,7 @@ async function agreeingPaths(
     !all.some((root) => root !== path && isWithin(path, root))
   );
   const listings = await runAllAndAggregateSetupErrors(hosts, async (host) => {
-    const found = await hashFilesLazily({ paths, exclude: perHost, mounts: [] }, host.runUtility);
+    const found = await hashFiles({ paths, exclude: perHost, mounts: [] }, host.runUtility);
     if (found.ok) return found.value.hashes;
     warn(
       `no compare, because hb cannot read ${paths.join(", ")} on ${host.name}: ${found.problem}`,

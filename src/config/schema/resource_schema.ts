@@ -503,7 +503,7 @@ const SETTINGS = {
     withConfigValueHelp(tomlListReader(COMPARED_PATH), { example: ["/etc/nginx"] }),
     null,
     "Files and directories that should have the same content on all nodes. hb warns of a " +
-      "lasting difference. It copies nothing, and a difference never prevents a failover.",
+      "lasting difference. A difference never prevents a failover. Only `hb deploy` copies them.",
   ),
   compare_exclude: optionalKey(
     "0.4.0",

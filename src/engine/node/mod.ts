@@ -43,7 +43,11 @@ export { LeftoverResourceStopper } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeEngineOptions } from "./node_init.ts";
 export type { ResourceReadinessProblem, StandbyReadinessProblem } from "./readiness/findings.ts";
-export { READINESS_CHECK, unverifiedAfterBug } from "./readiness/findings.ts";
+export {
+  READINESS_CHECK,
+  splitFailedAndInconclusiveChecks,
+  unverifiedAfterBug,
+} from "./readiness/findings.ts";
 export type { ClosedPort } from "./readiness/differences.ts";
 export type { FileDifference } from "./readiness/file_comparison.ts";
 export {

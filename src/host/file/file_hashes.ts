@@ -24,7 +24,7 @@ const MIB = 1024 * 1024;
 const MAX_ENTRIES = 1000;
 const MAX_DEPTH = 8;
 const MAX_FILE_BYTES = 4 * MIB;
-const MAX_TOTAL_BYTES = 64 * MIB;
+export const MAX_TOTAL_BYTES = 64 * MIB;
 const MAX_OUTPUT = 8 * MIB;
 
 // Each entry is one line. A name with a control character is printed as type "?" without its path.
@@ -47,9 +47,7 @@ export async function hashFiles(
   selection: FileSelection,
   run: RunUtility,
 ): Promise<Result<FileHashes, string>> {
-  const listed = await listEntries(selection, run);
-  if (!listed.ok) return listed;
-  const local = await withoutMounts(listed.value, selection.mounts, run);
+  const local = await listEntries(selection, run);
   if (!local.ok) return local;
   const files = local.value.filter(({ type }) => type === "f");
   const small = files.filter(({ size }) => size <= MAX_FILE_BYTES);
@@ -69,6 +67,22 @@ export async function hashFiles(
   });
 }
 
+/** Lists the paths that `hashFiles` visits, and the first limit that left some out. */
+export async function listSelectedFiles(
+  selection: FileSelection,
+  run: RunUtility,
+): Promise<Result<{ readonly paths: readonly string[]; readonly limit: string | null }, string>> {
+  const listed = await listEntries(selection, run);
+  return !listed.ok ? listed : ok({
+    paths: listed.value.filter(({ type }) => type !== "?").map(({ path }) => path),
+    limit: listed.value.filter(({ type }) => type !== "f").map(limitOf).find(Boolean) ?? null,
+  });
+}
+
+/** Returns the arguments by which find tests each pattern of `compare_exclude`. */
+export const exclusionTests = (patterns: readonly string[]): readonly (readonly string[])[] =>
+  patterns.map((pattern) => [pattern.includes("/") ? "-path" : "-name", pattern]);
+
 function limitOf({ type, depth, size, path }: Entry): string | null {
   if (type === "?") return "a file with an unprintable name is skipped";
   if (type === "d" && depth === MAX_DEPTH) return `${path} is ${MAX_DEPTH} levels deep and skipped`;
@@ -82,7 +96,7 @@ async function listEntries(
   run: RunUtility,
 ): Promise<Result<readonly Entry[], string>> {
   const pruned = [
-    ...exclude.map((pattern) => [pattern.includes("/") ? "-path" : "-name", pattern]),
+    ...exclusionTests(exclude),
     ...mounts.map((mount) => mount.replaceAll(/[\\*?[]/g, "\\$&"))
       .flatMap((mount) => [["-path", mount], ["-path", `${mount}/*`]]),
   ].flatMap((test) => [...test, "-prune", "-o"]);
@@ -114,7 +128,7 @@ async function listEntries(
         : { type: "?", depth: 0, size: 0, path: "/" },
     );
   }
-  return ok(entries);
+  return await withoutMounts(entries, mounts, run);
 }
 
 async function withoutMounts(

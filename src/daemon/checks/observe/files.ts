@@ -36,7 +36,7 @@ export async function hashComparedFiles(
 }
 
 /** Returns the paths that file system resources provide. Only the kernel knows those of ZFS. */
-async function clusterMounts(
+export async function clusterMounts(
   resources: readonly ResourceConfig[],
   run: RunUtility,
 ): Promise<readonly string[]> {

@@ -71,5 +71,6 @@ function describeFiles(node: NodeName, resource: string, files: readonly FileDif
     parts.push(`and ${countWithNoun(named.length - LISTED, "more file")}`);
   }
   return `Files differ: ${parts.join(", ")}. ${resource} may behave differently after a ` +
-    "failover. Copy the correct files, or add them to compare_exclude";
+    "failover. Add them to compare_exclude, or on the node with the correct files run: " +
+    `hb deploy ${resource}`;
 }

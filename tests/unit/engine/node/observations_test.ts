@@ -247,8 +247,8 @@ Deno.test("only a lasting difference between files is a warning, which names the
   assertEquals(
     cluster.wait(50).warnings(n2),
     "Files differ: /etc/edited differs between n1 and n2, /etc/new exists on n2 but not on n1, " +
-      "/etc/old exists on n1 but not on n2. nginx may behave differently after a failover. Copy " +
-      "the correct files, or add them to compare_exclude",
+      "/etc/old exists on n1 but not on n2. nginx may behave differently after a failover. Add " +
+      "them to compare_exclude, or on the node with the correct files run: hb deploy nginx",
   );
   assertEquals(cluster.unready(), "");
   const digests = cluster.rig.messagesSentBy(n2).flatMap((message) =>

@@ -1,0 +1,155 @@
+/**
+ * Reads the files that a resource's `compare` selects on a node.
+ *
+ * The daemon compares what a service reads, so it follows symbolic links. A copy must keep the
+ * links instead, and bring along their targets, such as certbot's archive/ for live/. A tree
+ * therefore holds the links and their targets, under paths that pass through no link.
+ */
+import { dirname, resolve } from "node:path";
+import { shellCommand } from "../../base/mod.ts";
+import {
+  exclusionTests,
+  type FileSelection,
+  listSelectedFiles,
+  MAX_TOTAL_BYTES,
+} from "../../host/mod.ts";
+import type { RootShellHost } from "../setup/host.ts";
+import { runDetached } from "./script.ts";
+
+export interface Entry {
+  readonly path: string;
+  /** As find's `%y`: `f` is a regular file, `d` a directory and `l` a symbolic link. */
+  readonly type: string;
+  readonly mode: number;
+  /** `USER:GROUP`, by name, because the numbers can differ between nodes. */
+  readonly owner: string;
+  readonly size: number;
+  /** The SELinux label, or empty if there is none. */
+  readonly label: string;
+  /** A link's target. For a file, its bytes in base64 if they were requested. */
+  readonly content: string;
+  /** True if `compare_exclude` matches the path itself. */
+  readonly isExcluded: boolean;
+}
+
+export type Entries = ReadonlyMap<string, Entry>;
+
+export interface FileTree {
+  /** The selected entries and the directories that lead to them, parents first. */
+  readonly entries: Entries;
+  readonly selected: ReadonlySet<string>;
+  /** A limit that left files out, or null. */
+  readonly limit: string | null;
+}
+
+/** A link into these directories is copied without its target, which belongs to the host. */
+const HOST_OWNED = /^\/(usr(?!\/local\/)|dev|proc|run|sys)\//;
+/** The kernel's limit on nested symbolic links; see path_resolution(7). */
+const MAX_LINKS = 40;
+const FIELDS = 8;
+
+/** Returns `/a` and `/a/b` for `/a/b`. */
+export const prefixesOf = (path: string): readonly string[] =>
+  path === "/" ? [] : [...prefixesOf(dirname(path)), path];
+
+export async function readFileTree(
+  host: RootShellHost,
+  selection: FileSelection,
+): Promise<FileTree> {
+  const listed = await listSelectedFiles(selection, host.runUtility);
+  if (!listed.ok) host.fail(listed.problem);
+  const above = new Set(selection.paths.flatMap((path) => prefixesOf(dirname(resolve(path)))));
+  const known = new Map<string, Entry>();
+  const selected = new Set<string>();
+  let pending = listed.value.paths.map((path) => resolve(path));
+  for (let links = 0; pending.length > 0 && links <= MAX_LINKS; links += 1) {
+    const unknown = pending.flatMap(prefixesOf).filter((path) => !known.has(path));
+    for (const [path, entry] of await readEntries(host, unknown, selection.exclude)) {
+      known.set(path, entry);
+    }
+    pending = pending.flatMap((path) => {
+      const way = prefixesOf(path).map((prefix) => known.get(prefix));
+      const end = way.find((entry) => entry?.type !== "d" || entry.path === path);
+      if (end === undefined || !"fdl".includes(end.type)) return [];
+      if (prefixesOf(end.path).some((one) => known.get(one)?.isExcluded && !above.has(one))) {
+        return [];
+      }
+      selected.add(end.path);
+      if (end.type !== "l") return [];
+      const target = resolve(dirname(end.path), end.content + path.slice(end.path.length));
+      return HOST_OWNED.test(target) && !above.has(end.path) ? [] : [target];
+    });
+  }
+  const paths = new Set([...selected].flatMap(prefixesOf).toSorted());
+  const entries = new Map([...paths].flatMap((path) => {
+    const entry = known.get(path);
+    return entry === undefined ? [] : [[path, entry] as const];
+  }));
+  return { entries, selected, limit: listed.value.limit };
+}
+
+/** Reads the attributes of the paths that exist. It does not follow a link at the end of a path. */
+export async function readEntries(
+  host: RootShellHost,
+  paths: readonly string[],
+  exclude: readonly string[] = [],
+): Promise<Entries> {
+  const tests = exclusionTests(exclude).flatMap((test) => [...test, "-printf", "x", "-o"]);
+  // stat fails for a file without a label, and prints a question mark.
+  const fields = await readFields(
+    host,
+    `set --; for path in ${shellCommand([...new Set(paths)])}; do
+  if [ -e "$path" ] || [ -L "$path" ]; then set -- "$@" "$path"; fi
+done
+[ $# != 0 ] || exit 0
+find "$@" -maxdepth 0 \\( ${shellCommand(tests)} -true \\) \\
+  -printf '\\0%p\\0%y\\0%m\\0%u:%g\\0%s\\0%l\\0'
+stat --printf '%C\\0' "$@" 2>/dev/null || :`,
+  );
+  if (fields.length % FIELDS !== 0) host.fail("the files changed while hb read them");
+  const count = fields.length / FIELDS;
+  return new Map(
+    fields.splice(-count, count).map((label, at) => {
+      const [mark, path = "", type = "", mode = "", owner = "", size, content = ""] = fields.slice(
+        at * (FIELDS - 1),
+        (at + 1) * (FIELDS - 1),
+      );
+      if (content.includes("\uFFFD")) host.fail(`the target of the link ${path} is not UTF-8`);
+      return [path, {
+        ...{ path, type, mode: parseInt(mode, 8), owner, size: Number(size), content },
+        label: label === "?" ? "" : label,
+        isExcluded: mark === "x",
+      }];
+    }),
+  );
+}
+
+/** Returns the entries with the contents of their regular files. */
+export async function withContents(host: RootShellHost, entries: Entries): Promise<Entries> {
+  const files = [...entries.values()].filter(({ type }) => type === "f");
+  if (files.reduce((sum, { size }) => sum + size, 0) > MAX_TOTAL_BYTES) {
+    host.fail(`the files exceed ${MAX_TOTAL_BYTES / 2 ** 20} MiB; add some to compare_exclude`);
+  }
+  const paths = shellCommand(files.map(({ path }) => path));
+  const contents = await readFields(
+    host,
+    `for path in ${paths}; do base64 -w 0 "$path"; printf '\\0'; done`,
+  );
+  return new Map([
+    ...entries,
+    ...files.map((file, at) => {
+      const content = contents[at];
+      if (content?.length !== 4 * Math.ceil(file.size / 3)) {
+        host.fail(`${file.path} changed while hb read it`);
+      }
+      return [file.path, { ...file, content }] as const;
+    }),
+  ]);
+}
+
+/** Runs a script that ends each field of its output with a NUL byte. */
+async function readFields(host: RootShellHost, script: string): Promise<string[]> {
+  const { status, stdout, stderr } = await runDetached(host, script);
+  if (status !== 0) host.fail(`cannot read the files: ${stderr.trim() || `exit status ${status}`}`);
+  return stdout.split("\0").slice(0, -1);
+}

@@ -1,0 +1,53 @@
+/**
+ * Describes the changes to a node's files. The output may end up in a log or a mail, so it omits
+ * the content of a file that may be secret as a whole, and redacts the lines of any other.
+ */
+import { Buffer } from "node:buffer";
+import { basename } from "node:path";
+import { redactSecretsInFreeText } from "../../config/mod.ts";
+import { REDACTED } from "../../model/mod.ts";
+import { formatHunks } from "../config/unified_diff.ts";
+import type { Change } from "./changes.ts";
+import type { Entry } from "./file_tree.ts";
+
+/** The time of a comparison grows with the square of the size. */
+const MAX_SHOWN_BYTES = 128 * 1024;
+const SECRET_NAME = /key|pass|secret|token|credential|shadow|\.env$/i;
+const NOT_TEXT = /-----BEGIN |PRIVATE KEY|[\0\uFFFD]/;
+/** Matches the rest of a line after a word such as HAProxy's `auth`, unless the rest is a path. */
+const AFTER_SECRET_WORD =
+  /((?:pass(?:w|ph)|(?<!proxy_?|gi_|grpc_)pass\b|pwd|secret|token|auth|credential|psk|key|secure_link)[\w-]*["']?[\s=:]+)(?![\s=:]|\/[\w./-]+;?\s*$).+/gi;
+/** Matches a password hash, and a long word with letters and digits, such as an API key. */
+const RANDOM_WORD = /\$\w{1,5}\$\S+|\{S?SHA\}\S+|(?<![\w+=])(?=[a-z_+=]*\d)[\w+=]{20,}/gi;
+
+export function describeChange({ old, wanted, isPublic }: Change): readonly string[] {
+  const before = old === undefined ? [] : attributesOf(old);
+  const attributes = attributesOf(wanted).filter((one) => !before.includes(one));
+  const line = (...notes: readonly string[]): string =>
+    `  ${old === undefined ? "create" : "update"} ${wanted.path} (${
+      [...attributes, ...notes].join(", ")
+    })`;
+  const [from = "", to = ""] = [old, wanted].map((one) => one?.type === "f" ? one.content : "");
+  if (wanted.type !== "f" || from === to) return [line()];
+  if (Math.max(old?.size ?? 0, wanted.size) > MAX_SHOWN_BYTES) return [line("too large to show")];
+  const [oldText = "", newText = ""] = [from, to].map((one) =>
+    Buffer.from(one, "base64").toString()
+  );
+  if (!isPublic || SECRET_NAME.test(basename(wanted.path)) || NOT_TEXT.test(oldText + newText)) {
+    return [line("content not shown")];
+  }
+  const hunks = formatHunks(oldText, newText, redactLines(oldText), redactLines(newText));
+  return [line("content"), ...hunks.map((one) => `    ${one}`)];
+}
+
+const attributesOf = ({ type, content, mode, owner, label }: Entry): readonly string[] => [
+  type === "l" ? `link to ${content}` : `mode ${mode.toString(8)}`,
+  `owner ${owner}`,
+  ...label === "" ? [] : [`label ${label}`],
+];
+
+const redactLines = (text: string): readonly string[] =>
+  text.split("\n").map((line) =>
+    redactSecretsInFreeText(line.replace(AFTER_SECRET_WORD, `$1${REDACTED}`), [])
+      .replace(RANDOM_WORD, REDACTED)
+  );

@@ -1,0 +1,12 @@
+/** Runs the shell scripts of `hb deploy` on a node. */
+import type { ShellScriptResult } from "../../host/mod.ts";
+import type { RootShellHost } from "../setup/host.ts";
+
+const READ_AND_RUN = 'script=$(cat); [ "${#script}" = "$0" ]; eval "$script"';
+
+/**
+ * The script travels on standard input, because it may be long and contain private keys. It starts
+ * only if it has arrived whole, and in its own session, which Ctrl-C and a hangup do not reach.
+ */
+export const runDetached = (host: RootShellHost, script: string): Promise<ShellScriptResult> =>
+  host.shell.run(`setsid -w sh -ec '${READ_AND_RUN}' "$input_bytes"`, script.trimEnd());

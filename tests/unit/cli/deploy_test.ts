@@ -1,0 +1,265 @@
+/** Runs the scripts of `hb deploy` in a real shell. Each node's files are in its own directory. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { main } from "../../../src/cli/mod.ts";
+import type { NodeView } from "../../../src/engine/node/mod.ts";
+import type { ShellScriptResult } from "../../../src/host/mod.ts";
+import { asNodeName, asUnitName } from "../../../src/model/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+import * as views from "../views/status/documents.ts";
+import { fakeIo } from "./fake_io.ts";
+
+const NODES = [views.n1, views.n2, views.n3];
+
+/**
+ * A node's `hb reload` and preflight log their calls, and fail if conf/ contains a marked word. The
+ * file `kill` makes them kill the leader of their session, which is the deployment's script.
+ */
+const logged = (what: string): string =>
+  `echo "${what} $(basename "$HOME")" >>"$HOME/../log"
+  [ ! -e "$HOME/kill" ] || kill -KILL $(cut -d " " -f 6 /proc/$$/stat)
+  [ ! -e "$HOME/${what}" ] || ! grep -rh "$(cat "$HOME/${what}")" "$HOME/conf"`;
+
+async function shell(home: string, script: string, input = ""): Promise<ShellScriptResult> {
+  const child = new Deno.Command("sh", {
+    args: ["-ec", `input_bytes=${new TextEncoder().encode(input).length}; ${script}`],
+    env: { HOME: home, LC_ALL: "C", PATH: `${home}/..:${Deno.env.get("PATH")}` },
+    ...{ cwd: home, detached: true, stdin: "piped", stdout: "piped", stderr: "piped" } as const,
+  }).spawn();
+  const [{ code, stdout, stderr }] = await Promise.all([
+    child.output(),
+    new Blob([input]).stream().pipeTo(child.stdin),
+  ]);
+  const decoder = new TextDecoder();
+  return { status: code, stdout: decoder.decode(stdout), stderr: decoder.decode(stderr) };
+}
+
+class Cluster {
+  third: Partial<NodeView> = {};
+  unreachable = "";
+  /** More lines of cluster.toml, after those of the resource nginx. */
+  toml = "";
+
+  constructor(readonly root: string) {}
+
+  async on(node: string, script: string): Promise<string> {
+    const { status, stdout, stderr } = await shell(`${this.root}/${node}`, script);
+    assertEquals(status, 0, stderr);
+    return stdout;
+  }
+
+  files(node: string): Promise<string> {
+    return this.on(
+      node,
+      `find conf tls state -printf '%p %y %m %l ' \\( -type f -exec cksum {} \\; -o -printf '\\n' \\) |
+      sort`,
+    );
+  }
+
+  /** Deploys from n1, which is the active node. `calls` lists the preflights and reloads. */
+  async deploy(...args: readonly string[]) {
+    const own = `${this.root}/node`;
+    const places = NODES.map((node) =>
+      views.reportOnNode(node, node === "n1" ? "started" : "stopped")
+    );
+    const statusOf = (node: string) =>
+      views.statusDocumentOf({
+        nodes: [
+          views.localNodeView(),
+          views.peerView(),
+          views.peerView({ name: views.n3, ...this.third }),
+        ],
+        units: [views.unitViewOf([views.resourceViewOf("nginx", "lsb:nginx", places)])],
+      }, { madeBy: asNodeName(node) });
+    const run = async (node: string, script: string, input: string) => {
+      const stdout =
+        { "uname -n": node, "hb status --json": JSON.stringify(statusOf(node)) }[script];
+      if (stdout !== undefined || script.includes("mountinfo")) {
+        return { status: 0, stdout: stdout ?? "", stderr: "" };
+      }
+      const home = `${this.root}/${node}`;
+      const [there, stdin] = [script, input].map((text) =>
+        text.replaceAll(own, home).replaceAll("/var/lib/hb", `${home}/state`)
+      );
+      const result = await shell(home, there!, stdin);
+      return { ...result, stdout: result.stdout.replaceAll(home, own) };
+    };
+    const io = fakeIo({
+      documents: [statusOf("n1")],
+      activeConfig: `[cluster]\nname = "shop"\n${TWO_NODES}[[node]]\nname = "n3"
+[[group]]\nname = "web"\nmembers = [${this.toml && '"disk", '}"nginx"]
+[[resource]]\nname = "nginx"\nagent = "lsb:nginx"\npreflight = ["preflight"]
+compare = ["${own}/conf", "${own}/tls/live"]
+compare_exclude = ["*.local", "${own}/conf/own"]\n${this.toml.replaceAll("HOME", own)}`,
+      changes: {
+        openRootShell: (node) =>
+          Promise.resolve(
+            node === this.unreachable ? refuse("no route to host") : ok({
+              run: (script, input = "") => run(node ?? "n1", script, String(input)),
+              close: () => Promise.resolve(),
+            }),
+          ),
+      },
+    });
+    await Deno.writeTextFile(`${this.root}/log`, "");
+    const code = await main(["deploy", ...args], io);
+    const calls = (await Deno.readTextFile(`${this.root}/log`)).trim().replaceAll("\n", ", ");
+    const output = [...io.printed, ...io.complaints].join("\n").replaceAll(`${own}/`, "");
+    return { code, calls, output };
+  }
+}
+
+function test(name: string, play: (cluster: Cluster) => Promise<void>): void {
+  Deno.test(`hb deploy ${name}`, async () => {
+    const root = await Deno.realPath(await Deno.makeTempDir());
+    try {
+      await Deno.chmod(root, 0o755);
+      for (const [program, what] of [["hb", "reload"], ["preflight", "preflight"]] as const) {
+        await Deno.writeTextFile(`${root}/${program}`, `#!/bin/sh\n${logged(what)}`, {
+          mode: 0o755,
+        });
+      }
+      await shell(
+        root,
+        `umask 022; for node in n1 n2 n3; do
+          mkdir -p $node/conf $node/tls $node/state; echo old >$node/conf/main; done`,
+      );
+      await play(new Cluster(root));
+    } finally {
+      await Deno.remove(root, { recursive: true });
+    }
+  });
+}
+
+const EDIT = `umask 022; echo new >conf/main; mkdir -p conf/sites tls/live; mkdir -m 700 tls/archive
+printf '\\0\\377' >"conf/sites/it's \\$a *"; chmod 640 conf/sites/it*; : >conf/empty
+echo certificate >tls/archive/1; ln -s ../archive/1 tls/live/cert; ln -s nowhere conf/dangling`;
+
+test("copies files, modes, links and their targets, and ends on the active node", async (c) => {
+  await c.on("n1", EDIT);
+  const old = await c.files("n2");
+  const preview = await c.deploy("nginx", "--dry-run");
+  assertMatch(preview.output, /update conf.main \(content\)\n +@@ .*\n +-old\n +\+new\n/);
+  assertMatch((await c.deploy("nginx")).output, /no terminal to confirm on; add --yes/);
+  assertEquals([preview.code, preview.calls, await c.files("n2")], [0, "preflight n1", old]);
+  const order = ["n2", "n3", "n1"].map((node) => `, preflight ${node}, reload ${node}`).join("");
+  for (const heading of [/^Differences on n3/m, /^No differences on n3/m]) {
+    const { code, calls, output } = await c.deploy("nginx", "--yes");
+    assertEquals([code, calls], [0, `preflight n1${order}`], output);
+    assertMatch(output, heading);
+    for (const node of ["n2", "n3"]) assertEquals(await c.files(node), await c.files("n1"));
+  }
+  assert(!(await c.deploy("nginx", "--yes", "--no-reload")).calls.includes("reload"));
+});
+
+test("restores a node whose preflight or reload fails, and stops", async (c) => {
+  await c.on("n1", `${EDIT}; chmod 750 conf`);
+  await c.on("n3", "mkdir -m 710 conf/gone; echo 1 >conf/gone/file; ln -s main conf/empty");
+  const old = await c.files("n3");
+  const start = "preflight n1, preflight n2, reload n2, preflight n3";
+  for (
+    const [step, more] of [["preflight", ""], ["reload", ", reload n3, preflight n3, reload n3"]]
+  ) {
+    await c.on("n3", `rm -f preflight; echo new >${step}`);
+    const { code, calls, output } = await c.deploy("nginx", "--yes", "--delete");
+    assertEquals([code, calls, await c.files("n3")], [1, start + more, old], output);
+    assertMatch(output, /n2: new files\n +n3: old files\n +n1: new files, not reloaded$/);
+  }
+});
+
+test("changes nothing if this node's preflight fails, or another node is unfit", async (c) => {
+  const old = await c.files("n2");
+  const refused = async (pattern: RegExp, name = "nginx"): Promise<void> => {
+    const { code, calls, output } = await c.deploy(name, "--yes");
+    assertEquals([code, calls.includes("reload"), await c.files("n2")], [1, false, old]);
+    assertMatch(output, pattern);
+  };
+  await c.on("n1", `${EDIT}; echo new >preflight`);
+  await refused(/n1: the preflight failed with status 1: new\nNothing was changed/);
+  await c.on("n3", "mkdir conf/empty");
+  await refused(/n3: conf.empty is a directory, but a file on n1/);
+  c.unreachable = "n3";
+  await refused(/n3: no route to host/);
+  await refused(/not a resource with a compare list; try nginx/, "web");
+});
+
+test("deletes only on request, and never touches excluded or packaged files", async (c) => {
+  await c.on("n1", "cd conf; echo 1 | tee a.local own; ln -s own alias; ln -s /usr/bin/env module");
+  await c.on(
+    "n2",
+    `mkdir conf/old elsewhere; echo 2 | tee conf/own conf/b.local conf/old/file elsewhere/file
+    ln -s ../elsewhere conf/link`,
+  );
+  const listing = () => c.on("n2", "echo conf/* elsewhere/* $(cat conf/own)");
+  const { output } = await c.deploy("nginx", "--yes");
+  assertMatch(output, /keep conf.old.file \(--delete would remove it\)/);
+  const kept = "conf/main conf/module";
+  assertEquals(
+    await listing(),
+    `conf/alias conf/b.local conf/link ${kept} conf/old conf/own elsewhere/file 2\n`,
+  );
+  await c.deploy("nginx", "--yes", "--delete");
+  assertEquals(await listing(), `conf/alias conf/b.local ${kept} conf/own elsewhere/file 2\n`);
+});
+
+test("skips a witness, a banned node and an offline node, and reports the last", async (c) => {
+  const old = await c.files("n3");
+  await c.on("n1", EDIT);
+  c.unreachable = "n3";
+  const readiness = { verified: true, failed: [], inconclusive: [], excluded: [asUnitName("web")] };
+  const offline = { standing: "offline", because: "silent" } as const;
+  for (
+    const [third, status] of [[{ witness: true }, 0], [{ readiness }, 0], [offline, 1]] as const
+  ) {
+    c.third = third;
+    const { code, calls, output } = await c.deploy("nginx", "--yes");
+    assertEquals([code, calls.endsWith("reload n1"), await c.files("n3")], [status, true, old]);
+    assertEquals(output.includes("n3: offline, not changed"), status === 1);
+  }
+});
+
+test("leaves shared storage alone, and does not reload where it is absent", async (c) => {
+  c.toml = `[[resource]]\nname = "disk"\nagent = "ocf:heartbeat:Filesystem"
+params = { device = "/dev/sdb", directory = "HOME/conf/data", fstype = "xfs" }`;
+  await c.on("n1", "echo new >conf/main; mkdir conf/data; echo 1 >conf/data/table");
+  await c.on("n2", "echo new >preflight");
+  const { code, calls, output } = await c.deploy("nginx", "--yes");
+  assertEquals([code, calls.includes("reload n2")], [0, false], output);
+  assertMatch(output, /n2: new files, untested/);
+  assertEquals(await c.on("n2", "echo conf/*; cat conf/main"), "conf/main\nnew\n");
+});
+
+test("keeps the old files of a node whose script is killed", async (c) => {
+  const old = await c.files("n2");
+  await c.on("n1", EDIT);
+  await c.on("n2", ": >kill");
+  assertMatch((await c.deploy("nginx", "--yes")).output, /n2: unknown.*\n +n3: old files/);
+  assertMatch((await c.deploy("nginx", "--yes")).output, /n2: another hb deploy .*\/restore\n/);
+  assertEquals(await c.on("n2", "cat conf/main; sh state/deploy/restore"), "new\n");
+  assertEquals(await c.files("n2"), old);
+});
+
+test("prints no secret", async (c) => {
+  const lines = [
+    "stats auth admin:hush1",
+    "user admin insecure-password hush2",
+    'proxy_set_header Authorization "Basic hush3";',
+    'set $api_key "hush4";',
+    "proxy_pass http://user:hush5@app;",
+    "alice:$apr1$hush6",
+    "requirepass hush7",
+    '"hush0123456789abcdef0123" client;',
+  ];
+  const visible = ["proxy_pass http://app;", "ssl_certificate_key /etc/tls/www.key;"];
+  await Deno.writeTextFile(`${c.root}/n1/conf/main`, [...lines, ...visible].join("\n"));
+  await c.on(
+    "n1",
+    `umask 022; cd conf; mkdir -m 750 closed; echo hush | tee closed/file private users.key was
+    chmod 640 private; printf '%s\\n' '-----BEGIN EC PRIVATE KEY-----' hush >site.pem`,
+  );
+  await c.on("n2", "echo hush >conf/was; chmod 600 conf/was");
+  await c.on("n1", "echo public >conf/was");
+  const { output } = await c.deploy("nginx", "--dry-run");
+  assert(!output.includes("hush"), output);
+  for (const line of visible) assert(output.includes(`+${line}\n`), output);
+});
