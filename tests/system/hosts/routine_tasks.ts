@@ -3,6 +3,7 @@
  * and renewing a certificate. CI does not run it, because it is slow.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage } from "../../contracts/docs/markdown.ts";
 import { watchService } from "../e2e/continuity.ts";
@@ -110,6 +111,7 @@ bareHostScenario(
 
 const DEPLOY = "hb deploy nginx --yes";
 const JOURNAL = "/var/lib/hb/deploy";
+const LABEL = "system_u:object_r:cert_t:s0";
 const LIVE = "/etc/letsencrypt/live/www";
 
 /** A script that stores a certificate for `vNUMBER` as certbot does. */
@@ -194,13 +196,20 @@ bareHostScenario(
     console.log("a new site reaches the standby, with the key's owner but not its content");
     await n1.write("/etc/nginx/sites-available/tls", TLS_SITE);
     await n1.shell(`ln -s /etc/nginx/sites-available/tls /etc/nginx/sites-enabled; ${renewal(1)}`);
+    // The hosts do not enforce SELinux, but they store its labels.
+    const labelled = `${LIVE}/cert.pem /etc/letsencrypt/archive/www/privkey1.pem ${LIVE}`;
+    await n1.shell(`chcon -h ${LABEL} ${labelled}`);
+    await n2.shell("chcon system_u:object_r:etc_t:s0 /etc");
     const bare = await files(n2);
     const preview = await n1.hb("deploy", "nginx", "--dry-run");
-    console.log(preview.output);
-    assertMatch(preview.output, /privkey1.pem \(mode 640, owner tls:tls, content not shown\)/);
+    assertMatch(
+      preview.output,
+      /privkey1.pem \(mode 640, owner tls:tls, label .*, content not shown\)/,
+    );
     assertEquals(await files(n2), bare);
     await expectExit(hook(n1), 0, /reloaded on n2.*reloaded on n1/s);
     assertEquals(await files(n2), await files(n1));
+    assertEquals(await n2.shell(`stat -c %C ${labelled}`), `${LABEL}\n`.repeat(3));
     for (const address of [SERVICE_ADDRESS, "n2"]) await serves(address, "v1");
 
     console.log("a preflight that fails on the standby leaves both nodes on the old certificate");
@@ -218,7 +227,7 @@ bareHostScenario(
       await until("n2 has replaced its files", EVENTUAL_TIMEOUT_MS, () => exists("/tmp/held"));
       await n1.shell(`kill -${how} -$(cat /tmp/pid)`);
       const { output } = await running;
-      if (how === "INT") assertMatch(output, /Interrupted\n.*\n +n2: unknown/);
+      if (how === "INT") assertMatch(output, /n2: unknown.*\n +n1: new files, not reloaded/);
       await n2.shell("rm /tmp/hold");
       await until("n2 is done", EVENTUAL_TIMEOUT_MS, async () => !await exists(JOURNAL));
     };
@@ -248,7 +257,7 @@ bareHostScenario(
     await until("nginx runs once", EVENTUAL_TIMEOUT_MS, async () => !await runsOnN2());
     await n1.shell(renewal(4));
     await n1.shell(`sed -i 's/443/${SERVICE_ADDRESS}:443/' /etc/nginx/sites-available/tls`);
-    await n2.shell("echo 0 >/proc/sys/net/ipv4/ip_nonlocal_bind");
+    await runOrThrow(n2.space.enter(["sh", "-c", "echo 0 >/proc/sys/net/ipv4/ip_nonlocal_bind"]));
     await expectExit(hook(n1), 0, /n2: new files, untested/);
     await n1.write("/etc/nginx/sites-available/tls", TLS_SITE);
     await expectExit(hook(n1), 0, /nginx is stopped on n2/);
