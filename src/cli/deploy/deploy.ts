@@ -176,7 +176,7 @@ async function planDeployment(
       const { outcome, output } = await runTransaction(host, transaction);
       versions.set(host.name, versionAfter(outcome, before));
       if (outcome !== "done" && outcome !== "inconclusive") {
-        host.fail(redact(output) || "the connection was lost");
+        host.fail(redact(output) || "the step was interrupted");
       }
       if (output !== "") io.print(redact(output).split("\n").map((line) => `  ${line}`));
     };
@@ -192,7 +192,7 @@ async function planDeployment(
     outcome,
     finish: () =>
       offline.length === 0 ? io.print(outcome()) : abortSetup(
-        `Repeat it on ${status.madeBy} after the return of ${joinWithAnd(offline)}`,
+        `Node offline: ${offline.join(", ")}. When it returns, repeat this on ${status.madeBy}`,
       ),
   };
 }
