@@ -50,7 +50,7 @@ import {
 export const deployCommand: Command = {
   name: "deploy",
   operands: "RESOURCE",
-  summary: "Copy a service's files from this node to the others, and reload it",
+  summary: "Copy a service's files to the other nodes, and reload it",
   details:
     "hb shows how the files in the resource's compare list differ, and copies them over SSH.\n" +
     "On one node at a time, it replaces the files, runs the preflight, and reloads the service\n" +
