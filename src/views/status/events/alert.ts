@@ -93,13 +93,16 @@ export function alertForIncident(
   };
 }
 
-/** The condition `failover_impossible` reports the same as these events, so no target gets both. */
+/**
+ * The condition `failover_impossible` reports the same as these events. Only a target that asks for
+ * incidents loses the events, because a rule written for an earlier release may match them.
+ */
 export const targetsForEvent = (
   { kind }: Event,
   alerts: readonly AlertConfig[],
 ): readonly AlertConfig[] =>
   kind === "failoverImpossible" || kind === "failoverPossible"
-    ? alerts.filter(({ on }) => !on.includes("condition"))
+    ? alerts.filter(({ on }) => !(on.includes("condition") && on.includes("incident")))
     : alerts;
 
 /** The alert of `hb alert test`. It has its own kind, so that no receiver takes it for a fault. */

@@ -124,9 +124,9 @@ Deno.test("an alert email has the event, node, resource, time and a command to r
   }
 });
 
-Deno.test("a target that receives conditions is not notified twice that a failover is impossible", () => {
-  const both = alert(null, { on: ["condition", "resource"] });
-  const released = alert(null, { on: ["node", "fencing", "resource"] });
+Deno.test("a target that receives incidents and conditions is not notified twice that a failover is impossible", () => {
+  const both = alert(null, { on: ["incident", "condition", "resource"] });
+  const released = alert(null, { on: ["condition", "resource"] });
   const impossible: Event = { kind: "failoverImpossible", units: ["web"], why: "" };
   assertEquals(targetsForEvent(impossible, [both, released]), [released]);
   assertEquals(targetsForEvent({ kind: "leaving" }, [both, released]), [both, released]);
