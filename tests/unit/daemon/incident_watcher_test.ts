@@ -88,3 +88,19 @@ Deno.test("a clean shutdown is no incident, but a crash after it is", async () =
   cluster.rig.crash(cluster.rig.runsOn(n1).length > 0 ? n1 : n2);
   assertEquals((await cluster.run(10)).length, 1);
 });
+
+Deno.test("a crash in the middle of a rolling reboot is not blamed on the reboot", async () => {
+  const cluster = new Watched(3, ["web: vip nginx"]);
+  const { rig } = cluster;
+  const active = () => rig.names.find((name) => rig.runsOn(name).length > 0)!;
+  const first = active();
+  rig.sendInput(first, { kind: "leave" });
+  assertEquals(await cluster.run(5), []);
+  rig.start(first);
+  assertEquals(await cluster.run(1), []);
+  const second = active();
+  rig.crash(second);
+  const [text = "", ...others] = await cluster.run(10);
+  assertMatch(text, new RegExp(`Cause: .*${second} was declared dead.* down for up to 2[.\\d]*s`));
+  assertEquals(others, []);
+});

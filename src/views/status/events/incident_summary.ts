@@ -77,9 +77,7 @@ const DONE: Readonly<Record<string, string>> = {
 export function summarizeIncident(events: readonly DescribedIncidentEvent[]): IncidentSummary {
   const cause = causeOf(events);
   const scheduled = events.map(({ event }) => event).find((event) => event.kind === "action");
-  const isPlanned = !hasFailure(events) &&
-    (beforeReaction(events).some(isDeliberate) ||
-      events.some(({ event }) => event.kind === "peerLeft"));
+  const isPlanned = isPlannedWork(events);
   return {
     cause: cause?.text ?? scheduled?.because ?? null,
     actions: shorten(actionsOf(events.filter((each) => each !== cause))),
@@ -88,6 +86,11 @@ export function summarizeIncident(events: readonly DescribedIncidentEvent[]): In
     recoveries: recoveriesOf(events),
   };
 }
+
+export const isPlannedWork = (events: readonly RecordedEvent[]): boolean =>
+  !hasFailure(events) &&
+  (beforeReaction(events).some(isDeliberate) ||
+    events.some(({ event }) => event.kind === "peerLeft"));
 
 /** A node that shuts down also gives up its quorum, so few later events count as failures. */
 const hasFailure = (events: readonly RecordedEvent[]): boolean =>

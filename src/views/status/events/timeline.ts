@@ -22,6 +22,7 @@ import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format
 import {
   type IncidentSummary,
   isDrained,
+  isPlannedWork,
   type Serves,
   type ServiceOutage,
   summarizeIncident,
@@ -177,7 +178,8 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
     // The results of a dead node's last actions are missing, which would keep the incident open.
     const recovery = event.kind === "peerDead" ? incidents.at(-1)?.findLast(isRecovery) : undefined;
     const end = recovery?.wall ?? Math.max(rejoinEnd, ...ends.values(), ...ordered.values());
-    if (beginOf(one) - (event.kind === "peerLeft" ? SHUTDOWN : 0) > end) {
+    const isNewFault = event.kind === "peerDead" && isPlannedWork(incidents.at(-1) ?? []);
+    if (isNewFault || beginOf(one) - (event.kind === "peerLeft" ? SHUTDOWN : 0) > end) {
       incidents.push([]);
       ordered.clear();
     }
