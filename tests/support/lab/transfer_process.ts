@@ -105,8 +105,9 @@ const USERS: Record<string, (site: string, signal: AbortSignal) => Promise<strin
       const socket = new WebSocket(`ws://${site}/app`);
       let left = CHUNKS;
       socket.onopen = () => socket.send("?");
-      socket.onclose = signal.onabort = ({ type }) =>
+      const fail = ({ type }: Event) =>
         reject(new Error(`${type} of the WebSocket after ${CHUNKS - left} replies`));
+      [socket.onclose, signal.onabort] = [fail, fail];
       socket.onmessage = ({ data }) => {
         if (--left > 0) return setTimeout(() => socket.readyState === 1 && socket.send("?"), PAUSE);
         resolve(data);
