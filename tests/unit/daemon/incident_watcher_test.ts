@@ -2,8 +2,12 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { IncidentWatcher } from "../../../src/daemon/alert/incident_watcher.ts";
-import type { NodeName } from "../../../src/model/mod.ts";
-import { buildClusterEventTimeline, isNodeUp } from "../../../src/views/status/mod.ts";
+import type { Event, NodeName } from "../../../src/model/mod.ts";
+import {
+  buildClusterEventTimeline,
+  isNodeUp,
+  narrateIncidents,
+} from "../../../src/views/status/mod.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { n1, n2 } from "../engine/node/service_rig.ts";
 import { alert } from "./alerts_rig.ts";
@@ -103,4 +107,13 @@ Deno.test("a crash in the middle of a rolling reboot is not blamed on the reboot
   const [text = "", ...others] = await cluster.run(10);
   assertMatch(text, new RegExp(`Cause: .*${second} was declared dead.* down for up to 2[.\\d]*s`));
   assertEquals(others, []);
+});
+
+Deno.test("the start of a clone instance long after its node's boot is no incident", () => {
+  const start = { kind: "operation", action: "start", resource: "nginx", good: true, took: 9 };
+  const failure = { ...start, action: "monitor", good: false, meaning: "not running", reason: "" };
+  const recoveriesAfter = (...events: object[]) =>
+    narrateIncidents(events.map((event, wall) => ({ wall, event: event as Event })), n1)
+      .flatMap(({ summary }) => summary.recoveries.map(({ name }) => name));
+  assertEquals([recoveriesAfter(start), recoveriesAfter(failure, start)], [[], ["nginx"]]);
 });

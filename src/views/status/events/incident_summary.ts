@@ -103,12 +103,12 @@ const hasFailure = (events: readonly RecordedEvent[]): boolean =>
 const isDeliberate = ({ event }: RecordedEvent): boolean =>
   CHANGES.has(event.kind) && (event.kind !== "setting" || event.user !== null);
 
-/** The DC records no recovery of a clone instance, so starts count if it has recorded none. */
+/** The DC records no recovery of a clone instance, so a start after a failure counts too. */
 function recoveriesOf(events: readonly DescribedIncidentEvent[]): readonly Recovery[] {
   const served = events.flatMap(({ event, wall: at }) =>
     event.kind === "serves" ? { at, name: event.unit, node: event.node } : []
   );
-  return served.length > 0
+  return served.length > 0 || !hasFailure(events)
     ? served
     : events.flatMap(({ event, wall: at, node }) =>
       event.kind === "operation" && event.good && ["start", "promote"].includes(event.action)
