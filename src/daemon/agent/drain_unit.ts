@@ -19,7 +19,7 @@ StartLimitIntervalSec=0
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=/bin/true
-ExecStop=/bin/sh -c 'while systemctl is-active hb.service | grep -q deactivating; do sleep 0.2; done'
+ExecStop=/bin/sh -c 'while systemctl is-active hb.service "hb@*" | grep -q deactivating; do sleep 0.2; done'
 # The stop timeout of hb.service applies.
 TimeoutStopSec=infinity
 `;

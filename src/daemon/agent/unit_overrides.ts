@@ -28,10 +28,10 @@ const UNITS = "/run/systemd/system";
  * file takes precedence over the override.conf of `systemctl edit`.
  */
 const NAME = "zz-hb.conf";
-const DRAIN_UNIT_PATH = `${UNITS}/${DRAIN_UNIT}`;
 
 export class SystemdDropInWriter {
-  #units: readonly string[] = [];
+  /** The files that this daemon has written. Another instance of hb may have its own. */
+  #paths: readonly string[] = [];
   /** The units that the last search found to be ordered after hb. */
   #late: ReadonlySet<string> = new Set();
   /** Counts the calls, so that a later one or `close` cancels one that waits for systemd. */
@@ -63,13 +63,13 @@ export class SystemdDropInWriter {
   }
 
   async #apply(units: ReadonlySet<string>, drains: boolean): Promise<void> {
-    const gone = this.#units.filter((unit) => !units.has(unit));
-    this.#units = [...units];
-    const changes = [
-      ...gone.map(pathOf).map(remove),
-      ...this.#units.map((unit) => this.#write(pathOf(unit), textFor(unit, !this.#late.has(unit)))),
-      drains ? this.#write(DRAIN_UNIT_PATH, DRAIN_UNIT_TEXT) : remove(DRAIN_UNIT_PATH),
-    ];
+    const files = new Map(
+      [...units].map((unit) => [pathOf(unit), textFor(unit, !this.#late.has(unit))]),
+    );
+    if (drains) files.set(`${UNITS}/${DRAIN_UNIT}`, DRAIN_UNIT_TEXT);
+    const gone = this.#paths.filter((path) => !files.has(path));
+    this.#paths = [...files.keys()];
+    const changes = [...gone.map(remove), ...[...files].map((file) => this.#write(...file))];
     if (changes.includes(true)) await this.#systemctl("daemon-reload");
   }
 
@@ -85,8 +85,8 @@ export class SystemdDropInWriter {
    */
   close(): void {
     this.#calls += 1;
-    [...this.#units.map(pathOf), DRAIN_UNIT_PATH].forEach(remove);
-    this.#units = [];
+    this.#paths.forEach(remove);
+    this.#paths = [];
   }
 
   async #unitsAfterHb(units: readonly string[]): Promise<ReadonlySet<string>> {
