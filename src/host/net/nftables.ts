@@ -27,7 +27,7 @@ export function readRuleSetGeneration(): number | null {
 
 /** Returns the packets of a named counter and resets it, or returns null on failure. */
 export function takeCounter(version: 4 | 6, table: string, name: string): number | null {
-  const text = (value: string) => new TextEncoder().encode(`${value}\0`);
+  const text = (value: string) => Uint8Array.from(new TextEncoder().encode(`${value}\0`));
   const body = buildNetlinkBody(Uint8Array.of(version === 4 ? AF_INET : AF_INET6, 0, 0, 0), [
     [NFTA_OBJ_TABLE, text(table)],
     [NFTA_OBJ_NAME, text(name)],
