@@ -256,9 +256,10 @@ Deno.test("if a standby would fail to start a resource or has no carrier, the st
   broken.run(1000);
   const unplugged = cluster();
   setAttribute(unplugged, n2, carrierLossAttributeName(asResourceId("vip")), "out");
-  for (const document of [status(broken), status(unplugged)]) {
+  for (const [rig, cause] of [[broken, ""], [unplugged, "n2 has lost connectivity; "]] as const) {
+    const document = status(rig);
     assertEquals(states(document), ["web unready n2"]);
-    assertEquals(headline(document), "web runs on n1; n2 is NOT ready to take over");
+    assertEquals(headline(document), `${cause}web runs on n1; n2 is NOT ready to take over`);
     assertMatch(nagiosResultOf(document).line, /^CLUSTER WARN: .*Failover not possible: web/);
   }
 });
