@@ -167,6 +167,8 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
       config.resources.map((resource) => ({
         ...resource,
         ...Object.fromEntries(UNEXPORTED_KEYS.map((key) => [key, null])),
+        // IPaddr2 cannot drain, and the export lists that omission.
+        params: { ...resource.params, drain: null },
         prefer: null,
         stickiness: autoFailback ? resource.stickiness || 1 : INFINITY,
         // Round down to whole seconds, as Pacemaker does with `failure-timeout`.
