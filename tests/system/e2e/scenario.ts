@@ -97,6 +97,9 @@ export function scenario(
         ...(wanted.networks === undefined ? {} : { networks: wanted.networks }),
       });
       const spaces = lab.nodes.map(({ space }) => space.net);
+      // The kernel would give the number of a freed namespace to a concurrent test's lab.
+      const pins = lab.nodes.map(({ space }) => Deno.openSync(`/proc/${space.pid}/ns/net`));
+      let survivors;
       try {
         await lab.configure(labClusterToml({
           nodes: lab.names,
@@ -116,8 +119,10 @@ export function scenario(
         throw cause;
       } finally {
         await lab.close();
+        survivors = leftBehind(spaces);
+        for (const pin of pins) pin.close();
       }
-      assertEquals(leftBehind(spaces), [], "processes outlived their lab");
+      assertEquals(survivors, [], "processes outlived their lab");
     },
   });
 }
