@@ -18,7 +18,7 @@
 import type { Millis } from "../../../model/mod.ts";
 import type { ResourceAgentOperation } from "../operation.ts";
 import { AWAIT_PARTS, CHECK_PARTS, PARTS, STOP_PARTS } from "./systemd_parts.ts";
-import { IS_GOING_DOWN, stopWithoutSystemd, unblockStop } from "./systemd_shutdown.ts";
+import { ifGoingDown, stopWithoutSystemd, unblockStop } from "./systemd_shutdown.ts";
 
 export function shellScriptForSystemdOperation(
   { action, signalsReadiness, staleBefore, timeout }: ResourceAgentOperation,
@@ -139,7 +139,7 @@ settle() {
   while :; do
     case $SubState,$ActiveState,$Job in
       auto-restart*) return ;;
-      *,active,[1-9]*) is_going_down && return; echo "the unit is still starting or stopping" ;;
+      *,active,[1-9]*) ${ifGoingDown("return")}; echo "the unit is still starting or stopping" ;;
       *activating,* | *,[1-9]*) echo "the unit is still starting or stopping" ;;
       *) return ;;
     esac
@@ -148,7 +148,6 @@ settle() {
     read_state
   done
 }
-${IS_GOING_DOWN}
 is_down() { [ "$ActiveState" = inactive ] || [ "$ActiveState" = failed ]; }
 stays_down() { is_down && [ -z "\${Job#0}" ]; }
 `;

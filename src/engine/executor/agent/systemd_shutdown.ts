@@ -4,10 +4,9 @@ import type { Millis } from "../../../model/mod.ts";
 /** systemd stops the units that are ordered before this target only after hb has exited. */
 export const RESOURCES_TARGET = "hb-resources.target";
 
-/** A shell function that is true during a shutdown or `systemctl isolate`. */
-export const IS_GOING_DOWN = `is_going_down() {
-  case $(systemctl show --property=Job ${RESOURCES_TARGET}) in Job=[1-9]*) ;; *) return 1 ;; esac
-}`;
+/** Returns shell code that runs `command` only during a shutdown or `systemctl isolate`. */
+export const ifGoingDown = (command: string): string =>
+  `case $(systemctl show --property=Job ${RESOURCES_TARGET}) in Job=[1-9]*) ${command} ;; esac`;
 
 /**
  * Returns a background loop that prevents a deadlock at a shutdown or `systemctl isolate`.
@@ -19,7 +18,7 @@ export const IS_GOING_DOWN = `is_going_down() {
 export const unblockStop = (release: string): string =>
   `force_stop() { systemctl --no-block --job-mode=ignore-dependencies stop -- "$@"; }
 while :; do
-  case $(systemctl show --property=Job ${RESOURCES_TARGET}) in Job=[1-9]*) ${release} ;; esac
+  ${ifGoingDown(release)}
   sleep 0.5
   kill -0 $$ || break
 done >/dev/null 2>&1 &
