@@ -26,6 +26,7 @@ import {
 import {
   addConfigRevisionRoutes,
   addEventRoutes,
+  allReportedResources,
   createControlApp,
   createStatusHttpApp,
   describeInternalError,
@@ -250,12 +251,11 @@ export class Daemon {
         this.#driver.snapshotOfStep().nodes.filter((node) => node.name !== self && isNodeUp(node))
           .map(({ name, attributes }) => ({ name, attributes: attributes.transient })),
       isReleasing: () => this.#driver.snapshotOfStep().phase === "releasing",
-      isFailing: (resource) =>
-        this.#driver.snapshotOfStep().units.flatMap(({ resources }) => resources)
-          .filter(({ id }) => id === resource).flatMap(({ on }) => on)
-          .some(({ node, state, check }) =>
-            node === self && (state === "failed" || check?.state === "failing")
-          ),
+      isFailing: (id) =>
+        allReportedResources(this.#driver.snapshotOfStep()).some(({ resource, here }) =>
+          resource.id === id && here.node === self &&
+          (here.state === "failed" || here.check?.state === "failing")
+        ),
       dismissClients: (service, isDue) =>
         runOnDrain(
           service,
