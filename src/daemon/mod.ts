@@ -65,8 +65,4 @@ export {
   explainMissingDrbdHandlerTools,
   readDrbdOptions,
 } from "./checks/readiness/drbd_handlers.ts";
-export {
-  isPrivateRunDirSetupFailure,
-  PRIVATE_RUN_DIR_WRAPPER_ARGV,
-  PrivateRunDirectory,
-} from "./checks/readiness/private_run.ts";
+export { preflightShellCode, wasPreflightRefused } from "./checks/readiness/preflight_unit.ts";

@@ -1,7 +1,6 @@
 /** `hb deploy`: copies a resource's `compare` files to the other nodes, and reloads the service. */
-import { ok } from "../../base/mod.ts";
 import { redactSecretsInFreeText } from "../../config/mod.ts";
-import { clusterMountsLazily, PrivateRunDirectory } from "../../daemon/mod.ts";
+import { clusterMountsLazily, preflightShellCode } from "../../daemon/mod.ts";
 import { splitFailedAndInconclusiveChecks } from "../../engine/node/mod.ts";
 import { colocationClosureOf } from "../../engine/scheduler/mod.ts";
 import {
@@ -24,7 +23,7 @@ import { fetchActiveConfig } from "../config_file.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, runAllAndAggregateSetupErrors, unwrapOrAbortSetup } from "../setup/failure.ts";
+import { abortSetup, runAllAndAggregateSetupErrors } from "../setup/failure.ts";
 import { RootShellHost } from "../setup/host.ts";
 import {
   runSetupProcedure,
@@ -150,7 +149,7 @@ async function planDeployment(
   for (const { host, changes, extras } of compared) {
     const deletions = flags.has("delete") ? extras : [];
     const count = changes.length + deletions.length;
-    const preflight = await preflightOn(host, deployment, io);
+    const preflight = preflightOn(host, deployment);
     if (host.name === status.madeBy) {
       const failure = await tryPreflight(host, preflight);
       if (failure !== null) host.fail(redact(failure));
@@ -249,15 +248,11 @@ function rankOf({ name }: RootShellHost, { config, status, resource }: Deploymen
 }
 
 /** Follows the daemon's rules for a failure that is expected where the resource does not run. */
-async function preflightOn(
+function preflightOn(
   host: RootShellHost,
   { config, status: { snapshot }, resource, target }: Deployment,
-  io: CliIo,
-): Promise<Preflight | null> {
+): Preflight | null {
   if (resource.preflight === undefined) return null;
-  const mounts = await host.run("cat /proc/self/mountinfo");
-  const warn = (text: string): void => io.printError(`Warning: ${host.name}: ${text}`);
-  const privateRun = new PrivateRunDirectory(warn, host.runUtility, () => ok(mounts));
   const isStopped = !possiblyActiveNodesOf(target, snapshot).includes(host.name);
   const active = snapshot.units.flatMap(({ resources }) => resources)
     .filter((one) => possiblyActiveNodesOf({ resources: [one] }, snapshot).includes(host.name));
@@ -267,7 +262,7 @@ async function preflightOn(
     new Set(active.map(({ id }) => asResourceId(stripInstanceSuffix(id)))),
   );
   return {
-    command: unwrapOrAbortSetup(await privateRun.wrap(resource.preflight)),
+    code: preflightShellCode(resource.agent, resource.preflight),
     lacksStorage: isStopped && Object.hasOwn(inconclusive, resource.id),
     lateAddresses: isStopped && !resource.overlap ? configuredVirtualIps(config) : [],
   };

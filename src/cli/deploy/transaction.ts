@@ -16,7 +16,8 @@ import { runDetached } from "./script.ts";
 const JOURNAL = "/var/lib/hb/deploy";
 
 export interface Preflight {
-  readonly command: readonly string[];
+  /** Shell code that runs the command. */
+  readonly code: string;
   /** True if any failure is inconclusive, because the node lacks the resource's storage. */
   readonly lacksStorage: boolean;
   /** The virtual IPs to which the preflight cannot bind on this node. */
@@ -69,13 +70,13 @@ export async function tryPreflight(
 
 function preflightFunction(preflight: Preflight | null): string {
   if (preflight === null) return "preflight() { :; }";
-  const { command, lacksStorage, lateAddresses } = preflight;
+  const { code, lacksStorage, lateAddresses } = preflight;
   const addresses = shellCommand(lateAddresses.flatMap((address) => ["-e", address]));
   const cannotBind = addresses === ""
     ? "false"
     : `printf %s "$said" | grep -i 'Cannot assign requested address' | grep -qwF ${addresses}`;
   return `preflight() {
-  said=$(timeout -k 1 20 ${shellCommand(command)} 2>&1) && return
+  said=$(${code} 2>&1) && return
   printf 'the preflight failed with status %s: %s\\n' $? "$(printf %s "$said" | tail -n 3)" >&2
   if ${lacksStorage ? "true" : cannotBind}; then return ${STATUS.inconclusive}; fi
   return 1

@@ -1,7 +1,7 @@
 /** Chooses `preflight` and `compare` for a known service, from its unit and files on the nodes. */
 import { shellCommand } from "../../base/mod.ts";
 import { hashFiles } from "../../host/mod.ts";
-import { isPrivateRunDirSetupFailure, PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../daemon/mod.ts";
+import { preflightShellCode, wasPreflightRefused } from "../../daemon/mod.ts";
 import { type KnownProgram, knownProgramsOf } from "../check/known_programs.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
@@ -42,7 +42,7 @@ export async function chooseReadinessKeys(
   const [first] = found;
   if (!first || found.some((one) => one?.test.join("\0") !== first.test.join("\0"))) {
     const why = found.includes(null)
-      ? "starts a program that hb does not know"
+      ? "has a start command that hb does not know or cannot read"
       : "names different configuration files on different nodes";
     warn(`no preflight and no compare for ${service}, because its unit ${why}`);
     return NO_READINESS_KEYS;
@@ -127,7 +127,7 @@ async function tryPreflight(
 ): Promise<boolean> {
   const results = await runAllAndAggregateSetupErrors(hosts, async (host) => {
     const { status, stderr } = await host.shell.run(
-      `timeout 20 ${shellCommand([...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...test])}`,
+      preflightShellCode({ class: "systemd", type: service }, test),
     );
     return { host, status, stderr, isActive: (await host.unit(service)).isActive };
   });
@@ -140,7 +140,7 @@ async function tryPreflight(
   const output = first.stderr.trim().split("\n").slice(-3).join("; ") ||
     `exit status ${first.status}`;
   const failure = `${shellCommand(test)} fails on ${namesOf(failed)}: ${output}`;
-  if (failed.every(({ stderr }) => isPrivateRunDirSetupFailure(stderr))) {
+  if (failed.every(({ stderr }) => wasPreflightRefused(stderr))) {
     warn(`the preflight ${shellCommand(test)} is untested on ${namesOf(failed)}: ${output}`);
     return true;
   }
@@ -206,6 +206,6 @@ async function certificatesNamedIn(
   );
   return [...lines.replaceAll(/#.*/g, "").matchAll(CERTIFICATE_DIRECTIVE)]
     .map(([, path = ""]) => path.replace(/\/+$/, ""))
-    // Debian's unused example files name a certificate that each host generates.
-    .filter((path) => !path.includes("snakeoil"));
+    // Debian's example files and RHEL's mod_ssl name a certificate that each host generates.
+    .filter((path) => !/snakeoil|^\/etc\/pki\/tls\/certs\/localhost\.crt$/.test(path));
 }

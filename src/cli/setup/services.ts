@@ -1,6 +1,7 @@
 /** Checks the services that a configuration needs on a host. */
 import { ipAddressesAddedByResource } from "../../config/mod.ts";
 import { formatSpellingSuggestion, shellCommand } from "../../base/mod.ts";
+import { preflightShellCode } from "../../daemon/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheckEndpoint,
@@ -121,13 +122,11 @@ export async function planShorterStops(
  */
 async function checkRestart(
   host: RootShellHost,
-  { id, preflight, check }: ResourceConfig,
+  { id, agent, preflight, check }: ResourceConfig,
   endpoint: HealthCheckEndpoint | null,
 ): Promise<void> {
   if (preflight !== undefined) {
-    const { status, stderr } = await host.shell.run(
-      `timeout 20 ${shellCommand(preflight)}`,
-    );
+    const { status, stderr } = await host.shell.run(preflightShellCode(agent, preflight));
     if (status !== 0) {
       host.fail(
         `${id} would not start again: ${preflight[0]} failed: ${stderr.trim()}\n` +

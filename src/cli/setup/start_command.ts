@@ -7,8 +7,8 @@ const wordsOf = (text: string): readonly string[] =>
 
 /**
  * Returns the program and its arguments, with variables expanded as in systemd.service(5). The list
- * is empty if the unit has no ExecStart. systemctl does not quote an argument that contains a space,
- * so such an argument is split.
+ * is empty if the unit has no ExecStart, or uses a variable that systemctl may have hidden.
+ * systemctl does not quote an argument that contains a space, so such an argument is split.
  */
 export async function readStartCommand(
   host: RootShellHost,
@@ -26,6 +26,9 @@ export async function readStartCommand(
     const [, name, value = ""] = /^\s*(\w+)\s*=(.*)$/.exec(line) ?? [];
     return name === undefined ? [] : [[name, unquote(value.trim())] as const];
   }));
+  // systemd 239 prints this in place of a variable that contains a space.
+  const used = [...argv.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => name);
+  if (assignments.includes("[unprintable]") && used.some((one) => !variables.has(one))) return [];
   const valueOf = (name: string): string => variables.get(name) ?? "";
   const expand = (word: string): readonly string[] =>
     /^\$\w+$/.test(word)

@@ -257,12 +257,7 @@ export class Daemon {
           (here.state === "failed" || here.check?.state === "failing")
         ),
       dismissClients: (service, isDue) =>
-        runOnDrain(
-          service,
-          isDue,
-          this.#services.privateRun,
-          (level, text) => this.#logger[level](text),
-        ),
+        runOnDrain(service, isDue, (level, text) => this.#logger[level](text)),
       setAttribute: (name, value) => this.#services.setAttribute(name, value),
       report: (event) => this.#report(event),
       log: (text) => this.#logger.warning(text),

@@ -37,7 +37,6 @@ import { warnOfFirewalledHeartbeatPorts } from "../../host/facts/closed_link_por
 import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
-import { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
 import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
@@ -63,7 +62,6 @@ export class DaemonBackgroundServices {
   readonly udpFlows: UdpFlowSweeper;
   readonly nonlocalBind: NonlocalBind;
   readonly #alerts: AlertDispatcher;
-  readonly privateRun: PrivateRunDirectory;
   readonly #units: SystemdDropInWriter;
   readonly #strays: StrayCandidateScanner;
   readonly #programs: ProgramSupervisor;
@@ -106,11 +104,9 @@ export class DaemonBackgroundServices {
       (address) => turn({ kind: "virtualIpAnswered", address }),
       logProblem,
     );
-    this.privateRun = new PrivateRunDirectory(logProblem);
     this.readiness = new StartPrerequisiteVerifier(
       self,
       () => collectHostFacts(this.config.keysFile),
-      this.privateRun,
       turn,
       () => requirementsOf(this.config, self),
     );

@@ -4,7 +4,6 @@ import { checkDrbd } from "../../../src/cli/check/drbd.ts";
 import { findProgram } from "../../../src/cli/demo/lab/mod.ts";
 import { productionCliIo } from "../../../src/cli/production_io.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { verifyAgentsAndRunPreflights } from "../../../src/daemon/checks/readiness/verify.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
 
@@ -44,7 +43,6 @@ Deno.test(
       const findings = await verifyAgentsAndRunPreflights(
         drbd,
         host,
-        new PrivateRunDirectory(() => {}),
         signal,
       );
       return findings.map(({ kind, reason }) => `${kind}: ${reason.split(" must ")[0]}`);

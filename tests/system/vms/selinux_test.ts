@@ -35,13 +35,9 @@ scenario(
     await startHb(lab.guests);
     const active = await awaitServingGuest(lab, lab.guests);
     const standby = lab.guest(3 - active.number);
-    // Wait until hb's advance check of the service, `nginx -t`, has passed on both nodes. The check
-    // must not leave a PID file with the wrong SELinux label.
+    // The preflight must leave a PID file that nginx may write.
     await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
-    assertNotMatch(
-      await standby.sh("ls /run; journalctl -u hb"),
-      /nginx\.pid|Preflight not isolated/,
-    );
+    assertMatch(await standby.sh("ls -Z /run/nginx.pid"), /:httpd_(runtime|var_run)_t:/);
     await active.powerOff();
     await awaitServingGuest(lab, [standby]);
     await standby.until(`grep -E '^Subject: .*Node declared dead: ${active.name}' /var/mail/root`);

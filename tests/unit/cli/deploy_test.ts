@@ -74,9 +74,7 @@ class Cluster {
     const run = async (node: string, script: string, input: string) => {
       const stdout =
         { "uname -n": node, "hb status --json": JSON.stringify(statusOf(node)) }[script];
-      if (stdout !== undefined || script.includes("mountinfo")) {
-        return { status: 0, stdout: stdout ?? "", stderr: "" };
-      }
+      if (stdout !== undefined) return { status: 0, stdout, stderr: "" };
       const home = `${this.root}/${node}`;
       const [there, stdin] = [script, input].map((text) =>
         text.replaceAll(own, home).replaceAll("/var/lib/hb", `${home}/state`)

@@ -91,6 +91,8 @@ Deno.test("the preflight of a known service tests the files that its unit names"
       "cat /etc/sysconfig": '#CONFIG=/no\nCONFIG="/etc/new.cfg"\nOPTIONS="-S /run/s -f /x.cfg"\n',
     }, "haproxy -c -f /etc/new.cfg -f /etc/haproxy/conf.d -f /x.cfg"],
     ["httpd", unit("/usr/sbin/httpd $OPTIONS -DFOREGROUND"), "httpd -t -DFOREGROUND"],
+    ["httpd", unit("/usr/sbin/httpd $OPTIONS", "Environment=[unprintable] A=b\n"), undefined],
+    ["httpd", unit("/usr/sbin/httpd -D ${A}", "Environment=[unprintable] A=b\n"), "httpd -t -D b"],
     ["apache2", unit("/usr/sbin/apachectl start"), "apachectl -t"],
     ["apache2@b", unit("/usr/sbin/apachectl start"), undefined],
     ["lighttpd", unit("/usr/sbin/lighttpd -D -f /etc/l.conf"), "lighttpd -tt -f /etc/l.conf"],

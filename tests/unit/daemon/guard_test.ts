@@ -9,7 +9,6 @@ import { ServiceReachabilityCheckRunner } from "../../../src/daemon/checks/exter
 import { FirewallWatch } from "../../../src/daemon/checks/observe/firewall_watch.ts";
 import { ListenerScanner } from "../../../src/daemon/checks/observe/listeners.ts";
 import { HostObserver } from "../../../src/daemon/checks/observe/observer.ts";
-import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { StartPrerequisiteVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
 import { StrayCandidateScanner } from "../../../src/daemon/checks/strays/scanner.ts";
 import { ActiveOrEnabledSystemdUnitFinder } from "../../../src/daemon/checks/strays/units.ts";
@@ -219,7 +218,6 @@ Deno.test("after a bug in the readiness check, the engine still receives an answ
   const verifier = new StartPrerequisiteVerifier(
     n1,
     planted,
-    new PrivateRunDirectory(planted),
     (input) => inputs.push(input),
   );
   await verifier.verify(CONFIG.resources);

@@ -4,7 +4,6 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { collectHostFacts } from "../../../src/host/facts/host.ts";
-import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { StartPrerequisiteVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
 import {
   verifyAgentsAndRunPreflights,
@@ -48,7 +47,6 @@ async function verdict(properties: string, ...lines: readonly string[]): Promise
     const findings = await verifyAgentsAndRunPreflights(
       config.resources,
       { ...host, commandPath },
-      new PrivateRunDirectory(() => {}),
       signal,
     );
     const result = splitFailedAndInconclusiveChecks(
@@ -127,7 +125,6 @@ Deno.test("at startup and then every minute, the daemon schedules a check of whe
   const verifier = new StartPrerequisiteVerifier(
     asNodeName("n1"),
     () => collectHostFacts("/nonexistent"),
-    new PrivateRunDirectory(() => {}),
     ({ kind }) => inputs.push(kind),
   );
   verifier.start();

@@ -24,11 +24,12 @@ import {
   type UnitFamily,
 } from "../../../host/net/listeners.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
+import { PREFLIGHT_UNIT_PREFIX } from "../readiness/preflight_unit.ts";
 
 /** A socket can change hands, for example when systemd activates its service. */
 const REREAD_AFTER: Millis = 600_000;
-/** Agents and preflights run in hb's own unit. `nginx -t` briefly binds the service's ports. */
-const OWN_UNIT = "hb.service";
+/** The units of agents and preflights. `nginx -t` briefly binds the service's ports. */
+const OWN_UNIT = new RegExp(`^(hb\\.service$|${PREFLIGHT_UNIT_PREFIX})`);
 
 type Families = readonly (readonly [ResourceId, UnitFamily])[];
 
@@ -91,7 +92,7 @@ export class ListenerScanner {
     isLasting: boolean,
   ): Listener {
     const isActivated = holders.some(({ pid }) => pid === 1);
-    const isOurs = owners.length > 0 || holders.some(({ unit }) => unit === OWN_UNIT);
+    const isOurs = owners.length > 0 || holders.some(({ unit }) => OWN_UNIT.test(unit));
     const holder = isOurs ? undefined : holders.find(({ pid }) => pid !== 1) ?? holders[0];
     return {
       protocol,

@@ -2,7 +2,6 @@
 import type { Millis, ResourceConfig } from "../../../model/mod.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { runPreflightCommand } from "./preflight.ts";
-import type { PrivateRunDirectory } from "./private_run.ts";
 
 const TIMEOUT: Millis = 20_000;
 
@@ -11,16 +10,14 @@ const TIMEOUT: Millis = 20_000;
  * inconclusive preflight therefore prevents it too.
  */
 export async function runOnDrain(
-  { id, onDrain, preflight }: ResourceConfig,
+  { id, agent, onDrain, preflight }: ResourceConfig,
   isDue: () => boolean,
-  privateRun: PrivateRunDirectory,
   log: (level: "info" | "warning", text: string) => void,
 ): Promise<void> {
   if (onDrain === undefined || !isDue()) return;
   const warn = (why: string): void =>
     log("warning", `Clients not asked to leave: ${why}; busy connections to ${id} may be cut`);
-  const problem = preflight &&
-    await runPreflightCommand(preflight, new Set(), privateRun);
+  const problem = preflight && await runPreflightCommand(agent, preflight, new Set());
   if (!isDue()) return;
   if (problem) return warn(problem.reason);
   const { verdict, detail } = await runHealthCheckOnce({ command: onDrain, timeout: TIMEOUT }, {});

@@ -2,44 +2,36 @@
  * Runs a resource's `preflight` command, such as `nginx -t`, which tests whether the resource could
  * start on this node.
  */
-import type { Millis } from "../../../model/mod.ts";
+import type { AgentRef } from "../../../model/mod.ts";
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
+import { statOrNull } from "../../../host/file/stat.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
-import { isPrivateRunDirSetupFailure, type PrivateRunDirectory } from "./private_run.ts";
-
-const TIMEOUT: Millis = 20_000;
+import { preflightInvocation, wasPreflightRefused } from "./preflight_unit.ts";
 
 /**
  * Runs a resource's preflight command. Returns the problem that it found, or null.
  * @param lateAddresses the virtual IPs that are assigned before the resource starts.
  */
 export async function runPreflightCommand(
+  agent: AgentRef,
   command: readonly string[],
   lateAddresses: ReadonlySet<string>,
-  privateRun: Pick<PrivateRunDirectory, "wrap">,
   signal?: AbortSignal,
 ): Promise<StandbyReadinessProblem | null> {
   // Name only the program. Its arguments may contain a password, and every user can read this
   // message in the cluster status.
   const name = `preflight ${command[0]}`;
-  const skipped = (why: string): StandbyReadinessProblem => ({
-    kind: "inconclusive",
-    reason: `${name} did not run: ${why}`,
-  });
-  const wrapped = await privateRun.wrap(command);
-  if (!wrapped.ok) return skipped(wrapped.problem);
-  const check = { command: wrapped.value, timeout: TIMEOUT };
-  let output = "";
-  const { verdict, detail } = await runHealthCheckOnce(check, {
+  const check = preflightInvocation(agent, command, statOrNull("/run/systemd/system") !== null);
+  const { verdict, cause, detail } = await runHealthCheckOnce(check, {
     killsDaemons: true,
     signal,
-    summarize: (text) => {
-      output = text;
-      return summarize(text);
-    },
+    summarize,
   });
   if (verdict === "passed") return null;
-  if (isPrivateRunDirSetupFailure(output)) return skipped(detail);
+  // A unit has its own timeout, so the outer one means that systemd did not respond.
+  if (check.command !== command && (cause === "timeout" || wasPreflightRefused(detail))) {
+    return { kind: "inconclusive", reason: `${name} did not run: ${detail}` };
+  }
   const address = unassignedAddresses(detail).find((one) => lateAddresses.has(one));
   if (address === undefined) {
     const kind = verdict === "failed" ? "preflight" : "inconclusive";

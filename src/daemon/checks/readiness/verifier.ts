@@ -11,7 +11,6 @@ import {
   unverifiedAfterBug,
 } from "../../../engine/node/mod.ts";
 import { HostObserver } from "../observe/observer.ts";
-import type { PrivateRunDirectory } from "./private_run.ts";
 import { verifyAgentsAndRunPreflights, verifyVipInterfaces } from "./verify.ts";
 import { guard } from "../../../host/system/guard.ts";
 import {
@@ -39,7 +38,6 @@ export class StartPrerequisiteVerifier {
   constructor(
     private readonly self: NodeName,
     private readonly host: () => HostFacts,
-    private readonly privateRun: Pick<PrivateRunDirectory, "wrap">,
     private readonly turn: (input: EngineInput) => void,
     requirements?: () => readonly Requirement[],
   ) {
@@ -67,7 +65,7 @@ export class StartPrerequisiteVerifier {
     resources: readonly ResourceConfig[],
   ): Promise<readonly ResourceReadinessProblem[]> {
     const [programs] = await Promise.all([
-      verifyAgentsAndRunPreflights(resources, this.host(), this.privateRun, this.#closed.signal),
+      verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal),
       this.#observer.refresh(resources),
     ]);
     this.#resources = resources;

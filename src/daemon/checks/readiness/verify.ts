@@ -29,7 +29,6 @@ import {
 import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
 import { explainMissingIpv6, type Ipv6Probe, probeIpv6 } from "./ipv6.ts";
 import { runPreflightCommand } from "./preflight.ts";
-import type { PrivateRunDirectory } from "./private_run.ts";
 
 type Test = () => Promise<StandbyReadinessProblem | null>;
 
@@ -38,7 +37,7 @@ const TOOL_TIMEOUT: Millis = 10_000;
  * The time after which hb abandons a check of whether this host could start a resource. Every
  * command in the check has a shorter timeout, so only a blocked file access takes this long.
  */
-const BLOCKED_AFTER: Millis = 30_000;
+const BLOCKED_AFTER: Millis = 50_000;
 const BLOCKED: StandbyReadinessProblem = {
   kind: "inconclusive",
   reason: "a file system does not respond",
@@ -54,7 +53,6 @@ const tests = new SingleFlight<StandbyReadinessProblem | null>();
 export async function verifyAgentsAndRunPreflights(
   resources: readonly ResourceConfig[],
   host: Pick<HostFacts, "fileExists" | "commandPath">,
-  privateRun: Pick<PrivateRunDirectory, "wrap">,
   signal: AbortSignal,
 ): Promise<readonly ResourceReadinessProblem[]> {
   const results = new Map<string, StandbyReadinessProblem | null>();
@@ -79,15 +77,10 @@ export async function verifyAgentsAndRunPreflights(
       // A resource with `overlap` must be able to start before its virtual IP has moved. Its
       // preflight command therefore fails the test if it cannot bind to that address.
       problem = await once(
-        JSON.stringify([preflight, overlap]),
+        JSON.stringify([agent, preflight, overlap]),
         async () =>
           await verifyProgramInstalled(preflight[0] ?? "", host) ??
-            await runPreflightCommand(
-              preflight,
-              overlap ? new Set() : addresses,
-              privateRun,
-              signal,
-            ),
+            await runPreflightCommand(agent, preflight, overlap ? new Set() : addresses, signal),
       );
     }
     if (problem !== null) findings.push({ ...problem, resource: id });
