@@ -33,6 +33,8 @@ const SERVICES: Readonly<Record<string, string>> = {
   limited:
     "Type=oneshot\nExecStart=/bin/false\n[Unit]\nStartLimitBurst=2\nStartLimitIntervalSec=1h",
   plain: "ExecStart=/bin/sleep 999",
+  lingers: "ExecStart=/bin/sleep 4321\nExecStopPost=/bin/sleep 0.5",
+  pinned: "ExecStart=/bin/sleep 999\n[Unit]\nRefuseManualStop=yes",
   holder: "ExecStart=/bin/sleep 999\nExecStop=/bin/sh -c 'until rm /run/go; do sleep 0.1; done'\n" +
     "[Unit]\nAfter=plain.service hb-resources.target",
   slow:
@@ -173,6 +175,26 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
       },
     );
   }
+  await t.step("a stop is repeated if a start cancels its job", async () => {
+    await expect("lingers", "start", "done");
+    await Promise.all([
+      host.shell(`until [ $(systemctl is-active lingers) = deactivating ]; do :; done
+        systemctl start --no-block lingers`),
+      expect("lingers", "stop", "done"),
+    ]);
+    await expect("lingers", "probe", "stopped");
+    assert(!await isRunning());
+  });
+  await t.step("a stop that cannot succeed is not repeated", async () => {
+    await expect("pinned", "start", "done");
+    assertMatch(await expect("pinned", "stop", "failed"), /status pinned/);
+    await expect("mnt.mount", "start", "done");
+    await host.shell(`systemd-run --quiet --unit=user sh -c 'cd /mnt; touch busy; sleep 999'
+      until [ -e /mnt/busy ]; do sleep 0.02; done`);
+    assertMatch(await expect("mnt.mount", "stop", "failed"), /Job .*failed/);
+    await host.shell("systemctl stop user.service");
+    await expect("mnt.mount", "stop", "done");
+  });
   await t.step("a start that hits systemd's start limit reports the limit", async () => {
     for (let start = 0; start < 2; start += 1) {
       assertNotMatch(await expect("limited", "start", "failed"), /start limit/);

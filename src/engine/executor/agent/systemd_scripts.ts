@@ -285,11 +285,11 @@ exit 7
 
 /**
  * A shell snippet that stops the systemd unit and its parts, and kills their surviving processes.
- * Such processes could keep the service's port open or write to its disk. If systemctl exits with 5
- * (unit not loaded), the snippet reads the unit's state to decide whether the stop succeeded.
+ * Such processes could keep the service's port open or write to its disk.
  *
- * A start cancels a stop job or follows it, so the snippet repeats the stop. A socket starts its
- * service for as long as clients connect, so the snippet then stops the socket too.
+ * The unit's state decides, because a start cancels a stop job or follows it. The snippet repeats
+ * the stop unless systemd forbids it (status 4), or it has failed in the unit, as for a busy mount.
+ * A socket starts its service for as long as clients connect, so the snippet then stops it too.
  */
 const STOP = `stop_unit() {
   find_group
@@ -297,12 +297,15 @@ const STOP = `stop_unit() {
     echo "systemd is still stopping $unit"
     if run_job; then
       [ -z "$group" ] || [ -n "$TriggeredBy" ] || has_processes || return 0
-    else
-      case $status,$said in 5,* | *"Job for "*" canceled."*) ;; *) exit $status ;; esac
+      status=0
     fi
     read_state
     stays_down && break
-    echo "$unit was started again after its stop"
+    case $status,$ActiveState,$Result in
+      0,* | [!4],active, | [!4],active,success) ;;
+      4,* | *,active,*) printf '%s\\n' "$said"; exit $status ;;
+    esac
+    printf '%s\\n' "$unit has not stayed stopped\${said:+: $said}"
     for name in $TriggeredBy; do
       unquote; case $name in *.socket) systemctl --no-ask-password stop -- "$name" ;; esac
     done
