@@ -115,6 +115,7 @@ export const checkCommand: Command = {
       if (errors.length === 0) io.print(riskLines(promises));
       conditionAlertAdvice(parsed.config).forEach((line) => io.print(line));
       mailServerAdvice(parsed.config).forEach((line) => io.print(line));
+      if (node !== null) (await journalAdvice(parsed.config, io)).forEach((line) => io.print(line));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, io);
         io.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);
@@ -147,6 +148,17 @@ function mailServerAdvice({ alerts, resources }: ClusterConfig): readonly string
     `port 25 of its virtual IP, so ${server} must relay mail from all nodes. To be alerted while ` +
     "it runs nowhere, add a webhook or a command with hb alert add.",
   ];
+}
+
+/** journald removes its directory in /run when it begins to write to the disk. */
+async function journalAdvice({ keysFile }: ClusterConfig, io: CliIo): Promise<readonly string[]> {
+  const id = await io.readFile("/etc/machine-id");
+  return !id.ok || !io.hostFacts(keysFile).fileExists(`/run/log/journal/${id.value.trim()}`)
+    ? []
+    : [
+      "The journal is not persistent, so a power loss or fencing erases it. To keep it, run: " +
+      "mkdir -p /var/log/journal && systemctl kill --signal=USR1 systemd-journald",
+    ];
 }
 
 /** Returns the node to run the host checks for, or null if this host is not a cluster node. */

@@ -33,6 +33,11 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
     "/usr/bin/hb",
     "/etc/hb",
     "/var/lib/hb",
+  ], [
+    "sh",
+    "-c",
+    // The other records of a denial contain the program's arguments.
+    "ausearch --input-logs --raw -m avc,user_avc -ts week-ago | grep 'type=[A-Z_]*AVC '",
   ]],
   "unit.txt": [["systemctl", "status", "hb", "--no-pager", "--lines=0"], [
     "systemctl",
@@ -42,6 +47,8 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
   "journal.txt": [
     ["journalctl", "--unit=hb", "--lines=5000", "--no-pager", "--output=short-iso-precise"],
   ],
+  // RHEL keeps the journal in memory, so only rsyslog has the previous boots.
+  "syslog.txt": [["sh", "-c", "grep -ahsF ' hb[' /var/log/messages-* /var/log/messages"]],
   "space.txt": [["df", "--human-readable", "/var/lib/hb", "/run", "/var/log"], ["free", "--mega"]],
 };
 

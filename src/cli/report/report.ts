@@ -36,7 +36,7 @@ const README = [
   "  NODE/events.json  recent events from that node's daemon",
   "  NODE/history.jsonl  event history of recent weeks; input for hb why|history --state DIR",
   "  config/           parsed cluster.toml, active configuration and hb check output",
-  "  host/             this host: versions, network, clock, SELinux, systemd unit and journal",
+  "  host/             this host: versions, network, clock, SELinux, systemd unit and logs",
   "  missing.txt       data that could not be collected, with the reasons",
   "  NODE/why.txt, NODE/config/, NODE/host/, NODE/missing.txt  the same data from other nodes (ssh)",
   "",

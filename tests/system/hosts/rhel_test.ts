@@ -16,11 +16,10 @@ echo "server { listen 443 ssl; ssl_certificate $PWD/tls-ca-bundle.pem; ssl_certi
 
 /**
  * The TOML keys for the resource's HTTPS health check and its `preflight` command, which tests
- * whether the node could start the resource. The command calls systemctl to prove that sockets in
- * the host's /run are reachable.
+ * whether the node could start the resource. The command records its control group.
  */
 const SERVICE = `check = { http = "https://127.0.0.1/" }
-preflight = ["sh", "-c", "nginx -t && systemctl show -p Version && touch /root/verified"]`;
+preflight = ["sh", "-c", "nginx -t && cat /proc/self/cgroup >/root/part && mv /root/part /root/verified"]`;
 
 /** A fake sbd. Like the real one, it waits while its disk is missing. */
 const SBD = `#!/bin/sh
@@ -69,13 +68,30 @@ bareHostScenario("hb works with RHEL's file paths, systemd units and host names"
     300,
   );
 
-  console.log("the preflight leaves no PID file");
+  console.log("systemd runs the preflight");
   await until(
     "n2 is verified",
     EVENTUAL_TIMEOUT_MS,
     async () => (await n2.run("ls", "/root/verified")).code === 0,
   );
-  assertNotMatch(await n2.shell("ls /run"), /nginx\.pid/);
+  assertMatch(await n2.shell("cat /root/verified"), /system\.slice\/hb-preflight-/);
+
+  console.log("hb check advises a persistent journal, and hb report has rsyslog's lines");
+  const volatile = /The journal is not persistent.* run: (.*)/;
+  assertNotMatch((await n2.hb("check")).output, volatile);
+  await n2.shell(`mkdir -p /etc/systemd/journald.conf.d
+    printf '[Journal]\\nStorage=auto\\n' >/etc/systemd/journald.conf.d/auto.conf
+    rm -r /var/log/journal; systemctl restart systemd-journald
+    printf 'Jan  1 n2 hb[7]: before the reset\\nJan  1 n2 sshd[8]: private\\n' >/var/log/messages`);
+  await n2.shell(volatile.exec((await n2.hb("check")).output)![1]!);
+  await until(
+    "the advice has ended",
+    EVENTUAL_TIMEOUT_MS,
+    async () => !volatile.test((await n2.hb("check")).output),
+  );
+  const report = await n2.shell("hb report --here");
+  assertMatch(report, /hb\[7\]: before the reset/);
+  assertNotMatch(report, /sshd\[8\]/);
 
   console.log("hb check reports the stop settings of nginx.service and httpd.service");
   await expectExit(

@@ -365,7 +365,7 @@ const SENTENCES: Sentences = {
   watchdogReset: ({ device }) =>
     warning(
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +
-        "cause, see: journalctl -b -1",
+        "cause, see journalctl -b -1, or /var/log/messages",
     ),
   unfenced: ({ device }) => info(`Node unfenced: this node has storage access through ${device}`),
   storageAccessLost: ({ device }) =>

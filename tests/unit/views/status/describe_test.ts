@@ -187,7 +187,7 @@ const TABLE: EventDescriptionCases = {
     { device: "/dev/watchdog0" },
     "warning",
     "Watchdog reset: /dev/watchdog0 rebooted this host because it was not fed in time. For the " +
-    "cause, see: journalctl -b -1",
+    "cause, see journalctl -b -1, or /var/log/messages",
   ]],
   unfenced: [[
     { device: ipmi },
