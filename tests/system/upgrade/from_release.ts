@@ -1,7 +1,6 @@
 /**
  * Tests the procedure of docs/operate/upgrade.md on booted hosts. It upgrades from the latest release
- * under test, and then downgrades again. CI does not run it, because building that release needs
- * the git history.
+ * under test, and then downgrades again. CI runs the first test.
  */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";
