@@ -65,4 +65,4 @@ export {
   explainMissingDrbdHandlerTools,
   readDrbdOptions,
 } from "./checks/readiness/drbd_handlers.ts";
-export { preflightShellCode, wasPreflightRefused } from "./checks/readiness/preflight_unit.ts";
+export { preflightShellCode, wasPreflightRefused } from "./checks/probe/preflight_unit.ts";

@@ -24,7 +24,7 @@ import {
   type UnitFamily,
 } from "../../../host/net/listeners.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
-import { PREFLIGHT_UNIT_PREFIX } from "../readiness/preflight_unit.ts";
+import { PREFLIGHT_UNIT_PREFIX } from "../probe/preflight_unit.ts";
 
 /** A socket can change hands, for example when systemd activates its service. */
 const REREAD_AFTER: Millis = 600_000;

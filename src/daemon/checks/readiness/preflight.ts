@@ -6,7 +6,7 @@ import type { AgentRef } from "../../../model/mod.ts";
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
 import { statOrNull } from "../../../host/file/stat.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
-import { preflightInvocation, wasPreflightRefused } from "./preflight_unit.ts";
+import { preflightInvocation, wasPreflightRefused } from "../probe/preflight_unit.ts";
 
 /**
  * Runs a resource's preflight command. Returns the problem that it found, or null.
