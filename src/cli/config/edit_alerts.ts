@@ -47,7 +47,7 @@ export const alertRemoveCommand: Command = defineEditCommand({
   name: "alert remove",
   operands: "NAME",
   summary: "Remove an alert",
-  details: "hb config show lists the alerts.",
+  details: "hb config lists the alerts.",
   examples: [{ args: "ops", purpose: "Remove the alert ops" }],
   options: [],
   prepare: ({ operands: [name = ""] }) =>

@@ -24,12 +24,14 @@ interface EditCommand extends Omit<Command, "run"> {
   readonly prepare: (given: ParsedArgs) => PreparedConfigEdit;
 }
 
+export const EDIT_NOTE =
+  "This command edits cluster.toml on all nodes, like hb apply, and requires root.";
+
 export const defineEditCommand = (
   { prepare, publicOperands, ...command }: EditCommand,
 ): Command => ({
   ...command,
-  details: `${command.details}\n\n` +
-    "This command edits cluster.toml on all nodes, like hb apply, and requires root.",
+  details: `${command.details}\n\n${EDIT_NOTE}`,
   options: [...command.options, ...CONFIG_CHANGE_OPTIONS],
   run: (given, io) => {
     const edit = prepare(given);

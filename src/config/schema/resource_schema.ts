@@ -516,7 +516,7 @@ const SETTINGS = {
     "0.2.0",
     healthCheckTomlReader,
     null,
-    "An HTTP, TCP or command health check. A start is complete when " +
+    "An HTTP, TCP, DNS, SMTP or command health check. A start is complete when " +
       "the check passes. If the check fails, the resource moves to another node, but it never " +
       "stops on all nodes.",
   ),

@@ -24,10 +24,18 @@ const INTRODUCTION = `<!-- deno-fmt-ignore-file -->
 # Configuration reference
 
 hb reads \`/etc/hb/cluster.toml\`. Use the same file on every node, and validate it with \`hb check\`.
-\`hb help config\` prints this reference in a terminal.
+\`hb help config\` prints this reference in a terminal, and \`hb help config KEY\` adds an example.
 
 Tables in double brackets can be repeated. Times are strings with a unit: \`"200ms"\`, \`"2s"\`,
-\`"1m"\`, \`"1h 30m"\` or \`"1d"\`.`;
+\`"1m"\`, \`"1h 30m"\` or \`"1d"\`. A score is a whole number from -1000000 to 1000000, or
+\`"INFINITY"\`.`;
+
+/** The form of the values that the introduction calls a score. */
+const SCORE_FORM = 'whole number from -1000000 to 1000000, or "INFINITY"';
+
+/** Matches the forms that already show how to write a value, and so need no example. */
+const PLAIN_FORM =
+  /^(true or false|whole number|one of "|time from [^,]*(, or "\w+")?$|(absolute path|text|(\w+ )?name)$)/i;
 
 /** Formats quoted values, table headers and patterns as code, and wraps the text. */
 function paragraph(text: string, indent: string = ""): string {
@@ -40,21 +48,62 @@ function paragraph(text: string, indent: string = ""): string {
 
 const link = (header: string): string => `[\`${header}\`](#${header.replace(/\W/g, "")})`;
 
-const entry = (name: string, texts: readonly string[]): string =>
-  [`- **\`${name}\`**`, ...texts.map((text) => paragraph(text, "  "))].join("\\\n");
+const entry = (names: readonly string[], texts: readonly string[]): string =>
+  [
+    `- ${names.map((name) => `**\`${name}\`**`).join(", ")}`,
+    ...texts.map((text) => paragraph(text, "  ")),
+  ].join("\\\n");
 
-function keyEntry(key: ConfigKeyDocumentation): string {
-  const example = configKeyExample(key);
-  return entry(key.key, [
-    ...describeConfigKey(key),
+/** Tests whether a key's description makes its list of values redundant. */
+const namesItsValues = ({ form, about }: ConfigKeyDocumentation): boolean =>
+  form === "true or false" ? /\bif (true|false)\b/i.test(about) : form.startsWith('one of "') &&
+    form.match(/"[^"]*"/g)!.every((value) => about.includes(value));
+
+/** Describes a key, or only its differences from the same key in an earlier table. */
+function textsOf(
+  key: ConfigKeyDocumentation,
+  earlier: readonly ConfigTableDocumentation[],
+): readonly string[] {
+  const [about = "", form = ""] = describeConfigKey(
+    key.form === SCORE_FORM ? { ...key, form: "score" } : key,
+  );
+  const example = PLAIN_FORM.test(key.form) ? null : configKeyExample(key);
+  const [model] = earlier.flatMap(({ header, keys }) =>
+    keys.filter((other) =>
+      other.key === key.key && other.about === about && other.form === key.form
+    )
+      .map((other) => ({ header, isIdentical: other.usual?.text === key.usual?.text }))
+  );
+  const usual = form.replace(/^.*?\.( (?=Default: |Required: )|$)/, "");
+  if (model !== undefined) return [`Same as in ${model.header}. ${model.isIdentical ? "" : usual}`];
+  return [
+    about,
+    namesItsValues(key) ? usual : form,
     ...example === null ? [] : [`Example: \`${example}\``],
-  ]);
+  ].filter((text) => text !== "");
 }
 
-const section = (table: ConfigTableDocumentation): readonly string[] => [
+/** Describes a table's own keys. Keys whose texts differ only in the key's name share an entry. */
+function entriesOf(
+  { keys }: ConfigTableDocumentation,
+  earlier: readonly ConfigTableDocumentation[],
+): readonly string[] {
+  const general = (key: ConfigKeyDocumentation): readonly string[] =>
+    textsOf(key, earlier).map((text) =>
+      text.replace(` ${key.key} operations`, " these operations")
+    );
+  const alike = Map.groupBy(keys.filter(({ like }) => like === null), (key) => general(key).join());
+  return [...alike.values()].map((same) => entry(same.map(({ key }) => key), general(same[0]!)));
+}
+
+const section = (
+  table: ConfigTableDocumentation,
+  at: number,
+  tables: readonly ConfigTableDocumentation[],
+): readonly string[] => [
   `## \`${table.header}\``,
-  paragraph(table.about),
-  ...table.keys.filter(({ like }) => like === null).map(keyEntry),
+  ...tables.slice(0, at).some(({ about }) => about === table.about) ? [] : [paragraph(table.about)],
+  ...entriesOf(table, tables.slice(0, at)),
   ...keysDocumentedInEarlierTables(table).map(([header, keys]) =>
     `Same as in ${link(header)}:\n${paragraph(keys.replace(/\w+/g, "`$&`"))}.`
   ),
@@ -68,7 +117,7 @@ Deno.test("docs/reference/configuration.md is current", () => {
     ...tables.flatMap(section),
     "## Virtual IP parameters",
     paragraph('A resource with agent = "hb:vip" accepts these `params`.'),
-    ...Object.entries(VIP_PARAMS).map(([name, { help }]) => entry(name, [help])),
+    ...Object.entries(VIP_PARAMS).map(([name, { help }]) => entry([name], [help])),
   ].join("\n\n") + "\n";
   if (Deno.args.includes("--rewrite")) Deno.writeTextFileSync(PAGE, page);
   assertEquals(Deno.readTextFileSync(PAGE), page);
