@@ -89,8 +89,8 @@ function moveToN1(hours: number, unit: string, address: string, service: string,
 /** An administrator puts n2 in standby for maintenance, which moves both groups to n1. */
 const BEFORE = [
   ...eventsHoursAgo(
-    [9.2, { kind: "setting", what: "n2 is in standby", by: n1, user: "alice" }],
-    [8.9, { kind: "setting", what: "n2 is online", by: n1, user: "alice" }],
+    [9.2, { kind: "setting", what: "n2 is in standby", by: n1, user: "root" }],
+    [8.9, { kind: "setting", what: "n2 is online", by: n1, user: "root" }],
     [2.5, { kind: "peerLate", node: n2, silent: 5100 }],
     [2.4995, { kind: "peerRecovered", node: n2, silent: 5900 }],
   ),
@@ -198,7 +198,7 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
   events: [
     ...BEFORE,
     ...eventsHoursAgo(
-      [5, { kind: "setting", what: "move db to n2", by: n1, user: "alice" }],
+      [5, { kind: "setting", what: "move db to n2", by: n1, user: "root" }],
       [0.106, { kind: "peerDead", node: asNodeName("n2"), silent: 12_000 }],
       [0.106, {
         kind: "link",
