@@ -30,6 +30,9 @@ const COMMON_FROM = 8;
 /** A command refers to an earlier command if they share this many other options. */
 const SHARED_FROM = 2;
 
+/** A paragraph of more characters is printed only for the first command that has it. */
+const REPEATED_FROM = 200;
+
 const isSame = (one: CommandOption) => (other: CommandOption): boolean =>
   formatOptionUsage(one) === formatOptionUsage(other) && one.help === other.help;
 
@@ -67,8 +70,11 @@ function helpOf(
   const [usage = ""] = formatCommandHelp(command);
   // An example without arguments only repeats the usage.
   const examples = command.examples.some(({ args }) => args) ? formatCommandExamples(command) : [];
-  const details = command.details.replace(`\n\n${EDIT_NOTE}`, "");
-  return [usage, `${command.summary}.`, details, options.join("\n"), examples.join("\n")]
+  const details = command.details.split("\n\n").filter((text) => text !== EDIT_NOTE).map((text) => {
+    const first = earlier.find(({ details }) => details.split("\n\n").includes(text));
+    return first && text.length > REPEATED_FROM ? `See also hb ${first.name}.` : text;
+  });
+  return [usage, `${command.summary}.`, ...details, options.join("\n"), examples.join("\n")]
     .filter((text) => text !== "").join("\n\n");
 }
 
