@@ -191,8 +191,8 @@ export const FENCE_DEVICE_SCHEMA = {
     "0.1.0",
     delays,
     0,
-    "A fixed delay before fencing a target. To decide a fence race, set a delay for the " +
-      "node that should survive.",
+    "A fixed delay before fencing a target. To let the active node win a fence race, use " +
+      "priority_delay instead.",
     "0s",
   ),
   random_delay: optionalKey(
