@@ -1,5 +1,6 @@
 /** `hb install`: installs or removes this executable, its systemd units and its support files. */
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "../../daemon/mod.ts";
+import { RESOURCES_TARGET } from "../../engine/executor/mod.ts";
 import type { FileToInstall } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { type Command, type CommandRegistry, DEFAULT_CONFIG_PATH } from "../command.ts";
@@ -176,6 +177,8 @@ async function uninstallAll(
     await removeCommandSymlinks(job) ??
     await removeToolClients(job);
   if (closed !== null) return closed;
+  // The target outlives hb.service. The command fails if an earlier run has removed it.
+  if (!job.isTrial) await io.runTool(["systemctl", "stop", RESOURCES_TARGET]);
   for (const file of [...await filesOf(job, commands), INSTALLED_EXECUTABLE]) {
     const found = await io.whatIsInPlace(file);
     if (!found.ok) return `Cannot read ${file.path}: ${found.problem}`;
@@ -296,6 +299,8 @@ async function removeToolClients(job: HbInstallContext): Promise<InstallStepErro
     const problem = await removeInstalledFile(job, path);
     if (problem !== null) return problem;
   }
+  // rmdir keeps a directory that has other files.
+  if (names.ok && !job.isTrial) await job.io.runTool(["rmdir", CRM_COMMANDS_FALLBACK_DIRECTORY]);
   return null;
 }
 

@@ -53,10 +53,11 @@ hostScenario(
       "systemctl enable --now nginx\n",
     );
     assertEquals(
-      await n2.shell("ls /etc/hb /usr/local/bin/hb /usr/local/libexec/hb/* 2>/dev/null || true"),
+      await n2.shell("ls /etc/hb /usr/local/bin/hb /usr/local/libexec/hb 2>/dev/null || true"),
       "/etc/hb:\ncluster.toml\nkeys\n",
     );
     assertEquals(await n2.shell("find /usr/sbin -lname /usr/local/bin/hb"), "");
+    assertEquals(await n2.shell("systemctl list-units --no-legend --state=active 'hb*'"), "");
   },
 );
 

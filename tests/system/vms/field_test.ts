@@ -1,0 +1,58 @@
+/** `deno task field-test` on guests with firewalld, under Debian's SELinux policy in enforcing mode. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { DenialWatch } from "../field/denials.ts";
+import { fieldTestIn } from "../field/in_lab.ts";
+import { VM_IMAGE_DIRECTORY } from "./lab/image.ts";
+import { scenario, VIP } from "./lab/scenario.ts";
+
+/** It replaces `setsebool -P`, which compiles the policy for many minutes under emulation. */
+const ALLOW_EXECMEM = `[Unit]
+Before=hb.service
+[Service]
+Type=oneshot
+ExecStart=/bin/sh -c 'cd /sys/fs/selinux; echo 1 >booleans/allow_execmem; echo 1 >commit_pending_bools'
+[Install]
+WantedBy=multi-user.target
+`;
+
+/**
+ * The guests boot in permissive mode, because their first boot created unlabelled files. The image
+ * lacks the runlevel links, without which Debian cannot enable a unit that has an init script.
+ */
+const ENFORCE = `
+cat >/etc/systemd/system/execmem.service
+uname -n >/etc/hostname; restorecon /etc/hostname
+sed -i s/^SELINUX=.*/SELINUX=enforcing/ /etc/selinux/config
+mkdir -p /etc/systemd/system/firewalld.service.d
+printf '[Service]\\nTimeoutStartSec=10min\\n' >/etc/systemd/system/firewalld.service.d/slow.conf
+rm /etc/init.d/nginx /etc/init.d/auditd
+systemctl enable execmem auditd firewalld
+find /etc /root /var /tmp -xdev -context '*:unlabeled_t:*' -print0 | restorecon -0 -f -
+setenforce 1
+systemctl start execmem auditd firewalld`;
+
+const PROVOKE_DENIAL = `
+echo secret >/var/www/html/denied
+chcon -t shadow_t /var/www/html/denied
+systemctl restart nginx
+curl -s http://127.0.0.1/denied`;
+
+scenario(
+  "the field test passes with firewalld and SELinux in enforcing mode, and notices a denial",
+  { kernelOptions: "security=selinux noautorelabel" },
+  async (lab) => {
+    await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE, ALLOW_EXECMEM)));
+    const task = await fieldTestIn(lab.space, lab.room, `${VM_IMAGE_DIRECTORY}/key`);
+    const hosts = lab.guests.map(({ number }) => `root@192.168.1.${number}`);
+    const { code, output } = await task(...hosts, "--vip", VIP, "--slow", "20", "--destroy");
+    assertEquals(code, 0);
+    assertMatch(output, /^hb field test: passed$/m);
+    assertMatch(output, /^node2: .*firewalld on, .*SELinux enforcing$/m);
+
+    const watch = await DenialWatch.start(lab.guest(1));
+    assertMatch(await lab.guest(1).sh(PROVOKE_DENIAL), /403 Forbidden/);
+    await watch.collect();
+    assertEquals(watch.verdict().state, "FAILED");
+    assertMatch(watch.verdict().note, /scontext=httpd_t tcontext=shadow_t/);
+  },
+);
