@@ -9,13 +9,16 @@ export class Bug extends Error {
 
 /** Checks an invariant. @throws {Bug} if the condition is false. */
 export function assert(condition: unknown, message: string): asserts condition {
-  if (!condition) throw new Bug(message);
+  if (condition) return;
+  const bug = new Bug(message);
+  Error.captureStackTrace(bug, assert);
+  throw bug;
 }
 
-/** Formats an error and its top stack frame on one line. */
+/** Formats an error on one line, with its top stack frame in hb's own files. */
 export function describeBug(error: unknown): string {
   if (!(error instanceof Error)) return sanitize(`a ${typeof error} was thrown: ${String(error)}`);
-  const place = /^\s*at (.*)$/m.exec(error.stack ?? "")?.[1];
+  const place = /^\s*at (.*\bfile:.*)$/m.exec(error.stack ?? "")?.[1];
   return sanitize(`${error.name}: ${error.message}`) + (place === undefined ? "" : ` at ${place}`);
 }
 

@@ -11,5 +11,6 @@ export function assertNotMatch(actual: string, expected: RegExp, msg?: string): 
 export function assertStringIncludes(actual: string, expected: string, msg?: string): void;
 export function assertLess<T>(actual: T, expected: T, msg?: string): void;
 export function assertLessOrEqual<T>(actual: T, expected: T, msg?: string): void;
+export function assertThrows(fn: () => unknown, type?: ErrorConstructor, includes?: string): Error;
 export function fail(msg?: string): never;
 export function equal(a: unknown, b: unknown): boolean;
