@@ -125,6 +125,7 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
     "config diff": async () => (await import("./config/config_history.ts")).configDiffCommand,
     "config rollback": async () =>
       (await import("./config/config_history.ts")).configRollbackCommand,
+    "config schema": async () => (await import("./config/config_schema.ts")).configSchemaCommand,
     apply: async () => (await import("./config/apply.ts")).applyCommand,
     set: async () => (await import("./config/apply.ts")).setConfigValueCommand,
     "node add": async () => (await import("./setup/node_add.ts")).nodeAddCommand,

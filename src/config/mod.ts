@@ -104,6 +104,7 @@ export { redactToml } from "./secrets/redact_toml.ts";
 export { restoreComments, withoutComments } from "./toml/comments.ts";
 export { restoreSecrets } from "./secrets/restore_secrets.ts";
 export { withAllDefaults } from "./build/all_defaults.ts";
+export { buildConfigJsonSchema } from "./json_schema.ts";
 export { formatConfigAsToml } from "./print.ts";
 export {
   buildConfigKeyReference,

@@ -80,15 +80,20 @@ function keyReference(
   field: ConfigKeySchema<unknown>,
 ): Omit<ConfigKeyDocumentation, "form" | "like"> {
   const { read, absent, about, otherwise } = field;
-  const value = "value" in absent ? encodeTomlValue(read, absent.value) : undefined;
-  const isNothing = value === undefined || (typeof value === "object" && isEmpty(value));
+  const value = defaultTomlValueOf(field);
   const usual = otherwise !== undefined
     ? { text: otherwise, isValue: false }
-    : isNothing
+    : value === undefined
     ? null
     : { text: formatTomlValue(value), isValue: true };
   const needed = "add" in absent ? absent.add : null;
   return { key, about, usual, needed, example: read.form?.example };
 }
 
-const isEmpty = (value: object): boolean => Object.keys(value).length === 0;
+/** Returns a key's default as in the file, or undefined if it has none or is empty. */
+export function defaultTomlValueOf(
+  { read, absent }: ConfigKeySchema<unknown>,
+): TomlValue | undefined {
+  const value = "value" in absent ? encodeTomlValue(read, absent.value) : undefined;
+  return typeof value === "object" && Object.keys(value).length === 0 ? undefined : value;
+}

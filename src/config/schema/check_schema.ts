@@ -53,7 +53,11 @@ const statusCode = tomlIntegerReader(200, 599);
 const statusCodes: TomlValueReader<readonly (number | undefined)[]> = withConfigValueHelp(
   (tree, reading) =>
     tree.kind === "array" ? tomlListReader(statusCode)(tree, reading) : [statusCode(tree, reading)],
-  { is: "HTTP status code, or a list of them", example: 200 },
+  {
+    is: "HTTP status code, or a list of them",
+    example: 200,
+    anyOf: [statusCode.form, { item: statusCode.form ?? {} }],
+  },
 );
 
 const bodyText = tomlStringReader(

@@ -173,6 +173,9 @@ export const fenceAgentReader = withTomlEncoder<FenceAgentRef>(writeFenceAgent, 
   example: "fence_ipmilan",
 });
 
+const SCALARS = ["string", "number", "boolean"].map((type) => ({ json: { type } }));
+const PARAM_SHAPES = [...SCALARS, { item: { anyOf: SCALARS } }];
+
 /**
  * Reads a fence device's name for a node, such as an outlet number or the name of a virtual
  * machine.
@@ -184,7 +187,7 @@ export const fencePlugReader: TomlValueReader<string> = withConfigValueHelp((tre
     reading,
     "it must be the node's plug or port name on the device, on one line",
   );
-}, { is: "single-line string", example: "7" });
+}, { is: "single-line string", example: "7", anyOf: PARAM_SHAPES });
 
 /** Reads one element of a command: the program or an argument. */
 export const commandArgumentReader = tomlStringReader(
@@ -220,7 +223,7 @@ export const agentParamReader: TomlValueReader<string> = withConfigValueHelp((tr
     case "table":
       return rejectTomlValue(tree, reading, `a parameter must be ${PARAM}`);
   }
-}, { is: PARAM, example: "value" });
+}, { is: PARAM, example: "value", anyOf: PARAM_SHAPES });
 
 /** Joins a list into the space-separated string that agents expect. */
 function listParam(tree: TomlArrayTree, reading: TomlReadContext): string | undefined {

@@ -165,7 +165,12 @@ export function resourceSetsReader(
     }
     const read = asTable(tree, reading) as DecodedTomlTable<typeof schema> | undefined;
     return read && { ...NOTHING, ...read } as ParsedConstraintResourceSet;
-  }, { is: "list of names, or a set table (see below)", example: ["web", "db"], keys: schema }));
+  }, {
+    is: "list of names, or a set table (see below)",
+    example: ["web", "db"],
+    keys: schema,
+    anyOf: [names.form, asTable.form],
+  }));
 }
 
 const NOTHING = { role: null, action: null, score: null, isList: false };

@@ -23,7 +23,7 @@ export interface TomlValueReader<Value> {
   readonly form?: ConfigValueHelp;
 }
 
-/** Describes the valid values of a key, for `hb help config`. */
+/** Describes the valid values of a key, for `hb help config` and the JSON Schema. */
 export interface ConfigValueHelp {
   /**
    * A description of the valid values, such as `time from 10ms to 1m`. Absent for a nested table.
@@ -34,6 +34,14 @@ export interface ConfigValueHelp {
   /** The schema of the table, or of each table in a list of tables. */
   readonly keys?: TomlTableSchema;
   readonly isMany?: boolean;
+  /** The JSON Schema of a scalar that is not just any string. */
+  readonly json?: object;
+  /** The items of a list. */
+  readonly item?: ConfigValueHelp;
+  /** The values of a table with arbitrary keys. */
+  readonly entry?: ConfigValueHelp;
+  /** The alternatives, if the value has several shapes. */
+  readonly anyOf?: readonly (ConfigValueHelp | undefined)[];
 }
 
 /** Converts a value from `ClusterConfig` to its TOML value. A result of undefined omits the key. */
@@ -290,7 +298,7 @@ export function tableArrayReader<Value>(
       `Cannot use [${reading.what}]: this table can be repeated, so it needs double ` +
         `brackets: [[${reading.what}]]`,
     );
-  }, { ...read.form, isMany: true });
+  }, { ...read.form, isMany: true, item: read.form ?? {} });
 }
 
 /**
@@ -320,7 +328,11 @@ export function freeFormTableReader<Value>(
       return [key, read(value, { what: `${what}.${key}`, problems })];
     });
     return Object.fromEntries(values);
-  }, { is: `table; each value: ${read.form?.is}`, example: { name: read.form?.example ?? "" } });
+  }, {
+    is: `table; each value: ${read.form?.is}`,
+    example: { name: read.form?.example ?? "" },
+    entry: read.form ?? {},
+  });
 }
 
 /** Declares an optional table with arbitrary keys, which is empty by default. */
@@ -353,6 +365,7 @@ export function tomlListReader<Value>(
     {
       is: `list; each item: ${read.form?.is}`,
       example: [read.form?.example ?? ""],
+      item: read.form ?? {},
       ...read.form?.keys === undefined ? {} : { keys: read.form.keys, isMany: true },
     },
   );

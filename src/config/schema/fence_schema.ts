@@ -40,7 +40,11 @@ const panic: TomlValueReader<"reboot" | "off" | readonly (string | undefined)[]>
       tree.kind === "array"
         ? tomlListReader(commandArgumentReader)(tree, reading)
         : OFF_OR_REBOOT(tree, reading),
-    { is: '"reboot", "off", or a list with a program and its arguments', example: "off" },
+    {
+      is: '"reboot", "off", or a list with a program and its arguments',
+      example: "off",
+      anyOf: [OFF_OR_REBOOT.form, { item: {} }],
+    },
   );
 
 export const FENCING_SCHEMA = {
@@ -110,6 +114,7 @@ const fencedNodes: TomlValueReader<ParsedFenceTargets> = withConfigValueHelp((tr
 }, {
   is: "list of node names, or a table that maps node names to plugs",
   example: { node1: "7", node2: "8" },
+  anyOf: [{ item: {} }, { entry: fencePlugReader.form ?? {} }],
 });
 
 const DELAYS = freeFormTableReader(DELAY, () => null);
@@ -121,7 +126,11 @@ const DELAYS = freeFormTableReader(DELAY, () => null);
 const delays = withTomlEncoder<Millis | Readonly<Record<string, Millis | undefined>>>(
   (delays) => DELAYS.write?.(delays),
   (tree, reading) => (tree.kind === "table" ? DELAYS : DELAY)(tree, reading),
-  { is: `${DELAY.form?.is}, or a table with a time for each target node`, example: "5s" },
+  {
+    is: `${DELAY.form?.is}, or a table with a time for each target node`,
+    example: "5s",
+    anyOf: [DELAY.form, DELAYS.form],
+  },
 );
 
 export const FENCE_DEVICE_SCHEMA = {

@@ -47,5 +47,6 @@ export const baudRateReader: TomlValueReader<number> = withConfigValueHelp(
   {
     is: `one of ${BAUD_RATES.join(", ")}`,
     example: 19200,
+    json: { enum: BAUD_RATES },
   },
 );

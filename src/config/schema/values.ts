@@ -39,7 +39,7 @@ export const tomlBooleanReader: TomlValueReader<boolean> = withConfigValueHelp(
     tree.kind === "boolean"
       ? tree.value
       : rejectTomlValue(tree, reading, "it must be true or false, unquoted"),
-  { is: "true or false", example: true },
+  { is: "true or false", example: true, json: { type: "boolean" } },
 );
 
 export function tomlIntegerReader(low: number, high: number): TomlValueReader<number> {
@@ -50,7 +50,7 @@ export function tomlIntegerReader(low: number, high: number): TomlValueReader<nu
         tree.value <= high
         ? tree.value
         : rejectTomlValue(tree, reading, `it must be a ${is}, unquoted`),
-    { is, example: Math.max(low, 1) },
+    { is, example: Math.max(low, 1), json: { type: "integer", minimum: low, maximum: high } },
   );
 }
 
@@ -67,7 +67,16 @@ export function tomlScoreReader(low: number): TomlValueReader<Score> {
     const isScore = tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
       tree.value <= INFINITY;
     return isScore ? tree.value : rejectTomlValue(tree, reading, `it must be a ${is}`);
-  }, { is, example: 100 });
+  }, {
+    is,
+    example: 100,
+    anyOf: [tomlIntegerReader(low, INFINITY).form, {
+      json: {
+        type: "string",
+        pattern: `^[+${low < 0 ? "-" : ""}]?[Ii][Nn][Ff][Ii][Nn][Ii][Tt][Yy]$`,
+      },
+    }],
+  });
 }
 
 /** Reads one of `words`. A value in `unsupported` is rejected as not supported yet. */
@@ -88,7 +97,11 @@ export function tomlChoiceReader<const Word extends string>(
       ? formatSpellingSuggestion(found, words)
       : `; in hb this is "${foreign}"`;
     return rejectTomlValue(tree, reading, `it must be one of ${allowed}${hint}`);
-  }, { is: words.length === 1 ? allowed : `one of ${allowed}`, example: words[0] ?? "" });
+  }, {
+    is: words.length === 1 ? allowed : `one of ${allowed}`,
+    example: words[0] ?? "",
+    json: { enum: words },
+  });
 }
 
 const UNITS: Readonly<Record<string, Millis>> = {
@@ -99,6 +112,8 @@ const UNITS: Readonly<Record<string, Millis>> = {
   d: 86_400_000,
 };
 
+const TIME_PART = /(\d+(?:\.\d+)?)(ms|s|m|h|d)/;
+const TIME_PARTS = new RegExp(`${TIME_PART.source}(?: +(?=\\d))?`, "gy");
 const USUAL_TIMES = ["5s", "1s"];
 
 /**
@@ -135,7 +150,14 @@ export function tomlDurationReader(
     }
     reading.problems.noteSyntax(newerDuration(found));
     return isWithin(found) ? millis : rejectTomlValue(tree, reading, `it must be a ${is}`);
-  }, { is, example: USUAL_TIMES.find(isWithin) ?? low });
+  }, {
+    is,
+    example: USUAL_TIMES.find(isWithin) ?? low,
+    json: {
+      type: "string",
+      pattern: `^(${[`(${TIME_PART.source} *)+`, ...Object.keys(words)].join("|")})$`,
+    },
+  });
 }
 
 /**
@@ -158,7 +180,7 @@ export function newerDuration(text: string): NewerSyntax | null {
 
 /** Parses a duration into milliseconds. Returns null if `value` is not a valid duration. */
 export function parseDurationMillis(value: string): Millis | null {
-  const parts = [...value.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)(?: +(?=\d))?/gy)];
+  const parts = [...value.matchAll(TIME_PARTS)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== value) return null;
   return Math.round(
     parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (UNITS[unit] ?? 0), 0),

@@ -1,0 +1,22 @@
+/** `hb config schema`: prints the JSON Schema of cluster.toml. */
+import { buildConfigJsonSchema } from "../../config/mod.ts";
+import type { Command } from "../command.ts";
+import { ExitCode } from "../exit_code.ts";
+
+export const configSchemaCommand: Command = {
+  name: "config schema",
+  operands: "",
+  summary: "Print a JSON Schema of cluster.toml for editors",
+  details:
+    "With the schema, an editor completes, describes and checks keys. Only hb check also finds\n" +
+    "conflicts between keys. For Taplo or Even Better TOML, save it as cluster.schema.json\n" +
+    "and begin cluster.toml with this line:\n" +
+    "  #:schema ./cluster.schema.json\n\n" +
+    "The RPM and the deb install the schema as /usr/share/hb/cluster.schema.json.",
+  examples: [{ args: "", purpose: "Print the schema" }],
+  options: [],
+  run: (_given, io) => {
+    io.print(JSON.stringify(buildConfigJsonSchema(), null, 2).split("\n"));
+    return ExitCode.done;
+  },
+};
