@@ -1,26 +1,27 @@
 /**
- * `deno task build [--target=ARCHITECTURE]`: builds `dist/hb`, or `dist/hb-ARCHITECTURE` for
- * another architecture or on macOS.
+ * `deno task build [--target=ARCHITECTURE] [--runtime=official|fallback]`: builds `dist/hb`, or
+ * `dist/hb-ARCHITECTURE` for another architecture or on macOS.
  */
 import { parseArgs } from "@std/cli";
 import type { BuildInfo } from "../src/cli/build_info.ts";
 import { exitWithError, runCommand } from "./command.ts";
-import { makeExecutable } from "./executable.ts";
+import { makeExecutable, runtimeNamed } from "./executable.ts";
 import { ROOT } from "./suite.ts";
 import { crossBuildSuffixOf, isNative, targetNamed } from "./target.ts";
 
 if (Deno.build.os === "windows") exitWithError("Cannot build on Windows; use WSL or a Linux host");
 
+const USAGE = "Usage: deno task build [--target=ARCHITECTURE] [--runtime=official|fallback]";
 const options = parseArgs(Deno.args, {
-  string: ["target"],
-  unknown: (argument) =>
-    exitWithError(`Invalid argument: ${argument}\nUsage: deno task build [--target=ARCHITECTURE]`),
+  string: ["target", "runtime"],
+  unknown: (argument) => exitWithError(`Invalid argument: ${argument}\n${USAGE}`),
 });
 const target = targetNamed(options.target);
+const runtime = runtimeNamed(options.runtime);
 const name = `hb${crossBuildSuffixOf(target)}`;
 const binary = `${ROOT}/dist/${name}`;
 
-const way = await makeExecutable({ name, sources: ROOT, info: await buildInfo(), target });
+const way = await makeExecutable({ name, sources: ROOT, info: await buildInfo(), target, runtime });
 
 const megabytes = ((await Deno.stat(binary)).size / 1e6).toFixed(1);
 const { code, output } = isNative(target)

@@ -6,6 +6,7 @@
  * 2. `deno compile` joins the bundle to Deno's runtime, `denort`. Normally the Deno that runs this
  *    task downloads its own denort, or uses $DENORT_BIN. If the download fails, the build uses the
  *    fallback runtime from npm, with the Deno of the same version.
+ * 3. The source maps and the third-party licenses are written beside the executable.
  */
 import { pathToFileURL } from "node:url";
 import type { BuildInfo } from "../src/cli/build_info.ts";
@@ -16,6 +17,9 @@ import {
   FALLBACK_NPM_PACKAGE,
   fallbackWarning,
 } from "./denort.ts";
+import { bundledLibraries } from "./libraries.ts";
+import { licensesPathOf, thirdPartyLicenses } from "./licenses/notices.ts";
+import { mapsPathOf, takeMaps, writeMaps } from "./source_maps.ts";
 import { ROOT } from "./suite.ts";
 import { type BuildTarget, targetNamed, targetOfExecutable } from "./target.ts";
 import { V8_FLAGS } from "./v8_flags.ts";
@@ -23,6 +27,14 @@ import { V8_FLAGS } from "./v8_flags.ts";
 const CACHE = `${ROOT}/.cache`;
 /** Without this timeout, a download would hang behind a firewall that drops packets. */
 const DOWNLOAD_TIMEOUT_MS = 180_000;
+
+const RUNTIMES = ["official", "fallback"] as const;
+type Runtime = typeof RUNTIMES[number];
+
+/** Parses the value of `--runtime`, and exits if it is invalid. */
+export const runtimeNamed = (given: string | undefined): Runtime | undefined =>
+  given === undefined ? undefined : RUNTIMES.find((name) => name === given) ??
+    exitWithError(`Invalid runtime: ${given}; expected ${RUNTIMES.join(" or ")}`);
 
 export interface ExecutableOptions {
   /** The executable's file name in dist/. */
@@ -32,6 +44,8 @@ export interface ExecutableOptions {
   readonly info: BuildInfo;
   /** The architecture to build for. The default is this host's. */
   readonly target?: BuildTarget;
+  /** The only acceptable runtime. By default, the fallback replaces an unavailable official one. */
+  readonly runtime?: Runtime;
 }
 
 /** Builds dist/NAME. @returns a description of the embedded runtime. */
@@ -40,16 +54,30 @@ export async function makeExecutable(options: ExecutableOptions): Promise<string
   await Deno.mkdir(`${ROOT}/dist`, { recursive: true });
   const bundled = await bundle(options);
   const fresh = `${ROOT}/dist/${options.name}.new`;
-  const { target = targetNamed() } = options;
-  const way = await compileWithOfficialRuntime(bundled, fresh, target) ??
-    await compileWithNpm(bundled, fresh, target);
+  const { target = targetNamed(), runtime } = options;
+  const libraries = await bundledLibraries(options.sources);
+  const maps = takeMaps(bundleDirectory(options.name), options.sources, libraries);
+  const official = runtime === "fallback"
+    ? null
+    : await compileWithOfficialRuntime(bundled, fresh, target);
+  if (official === null && runtime === "official") {
+    exitWithError(
+      "Cannot build with the official runtime. Build on a host with internet access, or set " +
+        `DENORT_BIN. To accept Deno ${FALLBACK_DENO_VERSION} from a third party, use --runtime=fallback.`,
+    );
+  }
+  const way = official ?? await compileWithNpm(bundled, fresh, target);
   if (targetOfExecutable(fresh) !== target) {
     await Deno.remove(fresh);
     exitWithError(
       `Cannot build for ${target.name}: the runtime in $DENORT_BIN has another architecture`,
     );
   }
-  await Deno.rename(fresh, `${ROOT}/dist/${options.name}`);
+  const executable = `${ROOT}/dist/${options.name}`;
+  const deno = official === null ? FALLBACK_DENO_VERSION : Deno.version.deno;
+  await Deno.writeTextFile(licensesPathOf(executable), thirdPartyLicenses(libraries, deno));
+  writeMaps(mapsPathOf(executable), { ...options.info, deno, maps });
+  await Deno.rename(fresh, executable);
   return way;
 }
 
@@ -117,6 +145,7 @@ async function bundle({ name, sources, info }: ExecutableOptions): Promise<strin
     "--quiet",
     "--minify",
     "--code-splitting",
+    "--sourcemap=external",
     "--import-map",
     `${own}.import_map.json`,
     "--outdir",

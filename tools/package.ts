@@ -1,14 +1,14 @@
-/**
- * `deno task package [rpm|deb] [--release=N] [--target=ARCHITECTURE]`: builds hb, its packages and
- * their checksums.
- */
+/** `deno task package`: builds hb, its packages and their checksums, and can sign them. */
 import { parseArgs } from "@std/cli";
 import { basename } from "node:path";
 import project from "../deno.json" with { type: "json" };
 import { runOrThrow } from "../src/cli/demo/lab/command.ts";
 import { exitWithError, runCommand } from "./command.ts";
+import { FALLBACK_DENO_VERSION, fallbackWarning } from "./denort.ts";
+import { runtimeNamed } from "./executable.ts";
 import { buildDeb } from "./package/deb.ts";
 import { buildRpm } from "./package/rpm.ts";
+import { mapsPathOf, readMaps } from "./source_maps.ts";
 import { ROOT } from "./suite.ts";
 import { crossBuildSuffixOf, targetNamed } from "./target.ts";
 
@@ -16,7 +16,8 @@ const FORMATS = [
   { name: "rpm", build: buildRpm, tool: "rpmbuild", from: "rpm-build (RHEL) or rpm (Debian)" },
   { name: "deb", build: buildDeb, tool: "dpkg-deb", from: "dpkg" },
 ] as const;
-const USAGE = "Usage: deno task package [rpm|deb] [--release=N] [--target=ARCHITECTURE]";
+const USAGE = "Usage: deno task package [rpm|deb] [--release=N] [--target=ARCHITECTURE]\n" +
+  "  [--runtime=official|fallback] [--sign=KEY] [--maintainer='NAME <EMAIL>'] [--vendor=NAME] [--url=URL]";
 
 if (Deno.build.os !== "linux") {
   exitWithError("Cannot build the packages on this operating system; use a Linux host");
@@ -25,7 +26,7 @@ if (Deno.build.os !== "linux") {
 const refuse = (argument: string): never =>
   exitWithError(`Invalid argument: ${argument}\n${USAGE}`);
 const given = parseArgs(Deno.args, {
-  string: ["release", "target"],
+  string: ["release", "target", "runtime", "sign", "maintainer", "vendor", "url"],
   unknown: (argument) => FORMATS.some(({ name }) => name === argument) || refuse(argument),
 });
 const releaseText = given.release ?? "1";
@@ -33,11 +34,28 @@ const release = /^[1-9]\d{0,14}$/.test(releaseText)
   ? Number(releaseText)
   : refuse(`--release=${releaseText}`);
 const target = targetNamed(given.target);
+const { sign: key, maintainer, vendor, url } = given;
+for (const [name, value] of Object.entries({ sign: key, maintainer, vendor, url })) {
+  if (value !== undefined && !/^\S\P{Cc}*$/u.test(value)) refuse(`--${name}=${value}`);
+}
+if (url !== undefined && !/^https?:\/\/\S+$/.test(url)) refuse(`--url=${url}`);
+// A signature vouches for the contents, so a failed download must not change them.
+const runtime = runtimeNamed(given.runtime) ?? (key === undefined ? undefined : "official");
 const named = FORMATS.filter(({ name }) => Deno.args.includes(name));
 const formats = named.length > 0 ? named : FORMATS;
 for (const { name, tool, from } of formats) {
   if ((await runCommand([tool, "--version"])).code === 0) continue;
   exitWithError(`Cannot build the ${name} package: ${tool} is missing; install ${from}\n${USAGE}`);
+}
+if (key !== undefined) {
+  const { code, output } = await runCommand(["gpg", "--list-secret-keys", "--", key]);
+  if (code !== 0) exitWithError(`Cannot sign with the key ${key}:\n${output.trim()}`);
+  const needsRpmsign = formats.some(({ name }) => name === "rpm");
+  if (needsRpmsign && (await runCommand(["rpmsign", "--version"])).code !== 0) {
+    exitWithError(
+      "Cannot sign the RPM: rpmsign is missing; install rpm-sign (RHEL) or rpm (Debian)",
+    );
+  }
 }
 
 // Always rebuild, so that the executable and the support files come from the same sources.
@@ -47,6 +65,7 @@ const built = await runCommand([
   "--quiet",
   "build",
   `--target=${target.name}`,
+  ...runtime === undefined ? [] : [`--runtime=${runtime}`],
 ], {
   cwd: ROOT,
   inheritOutput: true,
@@ -65,6 +84,10 @@ const options = {
   release,
   gzipLevel: 6,
   directory,
+  key,
+  maintainer,
+  vendor,
+  url,
 };
 const names: string[] = [];
 for (const { build } of formats) {
@@ -72,4 +95,22 @@ for (const { build } of formats) {
 }
 const sums = await runOrThrow(["env", "-C", directory, "sha256sum", executable, ...names]);
 await Deno.writeTextFile(`${directory}/${checksums}`, sums);
-for (const name of [...names, checksums]) console.log(`Built dist/${name}`);
+names.push(checksums);
+await Deno.remove(`${directory}/${checksums}.asc`).catch(() => {});
+if (key !== undefined) {
+  const argv = [
+    "gpg",
+    "--armor",
+    "--detach-sign",
+    `--local-user=${key}`,
+    `${directory}/${checksums}`,
+  ];
+  await runOrThrow(argv).catch((error: Error) => exitWithError(error.message));
+  names.push(`${checksums}.asc`);
+}
+for (const name of names) console.log(`Built dist/${name}`);
+if (
+  runtime === undefined && readMaps(mapsPathOf(options.executable)).deno === FALLBACK_DENO_VERSION
+) {
+  console.error(`${fallbackWarning(new Date())}\n  To fail instead, add --runtime=official.`);
+}

@@ -1,16 +1,24 @@
-/** The files, scripts and description that the RPM and the Debian package share. */
+/** The files and the description that the RPM and the Debian package share. */
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
+import { runOrThrow } from "../../src/cli/demo/lab/command.ts";
 import {
   buildAuxiliaryInstallFiles,
   INSTALLED_EXECUTABLE,
   RPM_DEB_INSTALL_LAYOUT,
 } from "../../src/cli/install/installed_files.ts";
 import { allCommands } from "../../src/cli/mod.ts";
+import { buildConfigJsonSchema } from "../../src/config/mod.ts";
+import { FALLBACK_DENO_VERSION } from "../denort.ts";
+import { licensesPathOf } from "../licenses/notices.ts";
+import { licensesIn } from "../licenses/section.ts";
+import { mapsPathOf, readMaps } from "../source_maps.ts";
+import { ROOT } from "../suite.ts";
 import { type BuildTarget, targetOfExecutable } from "../target.ts";
-import functions from "./scripts.sh" with { type: "text" };
+import { type ChangelogEntry, parseChangelog } from "./changelog.ts";
 
 export interface PackageOptions {
+  /** The build's source maps and licenses must be beside it. */
   readonly executable: string;
   readonly version: string;
   /** The package release number, which orders packages of the same version. */
@@ -22,16 +30,37 @@ export interface PackageOptions {
   readonly gzipLevel: number;
   /** The output directory. */
   readonly directory: string;
+  /** The GnuPG key that signs the RPM. */
+  readonly key?: string;
+  readonly maintainer?: string;
+  readonly vendor?: string;
+  readonly url?: string;
+}
+
+export interface PackageFacts {
+  /** The version of the embedded runtime. */
+  readonly deno: string;
+  readonly description: readonly string[];
+  /** An SPDX expression for everything in the executable. */
+  readonly license: string;
+  readonly licenseFiles: Readonly<Record<"LICENSE" | "NOTICE" | "THIRD-PARTY-LICENSES", string>>;
+  readonly changelog: readonly ChangelogEntry[];
 }
 
 export const PACKAGE_SUMMARY = "High availability cluster manager";
-export const PACKAGE_DESCRIPTION: readonly string[] = [
+const DESCRIPTION: readonly string[] = [
   "hb monitors a cluster of Linux hosts, and moves virtual IPs and services to",
   "another host after a failure. It replaces Heartbeat, Pacemaker and keepalived.",
 ];
 /** An SPDX expression for hb's source. */
-export const PACKAGE_LICENSE = "MIT";
-export const MINIMUM_GLIBC = "2.27";
+export const SOURCE_LICENSE = "MIT";
+/** The copyright holder in LICENSE, who stands in for a maintainer that was not given. */
+export const AUTHORS = "The hb authors";
+
+/** Formats the fields that have a value, as both an RPM spec and a deb's control file have them. */
+export const formatFields = (fields: Readonly<Record<string, string | undefined>>): string =>
+  Object.entries(fields).flatMap(([name, value]) => value === undefined ? [] : `${name}: ${value}`)
+    .join("\n");
 
 /**
  * Converts hb's version to a package version by replacing "-" with "~", so that rpm and dpkg sort
@@ -47,12 +76,6 @@ export function packageTarget({ executable }: PackageOptions): BuildTarget {
 
 export const isConfigFile = (path: string): boolean => path.startsWith("/etc/");
 
-/**
- * Returns a package install or removal script that defines the shell functions of scripts.sh and
- * then runs `call`.
- */
-export const maintainerScript = (call: string): string => `set -e\n${functions}\n${call}\n`;
-
 export async function writeFile(
   path: string,
   content: string | Uint8Array,
@@ -66,36 +89,85 @@ export async function writeFile(
   await Deno.chmod(path, mode);
 }
 
-const readProjectFile = (name: string): Promise<string> =>
-  Deno.readTextFile(new URL(`../../${name}`, import.meta.url));
+export const readProjectFile = (name: string): string => Deno.readTextFileSync(`${ROOT}/${name}`);
+
+/** Returns the paths of all files below a directory, relative to it. */
+const filesBelow = (directory: string): readonly string[] =>
+  [...Deno.readDirSync(directory)].flatMap(({ name, isDirectory }) =>
+    isDirectory ? filesBelow(`${directory}/${name}`).map((path) => `${name}/${path}`) : [name]
+  ).sort();
+
+/** Returns the facts that both formats state about the package. */
+export function describePackage({ executable, version, release }: PackageOptions): PackageFacts {
+  const { deno } = readMaps(mapsPathOf(executable));
+  const thirdParty = Deno.readTextFileSync(licensesPathOf(executable));
+  const others = licensesIn(thirdParty).map((name) => / OR /.test(name) ? `(${name})` : name);
+  const runtime = deno === FALLBACK_DENO_VERSION
+    ? `This build contains the fallback runtime, Deno ${deno} from a third party.`
+    : `This build contains the runtime of Deno ${deno}.`;
+  const current = `${packageVersion(version)}-${release}`;
+  return {
+    deno,
+    description: [...DESCRIPTION, runtime],
+    license: [...new Set([SOURCE_LICENSE, ...others.sort()])].join(" AND "),
+    licenseFiles: {
+      LICENSE: readProjectFile("LICENSE"),
+      NOTICE: readProjectFile("NOTICE"),
+      "THIRD-PARTY-LICENSES": thirdParty,
+    },
+    changelog: parseChangelog(readProjectFile("CHANGELOG.md"), current, new Date()),
+  };
+}
+
+/** The empty directories of the package, with the modes that hb and its units give them. */
+export const DIRECTORY_MODES: Readonly<Record<string, number>> = {
+  "/etc/hb": 0o755,
+  "/var/lib/hb": 0o750,
+};
+export const DOCUMENTS = "/usr/share/doc/hb";
+const DATA = "/usr/share/hb";
 
 /**
- * Writes the package's files below `root`, and returns their installed paths. NOTICE is installed
- * beside the license file, which begins with `license.header`.
+ * Writes the package's files below `root`, and returns their installed paths.
+ * @param own the texts that differ between the formats, by path. Texts named .gz are compressed.
  */
 export async function stageFiles(
   root: string,
   { executable, version }: PackageOptions,
-  license: { readonly path: string; readonly header: string },
+  own: Readonly<Record<string, string>>,
 ): Promise<readonly string[]> {
-  const files = [
-    { ...INSTALLED_EXECUTABLE, path: RPM_DEB_INSTALL_LAYOUT.executable },
-    ...await buildAuxiliaryInstallFiles(
-      RPM_DEB_INSTALL_LAYOUT,
-      await allCommands(),
-      version,
-      () => Promise.resolve(true),
+  const auxiliary = await buildAuxiliaryInstallFiles(
+    RPM_DEB_INSTALL_LAYOUT,
+    await allCommands(),
+    version,
+    () => Promise.resolve(true),
+  );
+  const examples = filesBelow(`${ROOT}/config`).filter((name) => !/^hb.*\.service$/.test(name));
+  const texts: readonly (readonly [path: string, text: string])[] = [
+    ...auxiliary.map(({ path, text }) =>
+      [path.includes("/man/") ? `${path}.gz` : path, text!] as const
     ),
-    { path: license.path, mode: 0o644, text: license.header + await readProjectFile("LICENSE") },
-    { path: `${dirname(license.path)}/NOTICE`, mode: 0o644, text: await readProjectFile("NOTICE") },
+    ...examples.map((name) =>
+      [`${DOCUMENTS}/examples/${name}`, readProjectFile(`config/${name}`)] as const
+    ),
+    [`${DATA}/cluster.schema.json`, `${JSON.stringify(buildConfigJsonSchema(), null, 2)}\n`],
+    ...Object.entries(own),
   ];
-  return await Promise.all(files.map(async ({ path, mode, text }) => {
-    const content = text ?? await Deno.readFile(executable);
-    const isManPage = path.startsWith(`${RPM_DEB_INSTALL_LAYOUT.share}/man/`);
-    const installed = isManPage ? `${path}.gz` : path;
-    await writeFile(root + installed, isManPage ? gzipSync(content) : content, mode);
-    return installed;
-  }));
+  const files: readonly (readonly [path: string, content: string | Uint8Array, mode: number])[] = [
+    [RPM_DEB_INSTALL_LAYOUT.executable, await Deno.readFile(executable), INSTALLED_EXECUTABLE.mode],
+    [mapsPathOf(`${DATA}/hb`), await Deno.readFile(mapsPathOf(executable)), 0o644],
+    ...texts.map(([path, text]) =>
+      [path, path.endsWith(".gz") ? gzipSync(text, { level: 9 }) : text, 0o644] as const
+    ),
+  ];
+  for (const [path, content, mode] of files) await writeFile(root + path, content, mode);
+  // The packages store the directories' modes, which must not depend on the builder's umask.
+  for (const path of Object.keys(DIRECTORY_MODES)) {
+    await Deno.mkdir(root + path, { recursive: true });
+  }
+  await runOrThrow(["find", root, "-type", "d", "-exec", "chmod", "00755", "{}", "+"]);
+  for (const [path, mode] of Object.entries(DIRECTORY_MODES)) await Deno.chmod(root + path, mode);
+  return files.map(([path]) => path);
 }
 
 export async function inTemporaryDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {

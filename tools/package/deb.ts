@@ -1,48 +1,74 @@
 /** Builds the deb with dpkg-deb. */
 import { runOrThrow } from "../../src/cli/demo/lab/command.ts";
+import { debChangelog } from "./changelog.ts";
 import {
+  AUTHORS,
+  describePackage,
+  DOCUMENTS,
+  formatFields,
   inTemporaryDirectory,
   isConfigFile,
-  maintainerScript,
-  MINIMUM_GLIBC,
-  PACKAGE_DESCRIPTION,
-  PACKAGE_LICENSE,
   PACKAGE_SUMMARY,
   type PackageOptions,
   packageTarget,
   packageVersion,
+  readProjectFile,
   stageFiles,
   writeFile,
 } from "./contents.ts";
+import { RECOMMENDED, REQUIRED } from "./dependencies.ts";
+import { maintainerScript } from "./scripts.ts";
 
 const SCRIPTS: Readonly<Record<string, string>> = {
   preinst: 'if [ "$1" = install ]; then before_install; fi',
-  postinst: 'if [ "$1" = configure ]; then after_install; fi',
+  postinst: 'case "$1" in configure) after_install ;; triggered) prepare_host ;; esac',
   prerm: 'if [ "$1" = remove ]; then before_removal; fi',
   postrm: 'case "$1" in remove) reload_units ;; purge) purge ;; esac',
 };
 
-/** A deb's control file has no license field, so the copyright file states it. */
-const COPYRIGHT = {
-  path: "/usr/share/doc/hb/copyright",
-  header: `License: ${PACKAGE_LICENSE}
-
-`,
-} as const;
+/** One program of each package that replaces hb's links, which return after its removal. */
+const TRIGGERS: readonly string[] = ["crm_mon", "crm_node", "crm", "pcs"];
 
 /** Builds the Debian package, and returns its path. */
 export function buildDeb(options: PackageOptions): Promise<string> {
+  const { maintainer = AUTHORS, vendor, url } = options;
   const version = `${packageVersion(options.version)}-${options.release}`;
   const architecture = packageTarget(options).debianName;
   const output = `${options.directory}/hb_${version}_${architecture}.deb`;
   return inTemporaryDirectory(async (root) => {
-    const paths = await stageFiles(root, options, COPYRIGHT);
-    const kibibytes = parseInt(await runOrThrow(["du", "-sk", "--apparent-size", root]));
+    const { description, license, licenseFiles, changelog } = describePackage(options);
+    const { LICENSE, ...notices } = licenseFiles;
+    const documents = Object.entries({
+      ...notices,
+      // A control file has no license field.
+      copyright: `License: ${license}\n\nhb's source is under the license below. ` +
+        `THIRD-PARTY-LICENSES has the others.\n` +
+        `See also /usr/share/common-licenses/Apache-2.0 and /usr/share/common-licenses/LGPL-2.1.\n\n${LICENSE}`,
+      "changelog.gz": readProjectFile("CHANGELOG.md"),
+      "changelog.Debian.gz": debChangelog(changelog, maintainer),
+    }).map(([name, text]) => [`${DOCUMENTS}/${name}`, text]);
+    const paths = await stageFiles(root, options, Object.fromEntries(documents));
+    const control = formatFields({
+      Package: "hb",
+      Version: version,
+      Architecture: architecture,
+      Maintainer: maintainer,
+      Origin: vendor,
+      Homepage: url,
+      "Installed-Size": (await runOrThrow(["du", "-sk", "--apparent-size", root])).split("\t")[0],
+      Depends: REQUIRED.flatMap(([, name]) => name ?? []).join(", "),
+      Recommends: RECOMMENDED.flatMap(([, name]) => name ?? []).join(", "),
+      Suggests: "fence-agents, resource-agents",
+      Section: "admin",
+      Priority: "optional",
+      Description: [PACKAGE_SUMMARY, ...description].join("\n "),
+    });
     const summed = paths.filter((path) => !isConfigFile(path)).map((path) => path.slice(1));
     const metadata = {
-      control: control(version, architecture, kibibytes),
+      control: `${control}\n`,
       conffiles: `${paths.filter(isConfigFile).join("\n")}\n`,
       md5sums: await runOrThrow(["env", "-C", root, "md5sum", ...summed]),
+      triggers: TRIGGERS.map((name) => `interest-noawait /usr/sbin/${name}\n`).join(""),
     };
     for (const [name, text] of Object.entries(metadata)) {
       await writeFile(`${root}/DEBIAN/${name}`, text, 0o644);
@@ -50,25 +76,9 @@ export function buildDeb(options: PackageOptions): Promise<string> {
     for (const [name, call] of Object.entries(SCRIPTS)) {
       await writeFile(`${root}/DEBIAN/${name}`, `#!/bin/sh\n${maintainerScript(call)}`, 0o755);
     }
-    // Set the directories' modes explicitly. They are stored in the package, so they must not
-    // depend on the builder's umask.
-    await runOrThrow(["find", root, "-type", "d", "-exec", "chmod", "00755", "{}", "+"]);
+    await runOrThrow(["chmod", "00755", `${root}/DEBIAN`]);
     const compression = ["-Zgzip", `-z${options.gzipLevel}`];
     await runOrThrow(["dpkg-deb", "--root-owner-group", ...compression, "--build", root, output]);
     return output;
   });
 }
-
-const control = (version: string, architecture: string, kibibytes: number): string =>
-  `Package: hb
-Version: ${version}
-Architecture: ${architecture}
-Maintainer: The hb authors
-Installed-Size: ${kibibytes}
-Depends: libc6 (>= ${MINIMUM_GLIBC}), libgcc-s1 | libgcc1, passwd, systemd
-Suggests: fence-agents, resource-agents
-Section: admin
-Priority: optional
-Description: ${PACKAGE_SUMMARY}
- ${PACKAGE_DESCRIPTION.join("\n ")}
-`;

@@ -1,4 +1,5 @@
-# Functions for the scripts of both packages. The build appends the call.
+# Functions for the scripts of both packages. scripts.ts copies those that a script calls, so
+# separate them with empty lines, use none inside, and define each before its callers.
 
 has_systemd() { [ -d /run/systemd/system ] && ! systemd-detect-virt --quiet --chroot; }
 
@@ -56,11 +57,16 @@ before_install() {
   fi
 }
 
+# The links in /usr/sbin are not files of the package, which would conflict with Pacemaker's.
+prepare_host() {
+  /usr/bin/hb install --from-package ||
+    echo "warning: Installation incomplete: fix the error above, then run: hb install" >&2
+}
+
 # A refused reload never becomes a restart, because a restart can move resources. The files are
 # installed by now, so a failure would only leave the package database inconsistent.
 after_install() {
-  /usr/bin/hb install --from-package ||
-    echo "warning: Installation incomplete: fix the error above, then run: hb install" >&2
+  prepare_host
   reload_units
   for unit in $(daemons); do
     reload_daemon "$unit" ||

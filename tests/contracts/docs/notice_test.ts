@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { PACKAGE_LICENSE } from "../../../tools/package/contents.ts";
+import { SOURCE_LICENSE } from "../../../tools/package/contents.ts";
 import { readSources } from "../sources.ts";
 
 const files = await readSources();
@@ -11,9 +11,9 @@ Deno.test("the translated files that NOTICE lists are gone", () => {
   assertEquals(named.filter((name) => files.some(({ path }) => path.startsWith(name))), []);
 });
 
-Deno.test("README.md, LICENSE and NOTICE name each license of the packages", () => {
+Deno.test("README.md, LICENSE and NOTICE name each license of hb's source", () => {
   for (const name of ["README.md", "LICENSE", "NOTICE"]) {
-    const missing = PACKAGE_LICENSE.split(" AND ").filter((id) => !textOf(name).includes(id));
+    const missing = SOURCE_LICENSE.split(" AND ").filter((id) => !textOf(name).includes(id));
     assertEquals(missing, [], name);
   }
 });

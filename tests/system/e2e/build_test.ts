@@ -1,8 +1,9 @@
 /** The build in a user's home directory, and on other operating systems. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
-import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type ProgramResult, runCommand } from "../../../tools/command.ts";
 import { FALLBACK_DENO_VERSION, FALLBACK_NPM_PACKAGE } from "../../../tools/denort.ts";
+import { mapsPathOf } from "../../../tools/source_maps.ts";
 import { ROOT } from "../../../tools/suite.ts";
 import { withCheckout } from "./checkout.ts";
 
@@ -13,19 +14,40 @@ function runOn(os: string, cwd: string, script: string, ...args: string[]): Prom
   return runCommand([Deno.execPath(), "eval", code, ...args], { cwd });
 }
 
-Deno.test("a build on macOS cross-compiles, also in a path that a URL must escape", () =>
+/** Makes the command in `file` throw, and returns the number of that line. */
+function plantBug(file: string): number {
+  const lines = Deno.readTextFileSync(file).split("\n");
+  const index = lines.findIndex((line) => line.startsWith("  run: ")) + 1;
+  Deno.writeTextFileSync(file, lines.toSpliced(index, 0, 'throw new Error("planted");').join("\n"));
+  return index + 1;
+}
+
+Deno.test("a build on macOS cross-compiles, also in a path that a URL must escape, and its bugs can be traced", () =>
   withCheckout(async (home) => {
     const runtime = `.cache/denort-${FALLBACK_DENO_VERSION}`;
     await Deno.mkdir(`${home}/hb/.cache`);
     await Deno.symlink(`${ROOT}/${runtime}`, `${home}/hb/${runtime}`);
+    const line = plantBug(`${home}/hb/src/cli/config/keygen.ts`);
     const { code, output } = await runOn("darwin", `${home}/hb`, "tools/build.ts");
     assertEquals(code, 0, output);
     assertStringIncludes(output, `Not started, because this host is not ${Deno.build.arch} Linux`);
     // The commit is "unknown" outside git, and "source" if the build information was not replaced.
-    assertStringIncludes(
-      await runOrThrow([`${home}/hb/dist/hb-${Deno.build.arch}`, "version"]),
-      "unknown",
+    const hb = `${home}/hb/dist/hb-${Deno.build.arch}`;
+    assertStringIncludes(await runOrThrow([hb, "version"]), "unknown");
+
+    const log = (await runCommand([hb, "keygen"], { env: { HB_DEBUG: "1" } })).output;
+    const trace = (text: string) =>
+      runLabCommand([Deno.execPath(), "run", "-A", `${ROOT}/tools/trace.ts`, mapsPathOf(hb)], text);
+    const traced = await trace(log);
+    assertEquals(traced.code, 0, traced.output);
+    assertMatch(
+      traced.output,
+      new RegExp(`Error: planted at .*\\(src/cli/config/keygen\\.ts:${line}:`),
     );
+    assertMatch(traced.output, /^ +at .*src\/cli\/mod\.ts:\d+:/m);
+    const foreign = await trace(log.replaceAll(/-[A-Z\d]{8}\.js/g, "-AAAAAAAA.js"));
+    assertEquals(foreign.code, 1);
+    assertStringIncludes(foreign.output, "another build");
   }));
 
 Deno.test("a task that cannot run on an operating system names the alternative", async () => {

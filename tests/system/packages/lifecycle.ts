@@ -32,6 +32,7 @@ import {
   RPM_PACKAGE_MANAGER,
   runAndAssertNoWarnings,
   uploadPackage,
+  uploadReleasedPackage,
 } from "./rpm_and_dpkg.ts";
 
 const problem = await bootProblem();
@@ -69,23 +70,31 @@ for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
         assertEquals(probe.firstFrom("n2", began), null);
       };
 
-      // Upgrade twice: from the last release's standalone executable to package 1, and then to
-      // package 2.
-      for (const release of [1, 2]) {
-        await uploadPackage(n1, manager, release);
+      // Go from the last release's standalone executable to a new package, back to that release's
+      // package, and to a new package again.
+      for (const release of [2, null, 3]) {
+        if (release === null) await uploadReleasedPackage(n1, manager, OLD);
+        else await uploadPackage(n1, manager, release);
         await runAndAssertNoWarnings(n1, manager.install);
         await assertUndisturbed();
       }
-      printDowntime(probe, began, "two upgrades of the active node");
+      printDowntime(probe, began, "three package changes of the active node");
       assertMatch(await n1.shell("cat /etc/systemd/system/hb.service.old"), /# local\n$/);
       assertMatch(await n1.shell("man hb 2>&1"), /--from-package/);
       await assertInstallDefersToPackage(n1);
       assertEquals(await n1.shell(manager.verify), "");
+      assertEquals(await n1.shell("stat -c %a /etc/hb /var/lib/hb"), "755\n750\n");
+
+      // A stand-in for Pacemaker's package replaces a link, which returns after its removal.
+      await n1.shell("install -D /bin/true /root/other/usr/sbin/crm_mon");
+      await n1.shell(`${manager.installOther} && test ! -L /usr/sbin/crm_mon`);
+      await runAndAssertNoWarnings(n1, manager.removeOther);
+      await assertUndisturbed();
 
       // Downgrade the package while cluster.toml is invalid. The reload of hb.service must fail,
       // but its daemon must keep running. That failure must not prevent the reload of the other
       // service, hb@two.
-      await uploadPackage(n1, manager, 1);
+      await uploadPackage(n1, manager, 2);
       await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
       const output = await n1.shell(manager.install);
       assertMatch(output, /cluster\.toml:\d+:\d+: error[^]*Reload failed: hb\.service/);
@@ -134,13 +143,23 @@ async function assertFitsRhel8(host: BootedHost): Promise<void> {
 }
 
 /**
- * Builds hb from a fresh git clone, copies the packages and the executable to the hosts, and
- * deletes the clone.
+ * Builds hb from a fresh git clone and signs it with a new key, copies the packages, the executable
+ * and the public key to the hosts, and deletes the clone.
  */
 function uploadFromClone([n1, n2]: Pair): Promise<void> {
   return inTemporaryDirectory(async (clone) => {
     await runOrThrow(["git", "clone", "--quiet", "--depth=1", `file://${ROOT}`, clone]);
-    await runOrThrow(["env", "-C", clone, Deno.execPath(), "task", "package"]);
+    await Deno.mkdir(`${clone}/gnupg`, { mode: 0o700 });
+    const run = (...argv: string[]) =>
+      runOrThrow(["env", "-C", clone, `GNUPGHOME=${clone}/gnupg`, ...argv]);
+    try {
+      await run("gpg", "--batch", "--passphrase=", "--quick-generate-key", "Test key", "rsa2048");
+      await run(Deno.execPath(), "task", "package", "--sign=Test key", "--runtime=fallback");
+      await run("gpg", "--verify", "dist/SHA256SUMS.asc", "dist/SHA256SUMS");
+      await n1.write("/root/key", await run("gpg", "--armor", "--export"), 0o644);
+    } finally {
+      await run("gpgconf", "--kill", "gpg-agent");
+    }
     const checked = await runOrThrow([
       "env",
       "-C",
@@ -162,6 +181,11 @@ bareHostScenario(
   async (lab) => {
     const [n1, n2] = lab.hosts as Pair;
     await uploadFromClone([n1, n2]);
+    assertMatch(await n1.shell(`! rpm -K ${PACKAGE_PATH}`), /SIGNATURES NOT OK/);
+    assertMatch(
+      await n1.shell(`rpm --import /root/key && rpm -K ${PACKAGE_PATH}`),
+      /digests signatures OK/,
+    );
     await assertFitsRhel8(n1);
     const keys = await n1.shell("/root/hb keygen");
     const groups = [{

@@ -1,11 +1,14 @@
 /** Builds the packages, and runs the real rpm and dpkg on booted hosts. */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import project from "../../../deno.json" with { type: "json" };
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { inTemporaryDirectory, type PackageOptions } from "../../../tools/package/contents.ts";
 import { buildDeb } from "../../../tools/package/deb.ts";
 import { buildRpm } from "../../../tools/package/rpm.ts";
+import { ROOT } from "../../../tools/suite.ts";
 import { HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { RELEASE_COMMITS } from "../upgrade/release.ts";
 
 export interface PackageManager {
   readonly name: string;
@@ -14,6 +17,9 @@ export interface PackageManager {
   readonly install: string;
   readonly remove: string;
   readonly verify: string;
+  /** Shell commands that build and install, and that remove, a package with the files in /root/other. */
+  readonly installOther: string;
+  readonly removeOther: string;
 }
 
 export const PACKAGE_PATH = "/root/package";
@@ -35,6 +41,11 @@ export const RPM_PACKAGE_MANAGER: PackageManager = {
   install: `unshare --net rpm --upgrade --oldpackage --nodeps ${FORCE} ${PACKAGE_PATH}`,
   remove: `rpm --erase ${FORCE} hb`,
   verify: "rpm --verify --nodeps hb",
+  installOther:
+    `printf '%s\\n' 'Name: pacemaker-cli' 'Version: 1' 'Release: 1' 'Summary: -' 'License: -' \\
+      'AutoReqProv: no' %description %install 'cp -a /root/other/usr %{buildroot}' %files /usr/sbin/crm_mon >/root/other.spec
+    rpmbuild --quiet -bb /root/other.spec && rpm --install ${FORCE} $(rpm --eval %_rpmdir)/*/*.rpm`,
+  removeOther: `rpm --erase ${FORCE} pacemaker-cli`,
 };
 
 /**
@@ -47,6 +58,11 @@ export const DEB_PACKAGE_MANAGER: PackageManager = {
   install: `dpkg --no-triggers --path-include='*' --install ${PACKAGE_PATH}`,
   remove: "dpkg --no-triggers --remove hb",
   verify: "dpkg --verify hb",
+  installOther: `mkdir /root/other/DEBIAN
+    printf '%s\\n' 'Package: pacemaker-cli' 'Version: 1' 'Architecture: all' 'Maintainer: -' \\
+      'Replaces: pacemaker-cli-utils' 'Description: -' >/root/other/DEBIAN/control
+    dpkg-deb --build /root/other && dpkg --install /root/other.deb`,
+  removeOther: "dpkg --remove pacemaker-cli",
 };
 
 /** Packages dist/hb without compression, and copies the package to `PACKAGE_PATH` on the host. */
@@ -64,6 +80,24 @@ export function uploadPackage(
       directory,
     };
     await host.copy(await build(options), PACKAGE_PATH);
+  });
+}
+
+/** Packages the last release's executable with that release's tools, and copies it to the host. */
+export function uploadReleasedPackage(
+  host: BootedHost,
+  { name, build }: PackageManager,
+  executable: string,
+): Promise<void> {
+  return inTemporaryDirectory(async (directory) => {
+    const [version, commit] = Object.entries(RELEASE_COMMITS).at(-1)!;
+    await runOrThrow(["git", "-C", ROOT, "archive", `--output=${directory}/tar`, commit]);
+    await runOrThrow(["tar", "-C", directory, "-xf", `${directory}/tar`]);
+    const options = JSON.stringify({ executable, version, release: 1, gzipLevel: 0, directory });
+    const code = `import { ${build.name} as build } from "./tools/package/${name}.ts";
+      await Deno.rename(await build(${options}), "package");`;
+    await runOrThrow(["env", "-C", directory, Deno.execPath(), "eval", code]);
+    await host.copy(`${directory}/package`, PACKAGE_PATH);
   });
 }
 
