@@ -191,7 +191,8 @@ export const HEALTH_CHECK_SCHEMA = {
     tomlIntegerReader(1, 100),
     2,
     "The number of consecutive failed attempts after which the resource has failed. Without this " +
-      "key, a single instance may also return HTTP errors for 5s, or be slow for 30s.",
+      "key, hb confirms an HTTP error with four attempts in the next interval, and a single " +
+      "instance may return errors for 5s, or be slow for 30s.",
   ),
 };
 

@@ -85,6 +85,11 @@ export const DISTURBANCES: readonly Incident[] = [
     ({ lab }) => inject(1800, backend(lab, "status=502")),
   ),
   disturbance(
+    "flaky-backend",
+    "A shared backend fails one request in ten, for 90 s",
+    ({ lab }) => inject(90_000, backend(lab, "status=502&rate=0.1")),
+  ),
+  disturbance(
     "move",
     "Planned move",
     ({ manager, active, standby }) => active.shell(manager.moveTo(standby.name)),

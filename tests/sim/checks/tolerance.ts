@@ -22,6 +22,8 @@ export const limitsOf = (
 /** The tolerated packet loss on all nodes, and on one standby. */
 export const LINK_LOSS = 0.3;
 export const STANDBY_LOSS = 0.7;
+/** The tolerated share of requests that fail at random. */
+export const ERROR_RATE = 0.1;
 /** The tolerated length of a backend's failure. */
 export const BACKEND_RESTART: Millis = 2500;
 
@@ -43,6 +45,7 @@ export function reactionTo(fault: Fault, config: ClusterConfig, active: NodeName
       if (fault.stall === 0 && fault.lag < limits.none) return "none";
       return resemblesOneWayLink(fault, config) ? "failover" : "standby";
     }
+    case "backendFlaky":
     case "checkGlitch":
       return "none";
     case "backendDown":

@@ -157,7 +157,7 @@ export class SimulatedHost {
   #statusSeed = 0;
 
   constructor(
-    private readonly random: Random,
+    readonly random: Random,
     private readonly agentProfile: AgentProfile,
     readonly clock: HostClock,
   ) {

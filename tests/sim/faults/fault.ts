@@ -269,6 +269,7 @@ export function guaranteeRowsOf(
       return ["arbiterLost"];
     case "backendDown":
     case "backendSlow":
+    case "backendFlaky":
     case "checkGlitch":
     case "slowStart":
     case "startsFail":
@@ -315,6 +316,7 @@ export function describeFault(fault: Fault): string {
   switch (fault.kind) {
     case "backendDown":
     case "backendSlow":
+    case "backendFlaky":
     case "checkGlitch":
     case "slowStart":
     case "startsFail":

@@ -55,7 +55,9 @@ export function simulateHealthCheck(
   now: Instant,
 ): readonly [HealthCheckResult, Millis] {
   const isRefused = !host.running.has(id) || host.isWarmingUp(id, now);
-  const lacksBackend = host.faults.find("backendDown", id) !== undefined;
+  const flaky = host.faults.find("backendFlaky", id);
+  const lacksBackend = host.faults.find("backendDown", id) !== undefined ||
+    (flaky !== undefined && host.random.chance(flaky.rate));
   if (check?.command !== undefined && (isRefused || lacksBackend)) {
     return [{ verdict: "failed", cause: "exit", detail: "exit status 1" }, 20];
   }

@@ -13,6 +13,8 @@ export type ServiceFault =
     | { readonly kind: "backendDown" }
     /** The checked page times out, but the server still responds. */
     | { readonly kind: "backendSlow" }
+    /** Each attempt of the health check gets an error with the probability `rate`. */
+    | { readonly kind: "backendFlaky"; readonly rate: number }
     /** One attempt of the health check gets no response. */
     | { readonly kind: "checkGlitch" }
     /** After each start, the service fails its health check for `takes` milliseconds. */
@@ -61,6 +63,8 @@ export function describeServiceFault(fault: ServiceFault): string {
       return `the backend of ${where} is down`;
     case "backendSlow":
       return `the backend of ${where} is slow`;
+    case "backendFlaky":
+      return `the backend of ${where} fails ${100 * fault.rate}% of the requests`;
     case "checkGlitch":
       return `one check of ${where} fails`;
     case "slowStart":

@@ -11,7 +11,13 @@ import {
   type Millis,
   type NodeName,
 } from "../../../src/model/mod.ts";
-import { BACKEND_RESTART, limitsOf, LINK_LOSS, STANDBY_LOSS } from "../checks/tolerance.ts";
+import {
+  BACKEND_RESTART,
+  ERROR_RATE,
+  limitsOf,
+  LINK_LOSS,
+  STANDBY_LOSS,
+} from "../checks/tolerance.ts";
 import { IDEAL_HARDWARE } from "../cluster/cluster.ts";
 import type { Fault, ScheduledFault } from "../faults/fault.ts";
 import { parseConfigLines } from "./config.ts";
@@ -127,6 +133,13 @@ const HICCUPS: readonly ((scene: Scene) => Disturbance)[] = [
   ({ random, nodes }) => (
     { kind: "checkGlitch", nodes: [random.pick(nodes)], resource: APP, for: 1000 }
   ),
+  ({ random, nodes }) => ({
+    kind: "backendFlaky",
+    nodes: random.chance(0.5) ? nodes : [random.pick(nodes)],
+    resource: APP,
+    rate: ERROR_RATE,
+    for: 40_000,
+  }),
   ({ random, nodes }) => ({
     kind: random.pick(["backendDown", "backendSlow"] as const),
     nodes,

@@ -25,6 +25,9 @@ const ERROR_PATIENCE: Millis = 5000;
 const SLOW_PATIENCE: Millis = 30_000;
 const MAX_PATIENCE: Millis = 60_000;
 
+/** After an error response, the check makes this many attempts in the next interval. */
+export const ATTEMPTS_AFTER_ERROR = 4;
+
 /** The peers whose check fails. The value is true if the peer's server does not respond. */
 export type FailingPeers = ReadonlyMap<NodeName, boolean>;
 
@@ -53,6 +56,17 @@ export class CheckRecord {
     // A TLS error will not go away by waiting.
     if (!hasResponded(result) || result.cause === "tls") return;
     run.patience = Math.max(run.patience, result.isAlive ? SLOW_PATIENCE : ERROR_PATIENCE);
+  }
+
+  /**
+   * True if `result` is an error response within one interval of the first. If one request in ten
+   * fails, two in a row fail once in a hundred attempts. Five in a row are rare, and faster attempts
+   * find them in the same time.
+   */
+  mayBeSporadic(result: HealthCheckResult, check: HealthCheck, now: Instant): boolean {
+    const lasted = millisBetween(this.#run?.from ?? now, now);
+    return check.isPatient === true && result.verdict === "failed" && isWrongResponse(result) &&
+      lasted < check.interval * (1 - 0.5 / ATTEMPTS_AFTER_ERROR);
   }
 
   /** True if the last `fall` failed attempts got no response. */

@@ -36,7 +36,7 @@ import {
   shouldStopWaitingForHealthCheck,
 } from "./check_failures.ts";
 import { recentFailures } from "../failure/backoff.ts";
-import { CheckRecord, type FailingPeers } from "./check_record.ts";
+import { ATTEMPTS_AFTER_ERROR, CheckRecord, type FailingPeers } from "./check_record.ts";
 import { recordHealthCheckStatus } from "./check_status.ts";
 import { asWarning, onlyWarns, prove } from "./unproven_check.ts";
 import { interpretAgentOutcome } from "../agent/exit_status.ts";
@@ -304,7 +304,11 @@ export class HealthCheckScheduler {
     }
     const result = resultOf(end.outcome);
     if (result.verdict === "passed" && !result.isUntested && prove(watch.record)) this.owner.save();
-    watch.count = advanceRiseFallCounter(watch.count, result, watch.check);
+    if (watch.count.healthy && watch.recent.mayBeSporadic(result, watch.check, now)) {
+      watch.count = { healthy: true, streak: 1 };
+      const gain = watch.check.interval * (1 - 1 / ATTEMPTS_AFTER_ERROR);
+      watch.dueAt = Math.max(now, watch.dueAt - gain) as Instant;
+    } else watch.count = advanceRiseFallCounter(watch.count, result, watch.check);
     this.#compare(watch, result, now);
     if (watch.startup === null) this.#apply(watch, result, end, now);
     else this.#applyDuringStartup(watch, watch.startup, result, end, now);

@@ -67,6 +67,15 @@ Deno.test("a fault of the active instance moves only the address, after two atte
   }
 });
 
+Deno.test("sporadic errors move nothing, even if four requests in a row fail", () => {
+  for (const [inRow, actions] of [[2, []], [4, []], [5, ADDRESS_MOVE]] as const) {
+    const rig = stateless().boot();
+    let requests = 0;
+    rig.check = (node) => node === n1 && requests++ % (10 * inRow) < inRow ? ERROR : null;
+    assertEquals(rig.during(MINUTE), actions, `${inRow} errors in a row`);
+  }
+});
+
 Deno.test("the address moves once the other instance has recovered steadily", () => {
   const rig = stateless().boot();
   for (let flap = 0; flap < 5; flap++) {
