@@ -168,6 +168,8 @@ const open = () =>
       posix_spawn_file_actions_destroy: { parameters: ["buffer"], result: "i32" },
       waitpid: { parameters: ["i32", "buffer", "i32"], result: "i32" },
       mmap: { parameters: ["u64", "usize", "i32", "i32", "i32", "i64"], result: "u64" },
+      madvise: { parameters: ["u64", "usize", "i32"], result: "i32" },
+      munlock: { parameters: ["u64", "usize"], result: "i32" },
       mlock2: { parameters: ["u64", "usize", "u32"], result: "i32" },
       /** Only the self-fencing code in `panic.ts` may call this. */
       reboot: { parameters: ["i32"], result: "i32" },

@@ -6,6 +6,7 @@
  * V8 releases memory with a system call that fails on locked pages. V8 then aborts, sometimes only
  * after minutes. hb's systemd unit keeps V8's heap out of swap instead (MemorySwapMax=0).
  */
+import { readSections } from "./elf.ts";
 import { cInt, cString, lastSystemError, libc, O_CLOEXEC, O_WRONLY } from "./libc.ts";
 
 /** The normal and the real-time round-robin scheduling policy; see sched(7). */
@@ -99,6 +100,35 @@ export async function prefetchAndLockProgramPages(): Promise<void> {
   mapShell();
   const buffer = new Uint8Array(PIECE);
   for (const range of lockableMemoryRanges(ownMaps())) await readRange(range, buffer);
+  // Without the section table, the daemon only uses more memory.
+  await releaseUnusedSections().catch(() => {});
+}
+
+/**
+ * Only the dynamic loader reads the relocations, and only a crash of the runtime reads the tables
+ * that unwind the stack. Any other part of the executable may be needed for a failover.
+ */
+const UNUSED_SECTIONS = [".rela.dyn", ".eh_frame", ".eh_frame_hdr", ".gcc_except_table"];
+/** The largest page size of hb's processors. */
+const PAGE = 65536n;
+const MADV_DONTNEED = 4;
+
+async function releaseUnusedSections(): Promise<void> {
+  const executable = Deno.readLinkSync("/proc/self/exe");
+  const ranges = lockableMemoryRanges(ownMaps()).filter(({ file }) => file === executable);
+  for (const { name, offset, size } of await readSections("/proc/self/exe")) {
+    const range = ranges.find((one) =>
+      one.offset <= offset && offset + size <= one.offset + one.end - one.start
+    );
+    if (range === undefined || !UNUSED_SECTIONS.includes(name)) continue;
+    const address = range.start + offset - range.offset;
+    const start = (address + PAGE - 1n) / PAGE * PAGE;
+    const length = (address + size - start) / PAGE * PAGE;
+    if (length <= 0n) continue;
+    libc().munlock(start, length);
+    libc().madvise(start, length, MADV_DONTNEED);
+    libc().mlock2(start, length, MLOCK_ONFAULT);
+  }
 }
 
 async function readRange(

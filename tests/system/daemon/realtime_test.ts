@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { readSections } from "../../../src/host/system/elf.ts";
 
 /**
  * Runs a test process that requests real-time priority as the daemon does. Returns:
@@ -65,13 +66,16 @@ Deno.test("agents run at normal priority even if the real-time daemon lacks CAP_
 });
 
 // The executable is larger than an ordinary user's RLIMIT_MEMLOCK.
-Deno.test("prefetchAndLockProgramPages loads every page of the executable into memory", {
-  ignore: Deno.uid() !== 0,
-}, async () => {
-  const script = `
+Deno.test(
+  "prefetchAndLockProgramPages loads all of the executable but its relocations and unwind tables",
+  {
+    ignore: Deno.uid() !== 0,
+  },
+  async () => {
+    const script = `
     import { prefetchAndLockProgramPages } from "${
-    import.meta.resolve("../../../src/host/system/realtime.ts")
-  }";
+      import.meta.resolve("../../../src/host/system/realtime.ts")
+    }";
     const missing = () => {
       const parts = Deno.readTextFileSync("/proc/self/smaps").split(/^(?=[0-9a-f]+-[0-9a-f]+ )/m);
       const own = parts.filter((part) => part.split("\\n")[0].endsWith(Deno.execPath()));
@@ -82,9 +86,16 @@ Deno.test("prefetchAndLockProgramPages loads every page of the executable into m
     const before = missing();
     await prefetchAndLockProgramPages();
     console.log(JSON.stringify([before, missing()]));`;
-  const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["eval", "--ext=ts", script],
-  }).output();
-  const [before, after] = JSON.parse(new TextDecoder().decode(stdout));
-  assertEquals([before > 1000, after], [true, 0]);
-});
+    const { stdout } = await new Deno.Command(Deno.execPath(), {
+      args: ["eval", "--ext=ts", script],
+    }).output();
+    const [before, after] = JSON.parse(new TextDecoder().decode(stdout));
+    const unused = (await readSections(Deno.execPath()))
+      .filter(({ name }) => /^\.(rela\.dyn|eh_frame|gcc_except)/.test(name))
+      .map(({ size }) => Number(size) / 1024);
+    const total = unused.reduce((sum, size) => sum + size, 0);
+    // Both ends of a section are rounded to 64 KiB.
+    const isExact = after <= total && after >= total - 128 * unused.length;
+    assertEquals([before > after, after > 1000, isExact], [true, true, true], `${after} kB`);
+  },
+);
