@@ -1,89 +1,82 @@
-/** Measures the CPU time, memory and network traffic of an idle daemon. */
-import {
-  DemoLab,
-  type HbExecutableArgv,
-  labClusterToml,
-  type LabNode,
-  labNow,
-  sleepMillis,
-} from "../../src/cli/demo/lab/mod.ts";
-import type { BenchmarkRow } from "./table.ts";
+/**
+ * `deno task bench idle`: measures the processor time and the memory of the README's idle cluster,
+ * beside keepalived. See docs/reference/benchmarks.md.
+ */
+import { type HbExecutableArgv, sleepMillis } from "../../src/cli/demo/lab/mod.ts";
+import { exitWithError } from "../../tools/command.ts";
+import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
+import { BootedLab } from "../support/lab/booted_lab.ts";
+import { type ClusterManager, clusterManagers } from "./incidents/clusters.ts";
+import { setUpCluster } from "./incidents/trial.ts";
 
-const MEASURED = 20_000;
-const SETTLED = 5000;
-/** Clock ticks per second, the unit of CPU time in /proc. */
-const TICKS = 100;
+const MINUTE = 60_000;
 
-/** Measures both daemons of a two-node cluster while no client sends requests. */
-export async function measureIdleCost(hb: HbExecutableArgv): Promise<readonly BenchmarkRow[]> {
-  const lab = await DemoLab.open({ hb, nodes: 2 });
+/** Runs all clusters concurrently. V8 gets as many minutes to warm up as the measurement takes. */
+export async function compareIdleCost(
+  hb: HbExecutableArgv,
+  minutes: number,
+  baseline: string | undefined,
+): Promise<void> {
+  const problem = await bootProblem();
+  if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
+  const named = (name: string, executable: string): ClusterManager =>
+    clusterManagers(Deno.realPathSync(executable)).find((one) => one.name === name)!;
+  const managers = [
+    named("hb", hb[0]),
+    ...baseline === undefined ? [] : [{ ...named("hb", baseline), title: "baseline" }],
+    named("keepalived", hb[0]),
+  ];
+  const labs: BootedLab[] = [];
   try {
-    await lab.configure(labClusterToml({
-      nodes: lab.names,
-      directory: lab.directory,
-      defaults: 'monitor = "1s"',
-      groups: [{
-        name: "web",
-        address: "10.77.0.200",
-        agent: `lsb:${lab.service}`,
-        prefer: ["n1"],
-      }],
-    }));
-    lab.nodes.forEach((node) => node.start());
-    await Promise.all(lab.nodes.map((node) => node.sees("web", "n1", 30_000)));
-    await sleepMillis(SETTLED);
-    const rows = [];
-    for (const node of lab.nodes) rows.push(...await costs(node));
-    return rows;
+    while (labs.length < managers.length) labs.push(await BootedLab.open(hb, 2));
+    await Promise.all(labs.map((lab, index) => setUpCluster(lab, managers[index]!)));
+    console.error(`The clusters run. The result follows in ${2 * minutes} minutes.`);
+    await sleepMillis(minutes * MINUTE);
+    const rows = await Promise.all(
+      labs.flatMap(({ hosts }, index) =>
+        hosts.map((host) => measure(host, managers[index]!, minutes))
+      ),
+    );
+    console.log("Processor time in milliseconds per minute, and memory in MB");
+    console.table(Object.fromEntries(rows));
   } finally {
-    await lab.close();
+    await Promise.all(labs.map((lab) => lab.close()));
   }
 }
 
-async function costs(node: LabNode): Promise<readonly BenchmarkRow[]> {
-  const { pid } = node.daemon;
-  const role = node.name === "n1" ? "idle, active node, monitors every 1 s" : "idle, standby node";
-  const [before, began] = [await used(pid), labNow()];
-  await sleepMillis(MEASURED);
-  const [after, seconds] = [await used(pid), (labNow() - began) / 1000];
-  const share = (after.ticks - before.ticks) / TICKS / seconds * 100;
-  const status = await Deno.readTextFile(`/proc/${pid}/status`);
-  const smaps = await Deno.readTextFile(`/proc/${pid}/smaps_rollup`);
-  const megabytes = (text: string, field: string) =>
-    `${
-      (Number(new RegExp(`^${field}:\\s+(\\d+)`, "m").exec(text)?.[1] ?? 0) / 1024).toFixed(1)
-    } MB`;
-  return [
-    {
-      what: `${role}: CPU`,
-      hb: `${share.toFixed(2)} % of a core`,
-      aim: "≤ 0.5 %",
-    },
-    {
-      what: `${role}: memory`,
-      hb: `RSS ${megabytes(status, "VmRSS")}, RssAnon ${megabytes(status, "RssAnon")}, PSS ${
-        megabytes(smaps, "Pss")
-      }`,
-      aim: "",
-    },
-    {
-      what: `${role}: sent`,
-      hb: `${((after.packets - before.packets) / seconds).toFixed(1)} packets/s, ${
-        Math.round((after.bytes - before.bytes) / seconds)
-      } bytes/s`,
-      aim: "",
-    },
-  ];
+async function measure(
+  host: BootedHost,
+  { name, title }: ClusterManager,
+  minutes: number,
+): Promise<readonly [string, Record<string, number>]> {
+  const root = cgroupOf(host);
+  const [unit, nginx] = [name, "nginx"].map((one) => `${root}/system.slice/${one}.service`);
+  const groups = Object.entries({ unit, nginx, "whole host": root });
+  const times = (): readonly number[] =>
+    groups.map(([, group]) => field(`${group}/cpu.stat`, "usage_usec") / 1000);
+  const before = times();
+  await sleepMillis(minutes * MINUTE);
+  const used = times().map((after, index) => [
+    groups[index]![0],
+    Math.round((after - before[index]!) / minutes),
+  ]);
+  const daemons = (await host.shell(`pidof ${name}`)).trim().split(" ");
+  const megabytes = (key: string): number =>
+    Math.round(
+      daemons.map((pid) => field(`/proc/${host.init}/root/proc/${pid}/status`, `${key}:`))
+        .reduce((sum, kilobytes) => sum + kilobytes) / 1024,
+    );
+  const memory = { resident: megabytes("VmRSS"), private: megabytes("RssAnon") };
+  return [`${title}, ${host.name}`, { ...Object.fromEntries(used), ...memory }];
 }
 
-/** Returns the daemon's CPU time, and the packets and bytes that its host has sent on eth0. */
-async function used(pid: number): Promise<{ ticks: number; packets: number; bytes: number }> {
-  const stat = (await Deno.readTextFile(`/proc/${pid}/stat`)).split(") ")[1]?.split(" ") ?? [];
-  const eth0 = /eth0:\s*(.*)/.exec(await Deno.readTextFile(`/proc/${pid}/net/dev`))?.[1] ?? "";
-  const counters = eth0.split(/\s+/).map(Number);
-  return {
-    ticks: Number(stat[11]) + Number(stat[12]),
-    bytes: counters[8] ?? 0,
-    packets: counters[9] ?? 0,
-  };
+/** The directory of the cgroup that contains the host's units. */
+function cgroupOf({ init, name }: BootedHost): string {
+  const group = Deno.readTextFileSync(`/proc/${init}/cgroup`).match(/^0::(.*)\/init\.scope$/m);
+  const mount = Deno.readTextFileSync("/proc/mounts").match(/^\S+ (\S+) cgroup2 /m);
+  if (!group || !mount) throw new Error(`Cannot measure ${name} without cgroup v2`);
+  return `${mount[1]}${group[1]}`;
 }
+
+const field = (file: string, key: string): number =>
+  Number(new RegExp(`^${key}\\s+(\\d+)`, "m").exec(Deno.readTextFileSync(file))?.[1]);

@@ -1,9 +1,10 @@
 /**
- * `deno task bench [ROUNDS]` measures the client's downtime and the cost of an idle daemon, with
+ * `deno task bench [ROUNDS]` measures the client's downtime, with
  * the built executable at keepalive 200 ms and deadtime 1 s. It asserts nothing. Its subcommands are:
  * - `side-by-side [ROUNDS]` also runs the other cluster managers.
  * - `overload [MINUTES]` tries short deadtimes on a busy host.
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
+ * - `idle [MINUTES [EXECUTABLE]]` compares the cost of an idle cluster with keepalived's.
  * - `moves [MOVES [PROXY]]` counts the connections that planned work cuts, beside keepalived.
  * - `baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * - `systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
@@ -22,7 +23,7 @@ import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { compareWithBaseline } from "./against_baseline.ts";
 import { compareHealthChecks, HEALTH_CHECK_BENCHMARKS } from "./health_checks.ts";
 import { measureEngine } from "./engine_time.ts";
-import { measureIdleCost } from "./idle.ts";
+import { compareIdleCost } from "./idle.ts";
 import { compareIncidents } from "./incidents/compare.ts";
 import { BENCHMARK_CASES } from "./cases.ts";
 import { measureScheduler, measureSimulateCommand } from "./scheduler.ts";
@@ -44,6 +45,7 @@ const ROUNDS = 5;
 const BOOTED_ROUNDS = 3;
 const MOVES = 15;
 const MEMORY_MINUTES = 3;
+const IDLE_MINUTES = 5;
 
 const problem = await explainWhyHostCannotRunDemo();
 if (problem !== null) {
@@ -53,6 +55,10 @@ if (problem !== null) {
 const [first, second, third = BOOTED_ROUNDS] = Deno.args;
 if (first === "incidents") {
   await compareIncidents(HB, Deno.args.slice(1));
+  Deno.exit(0);
+}
+if (first === "idle" && Number(second ?? IDLE_MINUTES) > 0) {
+  await compareIdleCost(HB, Number(second ?? IDLE_MINUTES), Deno.args[2]);
   Deno.exit(0);
 }
 if (first === "moves" && Number(second ?? 20) >= 1) {
@@ -111,7 +117,8 @@ if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       "virtual-ips [COUNT...] | cold-starts [STARTS [NODES [DEADTIME]]] | engine | " +
-      "routed [ROUNDS] | incidents [OPTIONS] | {memory|memory-uncompiled} [MINUTES] | " +
+      "routed [ROUNDS] | incidents [OPTIONS] | idle [MINUTES [EXECUTABLE]] | " +
+      "{memory|memory-uncompiled} [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${HEALTH_CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);
@@ -129,8 +136,6 @@ for (const { what, aim, measure } of BENCHMARK_CASES) {
   }
   rows.push({ what, hb: formatMedianAndRange(found, rounds), aim });
 }
-note("idle");
-rows.push(...await measureIdleCost(HB));
 note("agent starts on a busy host");
 rows.push(...await measureSpawnDelay(rounds));
 note("the scheduler");
