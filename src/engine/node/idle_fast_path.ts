@@ -1,8 +1,8 @@
 /**
  * Speeds up `Node.step` on an idle node by skipping the full update of the node's state. In an idle
- * cluster, nearly every step handles a repeated heartbeat, an unchanged monitor result or the
- * heartbeat timer. This fast path only sends the heartbeat if it is due, and takes a third of the
- * time.
+ * cluster, nearly every step handles a repeated heartbeat, an unchanged monitor result, a ping reply
+ * or the heartbeat timer. This fast path only sends the heartbeat if it is due, and takes a third of
+ * the time.
  *
  * A node enters the fast path when all nodes are connected and a step has done nothing but send a
  * heartbeat. It leaves the fast path when new information arrives, or when a timeout such as a
@@ -30,6 +30,7 @@ import type { Leadership } from "../coordinator/mod.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 import type { Membership } from "../membership/mod.ts";
 import type { Outbox } from "./messaging/outbox.ts";
+import type { Safeguards } from "./safeguards/safeguards.ts";
 
 interface Parts {
   readonly change: ConfigActivationStateMachine;
@@ -38,6 +39,7 @@ interface Parts {
   readonly lifecycle: Lifecycle;
   readonly membership: Membership;
   readonly outbox: Outbox;
+  readonly safeguards: Pick<Safeguards, "isRoutineReply">;
 }
 
 /**
@@ -51,12 +53,9 @@ const FULL_STEP_HEARTBEATS = 5;
  * updating all its state.
  */
 const ROUTINE = ["keepalive", "agents"];
-/** The names of the timeouts that are reset whenever a peer's message arrives. */
-const PEER_TIMEOUTS = ["membership", "heartbeat requests"];
-/**
- * The kinds of engine input that may contain nothing new, such as a repeated heartbeat or an
- * unchanged monitor result.
- */
+/** The names of the timeouts that are reset whenever a peer's message or a ping reply arrives. */
+const PEER_TIMEOUTS = ["membership", "heartbeat requests", "ping nodes"];
+/** The kinds of engine input that may contain nothing new. */
 const MAY_REPEAT: readonly EngineInput["kind"][] = ["wake", "datagram", "agentFinished"];
 
 export class IdleFastPath {
@@ -99,9 +98,15 @@ export class IdleFastPath {
   begin(input: EngineInput, now: Instant): void {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
-    this.#hasNews = !mayRepeat(input);
+    this.#hasNews = !this.#mayRepeat(input);
     this.#hasNoMessage = input.kind === "sendTransfer" ? true : null;
     this.#version = executor.version;
+  }
+
+  #mayRepeat(input: EngineInput): boolean {
+    if (input.kind === "batch") return input.inputs.every((each) => this.#mayRepeat(each));
+    if (input.kind === "pingAnswered") return this.parts.safeguards.isRoutineReply(input.ping);
+    return MAY_REPEAT.includes(input.kind);
   }
 
   /**
@@ -184,9 +189,6 @@ export class IdleFastPath {
       membership.hasQuorumLease(now) && membership.areAllMutual;
   }
 }
-
-const mayRepeat = (input: EngineInput): boolean =>
-  input.kind === "batch" ? input.inputs.every(mayRepeat) : MAY_REPEAT.includes(input.kind);
 
 const isHeartbeatEffect = (effect: Effect): boolean =>
   effect.kind === "lease" ||

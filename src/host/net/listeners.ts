@@ -36,21 +36,26 @@ export interface UnitFamily {
 
 const MAX_OUTPUT = 4 * 1024 * 1024;
 
-// The kernel lists listening TCP sockets (state 0A) first, so sed quits before the connections.
-// State 07 is an unconnected UDP socket.
-const LIST_SOCKETS = `cd /proc/net && cat /proc/sys/net/ipv4/ip_local_port_range || exit
-for table in tcp tcp6; do
-  [ ! -e $table ] || sed -n '1d; / 0A /!q; s/^/tcp /p' $table || exit
-done
-for table in udp udp6; do
-  [ ! -e $table ] || sed -n '/:0000 07 /s/^/udp /p' $table || exit
-done`;
+// The kernel lists listening TCP sockets (state 0A) first, so awk never reads the connections.
+// State 07 is an unconnected UDP socket. A host without IPv6 lacks two of the tables.
+const LIST_SOCKETS = `BEGIN {
+  if ((getline < "/proc/sys/net/ipv4/ip_local_port_range") > 0) print
+  for (i = 1; i <= split("tcp tcp6 udp udp6", tables); i++) {
+    file = "/proc/net/" tables[i]
+    protocol = substr(tables[i], 1, 3)
+    while ((status = (getline < file)) > 0) {
+      if (protocol == "tcp" ? $4 == "0A" : /:0000 07 /) print protocol, $0
+      else if (protocol == "tcp" && $4 != "st") break
+    }
+    if (status < 0 && protocol == tables[i]) { print "cannot read " file; exit 1 }
+  }
+}`;
 
 /** Lists the listening sockets. A UDP socket on an ephemeral port is a client's, and is omitted. */
 export async function readListeningSockets(
   run: RunUtility,
 ): Promise<Result<readonly ListeningSocket[], string>> {
-  const { status, output } = await run(["sh", "-c", LIST_SOCKETS], MAX_OUTPUT);
+  const { status, output } = await run(["awk", LIST_SOCKETS], MAX_OUTPUT);
   const [range = "", ...lines] = output.split("\n");
   const [, low, high] = /^(\d+)\s+(\d+)$/.exec(range) ?? [];
   if (status !== 0 || low === undefined) {

@@ -9,7 +9,8 @@ import { libc } from "./libc.ts";
 const CLOCK_BOOTTIME = 7;
 const CLOCK_MONOTONIC = 1;
 
-const timespec = new BigInt64Array(2);
+/** The low halves of both 64-bit fields are enough for 136 years, and need no BigInt. */
+const timespec = new Uint32Array(new ArrayBuffer(16));
 
 /** Milliseconds since this host booted, with a fraction. */
 export const bootNow = (): Instant => asInstant(readClock(CLOCK_BOOTTIME));
@@ -19,8 +20,7 @@ export const monotonicNow = (): Millis => readClock(CLOCK_MONOTONIC);
 
 function readClock(clock: number): Millis {
   libc().clock_gettime(clock, timespec);
-  const [seconds = 0n, nanoseconds = 0n] = timespec;
-  return Number(seconds) * 1000 + Number(nanoseconds) / 1e6;
+  return (timespec[0] ?? 0) * 1000 + (timespec[2] ?? 0) / 1e6;
 }
 
 export function wallNow(): WallTime {

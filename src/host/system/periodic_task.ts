@@ -4,6 +4,7 @@
  * runs under the guard, and runs again after it has thrown.
  */
 import type { Millis } from "../../model/mod.ts";
+import { bootNow } from "./clock.ts";
 import { guard } from "./guard.ts";
 import { clearTimeout, setTimeout } from "./timers.ts";
 import { workQueue } from "./work_queue.ts";
@@ -15,6 +16,8 @@ import { workQueue } from "./work_queue.ts";
 type Job = (isCancelled: () => boolean) => Millis | Promise<Millis>;
 
 const DELAY_AFTER_BUG: Millis = 10_000;
+/** Waking an idle process costs more than most jobs, so long delays end on multiples of this. */
+const TICK: Millis = 500;
 
 /** Makes a synchronous job wait until the work queue has nothing more urgent. */
 export const inBackground = (job: () => Millis): Job => async (isCancelled) =>
@@ -48,7 +51,9 @@ export class PeriodicTask {
   runAfter(delay: Millis): void {
     clearTimeout(this.#timer);
     if (this.#isClosed || this.#currentRun !== null || delay === Infinity) return;
-    this.#timer = setTimeout(() => this.runNow(), delay);
+    const now = bootNow();
+    const shared = delay < TICK ? delay : Math.round((now + delay) / TICK) * TICK - now;
+    this.#timer = setTimeout(() => this.runNow(), shared);
   }
 
   /** Cancels the run in progress, and stops the task permanently. */

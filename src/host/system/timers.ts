@@ -9,11 +9,18 @@
 
 type Timer = ReturnType<typeof globalThis.setTimeout>;
 
+/** Deno resolves these globals by inspecting the stack, which takes longer than the call itself. */
+const native = {
+  setTimeout: globalThis.setTimeout,
+  clearTimeout: globalThis.clearTimeout,
+  setInterval: globalThis.setInterval,
+};
+
 /** The timers that may still fire. */
 const active = new Set<Timer>();
 
 export function setTimeout(callback: (value: void) => unknown, delay = 0): Timer {
-  const timer: Timer = globalThis.setTimeout(() => {
+  const timer: Timer = native.setTimeout.call(globalThis, () => {
     if (active.delete(timer)) callback();
   }, delay);
   active.add(timer);
@@ -21,19 +28,15 @@ export function setTimeout(callback: (value: void) => unknown, delay = 0): Timer
 }
 
 export function clearTimeout(timer: Timer | undefined): void {
-  if (timer !== undefined) active.delete(timer);
-  globalThis.clearTimeout(timer);
+  if (timer !== undefined && active.delete(timer)) native.clearTimeout.call(globalThis, timer);
 }
 
 export function setInterval(callback: () => unknown, interval: number): Timer {
-  const timer: Timer = globalThis.setInterval(() => {
+  const timer: Timer = native.setInterval.call(globalThis, () => {
     if (active.has(timer)) callback();
   }, interval);
   active.add(timer);
   return timer;
 }
 
-export function clearInterval(timer: Timer | undefined): void {
-  if (timer !== undefined) active.delete(timer);
-  globalThis.clearInterval(timer);
-}
+export const clearInterval = clearTimeout;

@@ -107,6 +107,7 @@ class Attempt {
     const url = check.http === undefined ? null : new URL(check.http);
     this.#phase = "setup";
     const startTls = url?.protocol === "https:" ? await tlsClientFor(check) : null;
+    if (this.#closed) throw new Error("the attempt has ended");
     this.#phase = "connect";
     const tcp = this.#own(await this.#connect(addresses));
     if (check.smtp !== undefined) {
@@ -152,7 +153,7 @@ class Attempt {
   }
 
   close(): void {
-    if (!this.#closed && this.#connection === null) this.#connecting.abort();
+    if (this.#phase === "connect" && this.#connection === null) this.#connecting.abort();
     if (this.#phase === "tls" && this.#handshake !== null) abortTlsHandshake(this.#handshake);
     this.#handshake = null;
     this.#closed = true;

@@ -86,7 +86,7 @@ export class StrayCandidateScanner {
   async #scan(isCancelled: () => boolean): Promise<Millis> {
     // The directory exists only if the host runs systemd (sd_booted(3)).
     if (statOrNull("/run/systemd/system") !== null) {
-      const units = await this.#units.scan(this.#resources);
+      const units = await this.#units.scan(this.#resources, (id) => this.#watched.has(id));
       if (isCancelled()) return Infinity;
       this.#note("units", units);
     }

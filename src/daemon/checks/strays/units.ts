@@ -36,14 +36,16 @@ export class ActiveOrEnabledSystemdUnitFinder {
    * timer and path units that can start those units.
    * @param resources all resources of the cluster. The full list is needed to recognize a socket or
    * timer unit that is itself a resource.
+   * @param isWatched must hold for one of the units, or systemd is not queried.
    */
   async scan(
     resources: readonly ResourceConfig[],
+    isWatched: (id: ResourceId) => boolean = () => true,
   ): Promise<Result<readonly StrayResource[], string>> {
     const managed = resources.flatMap(({ id, agent }) =>
       agent.class === "systemd" ? [{ id, unit: fullSystemdUnitName(agent.type) }] : []
     );
-    if (managed.length === 0) return ok([]);
+    if (!managed.some(({ id }) => isWatched(id))) return ok([]);
     const names = new Set(managed.map(({ unit }) => unit));
     const known = await this.#show([...names.union(new Set(this.#triggers))]);
     if (!known.ok) return known;

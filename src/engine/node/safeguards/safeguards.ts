@@ -33,6 +33,7 @@ import {
   NEVER,
   type NodeName,
   type NodeReport,
+  type PingNodeName,
   safetyPolicyOf,
   type SbdDaemonReport,
   truncateWithEllipsis,
@@ -144,6 +145,11 @@ export class Safeguards {
       case "watchdog":
         this.#watchdog.report = clipped(input.state);
     }
+  }
+
+  /** True if a reply from this ping node only postpones timeouts. */
+  isRoutineReply(ping: PingNodeName): boolean {
+    return this.#pings.states[ping] === true && !this.parts.membership.isolation.needsPeer;
   }
 
   #noteSbd(reports: readonly SbdDaemonReport[]): void {
