@@ -1,4 +1,7 @@
-/** `deno task field-test` on guests with firewalld, under Debian's SELinux policy in enforcing mode. */
+/**
+ * `deno task field-test` on guests under Debian's SELinux policy in enforcing mode. They run no
+ * firewalld, because that policy forbids it to answer root's own firewall-cmd.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { DenialWatch } from "../field/denials.ts";
 import { fieldTestIn } from "../field/in_lab.ts";
@@ -23,13 +26,11 @@ const ENFORCE = `
 cat >/etc/systemd/system/execmem.service
 uname -n >/etc/hostname; restorecon /etc/hostname
 sed -i s/^SELINUX=.*/SELINUX=enforcing/ /etc/selinux/config
-mkdir -p /etc/systemd/system/firewalld.service.d
-printf '[Service]\\nTimeoutStartSec=10min\\n' >/etc/systemd/system/firewalld.service.d/slow.conf
 rm /etc/init.d/nginx /etc/init.d/auditd
-systemctl enable execmem auditd firewalld
+systemctl enable execmem auditd
 find /etc /root /var /tmp -xdev -context '*:unlabeled_t:*' -print0 | restorecon -0 -f -
 setenforce 1
-systemctl start execmem auditd firewalld`;
+systemctl start execmem auditd`;
 
 const PROVOKE_DENIAL = `
 echo secret >/var/www/html/denied
@@ -38,7 +39,7 @@ systemctl restart nginx
 curl -s http://127.0.0.1/denied`;
 
 scenario(
-  "the field test passes with firewalld and SELinux in enforcing mode, and notices a denial",
+  "the field test passes with SELinux in enforcing mode, and notices a denial",
   { kernelOptions: "security=selinux noautorelabel" },
   async (lab) => {
     await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE, ALLOW_EXECMEM)));
@@ -47,7 +48,7 @@ scenario(
     const { code, output } = await task(...hosts, "--vip", VIP, "--slow", "20", "--destroy");
     assertEquals(code, 0);
     assertMatch(output, /^hb field test: passed$/m);
-    assertMatch(output, /^node2: .*firewalld on, .*SELinux enforcing$/m);
+    assertMatch(output, /^node2: .*SELinux enforcing$/m);
 
     const watch = await DenialWatch.start(lab.guest(1));
     assertMatch(await lab.guest(1).sh(PROVOKE_DENIAL), /403 Forbidden/);
