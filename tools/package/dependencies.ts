@@ -15,6 +15,7 @@ export const REQUIRED: readonly Dependency[] = [
   ["bash", null],
   ["coreutils", null],
   ["findutils", null],
+  ["gawk", null],
   ["grep", null],
   ["sed", null],
 ];
@@ -27,6 +28,5 @@ export const RECOMMENDED: readonly Dependency[] = [
   ["curl", "curl"], // hb setup's trial of an HTTPS check
   ["openssh-clients", "openssh-client"], // commands that act on other nodes
   ["openssl", "openssl"], // the expiry warning, and libssl for insecure checks
-  ["gawk", null], // hb rejoin
   ["logrotate", "logrotate"], // /etc/logrotate.d/hb
 ];
