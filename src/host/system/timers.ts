@@ -10,7 +10,7 @@
 type Timer = ReturnType<typeof globalThis.setTimeout>;
 
 /** Deno resolves these globals by inspecting the stack, which takes longer than the call itself. */
-const native = {
+export const nativeTimers = {
   setTimeout: globalThis.setTimeout,
   clearTimeout: globalThis.clearTimeout,
   setInterval: globalThis.setInterval,
@@ -20,7 +20,7 @@ const native = {
 const active = new Set<Timer>();
 
 export function setTimeout(callback: (value: void) => unknown, delay = 0): Timer {
-  const timer: Timer = native.setTimeout.call(globalThis, () => {
+  const timer: Timer = nativeTimers.setTimeout.call(globalThis, () => {
     if (active.delete(timer)) callback();
   }, delay);
   active.add(timer);
@@ -28,11 +28,13 @@ export function setTimeout(callback: (value: void) => unknown, delay = 0): Timer
 }
 
 export function clearTimeout(timer: Timer | undefined): void {
-  if (timer !== undefined && active.delete(timer)) native.clearTimeout.call(globalThis, timer);
+  if (timer !== undefined && active.delete(timer)) {
+    nativeTimers.clearTimeout.call(globalThis, timer);
+  }
 }
 
 export function setInterval(callback: () => unknown, interval: number): Timer {
-  const timer: Timer = native.setInterval.call(globalThis, () => {
+  const timer: Timer = nativeTimers.setInterval.call(globalThis, () => {
     if (active.has(timer)) callback();
   }, interval);
   active.add(timer);

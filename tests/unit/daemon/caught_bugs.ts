@@ -1,4 +1,5 @@
 import { AsyncGuard, guard } from "../../../src/host/system/guard.ts";
+import { nativeTimers } from "../../../src/host/system/timers.ts";
 import { stubProperty } from "./replaced.ts";
 
 /**
@@ -14,7 +15,7 @@ export function recordCaughtBugs(): Disposable & { readonly parts: readonly stri
   const stubs = [
     stubProperty(guard, "run", recorder.run.bind(recorder)),
     stubProperty(guard, "runAsync", recorder.runAsync.bind(recorder)),
-    stubProperty(globalThis, "setTimeout", (callback: () => void, delay = 0) => {
+    stubProperty(nativeTimers, "setTimeout", (callback: () => void, delay = 0) => {
       timers.push(setTimeout(callback, delay < 1000 ? delay : delay / 100));
       return timers.at(-1);
     }),

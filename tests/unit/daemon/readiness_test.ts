@@ -12,6 +12,7 @@ import {
 import { asNodeName } from "../../../src/model/mod.ts";
 import { splitFailedAndInconclusiveChecks } from "../../../src/engine/node/readiness/findings.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
+import { nativeTimers } from "../../../src/host/system/timers.ts";
 import { stubProperty } from "./replaced.ts";
 
 const VIP = ['agent = "hb:vip"', 'params = { address = "192.0.2.10/24" }'];
@@ -116,11 +117,15 @@ Deno.test("a standby node is reported as able to start a virtual IP only if an i
 
 Deno.test("at startup and then every minute, the daemon schedules a check of whether its node could start each resource", () => {
   const timers = new Map<number, () => void>();
-  using _set = stubProperty(globalThis, "setInterval", (callback: () => void, interval: number) => {
-    timers.set(interval, callback);
-    return interval;
-  });
-  using _clear = stubProperty(globalThis, "clearInterval", (id: number) => timers.delete(id));
+  using _set = stubProperty(
+    nativeTimers,
+    "setInterval",
+    (callback: () => void, interval: number) => {
+      timers.set(interval, callback);
+      return interval;
+    },
+  );
+  using _clear = stubProperty(nativeTimers, "clearTimeout", (id: number) => timers.delete(id));
   const inputs: string[] = [];
   const verifier = new StartPrerequisiteVerifier(
     asNodeName("n1"),
