@@ -3,13 +3,10 @@
  * instead of starting new ones, because each blocked access occupies a thread.
  */
 import { assertEquals } from "@std/assert";
-import { ok } from "../../../src/base/mod.ts";
 import { checkTrackedFile } from "../../../src/daemon/checks/probe/tracked_file.ts";
 import { verifyAgentsAndRunPreflights } from "../../../src/daemon/checks/readiness/verify.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { stubProperty } from "./replaced.ts";
-
-const NOT_ISOLATED = { wrap: (command: readonly string[]) => Promise.resolve(ok(command)) };
 
 const host = { fileExists: () => true, commandPath: () => null };
 const CHECKS: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -18,7 +15,6 @@ const CHECKS: Readonly<Record<string, () => Promise<unknown>>> = {
     verifyAgentsAndRunPreflights(
       [dummyResource("a")],
       host,
-      NOT_ISOLATED,
       new AbortController().signal,
     ),
 };
