@@ -94,6 +94,10 @@ bareHostScenario(
     await awaitAlert(/began no_quorum/);
     assertEquals(await criticalAlerts(hosts), [`${isolated.name} began no_quorum`]);
     const isOutage = ({ downtime = "" }) => downtime.includes(`last heartbeat from ${holder}`);
+    await eventually(
+      "the majority has reported the failover",
+      async () => (await alertsOf(hosts)).some(isOutage),
+    );
     assertEquals((await alertsOf(hosts)).filter(isOutage).length, 1);
     await isolated.reconnectSilently();
     await awaitAlert(/began split_brain/);
