@@ -18,6 +18,7 @@ import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
 import { SYSTEMCTL_WRAPPER } from "./systemctl_wrapper.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
+import { hasSystemd } from "../../host/facts/host.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { cString, libc } from "../../host/system/libc.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
@@ -68,7 +69,7 @@ export function installPacemakerToolsForAgents(
   for (const name of SYSTEM_PROGRAMS) link(`/usr/sbin/${name}`, `${directory}/${name}`);
   const wrapper = installClient(SYSTEMCTL_WRAPPER, [directory, fallback]);
   // Some agents use the presence of systemctl to detect systemd.
-  if (wrapper.ok && statOrNull("/run/systemd/system") !== null) {
+  if (wrapper.ok && hasSystemd()) {
     link(wrapper.value, `${directory}/systemctl`);
   }
   return client.ok ? [] : [

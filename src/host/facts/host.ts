@@ -34,6 +34,9 @@ export function collectHostFacts(keysFile: string): HostFacts {
   };
 }
 
+/** True if this host runs systemd; see sd_booted(3). */
+export const hasSystemd = (): boolean => fileExists("/run/systemd/system");
+
 /** The PATH that agents and commands get. */
 export const CHILD_PROCESS_PATH_DIRS = [
   "/usr/local/sbin",

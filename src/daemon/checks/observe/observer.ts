@@ -16,7 +16,7 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../../model/mod.ts";
-import { statOrNull } from "../../../host/file/stat.ts";
+import { hasSystemd } from "../../../host/facts/host.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { readRuleSetGeneration } from "../../../host/net/nftables.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
@@ -104,9 +104,8 @@ export class HostObserver {
 
   #configure(resources: readonly ResourceConfig[]): void {
     this.#resources = resources;
-    // The directory exists only if the host runs systemd (sd_booted(3)).
     const hasUnits = resources.some(({ agent }) => agent.class === "systemd") &&
-      statOrNull("/run/systemd/system") !== null;
+      hasSystemd();
     this.#listeners = hasUnits ? new ListenerScanner(resources, run) : null;
     if (this.#facts === NOTHING_OBSERVED && !hasUnits && !resources.some((one) => one.compare)) {
       return;

@@ -4,7 +4,7 @@
  */
 import type { AgentRef } from "../../../model/mod.ts";
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
-import { statOrNull } from "../../../host/file/stat.ts";
+import { hasSystemd } from "../../../host/facts/host.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { preflightInvocation, wasPreflightRefused } from "../probe/preflight_unit.ts";
 
@@ -21,7 +21,7 @@ export async function runPreflightCommand(
   // Name only the program. Its arguments may contain a password, and every user can read this
   // message in the cluster status.
   const name = `preflight ${command[0]}`;
-  const check = preflightInvocation(agent, command, statOrNull("/run/systemd/system") !== null);
+  const check = preflightInvocation(agent, command, hasSystemd());
   const { verdict, cause, detail } = await runHealthCheckOnce(check, {
     killsDaemons: true,
     signal,

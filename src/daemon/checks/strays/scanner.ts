@@ -15,7 +15,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
-import { statOrNull } from "../../../host/file/stat.ts";
+import { hasSystemd } from "../../../host/facts/host.ts";
 import { readNetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import {
@@ -84,8 +84,7 @@ export class StrayCandidateScanner {
   }
 
   async #scan(isCancelled: () => boolean): Promise<Millis> {
-    // The directory exists only if the host runs systemd (sd_booted(3)).
-    if (statOrNull("/run/systemd/system") !== null) {
+    if (hasSystemd()) {
       const units = await this.#units.scan(this.#resources, (id) => this.#watched.has(id));
       if (isCancelled()) return Infinity;
       this.#note("units", units);
