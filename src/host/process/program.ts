@@ -136,7 +136,7 @@ const PREAMBLE = "umask 022; cd /; read -r score </proc/self/oom_score_adj; " +
   "case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac; unset score; ";
 
 /**
- * A shell script that takes several candidate paths and executes the first one that exists. The
+ * A shell script that takes several candidate paths and selects the first one that exists. The
  * search runs in the shell because disk access would block the daemon's main thread.
  *
  * If the program is missing or the exec fails, the script's EXIT trap kills the shell with SIGUSR2.
@@ -151,7 +151,18 @@ shift
 trap 'kill -USR2 $$' EXIT
 [ -z "$BASH_VERSION" ] || shopt -s execfail
 [ -n "$program" ] || exit
-exec "$program" "$@"`;
+`;
+
+const EXEC = 'exec "$program" "$@"';
+
+/**
+ * Utilities that SELinux confines. It denies them the in-memory output file, but not a pipe. They
+ * print only text, and leave no process that would keep the pipe open.
+ */
+const CONFINED = /\/s?bin\/(chronyc|drbdadm|groupadd|ip|nft)$/;
+
+const THROUGH_PIPE = `trap - EXIT; text=$("$program" "$@" 2>&1); status=$?
+printf %s "$text"; exit $status`;
 
 /**
  * The exit status of the launcher shell if it cannot execute the program. The shell reports that
@@ -176,9 +187,10 @@ function scriptOf(
   { programs, args }: ResourceAgentCommandAndEnv,
 ): Pick<ShellSpawnOptions, "script" | "operands"> {
   const [option, script, ...operands] = args;
+  const launch = CONFINED.test(programs[0]) ? THROUGH_PIPE : EXEC;
   return programs[0] === SHELL_PATH && option === "-c" && script !== undefined
     ? { script: PREAMBLE + script, operands }
-    : { script: WRAPPER, operands: ["sh", ...programs, "--", ...args] };
+    : { script: WRAPPER + launch, operands: ["sh", ...programs, "--", ...args] };
 }
 
 function startOf(
