@@ -82,6 +82,8 @@ before_removal() {
     echo "stopping: $unit"
     systemctl stop "$unit"
   done
+  # The target outlives the daemon.
+  for unit in $(running_units hb-resources.target); do systemctl stop "$unit"; done
   for unit in hb.service hb@.service hb-sbd.service; do
     systemctl --quiet --no-reload disable "$unit" || echo "warning: Cannot disable $unit" >&2
   done

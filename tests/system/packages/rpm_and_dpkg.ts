@@ -125,7 +125,7 @@ export async function assertPackageRemoved(host: BootedHost): Promise<void> {
   const leftovers = await host.shell(`pgrep -a -x hb; pgrep -a -x nginx
     find /usr/bin /usr/sbin /usr/local/bin /etc/systemd/system /usr/lib/systemd/system \\
       '(' -name hb -o -name 'hb*.service' -o -name 'hb*.target' -o -lname '*/hb' ')'
-    systemctl list-units --failed --no-legend 'hb*'
+    systemctl list-units --state=failed,active --no-legend 'hb*'
     grep -E '"(hb|694)"' /etc/firewalld/zones/public.xml; true`);
   assertEquals(leftovers, "");
   await host.shell("ls /etc/hb/cluster.toml /etc/hb/keys /var/lib/hb/*");
