@@ -116,7 +116,7 @@ bareHostScenario(
     // A check with a wrong port fails the play, and the service stays in place.
     await control.write(
       `${files}/cluster.toml`,
-      replaceEach(edited, { [`${SERVICE_ADDRESS}/"`]: `${SERVICE_ADDRESS}:81/"` }),
+      replaceEach(edited, { "[vip]/": "[vip]:81/" }),
     );
     assertStringIncludes(
       (await play(`${deploy.trim()} -e hb_wait=6`, 2)).output,
