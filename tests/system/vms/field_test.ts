@@ -3,7 +3,6 @@
  * firewalld, because that policy forbids it to answer root's own firewall-cmd.
  */
 import { assertEquals, assertMatch } from "@std/assert";
-import { DenialWatch } from "../field/denials.ts";
 import { fieldTestIn } from "../field/in_lab.ts";
 import { VM_IMAGE_DIRECTORY } from "./lab/image.ts";
 import { scenario, VIP } from "./lab/scenario.ts";
@@ -32,14 +31,8 @@ find /etc /root /var /tmp -xdev -context '*:unlabeled_t:*' -print0 | restorecon 
 setenforce 1
 systemctl start execmem auditd`;
 
-const PROVOKE_DENIAL = `
-echo secret >/var/www/html/denied
-chcon -t shadow_t /var/www/html/denied
-systemctl restart nginx
-curl -s http://127.0.0.1/denied`;
-
 scenario(
-  "the field test passes with SELinux in enforcing mode, and notices a denial",
+  "the field test passes with SELinux in enforcing mode",
   { kernelOptions: "security=selinux noautorelabel" },
   async (lab) => {
     await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE, ALLOW_EXECMEM)));
@@ -49,11 +42,5 @@ scenario(
     assertEquals(code, 0);
     assertMatch(output, /^hb field test: passed$/m);
     assertMatch(output, /^node2: .*SELinux enforcing$/m);
-
-    const watch = await DenialWatch.start(lab.guest(1));
-    assertMatch(await lab.guest(1).sh(PROVOKE_DENIAL), /403 Forbidden/);
-    await watch.collect();
-    assertEquals(watch.verdict().state, "FAILED");
-    assertMatch(watch.verdict().note, /scontext=httpd_t tcontext=shadow_t/);
   },
 );

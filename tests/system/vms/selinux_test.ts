@@ -1,5 +1,6 @@
 /** The web example and a mail alert under Debian's SELinux policy, in enforcing mode. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { DenialWatch } from "../field/denials.ts";
 import {
   awaitServingGuest,
   installHb,
@@ -21,7 +22,14 @@ systemctl start auditd`;
 
 const IS_READY = `import json, sys
 nodes = [node["readiness"] for node in json.load(sys.stdin)["snapshot"]["nodes"]]
-assert all(node["verified"] and not node["failed"] for node in nodes), nodes`;
+assert all(n["verified"] and not n["failed"] + n["inconclusive"] for n in nodes), nodes`;
+
+/** The default site reports a file that nginx cannot examine as missing. */
+const PROVOKE_DENIAL = `
+echo secret >/var/www/html/denied
+chcon -t shadow_t /var/www/html/denied
+systemctl restart nginx
+curl -s http://127.0.0.1/denied`;
 
 scenario(
   "with SELinux in enforcing mode, the example web cluster fails over and sends a mail alert",
@@ -49,5 +57,13 @@ scenario(
       await standby.sh("cat /var/log/audit/audit.log"),
       /denied .*scontext=\S+:initrc_t:/,
     );
+
+    // The field test relies on this watch.
+    await standby.sh("systemctl stop hb");
+    const watch = await DenialWatch.start(standby);
+    assertMatch(await standby.sh(PROVOKE_DENIAL), /404 Not Found/);
+    await watch.collect();
+    assertEquals(watch.verdict().state, "FAILED");
+    assertMatch(watch.verdict().note, /scontext=httpd_t tcontext=shadow_t/);
   },
 );
