@@ -3,12 +3,14 @@
  */
 import { assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { pageOut } from "../../support/page_out.ts";
 import { awaitServedBy, pinClientArpCache, watchService } from "./continuity.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  HB,
   scenarioServedByN1,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
@@ -28,6 +30,33 @@ scenarioServedByN1(
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
     await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
     await assertUninterrupted();
+  },
+);
+
+scenarioServedByN1(
+  "a takeover reads none of the daemon's code from the disk after memory pressure",
+  {
+    rootOnly: true,
+    prepare: (lab) => {
+      // Other tests keep the pages of dist/hb in memory.
+      const copy = `${lab.directory}/hb-copy`;
+      Deno.copyFileSync(HB[0], copy);
+      lab.node(2).executable = [copy];
+    },
+  },
+  async ({ n1, n2, probe }) => {
+    const read = (file: string) => Deno.readTextFileSync(`/proc/${n2.daemon.pid}/${file}`);
+    const majorFaults = () => Number(read("stat").split(") ")[1]!.split(" ")[9]);
+    const copy = n2.executable.at(-1)!;
+    const hasPrefetched = () => Number(/\d+/.exec(read("io"))) > Deno.statSync(copy).size;
+    await until("n2 has read its executable", EVENTUAL_TIMEOUT_MS, hasPrefetched);
+    await n2.shell(`sync '${copy}'`);
+    pageOut(n2.daemon.pid, copy);
+    await n2.shell(`dd if='${copy}' iflag=nocache count=0`);
+    const before = majorFaults();
+    await n1.crash();
+    await awaitServedBy(probe, "n2");
+    assertEquals(majorFaults(), before);
   },
 );
 
