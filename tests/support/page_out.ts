@@ -10,6 +10,7 @@ export function pageOut(pid: number, file: string): void {
     close: { parameters: ["i32"], result: "i32" },
   });
   const pidfd = libc.symbols.syscall(PIDFD_OPEN, BigInt(pid), null, 0n, 0n, 0n);
+  if (pidfd < 0n) throw new Error(`Cannot open a pidfd for process ${pid}`);
   for (const range of lockableMemoryRanges(Deno.readTextFileSync(`/proc/${pid}/maps`))) {
     if (range.file !== file) continue;
     const vector = new BigUint64Array([range.start, range.end - range.start]);

@@ -161,8 +161,9 @@ const EXEC = 'exec "$program" "$@"';
  */
 const CONFINED = /\/s?bin\/(chronyc|drbdadm|groupadd|ip|nft)$/;
 
-const THROUGH_PIPE = `trap - EXIT; text=$("$program" "$@" 2>&1); status=$?
-printf %s "$text"; exit $status`;
+/** The shell's status 126 means that the exec failed, so the wrapper's trap stays set. */
+const THROUGH_PIPE = `text=$("$program" "$@" 2>&1); status=$?
+printf %s "$text"; [ $status = 126 ] || trap - EXIT; exit $status`;
 
 /**
  * The exit status of the launcher shell if it cannot execute the program. The shell reports that

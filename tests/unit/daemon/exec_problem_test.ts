@@ -88,6 +88,23 @@ Deno.test("hb does not mistake exit status 127, 126 or 2, or death by a signal, 
     }
   }));
 
+Deno.test("a utility that SELinux confines writes to a pipe, and is retried while an update replaces it", () =>
+  inFolder(async (dir) => {
+    const file = `${dir}/sbin/nft`;
+    const run = () => runProgram({ programs: [file], args: [], env: {} }, { timeout: 20_000 });
+    await Deno.mkdir(`${dir}/sbin`);
+    await Deno.writeTextFile(file, "#!/bin/sh\n[ -p /dev/stdout ] && echo pipe; exit 3\n", {
+      mode: 0o755,
+    });
+    assertEquals(await run(), { kind: "exited", status: 3, output: "pipe", notes: [] });
+    using _writer = await Deno.open(file, { write: true });
+    assertEquals(await run(), {
+      kind: "notSpawned",
+      why: `${file} cannot be executed: Text file busy`,
+      transient: true,
+    });
+  }));
+
 Deno.test("if an init script's stop action fails, the stop still counts as successful if the status action reports 'stopped'", () =>
   inFolder(async (dir) => {
     const host = { ...HOST, initDir: dir, heartbeatDir: dir };
