@@ -81,6 +81,13 @@ export async function makeExecutable(options: ExecutableOptions): Promise<string
   return way;
 }
 
+/** Compiles a script without dependencies, with the runtime and flags that hb gets by default. */
+export async function compileScript(script: string, output: string): Promise<void> {
+  const target = targetNamed();
+  if (await compileWithOfficialRuntime(script, output, target) !== null) return;
+  await compileWithNpm(script, output, target);
+}
+
 /**
  * The Deno flags with which hb's bundle is compiled or run. The bundle is self-contained and
  * already checked, so it needs no configuration, lock file or type check.

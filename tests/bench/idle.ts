@@ -1,15 +1,34 @@
 /**
  * `deno task bench idle`: measures the processor time and the memory of the README's idle cluster,
- * beside keepalived. See docs/reference/benchmarks.md.
+ * beside keepalived and `idle_floor.ts`. See docs/reference/benchmarks.md.
  */
 import { type HbExecutableArgv, sleepMillis } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";
+import { compileScript } from "../../tools/executable.ts";
+import { ROOT } from "../../tools/suite.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
 import { type ClusterManager, clusterManagers } from "./incidents/clusters.ts";
 import { setUpCluster } from "./incidents/trial.ts";
 
 const MINUTE = 60_000;
+
+type Contender = Pick<ClusterManager, "name" | "title" | "setUp">;
+
+async function buildFloor(): Promise<Contender> {
+  const executable = `${ROOT}/.cache/floor`;
+  await compileScript(`${ROOT}/tests/bench/idle_floor.ts`, executable);
+  const setUp = (hosts: readonly BootedHost[]) =>
+    Promise.all(hosts.map(async (host) => {
+      const peer = hosts.find((one) => one !== host)!.vethLinks[0]!.address;
+      await host.copy(executable, "/opt/floor", 0o755);
+      await host.shell(`set -e
+        firewall-cmd --add-port=694/udp
+        systemctl start nginx
+        systemd-run --unit=floor /opt/floor ${peer}`);
+    }));
+  return { name: "floor", title: "only I/O", setUp };
+}
 
 /** Runs all clusters concurrently. V8 gets as many minutes to warm up as the measurement takes. */
 export async function compareIdleCost(
@@ -21,9 +40,10 @@ export async function compareIdleCost(
   if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
   const named = (name: string, executable: string): ClusterManager =>
     clusterManagers(Deno.realPathSync(executable)).find((one) => one.name === name)!;
-  const managers = [
+  const managers: readonly Contender[] = [
     named("hb", hb[0]),
     ...baseline === undefined ? [] : [{ ...named("hb", baseline), title: "baseline" }],
+    await buildFloor(),
     named("keepalived", hb[0]),
   ];
   const labs: BootedLab[] = [];
@@ -46,7 +66,7 @@ export async function compareIdleCost(
 
 async function measure(
   host: BootedHost,
-  { name, title }: ClusterManager,
+  { name, title }: Contender,
   minutes: number,
 ): Promise<readonly [string, Record<string, number>]> {
   const root = cgroupOf(host);

@@ -23,7 +23,10 @@ const RECOVERED_AFTER = 10_000;
 /** A multiple of the heartbeat and check intervals of hb and keepalived. */
 const PERIOD = 2000;
 
-export async function setUpCluster(lab: BootedLab, manager: ClusterManager): Promise<void> {
+export async function setUpCluster(
+  lab: BootedLab,
+  manager: Pick<ClusterManager, "setUp">,
+): Promise<void> {
   startSharedBackend(lab);
   await enableSsh(lab.hosts);
   await Promise.all(lab.hosts.map(async (host) => {
