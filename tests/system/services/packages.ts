@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { SHARED_MOUNT } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import { HOST_ROOT } from "../../support/lab/debian_13.ts";
 
 export const CACHE = fileURLToPath(new URL("../../../.cache/services", import.meta.url));
 
@@ -20,36 +21,44 @@ for deb in *.deb; do dpkg-deb --fsys-tarfile "$deb" | tar -x -C tree --keep-dire
 rm -rf tree/bin tree/sbin tree/lib tree/usr/share/doc tree/usr/share/man
 mv -T tree "$0" || [ -d "$0" ]`;
 
-/** Returns a directory with the files of the packages and of the dependencies that are missing. */
-async function download(packages: readonly string[]): Promise<string | null> {
-  const plan = await runOrThrow([
-    ...["apt-get", "install", "--simulate", "--no-upgrade", "--no-install-recommends"],
-    ...packages,
-  ]);
-  const versions = [...plan.matchAll(/^Inst (\S+) (?:\[\S+\] )?\((\S+)/gm)]
-    .map(([, name, version]) => `${name}=${version}`).sort();
-  if (versions.length === 0) return null;
-  const digest = createHash("sha256").update(versions.join()).digest("hex").slice(0, 12);
-  const tree = `${CACHE}/${packages[0]}-${digest}`;
-  await Deno.mkdir(CACHE, { recursive: true });
-  if (!existsSync(tree)) await runOrThrow(["sh", "-ec", DOWNLOAD, tree, ...versions]);
-  return tree;
+/** Returns a directory with the files of the packages, and of the dependencies that `root` lacks. */
+async function download(packages: readonly string[], root: string): Promise<string | null> {
+  const options = [`-oDir=${root}`, `-oDir::State::status=${root}/var/lib/dpkg/status`];
+  const attempt = async (): Promise<string | null> => {
+    const plan = await runOrThrow([
+      ...["apt-get", ...options, "install", "--simulate", "--no-upgrade"],
+      ...["--no-install-recommends", ...packages],
+    ]);
+    const versions = [...plan.matchAll(/^Inst (\S+) (?:\[\S+\] )?\((\S+)/gm)]
+      .map(([, name, version]) => `${name}=${version}`).sort();
+    if (versions.length === 0) return null;
+    const digest = createHash("sha256").update(versions.join()).digest("hex").slice(0, 12);
+    const tree = `${CACHE}/${packages[0]}-${digest}`;
+    await Deno.mkdir(CACHE, { recursive: true });
+    if (!existsSync(tree)) await runOrThrow(["sh", "-ec", DOWNLOAD, tree, ...options, ...versions]);
+    return tree;
+  };
+  return await attempt().catch(async () => {
+    // The package lists are missing, or name versions that the mirror has replaced.
+    await runOrThrow(["apt-get", ...options, "-qq", "update"]);
+    return await attempt();
+  });
 }
 
 /** Gives the packages' files to the hosts, and their programs to the client. */
 export async function unpack(lab: BootedLab, packages: readonly string[]): Promise<void> {
-  const tree = await download(packages).catch(async () => {
-    // The package lists are missing, or name versions that the mirror has replaced.
-    await runOrThrow(["apt-get", "-qq", "update"]);
-    return await download(packages);
-  });
-  if (tree === null) return;
-  const copy = `${lab.shared}/packages`;
-  await runOrThrow(["cp", "-a", tree, copy]);
-  // The client has its own mount namespace.
-  await runOrThrow(
-    lab.client.enter(["mount", "-t", "overlay", "-o", `lowerdir=${copy}/usr:/usr`, "none", "/usr"]),
-  );
+  const root = Deno.env.get(HOST_ROOT);
+  const forClient = await download(packages, "/");
+  const forHosts = root === undefined ? forClient : await download(packages, root);
+  if (forClient !== null) {
+    const copy = `${lab.shared}/client-packages`;
+    await runOrThrow(["cp", "-a", forClient, copy]);
+    // The client has its own mount namespace.
+    const layers = `lowerdir=${copy}/usr:/usr`;
+    await runOrThrow(lab.client.enter(["mount", "-t", "overlay", "-o", layers, "none", "/usr"]));
+  }
+  if (forHosts === null) return;
+  await runOrThrow(["cp", "-a", forHosts, `${lab.shared}/packages`]);
   await Promise.all(lab.hosts.map((host) =>
     host.shell(
       `tar -c -C ${SHARED_MOUNT}/packages . | tar -x -C / --keep-directory-symlink --no-overwrite-dir`,
