@@ -17,7 +17,7 @@ type Contender = Pick<ClusterManager, "name" | "title" | "setUp">;
 
 async function buildFloor(): Promise<Contender> {
   const executable = `${ROOT}/.cache/floor`;
-  await compileScript(`${ROOT}/tests/bench/idle_floor.ts`, executable);
+  await compileScript(import.meta.resolve("./idle_floor.ts"), executable);
   const setUp = (hosts: readonly BootedHost[]) =>
     Promise.all(hosts.map(async (host) => {
       const peer = hosts.find((one) => one !== host)!.vethLinks[0]!.address;
