@@ -4,6 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { SHARED_MOUNT } from "../../support/lab/booted_host.ts";
@@ -45,23 +46,32 @@ async function download(packages: readonly string[], root: string): Promise<stri
   });
 }
 
+/** Copies the packages for `root` into the lab's shared directory, and returns the copy's name. */
+async function share(
+  lab: BootedLab,
+  packages: readonly string[],
+  root: string,
+): Promise<string | null> {
+  const tree = await download(packages, root);
+  if (tree === null) return null;
+  await runOrThrow(["cp", "-a", tree, lab.shared]);
+  return basename(tree);
+}
+
 /** Gives the packages' files to the hosts, and their programs to the client. */
 export async function unpack(lab: BootedLab, packages: readonly string[]): Promise<void> {
   const root = Deno.env.get(HOST_ROOT);
-  const forClient = await download(packages, "/");
-  const forHosts = root === undefined ? forClient : await download(packages, root);
+  const forClient = await share(lab, packages, "/");
+  const forHosts = root === undefined ? forClient : await share(lab, packages, root);
   if (forClient !== null) {
-    const copy = `${lab.shared}/client-packages`;
-    await runOrThrow(["cp", "-a", forClient, copy]);
     // The client has its own mount namespace.
-    const layers = `lowerdir=${copy}/usr:/usr`;
+    const layers = `lowerdir=${lab.shared}/${forClient}/usr:/usr`;
     await runOrThrow(lab.client.enter(["mount", "-t", "overlay", "-o", layers, "none", "/usr"]));
   }
   if (forHosts === null) return;
-  await runOrThrow(["cp", "-a", forHosts, `${lab.shared}/packages`]);
   await Promise.all(lab.hosts.map((host) =>
     host.shell(
-      `tar -c -C ${SHARED_MOUNT}/packages . | tar -x -C / --keep-directory-symlink --no-overwrite-dir`,
+      `tar -c -C ${SHARED_MOUNT}/${forHosts} . | tar -x -C / --keep-directory-symlink --no-overwrite-dir`,
     )
   ));
 }
