@@ -1,6 +1,6 @@
 /**
- * The idle benchmark's floor: a program that only does the I/O of an idle node, with hb's runtime
- * and intervals. It signs and verifies heartbeats, and requests nginx's page. It decides nothing.
+ * The idle benchmark's floor: an idle node's heartbeats and checks, with hb's runtime and
+ * intervals. It computes an HMAC for each datagram, and requests nginx's page. It decides nothing.
  *
  * Usage: idle_floor PEER
  */
