@@ -1,7 +1,7 @@
 /** Checks the services that a configuration needs on a host. */
 import { ipAddressesAddedByResource } from "../../config/mod.ts";
 import { formatSpellingSuggestion, shellCommand } from "../../base/mod.ts";
-import { preflightShellCode } from "../../daemon/mod.ts";
+import { preflightShellCode, unassignedAddresses } from "../../daemon/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheckEndpoint,
@@ -76,8 +76,11 @@ export async function planDisablingSystemdUnits(
     const unit = await getLoadedSystemdUnitOrFail(host, resource.agent.type);
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
     if (endpoint !== null) await checkPort(host, unit, endpoint);
-    if (unit.isActive) await checkRestart(host, resource, endpoint);
-    return { ...unit, mustStop: !stateless.has(resource.id) };
+    const mustStop = !stateless.has(resource.id);
+    if (unit.isActive) {
+      await checkRestart(host, resource, endpoint, mustStop && !resource.overlap ? vips : []);
+    }
+    return { ...unit, mustStop };
   });
   return units.filter((unit) => unit.isEnabled || (unit.isActive && unit.mustStop)).map((
     { name, isActive, mustStop },
@@ -121,15 +124,17 @@ export async function planShorterStops(
 /**
  * Aborts if a running service fails its preflight command or its HTTP health check. Otherwise `hb
  * setup` would stop a working service that hb cannot start again.
+ * @param lateAddresses the virtual IPs that hb assigns before it starts the service.
  */
 async function checkRestart(
   host: RootShellHost,
   { id, agent, preflight, check }: ResourceConfig,
   endpoint: HealthCheckEndpoint | null,
+  lateAddresses: readonly string[],
 ): Promise<void> {
   if (preflight !== undefined) {
     const { status, stderr } = await host.shell.run(preflightShellCode(agent, preflight));
-    if (status !== 0) {
+    if (status !== 0 && !unassignedAddresses(stderr).some((one) => lateAddresses.includes(one))) {
       host.fail(
         `${id} would not start again: ${preflight[0]} failed: ${stderr.trim()}\n` +
           "If the test is wrong, stop the service on all nodes and repeat the command",

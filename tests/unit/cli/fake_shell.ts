@@ -7,7 +7,9 @@ import type { RootShell } from "../../../src/host/mod.ts";
  * The fake shell's replies. Each key is a substring to find in a script; its value is the output,
  * the exit status, or a callback that receives the script's input.
  */
-export type ShellReplies = Readonly<Record<string, string | number | ((input: string) => void)>>;
+export type ShellReplies = Readonly<
+  Record<string, string | number | Error | ((input: string) => void)>
+>;
 
 /** A unit's ExecStart, as `systemctl show` prints it. */
 export const execStart = (line: string): string =>
@@ -56,9 +58,9 @@ export function fakeShell(number: string, overrides: ShellReplies): RootShell {
       assert(reply !== undefined, `unexpected script: ${script}`);
       if (typeof reply === "function") reply(String(input));
       return Promise.resolve({
-        status: typeof reply === "number" ? reply : 0,
+        status: typeof reply === "number" ? reply : Number(reply instanceof Error),
         stdout: typeof reply === "string" ? reply : "",
-        stderr: "",
+        stderr: reply instanceof Error ? reply.message : "",
       });
     },
     close: () => Promise.resolve(),

@@ -129,6 +129,20 @@ Deno.test("hb setup reports a syntax test that fails, and omits it if it passes 
   }
 });
 
+Deno.test("hb setup accepts a running server that lacks only the virtual IP, if that starts first", async () => {
+  const lacking = (address: string): ShellReplies => ({
+    "nginx -t": new Error(`bind() to ${address}:80 failed (99: Cannot assign requested address)`),
+    "-- nginx": "LoadState=loaded\nActiveState=active",
+  });
+  const [vip, other] = [lacking("192.168.1.100"), lacking("192.168.1.7")];
+  assertEquals(valueOf("preflight", await plan("nginx --check none", vip)), "nginx -t");
+  assertStringIncludes(await plan("nginx --check none", other, other, 1), "would not start");
+  assertStringIncludes(
+    await plan("nginx --check none --stateless", vip, vip, 1),
+    "would not start",
+  );
+});
+
 Deno.test("hb setup writes on_drain only for a stateless proxy that has a preflight", async () => {
   const onDrain = async (options: string, replies: ShellReplies) =>
     valueOf("on_drain", await plan(`${options} --check none`, replies));
