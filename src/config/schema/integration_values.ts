@@ -60,16 +60,22 @@ export const explainInvalidHeaderName = (key: string): string | null =>
  * Reads an email address that is safe in a header line and cannot be mistaken for a sendmail
  * option.
  */
-export const mailAddressReader = tomlStringReader(
+const plainAddress = tomlStringReader(
   (value) =>
-    /^[A-Za-z0-9][A-Za-z0-9._%+=-]{0,63}(@[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?)?$/.test(
+    /^[A-Za-z0-9][A-Za-z0-9._%+='-]{0,63}(@[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?)?$/.test(
         value,
       )
       ? null
       : 'it must be a plain email address, e.g. "ops@example.org", or a local user name',
-  "email address",
-  "ops@example.org",
 );
+
+export const mailAddressReader: TomlValueReader<string> = withConfigValueHelp((tree, reading) => {
+  const address = plainAddress(tree, reading);
+  if (address?.includes("'")) {
+    reading.problems.noteSyntax({ what: "an apostrophe in a mail address", since: "0.6.0" });
+  }
+  return address;
+}, { is: "email address", example: "ops@example.org" });
 
 /** Reads a user name in the forms that useradd(8) and directory services use. */
 export const userNameReader = tomlStringReader(

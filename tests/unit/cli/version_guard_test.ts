@@ -27,6 +27,7 @@ function afterCrashOf(version: string | null): Rig {
   return rig;
 }
 
+const APOSTROPHE = "alert add ops o'brien@example.org";
 const SET = 'set resource.app.compare ["/srv"]';
 const REFUSED =
   /^\[1\].*n2 is offline and last ran hb 0\.3\.0\. It needs hb 0\.4\.0 for .*--force/s;
@@ -70,8 +71,13 @@ Deno.test("a change needs no --force if the offline node knows the keys that it 
 
 Deno.test("a new key causes a warning if the version of an offline node is unknown", async () => {
   // The key must be newer than the previous release.
-  const line = "tool pcs resource promotable web auto-rejoin=true";
-  assertMatch(await hb(afterCrashOf(null), n1, line), /^\[0\].*Warning: n2 .* version is unknown/s);
+  const output = await hb(afterCrashOf(null), n1, APOSTROPHE);
+  assertMatch(output, /^\[0\].*Warning: n2 .* version is unknown/s);
+});
+
+Deno.test("a mail address may have an apostrophe if all nodes can load it", async () => {
+  assertMatch(await hb(afterCrashOf("0.6.0"), n1, APOSTROPHE), /^\[0\]/);
+  assertMatch(await hb(afterCrashOf("0.5.0"), n1, APOSTROPHE), /^\[1\].*needs hb 0\.6\.0/s);
 });
 
 Deno.test("a rejection recommends an upgrade only if an online node lacks a key", async () => {
