@@ -14,6 +14,11 @@ import { resolvePcsAgents } from "../pcs_agents.ts";
 import { MAX_CIB_MIB } from "../inspect/simulation_source.ts";
 import type { CliIo } from "../io.ts";
 
+const BESIDE_HEARTBEAT: readonly string[] = [
+  "Starting hb while any node runs Heartbeat causes a split brain. Stop Heartbeat everywhere first,",
+  "or add [compat] for a live migration; see docs/migrate/from-heartbeat.md",
+];
+
 export const convertCommand: Command = {
   name: "convert",
   operands: "DIR|FILE…",
@@ -52,6 +57,10 @@ export const convertCommand: Command = {
     const problem = directory === undefined
       ? null
       : await write(made, directory, given.flags.has("force"), io);
+    const isWritten = directory !== undefined && problem === null;
+    if (isWritten && files.value.some(({ name }) => baseName(name) === "ha.cf")) {
+      io.print(BESIDE_HEARTBEAT);
+    }
     const remarks = made.remarks.filter(({ outcome }) => outcome !== "needless");
     const unwritten = directory === undefined ? made.attachments : [];
     const open = [
