@@ -68,8 +68,10 @@ function helpOf(
     ...usual.length === 0 ? [] : [`Common options: ${namesOf(usual)}`],
   ];
   const [usage = ""] = formatCommandHelp(command);
-  // An example without arguments only repeats the usage.
-  const examples = command.examples.some(({ args }) => args) ? formatCommandExamples(command) : [];
+  // A single example with plain names as its operands only repeats the usage.
+  const isPlain = command.examples.length < 2 &&
+    command.examples.every(({ args }) => /^[\w ]*$/.test(args));
+  const examples = isPlain ? [] : formatCommandExamples(command);
   const details = command.details.split("\n\n").filter((text) => text !== EDIT_NOTE).map((text) => {
     const first = earlier.find(({ details }) => details.split("\n\n").includes(text));
     return first && text.length > REPEATED_FROM ? `See also hb ${first.name}.` : text;
@@ -91,7 +93,7 @@ function referenceOf(commands: readonly CommandWithHeading[]): string {
     "# Command reference",
     "",
     "`hb help` lists the commands with their purposes. `hb help COMMAND` and `man hb` show the text",
-    "of this page.",
+    "of this page, with further examples.",
     "",
     ...groups.map(([heading, group]) => `- **${heading}:**\n  ${group.map(link).join(",\n  ")}`),
     "",

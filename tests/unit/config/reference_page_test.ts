@@ -67,7 +67,8 @@ function textsOf(
   const [about = "", form = ""] = describeConfigKey(
     key.form === SCORE_FORM ? { ...key, form: "score" } : key,
   );
-  const example = PLAIN_FORM.test(key.form) ? null : configKeyExample(key);
+  const isShown = PLAIN_FORM.test(key.form) || String(key.example) === key.usual?.text;
+  const example = isShown ? null : configKeyExample(key);
   const [model] = earlier.flatMap(({ header, keys }) =>
     keys.filter((other) =>
       other.key === key.key && other.about === about && other.form === key.form
