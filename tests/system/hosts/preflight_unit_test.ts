@@ -39,8 +39,11 @@ for name in root owner group world; do echo FROM_$name=1 >$name.env; done
 echo FROM_inside=1 >/srv/web/inside; echo FROM_link=1 >/srv/web/linked; ln -s ../../srv/web/linked link.env
 chown www-data owner.env /srv/web; chgrp www-data group.env; chmod g+w group.env; chmod o+w world.env
 install -m 666 /dev/null /srv/seen
-printf '#!/bin/sh\nPATH=/bin; env | sed "s/^/$(id -u) /" >>/srv/seen; exit 1\n' >/srv/bin/record
+printf '#!/bin/sh\nPATH=/bin:/usr/bin; env | sed "s/^/$(id -u) /" >>/srv/seen; exit 1\n' >/srv/bin/record
 chmod 755 /srv/bin/record; cp /srv/bin/record /srv/bin/nginx`;
+
+/** Imitates systemd 239, for which ExecStartEx is an unknown property. */
+const OLD_SYSTEMCTL = `#!/bin/bash\nexec /bin/systemctl "\${@//ExecStartEx/Unknown}"\n`;
 
 // RHEL's /bin/sh is bash.
 for (const shell of ["dash", "bash"]) {
@@ -112,6 +115,25 @@ async function play(t: Deno.TestContext, shell: string): Promise<void> {
       const { code, output } = await ofWeb("sh", "-c", "grep -q root /etc/absent");
       assertEquals(code, 127);
       assertMatch(output, /absent: No such file/);
+    });
+    await t.step("a syntax test runs as root if a prefix of ExecStart overrides User", async () => {
+      const dropIn = "/etc/systemd/system/web.service.d/start.conf";
+      const userWith = async (prefix: string, mode = 0o644) => {
+        const start = "ExecStart=\nExecStart=+/bin/replaced\nExecStart=\nExecStart=";
+        await host.write(dropIn, `[Service]\n${start}${prefix}/srv/bin/nginx +!\n`, mode);
+        await host.shell("systemctl daemon-reload");
+        await ofWeb("/srv/bin/nginx");
+        return (await seen())[0]?.split(" ")[0];
+      };
+      await host.shell(
+        "mkdir /etc/systemd/system/web.service.d; sed -i 's/; exit 1//' /srv/bin/nginx",
+      );
+      assertEquals(await userWith("+"), "0");
+      await host.write("/usr/local/bin/systemctl", OLD_SYSTEMCTL, 0o755);
+      for (const prefix of ["+", "-!"]) assertEquals(await userWith(prefix), "0", prefix);
+      for (const prefix of ["", "!!"]) assertEquals(await userWith(prefix), "33", prefix);
+      assertEquals(await userWith("+", 0o666), "33");
+      await host.shell("rm /usr/local/bin/systemctl");
     });
     await t.step("a refusal by systemd is not a failure of the command", async () => {
       const { output } = await host.run(

@@ -30,18 +30,28 @@ refused() {
 
 property() { systemctl show --value --property="$1" -- "$2"; }
 
+# True if ExecStart= has the prefix + or !, with which the service starts as root despite its User=.
+# systemd 239 lacks ExecStartEx, so only the unit's files show the prefix.
+starts_as_root() {
+  set -- "$(printf '%s\n' "$shown" | grep ^ExecStartEx=)"
+  case $1 in *flags=*privileged* | *flags=*no-setuid*) return 0 ;; ?*) return 1 ;; esac
+  set -- $(property FragmentPath,DropInPaths "$0" | tr ' ' '\n')
+  grep -hsE '^\s*ExecStart\s*=' /dev/null "$@" | tail -n 1 |
+    grep -qE '^[^=]*=\s*[-@]*[+!][-@]*[^-@!]' || return
+  for file; do is_trusted "$file" || return; done
+}
+
 # Sets `identity` to the options for the service's user, unless the service starts as root. Sets
 # `variables` to the options for its Environment=, and `files` to its environment files.
 read_unit() {
   shown=$(systemctl show --property=Environment,EnvironmentFiles,ExecStartEx \
     --property=User,Group,SupplementaryGroups,AmbientCapabilities,DynamicUser -- "$0" 2>&1) ||
     refused "$shown"
-  user='' privileged='' identity='' variables='' files=
+  user='' identity='' variables='' files=
   for line in $shown; do
     value=${line#*=}
     case $line in
-      ExecStartEx=*flags=*privileged* | ExecStartEx=*flags=*no-setuid*) privileged=yes ;;
-      ExecStartEx=* | User=root | User=0 | DynamicUser=no) ;;
+      User=root | User=0 | DynamicUser=no) ;;
       EnvironmentFiles=?*)
         set +f
         for file in ${value% (*}; do [ ! -f "$file" ] || files=$files$newline$file; done
@@ -60,7 +70,7 @@ read_unit() {
         ;;
     esac
   done
-  [ -n "$user" ] && [ -z "$privileged" ] || identity=
+  [ -n "$user" ] && ! starts_as_root || identity=
 }
 
 # Prints the assignments of the variables through which programs find code.
@@ -113,7 +123,8 @@ attempt() {
   esac
 }
 
-# The first attempts have no output, or a passing test would fill the log.
+# The first attempts have no output, or a passing test would fill the log. systemd 239 still logs
+# the unit's start and end, because it applies LogLevelMax= only to the unit's processes.
 quietly() { attempt -p StandardOutput=null -p StandardError=null -p LogLevelMax=crit "$@"; }
 
 # Also sets `output`. A confined program may not write to hb's pipes, so it writes to the journal.
