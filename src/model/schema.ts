@@ -113,3 +113,11 @@ export const SAVED_STATE_FIELD_SCHEMAS: WireOrSavedFieldSchemas = {
   duration: v.pipe(finite, v.minValue(0)),
   addedLater: (schema) => v.optional(v.nullable(schema), null),
 };
+
+export function parseJson<Value>(
+  schema: v.GenericSchema<unknown, Value>,
+  text: string,
+): Value | null {
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text);
+  return parsed.success ? parsed.output : null;
+}

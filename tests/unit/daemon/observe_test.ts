@@ -7,12 +7,17 @@ import { readClientFirewall } from "../../../src/daemon/checks/observe/firewall.
 import { FirewallWatch } from "../../../src/daemon/checks/observe/firewall_watch.ts";
 import { ListenerScanner } from "../../../src/daemon/checks/observe/listeners.ts";
 import { verifyVipInterfaces } from "../../../src/daemon/checks/readiness/verify.ts";
+import {
+  FileComparison,
+  findFileDifferences,
+} from "../../../src/engine/node/readiness/file_comparison.ts";
 import { zoneThatCloses } from "../../../src/engine/node/readiness/ports.ts";
 import type { FirewalldHostIo } from "../../../src/host/facts/firewalld.ts";
+import { hashFiles } from "../../../src/host/file/file_hashes.ts";
 import { findSocketHolders, readListeningSockets } from "../../../src/host/net/listeners.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
-import { asNodeName, type Instant } from "../../../src/model/mod.ts";
+import { asNodeName, type FileDigests, type Instant } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 
 const run: RunUtility = (argv, kept) => runHostUtility(argv, 60_000, kept);
@@ -250,6 +255,45 @@ Deno.test("files on a file system of the cluster are skipped, also behind a symb
   const expected = { hashes: { b: ABC }, gaps: "" };
   assertEquals(await hashed(`mkdir ../srv/data; touch ../srv/data/a; ${links}`), expected);
   assertEquals(await hashed(links), expected);
+});
+
+Deno.test("certbot's files are compared with a 0.5.0 peer, and its archive only until the upgrade", async () => {
+  const root = await Deno.realPath(await Deno.makeTempDir());
+  const paths = [`${root}/letsencrypt`];
+  const { resources } = configOf({ web: ['agent = "systemd:a"', `compare = ["${paths[0]}"]`] });
+  const renewed = async (text: string) => {
+    const script = `mkdir -p $0/live $0/archive; echo ${text} | tee $0/live/a $0/archive/a`;
+    await run(["sh", "-ec", script, ...paths], 4096);
+    return (await hashComparedFiles(resources, run)).files;
+  };
+  try {
+    const [own, upgraded] = [await renewed("1"), await renewed("2")];
+    const all = await hashFiles({ paths, exclude: [], mounts: [] }, run);
+    assert(all.ok);
+    const old = {
+      resource: resources[0]!.id,
+      selection: JSON.stringify([paths, []]),
+      ...all.value,
+    };
+    const key = { id: "1", secret: new Uint8Array(32) };
+    const [here, there] = [new FileComparison(), new FileComparison()];
+    let [ours, theirs, minute]: [readonly FileDigests[], readonly FileDigests[], number] = [
+      [],
+      [],
+      0,
+    ];
+    const differing = [[old], upgraded].map((peer) => {
+      for (const end = minute + 6; minute < end; minute += 1) {
+        theirs = there.update(peer, ours, key, at(60 * minute)).files;
+        ours = here.update(own, theirs, key, at(60 * minute)).files;
+      }
+      return findFileDifferences(asNodeName("n1"), ours, [[asNodeName("n2"), theirs]])
+        .map(({ path }) => path?.replace(`${paths[0]}/`, ""));
+    });
+    assertEquals(differing, [["archive/a", "live/a"], ["live/a"]]);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
 });
 
 Deno.test("each limit on the compared files is reported", async () => {

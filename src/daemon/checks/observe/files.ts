@@ -1,6 +1,5 @@
 /** Hashes the files that each resource lists in `compare`. */
-import * as v from "valibot";
-import type { Result } from "../../../base/mod.ts";
+import { getOrInsertComputed, type Result } from "../../../base/mod.ts";
 import type { ComparedFiles, ObservedHost } from "../../../engine/node/mod.ts";
 import {
   CERTBOT_BOOKKEEPING,
@@ -8,6 +7,7 @@ import {
   deploymentDirectoryOf,
   FILE_SYSTEM_AGENT,
   mountPointOf,
+  parseJson,
   type ResourceConfig,
   type ResourceId,
   type VersionVector,
@@ -29,20 +29,24 @@ export async function hashComparedFiles(
     ? [`the files of more than ${MAX_RESOURCES} resources`]
     : [];
   const mounts = listing.length === 0 ? [] : await clusterMounts(resources, run);
-  const results = new Map<string, Result<FileHashes, string>>();
+  const results = new Map<string, Promise<Result<FileHashes, string>>>();
+  const hash = async (paths: readonly string[], exclude: readonly string[]) => {
+    const selection = JSON.stringify([paths, exclude]);
+    const read = () => hashFiles({ paths, exclude, mounts }, run);
+    return { selection, ...await getOrInsertComputed(results, selection, read) };
+  };
   for (const { id, compare = [], compareExclude = [] } of listing.slice(0, MAX_RESOURCES)) {
-    const exclude = [...compareExclude, ...compare.flatMap(certbotBookkeepingIn)];
-    const selection = JSON.stringify([compare, exclude]);
     const received = await readReceived(id);
-    const result = results.get(selection) ??
-      await hashFiles({ paths: compare, exclude, mounts }, run);
-    results.set(selection, result);
+    const result = await hash(compare, compareExclude.concat(...compare.map(certbotBookkeepingIn)));
     if (!result.ok) {
       fileGaps.push(`the files of ${id}: ${result.problem}`);
       continue;
     }
-    const { hashes, limit } = result.value;
-    files.push({ resource: id, selection, hashes, ...received && { received } });
+    const { selection, value: { hashes, limit } } = result;
+    const all = await hash(compare, compareExclude);
+    const legacy = all.ok && all.selection !== selection &&
+      { resource: id, selection: all.selection, hashes: all.value.hashes };
+    files.push({ resource: id, selection, hashes, received, ...legacy && { legacy } });
     if (limit !== null) fileGaps.push(`all files of ${id}: ${limit}`);
   }
   return { files, fileGaps };
@@ -56,8 +60,7 @@ async function readReceived(id: ResourceId): Promise<VersionVector | undefined> 
   const { name, schema } = DEPLOYMENT_RECEIPT;
   const text = await readText(`${deploymentDirectoryOf(id)}/${name}`);
   if (!text.ok) return text.problem === NO_SUCH_FILE_MESSAGE ? {} : undefined;
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text.value);
-  return parsed.success ? parsed.output.received : undefined;
+  return parseJson(schema, text.value)?.received;
 }
 
 /** True if a deployment has arrived since the files were hashed. */

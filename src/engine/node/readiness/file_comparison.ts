@@ -73,13 +73,14 @@ export class FileComparison {
     const gaps: string[] = [];
     let room = LIST_BUDGET;
     const files = own.map((compared): FileDigests => {
-      const { resource } = compared;
+      const { resource, legacy = compared } = compared;
+      const others = peers.filter((peer) => peer.resource === resource);
+      const chosen = [compared, ...others].every(({ received }) => received) ? compared : legacy;
       const { basis, buckets, list } = getOrInsertComputed(
         this.#summaries,
-        compared,
-        () => summarize(compared, key),
+        chosen,
+        () => summarize(chosen, key),
       );
-      const others = peers.filter((peer) => peer.resource === resource);
       const count = others.length;
       const last = peersBefore.get(resource) ?? { count, since: now };
       this.#peers.set(resource, count === last.count ? last : { count, since: now });
