@@ -11,8 +11,8 @@ import NAMED_FILES from "./named_files.sh" with { type: "text" };
 export interface NamedFile {
   /** It may not exist. */
   readonly path: string;
-  /** The configuration files that lead to it, from the main file on. */
-  readonly namedBy: readonly string[];
+  /** False if another user could have named it. hb then neither copies it nor parses it as root. */
+  readonly isTrusted: boolean;
   /** For a private key, the path of its certificate. */
   readonly certificate?: string;
 }
@@ -43,21 +43,22 @@ export async function findNamedFiles(
   const bases = new Map(root === undefined ? [] : [["root", root]]);
   const found = new Map<string, NamedFile>();
   const patterns = new Set<string>();
-  const follow = async ({ role, pattern }: Reference, namedBy: readonly string[]) => {
+  const follow = async ({ role, pattern }: Reference, isTrusted: boolean) => {
     if (patterns.has(pattern)) return;
     patterns.add(pattern);
-    for (const [path, text] of await readMatches(host, pattern)) {
+    for (const [path, text] of await readMatches(host, pattern, isTrusted)) {
       if (found.has(path)) continue;
       if (found.size > MAX_FILES) host.fail(`the configuration names over ${MAX_FILES} files`);
-      found.set(path, { path, namedBy });
+      found.set(path, { path, isTrusted });
       if (!bases.has("root")) bases.set("root", dialect.rootOf(path));
       const references = (role === "list" ? parseCertificateList : dialect.parse)(text, bases);
+      if (references.length === 0) continue;
+      const isByRoot = isTrusted && await host.succeeds(trustShellCode(path));
       for (const one of references) {
-        const way = [...namedBy, path];
-        if (one.role === "include" || one.role === "list") await follow(one, way);
+        if (one.role === "include" || one.role === "list") await follow(one, isByRoot);
         else if (!found.has(one.pattern)) {
           const certificate = certificateOf(one, references);
-          found.set(one.pattern, { path: one.pattern, namedBy: way, certificate });
+          found.set(one.pattern, { path: one.pattern, isTrusted: isByRoot, certificate });
         }
       }
     }
@@ -65,21 +66,9 @@ export async function findNamedFiles(
   const given = valuesOf(dialect.fileOption, command)
     .map((file) => resolve(root ?? valuesOf("-p", command)[0] ?? "/", file));
   for (const pattern of given.length > 0 ? given : defaultMains(dialect, command, roots)) {
-    if (given.length > 0 || found.size === 0) await follow({ role: "include", pattern }, []);
+    if (given.length > 0 || found.size === 0) await follow({ role: "include", pattern }, true);
   }
   return [...found.values()].filter(({ path }) => !HOST_OWNED.test(path) && !PER_HOST.test(path));
-}
-
-/** A user who can edit the configuration must not choose which of root's files hb copies. */
-export async function namedByRoot(
-  host: RootShellHost,
-  files: readonly NamedFile[],
-): Promise<readonly NamedFile[]> {
-  const trusted = new Set<string>();
-  for (const path of new Set(files.flatMap(({ namedBy }) => namedBy))) {
-    if (await host.succeeds(trustShellCode(path))) trusted.add(path);
-  }
-  return files.filter(({ namedBy }) => namedBy.every((path) => trusted.has(path)));
 }
 
 const valuesOf = (option: string | undefined, words: readonly string[]): readonly string[] =>
@@ -110,9 +99,10 @@ function certificateOf(key: Reference, all: readonly Reference[]): string | unde
 async function readMatches(
   host: RootShellHost,
   pattern: string,
+  isTrusted: boolean,
 ): Promise<readonly (readonly [string, string])[]> {
   const output = await host.run(
-    shellProgram(NAMED_FILES) + shellCommand(["read_configuration", pattern]),
+    shellProgram(NAMED_FILES) + shellCommand(["read_configuration", pattern, `${isTrusted}`]),
   );
   return [...output.matchAll(/([^\0]*)\0([^\0]*)\0/gy)]
     .map(([, path = "", text = ""]) => [path, text]);

@@ -9,7 +9,7 @@ import { readAddresses } from "../setup/inventory.ts";
 import { configuredVirtualIps } from "../setup/services.ts";
 import { readServerCommand } from "../setup/server_command.ts";
 import { type Entry, prefixesOf, readEntries, readFileTree, withContents } from "./file_tree.ts";
-import { findNamedFiles, isKnownServer, isWithin, namedByRoot } from "./named_files.ts";
+import { findNamedFiles, isKnownServer, isWithin } from "./named_files.ts";
 import { type DeploymentRecord, readAttempts, readRecord } from "./record.ts";
 import type { NodeFiles, Peer, Source } from "./verdict.ts";
 
@@ -125,7 +125,7 @@ async function sortNamedFiles(
   const outside = all.filter(({ path }) =>
     entries.has(path) && !isListed(path) && !isExcluded(path)
   );
-  const trusted = await namedByRoot(host, outside);
+  const trusted = outside.filter(({ isTrusted }) => isTrusted);
   const keys = trusted.filter(({ certificate }) => certificate && isListed(certificate));
   return {
     pairs: all.flatMap(({ path, certificate }) => certificate ? [[path, certificate]] : []),

@@ -1,6 +1,6 @@
 /** Chooses `compare` and `compare_exclude` for a known service, from its files on the nodes. */
 import { hashFiles } from "../../host/mod.ts";
-import { findNamedFiles, isWithin, namedByRoot } from "../deploy/named_files.ts";
+import { findNamedFiles, isWithin } from "../deploy/named_files.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
 
@@ -22,7 +22,7 @@ export async function chooseComparedPaths(
   const named = await runAllAndAggregateSetupErrors(hosts, async (host) => {
     const all = await findNamedFiles(host, test, roots);
     const outside = all.filter(({ path }) => !roots.some((root) => isWithin(path, root)));
-    return (await namedByRoot(host, outside)).map(({ path }) => path);
+    return outside.filter(({ isTrusted }) => isTrusted).map(({ path }) => path);
   });
   const paths = [...new Set([...roots, ...named.flat()])].filter((path, _, all) =>
     !all.some((root) => root !== path && isWithin(path, root))

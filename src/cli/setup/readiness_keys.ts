@@ -2,6 +2,7 @@
 import { shellCommand } from "../../base/mod.ts";
 import { preflightShellCode, wasPreflightRefused } from "../../daemon/mod.ts";
 import { type KnownProgram, knownProgramsOf } from "../../model/mod.ts";
+import { isWithin } from "../deploy/named_files.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
@@ -24,8 +25,6 @@ const COMMAND_NOT_FOUND = 127;
 
 const namesOf = (some: readonly { readonly host: RootShellHost }[]): string =>
   some.map(({ host }) => host.name).join(", ");
-const isWithin = (path: string, root: string): boolean =>
-  path === root || path.startsWith(`${root}/`);
 
 export async function chooseReadinessKeys(
   hosts: readonly RootShellHost[],

@@ -1,7 +1,7 @@
 /** Reads the configurations of web servers from a temporary directory, with a real shell. */
 import { assertEquals } from "@std/assert";
 import { dirname } from "node:path";
-import { findNamedFiles, namedByRoot } from "../../../src/cli/deploy/named_files.ts";
+import { findNamedFiles } from "../../../src/cli/deploy/named_files.ts";
 import { RootShellHost } from "../../../src/cli/setup/host.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
 
@@ -51,16 +51,16 @@ for (const [command, files, expected] of CASES) {
       for (const [name, text] of Object.entries(files)) {
         await Deno.mkdir(dirname(`${root}/${name}`), { recursive: true });
         await Deno.writeTextFile(`${root}/${name}`, text.replaceAll("@", root));
-        await Deno.chmod(`${root}/${name}`, 0o666);
       }
+      await host.run(`chmod -R a+rwX ${root}`);
       const found = await findNamedFiles(host, command.replaceAll("@", root).split(" "), []);
       const names = found.map(({ path, certificate }) =>
         certificate ? `${path}<${certificate}` : path
       );
       assertEquals(names.join(", ").replaceAll(`${root}/`, ""), expected);
       assertEquals(
-        await namedByRoot(host, found),
-        found.filter(({ namedBy }) => namedBy.length === 0),
+        found.filter(({ isTrusted }) => isTrusted),
+        found.filter(({ path }) => /\/(main|nginx\.conf|b\.cfg)$/.test(path)),
       );
     } finally {
       await Deno.remove(root, { recursive: true });
