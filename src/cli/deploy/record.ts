@@ -8,6 +8,7 @@ import {
   DEPLOYMENT_RECEIPT,
   deploymentDirectoryOf,
   type Infer,
+  parseJson,
   type ResourceId,
   VERSION_VECTOR_SCHEMA,
 } from "../../model/mod.ts";
@@ -49,14 +50,6 @@ export async function readRecord(host: RootShellHost, id: ResourceId): Promise<D
     `${path} is damaged, or comes from a newer hb. Upgrade hb, or remove the file to discard ` +
       "this node's record of deployments",
   );
-}
-
-export function parseJson<Value>(
-  schema: v.GenericSchema<unknown, Value>,
-  text: string,
-): Value | null {
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text);
-  return parsed.success ? parsed.output : null;
 }
 
 export async function writeRecord(

@@ -1,13 +1,12 @@
 /** Both ends of the call by which a node's hb runs a transaction: JSON in, JSON out. */
 import process from "node:process";
 import { toEscapedJson } from "../../base/mod.ts";
-import type { ResourceId } from "../../model/mod.ts";
+import { parseJson, type ResourceId } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
 import { RootShellHost, sh } from "../setup/host.ts";
-import { parseJson } from "./record.ts";
 import type { Service } from "./service.ts";
 import {
   type Reply,
@@ -18,31 +17,27 @@ import {
 } from "./transaction.ts";
 
 const MAX_REQUEST_MIB = 500;
-const COPY_DIRECTORY = "/var/lib/hb/deploy-program";
 
 /**
  * The call has its own session, which Ctrl-C and a hangup do not reach. If the node's hb is too old
  * for the request, a temporary copy of this hb runs it, so that all nodes get the same protection.
+ * The copy is beside that hb, because /var and /tmp are often mounted noexec.
+ * @returns null if the node cannot store or run the copy.
  */
 export async function requestTransaction(
   host: RootShellHost,
   id: ResourceId,
   request: Request,
-): Promise<Reply> {
+): Promise<Reply | null> {
   const [call, input] = [sh`deploy ${id} --here`, JSON.stringify(request)];
   let result = await host.shell.run(`setsid -w hb ${call}`, input);
   if (result.status === ExitCode.usage) {
-    const [copy, cleanUp] = [`${COPY_DIRECTORY}/hb`, `rm -r ${COPY_DIRECTORY}`];
-    await host.write(copy, { executable: true }, "700");
-    if (!await host.succeeds(`${copy} --version || { ${cleanUp}; false; }`)) {
-      const problem = `its hb is too old, and it cannot run this node's hb as ${copy}`;
-      return {
-        outcome: "restored",
-        failed: "copy",
-        lines: [`${host.name}: ${problem}. Upgrade hb there, or run hb deploy there`],
-      };
-    }
-    result = await host.shell.run(`trap '${cleanUp}' EXIT; setsid -w ${copy} ${call}`, input);
+    const copy = '"$(command -v hb).deploy"';
+    const remove = `rm -f ${copy}`;
+    const store = `umask 077; cat >${copy} && chmod 700 ${copy} && ${copy} --version`;
+    const stored = await host.shell.run(`${store} || { ${remove}; false; }`, { executable: true });
+    if (stored.status !== 0) return null;
+    result = await host.shell.run(`trap '${remove}' EXIT; setsid -w ${copy} ${call}`, input);
   }
   return parseJson(REPLY_SCHEMA, result.stdout) ??
     host.fail(result.stderr.trim() || "the step was interrupted");

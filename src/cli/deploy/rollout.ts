@@ -15,13 +15,13 @@ import { proposeDeployment, proposeUndo } from "./proposal.ts";
 import { noteAttempt } from "./record.ts";
 import { requestTransaction } from "./remote.ts";
 import type { Service } from "./service.ts";
-import { copiesDirectoryOf, type Reply, type Request } from "./transaction.ts";
+import { copiesDirectoryOf, type Reply, type Request, Transaction } from "./transaction.ts";
 
 export async function planRollout(
   service: Service,
   hosts: readonly RootShellHost[],
   offline: readonly NodeName[],
-  { flags }: ParsedArgs,
+  given: ParsedArgs,
   io: CliIo,
 ): Promise<SetupPlan> {
   const { status: { madeBy: by }, resource: { id, preflight } } = service;
@@ -31,6 +31,7 @@ export async function planRollout(
     if (madeBy !== host.name) host.fail(`this name leads to the node ${madeBy}`);
     await refuseOpenJournal(host);
   });
+  const { flags } = given;
   const [isUndo, reloads] = [flags.has("undo"), !flags.has("no-reload")];
   const { stamp, plans, problems } = await (isUndo ? proposeUndo : proposeDeployment)(
     hostOf(by, hosts),
@@ -42,7 +43,7 @@ export async function planRollout(
   for (const plan of plans.filter(({ node }) => isUndo || node.name !== by)) {
     io.tabulate(describePlan(plan, plans.map(({ node }) => node.present)));
   }
-  const rollout = new Rollout(service, hosts, { format: 1, stamp, by, isUndo, reloads }, io);
+  const rollout = new Rollout(service, hosts, { format: 1, stamp, by, isUndo, reloads }, given, io);
   const steps = plans.toSorted((one, other) => rankOf(one, service) - rankOf(other, service))
     .map((plan) => rollout.stepFor(plan));
   const outcome = (): readonly string[] => [
@@ -75,6 +76,7 @@ class Rollout {
     private readonly service: Service,
     private readonly hosts: readonly RootShellHost[],
     private readonly common: Omit<Request, keyof Work>,
+    private readonly given: ParsedArgs,
     private readonly io: CliIo,
   ) {}
 
@@ -117,14 +119,17 @@ class Rollout {
     this.#print(lines);
   }
 
-  #request(plan: NodePlan, { changes, edits, record }: Work, isUndo: boolean): Promise<Reply> {
+  async #request(plan: NodePlan, work: Work, isUndo: boolean): Promise<Reply> {
     this.#note(plan, "unknown");
+    const [{ service, given, io }, { changes, edits, record }] = [this, work];
     const request = { ...this.common, isUndo, changes, edits, record };
-    return requestTransaction(
-      hostOf(plan.node.name, this.hosts),
-      this.service.resource.id,
-      request,
-    );
+    const host = hostOf(plan.node.name, this.hosts);
+    const reply = await requestTransaction(host, service.resource.id, request);
+    if (reply !== null) return reply;
+    io.printError(`Warning: no health check on ${host.name} until you upgrade hb there`);
+    this.states.set(host.name, `unknown. ${RECOVERY}`);
+    const resource = { ...service.resource, check: undefined };
+    return await new Transaction(host, { ...service, resource }, request, given, io).run();
   }
 
   #print(lines: readonly string[]): void {

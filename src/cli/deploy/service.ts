@@ -19,7 +19,7 @@ import type { ParsedArgs } from "../command.ts";
 import { reloadThroughAgent } from "../control/reload.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import { type RootShellHost, sh } from "../setup/host.ts";
 import { configuredVirtualIps } from "../setup/services.ts";
 import { resolveResourceOperand, type ResourceOperand } from "../target.ts";
 
@@ -81,9 +81,11 @@ export async function reloadIfRunning(
     const isSettled = live.some(({ state, busy }) => state === "started" && busy === null);
     const isRunning = isSettled ||
       live.some(({ busy, check }) => busy !== "stop" && check !== undefined);
-    const problem = isRunning
+    const problem = !isRunning
+      ? "it is neither running nor stopped; see hb status"
+      : host.name === status.value.madeBy
       ? await reloadThroughAgent(resource, host.name, io)
-      : "it is neither running nor stopped; see hb status";
+      : await host.run(sh`setsid -w hb reload ${resource.id} --if-running`).then(() => null);
     if (problem === null) return true;
     if (isSettled || io.now() >= end) host.fail(`cannot reload ${resource.id}: ${problem}`);
   }

@@ -3,7 +3,8 @@
  * and awaits its health check, or else restores the files.
  *
  * If the deploying node sent these steps one by one, a lost connection would leave untested files
- * behind. Each node's own hb therefore does all of them, in `hb deploy --here`.
+ * behind. Each node's own hb therefore does all of them, in `hb deploy --here`. The exception is
+ * a node with hb 0.5.0 that cannot run a copy of this hb.
  */
 import * as v from "valibot";
 import {
@@ -72,7 +73,7 @@ export class Transaction {
     const success = await this.#attempt(() => this.#deploy(journal));
     const failed = success === null ? this.#step : null;
     const outcome = success ?? await this.#rollBack(journal);
-    await this.#report(failed);
+    if (this.host.name === this.service.status.madeBy) await this.#report(failed);
     return { outcome, failed, lines: this.#lines };
   }
 

@@ -23,6 +23,7 @@ bareHostScenario("hb deploy protects and completes the files of a 0.5.0 peer", a
   });
   await n1.sees("web", "n1", EVENTUAL_TIMEOUT_MS);
 
+  await n2.shell("mount --bind -o noexec /var/lib/hb /var/lib/hb");
   await n1.write(SITE, siteOf("page2", 8018));
   await expectExit(deploy(n1), 1, /n2: the health check/, /n2: old files/);
   await presents(lab, 2, "v1", "page1");
@@ -32,7 +33,14 @@ bareHostScenario("hb deploy protects and completes the files of a 0.5.0 peer", a
   await renew(n1, "v2");
   await expectExit(deploy(n1), 0);
   await presents(lab, 2, "v2", "page2");
-  assertEquals(await n2.shell("find /var/lib/hb -type f -name hb"), "");
+  const bin = '"$(dirname "$(command -v hb)")"';
+  assertEquals(await n2.shell(`find ${bin}/ -name 'hb.*deploy*'`), "");
+
+  console.log("a peer that cannot run a copy of hb still receives the files");
+  await n2.shell(`mount --bind -o ro ${bin} ${bin}`);
+  await renew(n1, "v3");
+  await expectExit(deploy(n1), 0, /no health check on n2/);
+  await presents(lab, 2, "v3", "page2");
 
   console.log("an include outside compare that differs prevents a success");
   for (const host of [n1, n2]) await host.write("/etc/more.conf", `# ${host.name}\n`);
@@ -44,7 +52,18 @@ bareHostScenario("hb deploy protects and completes the files of a 0.5.0 peer", a
   console.log("the old release still deploys, shows the history and takes over");
   await n2.write(SITE, siteOf("page3"));
   await expectExit(deploy(n2), 0);
-  await presents(lab, 1, "v2", "page3");
+  await presents(lab, 1, "v3", "page3");
   await expectExit(n2.hb("history"), 0, /Files deployed/);
   await expectExit(n1.hb("move", "web", "n2"), 0);
+
+  console.log("both releases need --no-reload for a service that cannot reload");
+  for (const host of [n1, n2]) {
+    await host.shell(`cd /etc/systemd/system; mkdir -p nginx.service.d
+      printf '[Service]\\nExecReload=\\n' >nginx.service.d/zz.conf; systemctl daemon-reload`);
+  }
+  for (const host of [n1, n2]) {
+    await host.write(`/etc/nginx/conf.d/${host.name}.conf`, "# new\n");
+    await expectExit(deploy(host), 1, /cannot reload nginx/i, /old files/);
+    await expectExit(deploy(host, "--no-reload"), 0);
+  }
 });
