@@ -53,8 +53,9 @@ export class DatabaseWatch {
   }
 
   async refresh(): Promise<DatabaseFacts> {
+    this.#task.runAfter(Infinity);
     // The periodic sample reports such an error.
-    await this.#enqueue().catch(() => {});
+    this.#task.runAfter(await this.#enqueue().catch(() => 0));
     return this.facts;
   }
 

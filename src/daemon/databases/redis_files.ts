@@ -9,6 +9,7 @@ import READ_CONFIG from "./read_redis_config.sh" with { type: "text" };
 const READ_HEADER = 'cd -- "$1" && { [ ! -e "$2" ] || od -An -v -tu1 -N 512 -- "$2"; }';
 
 export interface RedisConfig {
+  readonly uid: number;
   readonly password?: string;
   readonly isAppendOnly: boolean;
   /** An included file may name other data files. */
@@ -52,6 +53,7 @@ export async function readRedisConfig(params: Params): Promise<Result<RedisConfi
     }),
   );
   return ok({
+    uid: Number(settings.get("uid")),
     password: settings.get("requirepass"),
     isAppendOnly: settings.get("appendonly") === "yes",
     hasIncludes: settings.has("include"),

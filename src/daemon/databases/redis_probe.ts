@@ -1,6 +1,8 @@
 /** Asks Redis for its facts, on the socket that `ocf:heartbeat:redis` gives it. */
 import { ok } from "../../base/mod.ts";
+import { openDescriptor } from "../../host/file/new_file.ts";
 import { bootNow } from "../../host/system/clock.ts";
+import { libc, O_PATH } from "../../host/system/libc.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { type DatabaseFacts, type Instant, type Millis, millisBetween } from "../../model/mod.ts";
 import { numberIn, type Params, type Probe, type Sample, TIMEOUT, valuesIn } from "./probe.ts";
@@ -67,7 +69,8 @@ export class RedisProbe implements Probe {
       return isFull ? { facts, pause: INTERVAL } : { facts, failure, pause: 5 * INTERVAL };
     }
     const [isPrimary, isLinked] = [text("role") === "master", text("master_link_status") === "up"];
-    const isRestored = this.#last.isRestored && !isPrimary && !isLinked;
+    const isRestored = (this.#last.isRestored ?? isUnused(info, position)) && !isPrimary &&
+      !isLinked;
     const fork = isPrimary ? this.#last.fork ?? this.#fork(info) : undefined;
     const hasLog = numberIn(info, "aof_enabled") === 1;
     if (isRestored) this.#hasLoadedLog = hasLog;
@@ -100,13 +103,31 @@ export class RedisProbe implements Probe {
   }
 }
 
+/** True if the replication stream is as a start leaves it. From 7 on, Redis continues its dump's. */
+const isUnused = (info: string, position: number): boolean =>
+  numberIn(info, "repl_backlog_histlen") === 0 &&
+  numberIn(info, "second_repl_offset") === (position > 0 ? position + 1 : undefined);
+
+/** Redis's user could link the path to another socket, so this pins the file and checks its owner. */
+async function connect(path: string, uid: number): Promise<Deno.UnixConn> {
+  const fd = await openDescriptor(path, O_PATH);
+  if (fd < 0) throw new Error(`cannot open ${path}`);
+  try {
+    const pinned = `/proc/self/fd/${fd}`;
+    if ((await Deno.stat(pinned)).uid !== uid) throw new Error(`${path} belongs to another user`);
+    return await Deno.connect({ transport: "unix", path: pinned });
+  } finally {
+    libc().close(fd);
+  }
+}
+
 async function requestInfo(
   params: Params,
-  { password }: RedisConfig,
+  { password, uid }: RedisConfig,
   signal: AbortSignal,
 ): Promise<string> {
   const path = `${runDirectoryOf(params)}/${params["socket_name"] || "redis.sock"}`;
-  const connection = await Deno.connect({ transport: "unix", path });
+  const connection = await connect(path, uid);
   const login = password ? `AUTH ${JSON.stringify(password)}\r\n` : "";
   const request = `${login}INFO persistence\r\nINFO replication\r\nQUIT\r\n`;
   // A full server closes the connection at once, and its answer says so.

@@ -23,12 +23,17 @@ export const createFileIfMissing = (path: string, mode: number): Promise<boolean
  */
 const lent = new Set<FfiByteBuffer>();
 
-async function make(path: string, mode: number, how: number): Promise<boolean> {
-  const flags = O_WRONLY | O_CREAT | O_CLOEXEC | how;
+/** Opens the file on another thread. Returns -1 on failure. */
+export async function openDescriptor(path: string, flags: number, mode = 0): Promise<number> {
   const name = cString(path);
   lent.add(name);
-  const descriptor = await libc().openBeside(name, flags, mode);
+  const descriptor = await libc().openBeside(name, flags | O_CLOEXEC, mode);
   lent.delete(name);
+  return descriptor;
+}
+
+async function make(path: string, mode: number, how: number): Promise<boolean> {
+  const descriptor = await openDescriptor(path, O_WRONLY | O_CREAT | how, mode);
   if (descriptor < 0) return false;
   await libc().closeBeside(descriptor);
   return true;

@@ -1,14 +1,14 @@
 /** Tests the probe against a real Redis and the dumps that it writes. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { userInfo } from "node:os";
 import { RedisProbe } from "../../../src/daemon/databases/redis_probe.ts";
 import { statOrNull } from "../../../src/host/file/stat.ts";
 import { eventually } from "../../support/eventually.ts";
 
-/** Debian's redis-server is a link to this program. */
-const SERVER = "/usr/bin/redis-check-rdb";
+/** Debian's redis-server is a link to this program. The variable selects another version. */
+const SERVER = Deno.env.get("REDIS_SERVER") ?? "/usr/bin/redis-check-rdb";
 
-Deno.test("the probe reads a dump's position, also of a stopped Redis", {
+Deno.test("the probe reads a dump's position, also of a stopped or restarted Redis", {
   ignore: statOrNull(SERVER) === null,
 }, async () => {
   const rundir = await Deno.makeTempDir();
@@ -23,10 +23,10 @@ Deno.test("the probe reads a dump's position, also of a stopped Redis", {
     new Deno.Command("redis-cli", { args: ["-s", "redis.sock", "-a", "a b", ...args], cwd: rundir })
       .output();
   assertEquals((await facts()).saved, 0);
-  const server = new Deno.Command(`${rundir}/redis-server`, {
-    args: [params.config],
-    stdout: "null",
-  }).spawn();
+  const start = () =>
+    new Deno.Command(`${rundir}/redis-server`, { args: [params.config], stdout: "null" }).spawn();
+  const demote = () => cli("slaveof", "127.0.0.1", "0");
+  let server = start();
   let position = 0;
   try {
     await eventually(async () => (await facts()).isPrimary === true);
@@ -40,9 +40,20 @@ Deno.test("the probe reads a dump's position, also of a stopped Redis", {
       await cli("set", "key", "unsaved");
       assertEquals((await facts()).saved, position);
     }
+    await demote();
+    const demoted = await facts();
+    assert(demoted.isPrimary === false && !demoted.isRestored);
     server.kill("SIGKILL");
     await server.status;
     assertEquals((await facts()).saved, position);
+    server = start();
+    await eventually(async () => (await cli("-e", "dbsize")).success);
+    await demote();
+    const { isRestored, saved } = await facts();
+    assertEquals([isRestored, saved], [true, position]);
+    if (Deno.uid() !== 0) return;
+    await Deno.chown(`${rundir}/redis.sock`, 65534, null);
+    assertMatch((await new RedisProbe().sample(params)).failure ?? "", /belongs to another user/);
   } finally {
     await server[Symbol.asyncDispose]();
     await Deno.remove(rundir, { recursive: true });

@@ -1,5 +1,6 @@
 /** Tests what the probes derive from a series of answers. `system/databases` asks real servers. */
 import { assertEquals } from "@std/assert";
+import { DatabaseWatch } from "../../../src/daemon/databases/database_watch.ts";
 import { PgsqlProbe } from "../../../src/daemon/databases/pgsql_probe.ts";
 import { RedisProbe } from "../../../src/daemon/databases/redis_probe.ts";
 import type { Instant } from "../../../src/model/mod.ts";
@@ -60,4 +61,33 @@ Deno.test("an append-only file that was enabled at run time does not count for a
   const dump = { history: "a", position: 500 };
   const { facts } = new RedisProbe().read(info("master", "a", 900, true), 0 as Instant, dump);
   assertEquals([facts.saved, facts.logged], [500, 900]);
+});
+
+Deno.test("a restarted daemon recognizes a Redis that has only loaded its files", () => {
+  for (
+    const [state, position, second, backlog, isRestored] of [
+      ["Redis 6, or an append-only file", 0, -1, 0, true],
+      ["a dump of Redis 7", 500, 501, 0, true],
+      ["just synchronized", 500, -1, 0, false],
+      ["followed a switchover", 500, 501, 50, false],
+      ["demoted, and never had a replica", 0, 1, 0, false],
+    ] as const
+  ) {
+    const more = `second_repl_offset:${second}\nrepl_backlog_histlen:${backlog}\n`;
+    const { facts } = new RedisProbe().read(info("slave", "b", position) + more, 0 as Instant);
+    assertEquals(facts.isRestored, isRestored, state);
+  }
+});
+
+Deno.test("a refresh replaces the sample that follows an operation", async () => {
+  let position = 0;
+  const watch = new DatabaseWatch(
+    { sample: () => Promise.resolve({ facts: { position: ++position }, pause: Infinity }) },
+    { params: () => ({}), primary: () => undefined, onChange: () => {} },
+  );
+  watch.endOperation(true);
+  await watch.refresh();
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  watch.close();
+  assertEquals(position, 1);
 });
