@@ -87,6 +87,12 @@ export class Databases {
     await Promise.resolve();
     const output = await this.#lostWrites.keep(action, resource, watch);
     if (output !== null) return { kind: "exited", status: OCF.error, output, notes: [] };
+    // A node that has lost its lease must stop without delay.
+    if (
+      action === "demote" && !operation.isLocal && isRedis(resource.agent) && watch.facts.isPrimary
+    ) {
+      await this.#lostWrites.drain(resource.id, await watch.refresh());
+    }
     if (action === "start") watch.beginStart();
     const outcome = await run();
     const status = outcome.kind === "exited" ? outcome.status : null;

@@ -1,15 +1,22 @@
-/** Keeps Redis's files before a resynchronization replaces writes that only they contain. */
+/** Protects the writes that only this node's Redis has, before a demotion or a resynchronization. */
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { setTimeout } from "../../host/system/timers.ts";
 import {
   type AgentAction,
+  type DatabaseFacts,
   findOutdatedReplica,
   isRedis,
+  positionIn,
   type ResourceConfig,
   type ResourceId,
 } from "../../model/mod.ts";
 import { databaseInstancesOf } from "../../views/status/mod.ts";
 import type { DatabaseWatch } from "./database_watch.ts";
 import { keepRedisFiles } from "./redis_files.ts";
+
+/** The pauses add up to 6 s: the lag of a current replica, and the interval of its probe. */
+const PAUSES = 30;
+const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 200));
 
 export class LostWrites {
   /** The position of the files that were kept last. */
@@ -19,6 +26,21 @@ export class LostWrites {
     private readonly snapshot: () => ClusterStatusSnapshot,
     private readonly warn: (text: string) => void,
   ) {}
+
+  /** Lets the current replicas catch up, because the agent promotes one without waiting. */
+  async drain(id: ResourceId, primary: DatabaseFacts, pause = sleep): Promise<void> {
+    for (let left = PAUSES; primary.isPrimary; left--) {
+      const snapshot = this.snapshot();
+      const node = databaseInstancesOf(snapshot).find(({ unit, resource, here, facts }) =>
+        resource.id === id && facts.isPrimary === false &&
+        positionIn(primary, facts) < (primary.position ?? 0) &&
+        !findOutdatedReplica(snapshot, unit.name, here.node)
+      )?.here.node;
+      if (node === undefined || !snapshot.quorum.held) return;
+      if (left === 0) return this.warn(`Replica behind: ${id} on ${node} may lack the last writes`);
+      await pause();
+    }
+  }
 
   /** The agent resynchronizes in a start or a notification. Returns why it must not run, if so. */
   async keep(

@@ -62,7 +62,12 @@ export function positionsOf(
   const last = holders.find(({ node }) => node === primary);
   if (last !== undefined && isLive(last)) return null;
   // Append-only files store no position. The primary wrote its own before any replica did.
-  if (isUsable(last?.facts) && last.facts.saved === undefined && !holders.some(isLive)) {
+  const saved = last?.facts?.saved;
+  const isUnknown = saved === undefined || (saved > 0 &&
+    holders.every((one) =>
+      one === last || (one.facts?.isRestored && one.facts.saved === undefined)
+    ));
+  if (isUsable(last?.facts) && isUnknown && !holders.some(isLive)) {
     return Object.fromEntries(holders.map(({ node }) => [node, Number(node === primary)]));
   }
   return Object.fromEntries(holders.flatMap((one) => {

@@ -1,6 +1,7 @@
 /** Tests that the databases' own facts decide which replica has the data. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import type { DatabaseFacts, NodeName } from "../../../../src/model/mod.ts";
+import { LostWrites } from "../../../../src/daemon/databases/lost_writes.ts";
+import type { DatabaseFacts, NodeName, ResourceId } from "../../../../src/model/mod.ts";
 import { pgsqlDutiesOf } from "../../../../src/views/status/mod.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
@@ -270,5 +271,45 @@ Deno.test("a Redis replica that lost power first wins only if its dump is newer 
     pair.tell(n1, { isRestored: true, saved: 100 });
     pair.tell(n2, { isRestored: true, saved });
     assertEquals(pair.during(15_000).find((one) => /^promote/.test(one)), `promote db ${winner}`);
+  }
+});
+
+Deno.test("a Redis replica's files of unknown position lose to the primary's, unless it has none", async () => {
+  for (const [saved, winner] of [[900, n1], [0, n2]] as const) {
+    const pair = new Pair(REDIS);
+    await hb(pair, n1, "stop data");
+    pair.tell(n1, { isRestored: true, saved });
+    pair.tell(n2, { isRestored: true });
+    pair.host(n2).scoreAfter = () => "5000";
+    await hb(pair, n1, "start data --no-wait");
+    const promoted = () => [n1, n2].filter((node) => pair.host(node).promoted.size > 0);
+    pair.until(() => promoted().length > 0, 10_000);
+    assertEquals(promoted(), [winner]);
+  }
+});
+
+Deno.test("a Redis demotion waits a limited time for a current replica, and only with quorum", async () => {
+  for (
+    const [step, required, hasQuorum, expected] of [
+      [200, 500, true, { pauses: 2, warnings: 0 }],
+      [0, 500, true, { pauses: 30, warnings: 1 }],
+      [0, 501, true, { pauses: 0, warnings: 0 }],
+      [0, 500, false, { pauses: 0, warnings: 0 }],
+    ] as const
+  ) {
+    const pair = new Pair(REDIS);
+    const seen = { pauses: 0, warnings: 0 };
+    const primary = { isPrimary: true, history: "a", position: 900, required };
+    const reach = (position: number) =>
+      pair.tell(n2, { isPrimary: false, history: "a", position, isLinked: true });
+    reach(500);
+    pair.tell(n1, primary);
+    const snapshot = () => {
+      const { snapshot } = pair.status();
+      return { ...snapshot, quorum: { ...snapshot.quorum, held: hasQuorum } };
+    };
+    await new LostWrites(snapshot, () => seen.warnings++)
+      .drain("db" as ResourceId, primary, () => Promise.resolve(reach(500 + step * ++seen.pauses)));
+    assertEquals(seen, expected);
   }
 });
