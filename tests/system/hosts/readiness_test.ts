@@ -8,7 +8,7 @@ import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 const PORTS = `server { listen 8443; listen 8444; listen 127.0.0.1:8445; listen 9005; }\n`;
 
 hostScenario(
-  "a port that the standby's firewall closes is a warning, and an occupied port refuses a move",
+  "a port that is closed or occupied on the standby warns and refuses a move",
   {},
   async (hosts) => {
     const { n1, n2, probe } = hosts;
@@ -37,7 +37,11 @@ hostScenario(
     });
     assert(found.ok);
     assertEquals(found.value.map(({ port }) => port).toSorted(), [80, 8443, 8444, 9005]);
+    const closed = await n1.hb("move", GROUP_NAME, "n2");
+    assert(closed.code !== 0, closed.output);
+    assertMatch(closed.output, /8443\/tcp .* closed on n2.* wait until hb status no longer warns/s);
     await n2.shell(remedy);
+    await status(/^CLUSTER OK/);
 
     await n2.shell("systemd-run --unit=manual --property=Type=forking /usr/sbin/nginx");
     const refused = await n1.hb("move", GROUP_NAME, "n2");
