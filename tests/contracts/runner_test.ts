@@ -2,6 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { inTemporaryDirectory } from "../../tools/package/contents.ts";
 import { type Job, jobsOf, runJob } from "../../tools/test/job.ts";
+import { inputFilterOf, pathsNamedBy } from "../../tools/test/inputs.ts";
 import { Ledger } from "../../tools/test/ledger.ts";
 import { runPool } from "../../tools/test/pool.ts";
 import { summaryOf } from "../../tools/test/report.ts";
@@ -88,3 +89,34 @@ Deno.test("the gate accepts only a whole pass on the present source", () =>
       await write(path, "old");
     }
   }));
+
+Deno.test("a job depends on the product, and on the test code and pages that it reaches", () => {
+  const texts: Readonly<Record<string, string>> = {
+    "tests/system/a_test.ts": 'import "../support/lab.ts"; run(new URL("./child.ts", here));',
+    "tests/system/child.ts": "run(`${ROOT}/tools/run.ts`);",
+    "tools/run.ts": 'import "../tests/support/deep.ts";',
+    "tests/support/lab.ts": 'readPage("docs/read.md");',
+    "tests/support/deep.ts": "run(`tests/unit/${name}_test.ts`);",
+    "tests/unit/b_test.ts": "",
+    "tests/support/other.ts": "",
+    "tests/system/other.ts": "",
+    "tests/system/fixture.sh": "",
+    "docs/read.md": "",
+    "docs/other.md": "",
+    "src/any.ts": "",
+    "config/any.toml": "",
+  };
+  const omittedBy = (test: string) => {
+    const namedBy = (path: string) =>
+      pathsNamedBy(path, new TextEncoder().encode(texts[path]), Object.keys(texts));
+    return Object.keys(texts).filter((path) => !inputFilterOf([test], namedBy)(path));
+  };
+  assertEquals(
+    omittedBy("tests/system/a_test.ts"),
+    ["tests/support/other.ts", "tests/system/other.ts", "docs/other.md"],
+  );
+  assertEquals(
+    omittedBy("tests/contracts/a_test.ts"),
+    ["tests/system/a_test.ts", "tests/system/child.ts", "tests/system/other.ts"],
+  );
+});

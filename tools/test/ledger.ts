@@ -1,11 +1,12 @@
 /**
- * The passes of the release gate. A pass counts only for the source that it tested: every file of
- * the checkout, and the settings that change a run. A job's source omits the test files that it
- * cannot read, so the repair of a system test repeats only that test.
+ * The passes of the release gate. A pass counts only for the source that it tested: the job's input
+ * files, and the settings that change a run. A change to the product therefore repeats every job,
+ * and the repair of a test only those that use it.
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { listFiles } from "../checkout.ts";
+import { inputFilterOf, pathsNamedBy } from "./inputs.ts";
 import type { Job, JobResult } from "./job.ts";
 
 const SETTINGS = /^(SEED|FUZZ|PAIRS|DENORT_BIN|HB_\w+)$/;
@@ -15,12 +16,15 @@ const digestOf = (data: string | Uint8Array): string =>
 
 export class Ledger {
   readonly #digests: readonly (readonly [path: string, digest: string])[];
+  readonly #named = new Map<string, readonly string[]>();
 
   /** Reads the source as it is now. */
   constructor(private readonly root: string) {
-    this.#digests = listFiles(root).map((
-      path,
-    ) => [path, digestOf(Deno.readFileSync(`${root}/${path}`))]);
+    this.#digests = listFiles(root).map((path, _, all) => {
+      const content = Deno.readFileSync(`${root}/${path}`);
+      this.#named.set(path, pathsNamedBy(path, content, all));
+      return [path, digestOf(content)];
+    });
   }
 
   hasPassed(job: Job): boolean {
@@ -40,14 +44,11 @@ export class Ledger {
   }
 
   #recordOf({ suite, files }: Job): string {
-    // The planted bugs run other unit tests.
-    const omitted = files.every((path) => path.startsWith("tests/system/"))
-      ? /_test\.ts$/
-      : /^tests\/system\/.*_test\.ts$/;
-    const source = this.#digests.filter(([path]) => !omitted.test(path) || files.includes(path));
+    const isInput = inputFilterOf(files, (path) => this.#named.get(path) ?? []);
+    const source = this.#digests.filter(([path]) => isInput(path));
     const settings = Object.entries(Deno.env.toObject()).filter(([name]) => SETTINGS.test(name))
       .sort();
-    const key = JSON.stringify([suite.name, files, Deno.version.deno, settings, source]);
+    const key = JSON.stringify([suite, files, Deno.version.deno, settings, source]);
     return `${this.root}/.cache/passes/${digestOf(key)}`;
   }
 }

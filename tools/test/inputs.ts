@@ -1,0 +1,41 @@
+/**
+ * Selects the files of the checkout on which a job's result can depend. Those are all files, except
+ * the test code and the pages that the job cannot reach. A test reaches a file by naming its path,
+ * in an import or in any other string.
+ */
+import { dirname, join } from "node:path";
+
+/** Other tests may list a directory. */
+const NAMES_ITS_FILES = /^tests\/(system|sim\/long|unit\/engine)\//;
+const OPTIONAL = /^(tests\/.*\.ts|docs\/.*\.md|CONTRIBUTING\.md)$/;
+/** The import map and the runner load these for any job. */
+const IMPLICIT: readonly string[] = ["tests/support/seed.ts", "tools/test/variants.ts"];
+const PATH = /(?<=["'`]|\}\/?)[\w.][\w./-]*\.(ts|md)(?=["'`])/g;
+/** The fixed start of a path that is built from parts. */
+const PREFIX = /(?<=`)(tests|docs)\/[\w/-]*(?=\$\{)/g;
+
+/** Returns the paths that a file may name, relative to itself or to the checkout. */
+export function pathsNamedBy(
+  path: string,
+  content: Uint8Array,
+  all: readonly string[],
+): readonly string[] {
+  if (!/^(tests|tools)\/.*\.ts$/.test(path)) return [];
+  const text = new TextDecoder().decode(content);
+  return [
+    ...(text.match(PATH) ?? []).flatMap((name) => [name, join(dirname(path), name)]),
+    ...(text.match(PREFIX) ?? []).flatMap((prefix) => all.filter((one) => one.startsWith(prefix))),
+  ];
+}
+
+export function inputFilterOf(
+  tests: readonly string[],
+  namedBy: (path: string) => readonly string[],
+): (path: string) => boolean {
+  const reached = new Set([...tests, ...IMPLICIT]);
+  for (const path of reached) namedBy(path).forEach((one) => reached.add(one));
+  const optional = tests.every((path) => NAMES_ITS_FILES.test(path))
+    ? OPTIONAL
+    : /^tests\/system\/.*\.ts$/;
+  return (path) => reached.has(path) || !optional.test(path);
+}
