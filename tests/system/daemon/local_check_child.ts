@@ -17,3 +17,18 @@ for (const [hostname, target] of cases) {
   const { verdict, detail } = await runLocalHealthCheck({ check, virtualIps });
   console.log(`${verdict}: ${detail}`);
 }
+
+// A frozen server keeps the socket of the address that it has lost.
+for (const other of ["127.0.0.1", present]) {
+  using stale = Deno.listen({ hostname: absent, port: 0 });
+  using _other = Deno.listen({ hostname: other, port: stale.addr.port });
+  const target = `${absent}:${stale.addr.port}`;
+  for (const kind of [{ dns: target }, { http: `http://${target}/` }]) {
+    let result;
+    // A stall of this process makes the verdict unknown.
+    do result = await runLocalHealthCheck({ check: { ...kind, timeout: 200 }, virtualIps }); while (
+      result.verdict === "unknown"
+    );
+    console.log(`silent on ${other}: ${result.verdict}`);
+  }
+}

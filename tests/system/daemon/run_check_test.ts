@@ -170,6 +170,8 @@ namespaceTest(
       "passed: connected on loopback; 192.0.2.2 is not on this node",
       "passed: listening; no request sent because 192.0.2.2 is not on this node",
       "failed: connection refused on loopback; 192.0.2.2 is not on this node",
+      ...Array(2).fill("silent on 127.0.0.1: failed"),
+      ...Array(2).fill("silent on 192.0.2.1: passed"),
     ]);
   },
 );

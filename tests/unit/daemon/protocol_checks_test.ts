@@ -1,5 +1,5 @@
 /** The DNS and SMTP health checks, against servers on loopback. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
 import { eventually } from "../../support/eventually.ts";
 import { LOOPBACK, timeout } from "./run_check_rig.ts";
@@ -35,6 +35,16 @@ Deno.test("a DNS check fails if the response comes from another address", async 
   await other.socket.send(response(query, 0), client);
   const { verdict, detail } = await result;
   assertEquals([verdict, /from (\S+),/.exec(detail)?.[1]], ["failed", "127.0.0.3"]);
+});
+
+Deno.test("a DNS check does not follow a virtual IP that leaves during the attempt", async () => {
+  using local = udp("127.0.0.1");
+  using _departed = udp("127.0.0.2", local.port);
+  const targets = ["127.0.0.2"];
+  const redirect = () => targets.pop() ?? "127.0.0.1";
+  await runHealthCheckOnce({ dns: `127.0.0.2:${local.port}`, timeout: 150 }, { redirect });
+  await local.socket.send(new Uint8Array(1), local.socket.addr);
+  assertMatch(new TextDecoder().decode((await local.socket.receive())[0]), /version/);
 });
 
 Deno.test("a frozen server fails DNS and SMTP checks, and a DNS check repeats its query", async () => {

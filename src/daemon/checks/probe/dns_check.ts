@@ -27,17 +27,20 @@ export async function runDnsCheck(
   if (address === undefined) {
     return { verdict: "unknown", cause: "dns", detail: "cannot resolve the host name" };
   }
-  const server: Deno.NetAddr = { transport: "udp", hostname: redirect(address), port };
+  const servers = new Set<string>();
   const [id, start] = [Math.floor(Math.random() * 0x10000), bootNow()];
   let socket: Deno.DatagramConn | undefined;
   try {
-    const any = server.hostname.includes(":") ? "::" : "0.0.0.0";
+    const any = address.includes(":") ? "::" : "0.0.0.0";
     socket = Deno.listenDatagram({ transport: "udp", hostname: any, port: 0 });
-    const response = receive(socket, id, server);
+    const response = receive(socket, id, servers);
     // Closing the socket rejects it.
     response.catch(() => {});
     for (let sent = 0; sent < QUERIES && !signal?.aborted; sent++) {
-      await socket.send(dnsQuery(id), server);
+      // If a virtual IP has left since the last query, its new node would answer.
+      const hostname = redirect(address);
+      servers.add(hostname);
+      await socket.send(dnsQuery(id), { transport: "udp", hostname, port });
       const result = await awaitWithTimeout(timeout / QUERIES, response, signal);
       if (result !== null) return result;
     }
@@ -57,14 +60,14 @@ export async function runDnsCheck(
 async function receive(
   socket: Deno.DatagramConn,
   id: number,
-  server: Deno.NetAddr,
+  servers: ReadonlySet<string>,
 ): Promise<HealthCheckResult> {
   for (const buffer = new Uint8Array(512);;) {
     const [packet, from] = await socket.receive(buffer);
     const code = dnsResponseCode(packet, id);
     if (code === null) continue;
     const { hostname } = from as Deno.NetAddr;
-    return hostname === server.hostname
+    return servers.has(hostname)
       ? { verdict: "passed", cause: null, detail: `DNS response ${code}` }
       : {
         verdict: "failed",

@@ -33,7 +33,7 @@ export async function runLocalHealthCheck(
   const redirect = (address: string): string => {
     if (!virtualIps.has(address) || isLocalAddress(address)) return address;
     absent.push(address);
-    return address.includes(":") ? "::1" : "127.0.0.1";
+    return loopbackFor(address);
   };
   const servers: HttpsCheckEndpoint[] = [];
   const onHandshake = (server: HttpsCheckEndpoint): void => void servers.push(server);
@@ -45,7 +45,11 @@ export async function runLocalHealthCheck(
   if (address === undefined) return result;
   const why = `${address} is not on this node`;
   const port = healthCheckEndpoint(check)?.port ?? 0;
-  return result.verdict === "failed" && await isListening(bytesOf(address), port).catch(() => false)
+  const listensOn = (one: string): Promise<boolean> =>
+    isListening(bytesOf(one), port).catch(() => false);
+  // Loopback may have another site, so a wrong response proves nothing. A silent listener does.
+  const isSilent = result.cause === "timeout" && await listensOn(loopbackFor(address));
+  return result.verdict === "failed" && !isSilent && await listensOn(address)
     ? {
       verdict: "passed",
       cause: null,
@@ -66,6 +70,8 @@ function withCertificate(
     ? { ...result, certificate: reading.value }
     : { ...result, detail: `${result.detail}; certificate expiry unknown: ${reading.problem}` };
 }
+
+const loopbackFor = (address: string): string => address.includes(":") ? "::1" : "127.0.0.1";
 
 const bytesOf = (address: string): FfiByteBuffer =>
   address.includes(":") && parseIpv6(address) || ipv4Bytes(parseIpv4(address) ?? 0);
