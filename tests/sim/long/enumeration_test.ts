@@ -110,8 +110,8 @@ const PLANTED: readonly (SourceMutation & { readonly sequence: string; readonly 
     {
       bug: "a synchronous standby is outdated after deadtime",
       file: "src/engine/node/replicas/replicas.ts",
-      guards: [["members.find(isSynchronousPgsql)?.id", "undefined"]],
-      sequence: "pgsql-two-fenced/crash:n2,power-loss",
+      guards: [["marker = members.find(isSynchronousPgsql)?.id", "marker = undefined"]],
+      sequence: "pgsql-three-fenced/crash:n2,crash:n1,start:n2",
       finds: /^unavailable:/m,
     },
     {
