@@ -1,10 +1,6 @@
 /**
  * The table of all tests. A test file belongs to the suite with the most specific entry for it.
- * The tiers have these budgets:
- *
- * - quick: about two minutes on two cores, for an ordinary user.
- * - ci: about 25 minutes, with the quick tier.
- * - release: at most three hours, with both.
+ * CONTRIBUTING.md gives the budget of each tier.
  *
  * Jobs start in the order of the suites and their entries, so slow ones are listed first.
  */
