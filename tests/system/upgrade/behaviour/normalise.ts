@@ -13,7 +13,7 @@ const MASKED: ReadonlySet<string> = new Set([
     worstLateness agentsAtOnce links.gaps spans .from .to since dueAt overdueAt silent`),
   // Ids and versions
   ...words(`generation epoch.counter changes.id digest configDigest loaded.parent revisions.parent
-    installs.parent version featureSet`),
+    installs.parent version lastVersion featureSet`),
   // Prose
   ...words(`text line remedy reason detail why what after provided strengthen remarks against takes
     steps summary.cause summary.actions summary.downtime promises.because .because`),
