@@ -97,7 +97,7 @@ done; true`;
 
 /** Returns the holders of each socket by its inode. A socket of the kernel has none. */
 export async function findSocketHolders(
-  sockets: readonly ListeningSocket[],
+  sockets: readonly Pick<ListeningSocket, "inode">[],
   run: RunUtility,
 ): Promise<Result<ReadonlyMap<string, readonly SocketHolder[]>, string>> {
   const holders = new Map(sockets.map(({ inode }): [string, SocketHolder[]] => [inode, []]));

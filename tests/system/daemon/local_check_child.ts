@@ -24,11 +24,25 @@ for (const other of ["127.0.0.1", present]) {
   using _other = Deno.listen({ hostname: other, port: stale.addr.port });
   const target = `${absent}:${stale.addr.port}`;
   for (const kind of [{ dns: target }, { http: `http://${target}/` }]) {
-    let result;
-    // A stall of this process makes the verdict unknown.
-    do result = await runLocalHealthCheck({ check: { ...kind, timeout: 200 }, virtualIps }); while (
-      result.verdict === "unknown"
-    );
-    console.log(`silent on ${other}: ${result.verdict}`);
+    console.log(`silent on ${other}: ${await verdictOf(kind)}`);
   }
+}
+
+// Another program hangs on the same port of loopback.
+using own = Deno.listen({ hostname: absent, port: 0 });
+const { port } = own.addr;
+await using stranger = new Deno.Command(Deno.execPath(), {
+  args: [
+    "eval",
+    `Deno.listen({ hostname: "127.0.0.1", port: ${port} }); console.log(); setTimeout(() => {}, 6e4)`,
+  ],
+  stdout: "piped",
+}).spawn();
+await stranger.stdout.getReader().read();
+console.log(`silent stranger: ${await verdictOf({ http: `http://${absent}:${port}/` })}`);
+
+/** A stall of this process makes the verdict unknown. */
+async function verdictOf(kind: { dns: string } | { http: string }): Promise<string> {
+  const { verdict } = await runLocalHealthCheck({ check: { ...kind, timeout: 200 }, virtualIps });
+  return verdict === "unknown" ? verdictOf(kind) : verdict;
 }

@@ -172,6 +172,7 @@ namespaceTest(
       "failed: connection refused on loopback; 192.0.2.2 is not on this node",
       ...Array(2).fill("silent on 127.0.0.1: failed"),
       ...Array(2).fill("silent on 192.0.2.1: passed"),
+      "silent stranger: passed",
     ]);
   },
 );

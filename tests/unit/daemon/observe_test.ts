@@ -58,7 +58,7 @@ Deno.test("a socket's unit is found in whichever cgroup hierarchy systemd uses",
     for (const layout of layouts) {
       await Deno.writeTextFile(`${proc}/7/cgroup`, `${layout}\n`);
       const holders = await findSocketHolders(
-        [{ protocol: "tcp", address: "0.0.0.0", port: 80, inode: "5" }],
+        [{ inode: "5" }],
         ([program, ...args], kept) =>
           run([program, ...args.map((one) => one.replace("/proc", proc))], kept),
       );

@@ -16,7 +16,9 @@ import {
   isOutOfOsResourcesErrno,
 } from "../../../host/system/libc.ts";
 import { ipv4Bytes } from "../../../host/net/ip.ts";
+import { findSocketHolders } from "../../../host/net/listeners.ts";
 import { buildNetlinkBody, requestNetlinkObject } from "../../../host/net/netlink.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { CertificateCache, type HttpsCheckEndpoint } from "./certificate_cache.ts";
 import type { TcpOrHttpCheckOptions } from "./network_check.ts";
 import { runHealthCheckOnce } from "./run_check.ts";
@@ -45,11 +47,12 @@ export async function runLocalHealthCheck(
   if (address === undefined) return result;
   const why = `${address} is not on this node`;
   const port = healthCheckEndpoint(check)?.port ?? 0;
-  const listensOn = (one: string): Promise<boolean> =>
-    isListening(bytesOf(one), port).catch(() => false);
-  // Loopback may have another site, so a wrong response proves nothing. A silent listener does.
-  const isSilent = result.cause === "timeout" && await listensOn(loopbackFor(address));
-  return result.verdict === "failed" && !isSilent && await listensOn(address)
+  const socketOn = (one: string): Promise<string | null> =>
+    findListener(bytesOf(one), port).catch(() => null);
+  const own = result.verdict === "failed" && await socketOn(address);
+  // Loopback may have another site, so a wrong response proves nothing. The service's silence does.
+  const silent = own && result.cause === "timeout" && await socketOn(loopbackFor(address));
+  return own && (!silent || await areUnrelated([own, silent]))
     ? {
       verdict: "passed",
       cause: null,
@@ -57,6 +60,25 @@ export async function runLocalHealthCheck(
       isUntested: true,
     }
     : { ...result, detail: `${result.detail} on loopback; ${why}` };
+}
+
+/** Finding a socket's processes reads every descriptor on the host, so the last answer is kept. */
+let compared: { readonly key: string; readonly isUnrelated: boolean } | undefined;
+
+/** True if no process has both sockets open. False if that is unknown. */
+async function areUnrelated(inodes: readonly [string, string]): Promise<boolean> {
+  const key = inodes.join();
+  if (compared?.key === key) return compared.isUnrelated;
+  const holders = await findSocketHolders(
+    inodes.map((inode) => ({ inode })),
+    (argv, keptBytes) => runHostUtility(argv, 5000, keptBytes),
+  );
+  if (!holders.ok) return false;
+  const [one = [], other = []] = holders.value.values();
+  const isUnrelated = one.length > 0 && other.length > 0 &&
+    !one.some(({ pid }) => other.some((holder) => holder.pid === pid));
+  compared = { key, isUnrelated };
+  return isUnrelated;
 }
 
 function withCertificate(
@@ -96,11 +118,10 @@ export function isLocalAddress(text: string): boolean {
 }
 
 /**
- * True if a TCP socket listens on this address and port. It reads /proc instead of connecting,
- * because the host may not have the address yet. A socket can be bound to such an address with
- * ip_nonlocal_bind.
+ * The inode of the TCP socket that listens on this address and port. It reads /proc instead of
+ * connecting, because with ip_nonlocal_bind the host may not have the address yet.
  */
-async function isListening(address: FfiByteBuffer, port: number): Promise<boolean> {
+async function findListener(address: FfiByteBuffer, port: number): Promise<string | null> {
   const hex = Buffer.from(address).swap32().toString("hex");
   const wanted = `${hex}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
   const file = await Deno.open(address.length === 4 ? "/proc/net/tcp" : "/proc/net/tcp6");
@@ -108,12 +129,13 @@ async function isListening(address: FfiByteBuffer, port: number): Promise<boolea
   for await (const part of file.readable) {
     const lines = (partialLine + Buffer.from(part).toString()).split("\n");
     partialLine = lines.pop() ?? "";
-    for (const [, local, , state] of lines.map((line) => line.trim().split(/ +/))) {
+    for (const line of lines) {
+      const { 1: local, 3: state, 9: inode = null } = line.trim().split(/ +/);
       // The kernel lists a header line (`st`), then all listening sockets (state `0A`), then the
       // connections. Stop at the first connection.
-      if (state !== "0A" && state !== "st") return false;
-      if (local === wanted) return true;
+      if (state !== "0A" && state !== "st") return null;
+      if (local === wanted) return inode;
     }
   }
-  return false;
+  return null;
 }
