@@ -48,17 +48,16 @@ async function failureOn(node: LabNode): Promise<string | undefined> {
 const fencings = ({ power }: PostgresPair): number =>
   power.calls.filter(({ action }) => action === "reboot").length;
 
+const shortenElection = (config: string): string =>
+  config.replace("[resource.params]", '$&\nxlog_check_count = "1"');
+
 function onPair(
   name: string,
   rejoin: "automatic" | "manual",
   play: (pair: PostgresPair) => Promise<void>,
 ): void {
   scenario(name, OPTIONS, async (lab) => {
-    const pair = await PostgresPair.start(
-      lab,
-      rejoin,
-      { edit: (config) => config.replace("[resource.params]", '$&\nxlog_check_count = "1"') },
-    );
+    const pair = await PostgresPair.start(lab, rejoin, { edit: shortenElection });
     await play(pair).finally(() => pair.writer.stop());
     assertEquals(await pair.writer.lost(), []);
   });
@@ -105,5 +104,27 @@ onPair("a frozen primary is resumed, killed or fenced, and replaced", "automatic
     if (end !== "fenced") assertNotMatch(log(), /Result of (demote|stop) of \w+: timed out/);
     assertEquals(log().includes("hb kills its processes"), end !== "resumed");
     assertEquals(fencings(pair), end === "fenced" ? 1 : 0);
+  }
+});
+
+/** The original server commits after the base backup, and its start outlasts the copy's election. */
+const LATE_ORIGINAL = `[ ! -e "$PGDATA/backup_label" ] || exit 0
+as_postgres "$PGBIN/pg_ctl" -D "$PGCONF" -l "$PGDATA/setup.log" start
+as_postgres psql -c 'create table late()'
+as_postgres "$PGBIN/pg_ctl" -D "$PGCONF" stop
+agent=/usr/lib/ocf/resource.d/heartbeat/pgsql
+sed '1a case $1 in start) sleep 20 ;; monitor) sleep 3 ;; esac' $agent | install /dev/stdin /var/lib/slow
+mount --bind /var/lib/slow $agent`;
+
+scenario("the first promotion keeps the commits since the base backup", OPTIONS, async (lab) => {
+  const variation = { edit: shortenElection, preparation: LATE_ORIGINAL };
+  const pair = await PostgresPair.start(lab, "automatic", variation);
+  try {
+    const [primary] = await pair.serving();
+    const query = `as_postgres psql -Atc "select to_regclass('late')"`;
+    assertEquals(await follow(primary, query), "late\n");
+    assertEquals((await pair.ready())[0].name, primary.name);
+  } finally {
+    await pair.writer.stop();
   }
 });

@@ -313,3 +313,33 @@ Deno.test("a Redis demotion waits a limited time for a current replica, and only
     assertEquals(seen, expected);
   }
 });
+
+Deno.test("PostgreSQL's election counts once no running, unmarked peer can have more data", async () => {
+  const [low, high] = ["0000000003000000", "00000000030000A0"];
+  for (const end of ["ahead", "equal", "marked", "standby"]) {
+    const rig = new ServiceRig({ nodes: 2, alone: ["db"], resource: { db: PGSQL }, more: [CLONE] });
+    for (const node of [n1, n2]) rig.host(node).scoreAfter = () => null;
+    rig.boot().during(1000);
+    const set = (node: NodeName, name: string, value: string): void => {
+      const scope = name === "db-data-status" ? "forever" : "reboot";
+      rig.sendRequest(node, { kind: "attribute", node, name, value, scope, fromAgent: true });
+      rig.during(1000);
+    };
+    const primaries = () => [n1, n2].filter((node) => rig.host(node).promoted.size > 0);
+    set(n2, "db-xlog-loc", low);
+    set(n2, "master-db", "1000");
+    assertEquals(primaries(), []);
+    assertMatch(await hb(rig, n1, "explain data"), /n1 may have more data/);
+    if (end === "standby") await hb(rig, n1, "standby n1");
+    else if (end === "marked") set(n1, "db-data-status", "DISCONNECT");
+    else set(n1, "db-xlog-loc", end === "equal" ? low : high);
+    if (end === "ahead") {
+      // The loser's agent keeps its score.
+      set(n2, "db-data-status", "DISCONNECT");
+      assertEquals(primaries(), []);
+      set(n1, "master-db", "1000");
+    }
+    rig.during(1000);
+    assertEquals(primaries(), [end === "ahead" ? n1 : n2], end);
+  }
+});

@@ -18,6 +18,7 @@ import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_s
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { membersBannedByConfigMismatch } from "./other_config.ts";
 import { excludedReplicas, prematureStarts } from "./outdated_replicas.ts";
+import { contestedCandidates } from "./pgsql_election.ts";
 
 type Rule = (unit: Unit, input: ScheduleInput) => readonly Preference[];
 
@@ -93,6 +94,11 @@ const outdatedReplicas: Rule = (unit, input) =>
   excludedReplicas(unit, input)
     .map((one) => ban(one.unit, one.node, describeOutdatedReplica(one), { promoted: true }));
 
+const openElections: Rule = (unit, input) =>
+  contestedCandidates(unit, input).map(({ node, rival }) =>
+    ban(unit.name, node, `${rival} may have more data`, { promoted: true })
+  );
+
 const awaitedPrimaries: Rule = (unit, input) =>
   prematureStarts(unit, input)
     .map((one) => ban(one.unit, one.node, "an outdated replica waits for a primary"));
@@ -161,6 +167,7 @@ const RULES: readonly Rule[] = [
   promotionBackoffs,
   formerPrimaries,
   outdatedReplicas,
+  openElections,
   awaitedPrimaries,
   otherConfigs,
   missingUnfencing,
