@@ -1,5 +1,5 @@
 /** The accepted reasons to drop an order that 0.4.0 had. */
-import { INFINITY, type Unit } from "../../../../src/model/mod.ts";
+import { INFINITY, stripInstanceSuffix, type Unit } from "../../../../src/model/mod.ts";
 import { type Class, dependentsOf, type LostOrder, unitOf } from "./differences.ts";
 import { type Action, isInterruption, isNotice } from "./plan.ts";
 
@@ -19,6 +19,22 @@ function ordersBetween(lost: LostOrder) {
     .filter(({ units }) => one !== other && units.includes(one) && units.includes(other));
 }
 
+/** True if the node has capacity for all that it runs and all that arrives, even if nothing leaves. */
+function hasRoomForAll({ state: { config, nodes }, now }: LostOrder, node: string): boolean {
+  const present = Object.entries(nodes.find(({ name }) => name === node)?.resources ?? {})
+    .flatMap(([id, { state }]) => state === "stopped" ? [] : id);
+  const arriving = [...now.values()].flatMap((one) =>
+    one.node === node && ["start", "migrate_from"].includes(one.task) ? one.resource : []
+  );
+  const needs = [...present, ...arriving].map((name) =>
+    config.resources.find(({ id }) => id === stripInstanceSuffix(name))?.utilization ?? {}
+  );
+  const capacity = config.nodes.find(({ name }) => name === node)?.utilization ?? {};
+  return needs.flatMap(Object.keys).every((key) =>
+    needs.reduce((sum, need) => sum + (need[key] ?? 0), 0) <= (capacity[key] ?? 0)
+  );
+}
+
 /** True if `first` frees capacity for `then`, or removes an anti-colocated resource from its node. */
 function isInTheWay(lost: LostOrder): boolean {
   const { state, now, first, then } = lost;
@@ -35,7 +51,7 @@ function isInTheWay(lost: LostOrder): boolean {
   const uses = (unit: Unit | undefined) =>
     unit?.members.some(({ utilization }) => Object.values(utilization).some(Boolean));
   return (isHere && state.config.options.placementStrategy !== "default" && units.every(uses) &&
-    first.task !== "demote" && then.task !== "promote") ||
+    first.task !== "demote" && then.task !== "promote" && !hasRoomForAll(lost, arrival.node)) ||
     state.config.colocations.some((one) =>
       one.score <= -INFINITY && (isHere || one.nodeAttribute !== "#uname") &&
       [one.resource, one.with].every((name) => units.includes(unitOf(state, name)))
