@@ -55,9 +55,10 @@ function onPair(
   name: string,
   rejoin: "automatic" | "manual",
   play: (pair: PostgresPair) => Promise<void>,
+  preparation = "",
 ): void {
   scenario(name, OPTIONS, async (lab) => {
-    const pair = await PostgresPair.start(lab, rejoin, { edit: shortenElection });
+    const pair = await PostgresPair.start(lab, rejoin, { edit: shortenElection, preparation });
     await play(pair).finally(() => pair.writer.stop());
     assertEquals(await pair.writer.lost(), []);
   });
@@ -116,15 +117,9 @@ agent=/usr/lib/ocf/resource.d/heartbeat/pgsql
 sed '1a case $1 in start) sleep 20 ;; monitor) sleep 3 ;; esac' $agent | install /dev/stdin /var/lib/slow
 mount --bind /var/lib/slow $agent`;
 
-scenario("the first promotion keeps the commits since the base backup", OPTIONS, async (lab) => {
-  const variation = { edit: shortenElection, preparation: LATE_ORIGINAL };
-  const pair = await PostgresPair.start(lab, "automatic", variation);
-  try {
-    const [primary] = await pair.serving();
-    const query = `as_postgres psql -Atc "select to_regclass('late')"`;
-    assertEquals(await follow(primary, query), "late\n");
-    assertEquals((await pair.ready())[0].name, primary.name);
-  } finally {
-    await pair.writer.stop();
-  }
-});
+onPair("the first promotion keeps the commits since the base backup", "automatic", async (pair) => {
+  const [primary] = await pair.serving();
+  const query = `as_postgres psql -Atc "select to_regclass('late')"`;
+  assertEquals(await follow(primary, query), "late\n");
+  assertEquals((await pair.ready())[0].name, primary.name);
+}, LATE_ORIGINAL);
