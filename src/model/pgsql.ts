@@ -13,16 +13,20 @@ export const isSynchronousPgsql = ({ agent, params }: ResourceConfig): boolean =
 export const PGSQL_PROBE_INTERVAL: Millis = 3000;
 
 /** The local server, with the agent's defaults. An empty `host` means psql's own default. */
-export const pgsqlServerOf = (
+export function pgsqlServerOf(
   params: ResourceConfig["params"],
-): Readonly<Record<"owner" | "data" | "bin" | "psql" | "host" | "port", string>> => ({
-  owner: params["pgdba"] || "postgres",
-  data: params["pgdata"] || "/var/lib/pgsql/data",
-  bin: (params["pgctl"] || "/usr/bin/pg_ctl").replace(/\/[^/]*$/, ""),
-  psql: params["psql"] || "/usr/bin/psql",
-  host: params["pghost"] || params["socketdir"] || "",
-  port: params["pgport"] || "5432",
-});
+): Readonly<Record<"owner" | "data" | "bin" | "psql" | "host" | "port", string>> {
+  const bin = (params["pgctl"] || "/usr/bin/pg_ctl").replace(/\/[^/]*$/, "");
+  return {
+    owner: params["pgdba"] || "postgres",
+    data: params["pgdata"] || "/var/lib/pgsql/data",
+    bin,
+    // Debian's /usr/bin/psql is a Perl wrapper that costs several times as much as a query.
+    psql: params["psql"] || `${bin.startsWith("/usr/lib/postgresql/") ? bin : "/usr/bin"}/psql`,
+    host: params["pghost"] || params["socketdir"] || "",
+    port: params["pgport"] || "5432",
+  };
+}
 
 const tmpdirOf = (params: ResourceConfig["params"]): string =>
   params["tmpdir"] || "/var/lib/pgsql/tmp";

@@ -6,7 +6,7 @@ import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scen
 
 const PGDATA = "/var/lib/postgresql/15/main";
 
-/** Under emulation, Debian's Perl wrapper of psql takes seconds, and the probes starve the agent. */
+/** Under emulation, Debian's Perl wrapper adds seconds to each of the agent's queries. */
 const PLAIN_PSQL = "ln -sf /usr/lib/postgresql/15/bin/psql /usr/bin/psql";
 
 const CONFIGURE = `cd /etc/postgresql/15/main

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { DatabaseWatch } from "../../../src/daemon/databases/database_watch.ts";
 import { PgsqlProbe } from "../../../src/daemon/databases/pgsql_probe.ts";
 import { RedisProbe } from "../../../src/daemon/databases/redis_probe.ts";
-import type { Instant } from "../../../src/model/mod.ts";
+import { type Instant, pgsqlServerOf } from "../../../src/model/mod.ts";
 
 Deno.test("a standby must flush the position at which its connection became synchronous", () => {
   const probe = new PgsqlProbe();
@@ -19,6 +19,13 @@ Deno.test("a standby must flush the position at which its connection became sync
     const output = `primary:true\nstandby:${standby} N2\nposition:${position}\n`;
     assertEquals(probe.read({}, output).facts.synchronized, expected, standby);
   }
+});
+
+Deno.test("hb bypasses Debian's wrapper, and otherwise runs the agent's psql", () => {
+  const pgctl = "/usr/lib/postgresql/15/bin/pg_ctl";
+  assertEquals(pgsqlServerOf({ pgctl }).psql, "/usr/lib/postgresql/15/bin/psql");
+  assertEquals(pgsqlServerOf({ pgctl, psql: "/opt/psql" }).psql, "/opt/psql");
+  assertEquals(pgsqlServerOf({ pgctl: "/opt/pg_ctl" }).psql, "/usr/bin/psql");
 });
 
 const info = (role: string, history: string, position: number, isAppendOnly = false) =>
