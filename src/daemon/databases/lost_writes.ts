@@ -60,16 +60,24 @@ export class LostWrites {
     const isAhead = history !== primary?.history &&
       (saved ?? 0) > (primary?.fork?.position ?? Infinity);
     const isKept = this.#kept.has(id) && this.#kept.get(id) === saved;
-    if (isPrimary || isKept || !(isAhead || (hasDiverged && !isLinked))) return null;
+    const hasOwnWrites = isAhead || (hasDiverged && !isLinked);
+    const isNew = unit !== undefined && !isLinked && snapshot.unjoinedClones?.includes(unit.name);
+    if (isPrimary || isKept || !(hasOwnWrites || isNew)) return null;
     const kept = await keepRedisFiles(params);
-    const why = `${id} may have saved writes on this node that its primary lacks`;
-    if (!kept.ok) return `${why}, and hb cannot keep its files; move them away: ${kept.problem}`;
+    const why = hasOwnWrites
+      ? `${id} may have saved writes on this node that its primary lacks`
+      : `the first synchronization of ${id} may overwrite this node's data`;
+    // All nodes are new at once, so that alone must not block a start.
+    if (!kept.ok && hasOwnWrites) {
+      return `${why}, and hb cannot keep its files; move them away: ${kept.problem}`;
+    }
     this.#kept.set(id, saved);
-    this.warn(
-      kept.value === ""
-        ? `No data files kept: ${why}, but hb found no files`
-        : `Data files kept: ${why}. They are in ${kept.value}; delete it when you no longer need it`,
-    );
+    if (!kept.ok) this.warn(`No data files kept: ${why}, but hb cannot link them: ${kept.problem}`);
+    else if (kept.value !== "") {
+      this.warn(
+        `Data files kept: ${why}. They are in ${kept.value}; delete it when you no longer need it`,
+      );
+    } else if (hasOwnWrites) this.warn(`No data files kept: ${why}, but hb found no files`);
     return null;
   }
 }

@@ -86,7 +86,7 @@ export interface SnapshotSources
   readonly links: Pick<LocalLinkStateTracker, "all">;
   readonly observations: Pick<ObservationTracker, "all">;
   readonly outbox: Pick<Outbox, "datagrams">;
-  readonly replicas: Pick<Replicas, "outdated" | "factsOn">;
+  readonly replicas: Pick<Replicas, "outdated" | "unjoined" | "factsOn">;
   readonly settingExpiry: Pick<SettingExpiry, "timeLeft" | "view">;
   readonly strays: Pick<StrayResourceTracker, "report">;
   readonly throttle: Pick<LoadThrottle, "view">;
@@ -134,6 +134,7 @@ export function takeSnapshot(
     const own = clone && replicaRecordBy(sources.settings, unit, self);
     return own?.current.flatMap((node) => own.verified?.includes(node) ? { unit, node } : []) ?? [];
   });
+  const unjoinedClones = sources.replicas.unjoined(sources);
   const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
   const conditions =
     guard.run("the engine's warnings", () => conditionsOf(sources, resources, now)) ?? [];
@@ -177,6 +178,7 @@ export function takeSnapshot(
     ...splitBrains.length === 0 ? {} : { splitBrains },
     ...outdatedReplicas.length > 0 && { outdatedReplicas },
     ...verifiedReplicas.length > 0 && { verifiedReplicas },
+    ...unjoinedClones.length > 0 && { unjoinedClones },
     links: sources.links.all(),
     pace: sources.throttle.view(sources.lifecycle.phase, config, now),
     properties: {

@@ -82,9 +82,15 @@ export class RedisPair extends Pair {
   readonly service = "redis";
   readonly port = 6379;
 
-  static async start(lab: DemoLab, layout: Layout = "two", appendOnly = false): Promise<RedisPair> {
+  /** @param prepare returns a script that the node runs before hb starts. */
+  static async start(
+    lab: DemoLab,
+    layout: Layout = "two",
+    appendOnly = false,
+    prepare = (_node: string) => "",
+  ): Promise<RedisPair> {
     const install = `set -e; ${INSTALL}\n${appendOnly ? APPEND_ONLY : ""}`;
-    await Promise.all(lab.nodes.map((node) => node.shell(install)));
+    await Promise.all(lab.nodes.map((node) => node.shell(`${install}\n${prepare(node.name)}`)));
     return await new RedisPair(lab, layout, layout === "two" && !appendOnly).start(configFor);
   }
 

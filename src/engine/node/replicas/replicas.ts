@@ -38,6 +38,7 @@ import {
   type RuntimeSettingsByKey,
   SYNCHRONOUS_STANDBY,
   type Unit,
+  type UnitName,
   type WallTime,
 } from "../../../model/mod.ts";
 import type { Executor } from "../../executor/mod.ts";
@@ -158,6 +159,15 @@ export class Replicas {
           ? []
           : { unit, node, cause: "unknown", primary: rival, since: record.writtenAt };
       });
+    });
+  }
+
+  /** The Redis clones whose record has never listed this node, so its files may have other data. */
+  unjoined({ units, settings, definitions }: View): readonly UnitName[] {
+    const { self } = this.parts;
+    return units.filter((unit) => hasReplicas(unit) && redisIn(unit.members)).flatMap((unit) => {
+      const { current = [], former = [] } = replicaRecordOf(settings, unit, definitions) ?? {};
+      return current.includes(self) || former.some(({ node }) => node === self) ? [] : unit.name;
     });
   }
 

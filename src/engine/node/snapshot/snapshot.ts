@@ -121,6 +121,8 @@ export interface ClusterStatusSnapshot {
   readonly outdatedReplicas?: readonly OutdatedReplica[];
   /** The standbys that are proven to have every commit that this node acknowledged as primary. */
   readonly verifiedReplicas?: readonly Pick<OutdatedReplica, "unit" | "node">[];
+  /** The Redis clones in which this node has never been the primary or a current replica. */
+  readonly unjoinedClones?: readonly UnitName[];
   readonly links: readonly LinkView[];
   readonly pace: LoadThrottleView;
   /** Pacemaker's cluster properties, including those that agents have set. */

@@ -116,6 +116,24 @@ Deno.test("a reset Redis primary starts only after the promotion of its replica"
   assertEquals([pair.nodesRunning("db"), pair.host(n2).promoted.size], [[n1, n2], 1]);
 });
 
+Deno.test("a node has joined a Redis clone once it has been current, even if it is outdated later", async () => {
+  const rig = new ServiceRig({ nodes: 2, alone: ["db"], resource: { db: REDIS }, more: [CLONE] });
+  const unjoined = () => [n1, n2].filter((node) => rig.status(node).snapshot.unjoinedClones);
+  for (const node of [n1, n2]) rig.host(node).scoreAfter = () => null;
+  rig.boot().during(1000);
+  assertEquals(unjoined(), [n1, n2]);
+  const score = { name: "master-db", value: "100", scope: "reboot", fromAgent: true } as const;
+  await hb(rig, n1, "standby n2");
+  rig.sendRequest(n1, { kind: "attribute", node: n1, ...score });
+  rig.during(1000);
+  assertEquals(unjoined(), [n2]);
+  rig.host(n2).scoreAfter = ({ action }) => action === "start" ? "90" : null;
+  await hb(rig, n1, "online n2");
+  rig.during(15_000);
+  await hb(rig, n1, "standby n2");
+  assertEquals(unjoined(), []);
+});
+
 Deno.test("the status shows a replica's lag and broken replication", async () => {
   const pair = new Pair(PGSQL);
   pair.tell(n1, { isPrimary: true, position: 900 });
