@@ -12,7 +12,7 @@ import {
 } from "../../model/mod.ts";
 import { databaseInstancesOf } from "../../views/status/mod.ts";
 import type { DatabaseWatch } from "./database_watch.ts";
-import { keepRedisFiles } from "./redis_files.ts";
+import { keepRedisFiles, readRedisConfig } from "./redis_files.ts";
 
 /** The pauses add up to 6 s: the lag of a current replica, and the interval of its probe. */
 const PAUSES = 30;
@@ -63,7 +63,8 @@ export class LostWrites {
     const hasOwnWrites = isAhead || (hasDiverged && !isLinked);
     const isNew = unit !== undefined && !isLinked && snapshot.unjoinedClones?.includes(unit.name);
     if (isPrimary || isKept || !(hasOwnWrites || isNew)) return null;
-    const kept = await keepRedisFiles(params);
+    const config = await readRedisConfig(params);
+    const kept = config.ok ? await keepRedisFiles(params, config.value) : config;
     const why = hasOwnWrites
       ? `${id} may have saved writes on this node that its primary lacks`
       : `the first synchronization of ${id} may overwrite this node's data`;
@@ -71,12 +72,14 @@ export class LostWrites {
     if (!kept.ok && hasOwnWrites) {
       return `${why}, and hb cannot keep its files; move them away: ${kept.problem}`;
     }
-    this.#kept.set(id, saved);
+    if (kept.ok) this.#kept.set(id, saved);
     if (!kept.ok) this.warn(`No data files kept: ${why}, but hb cannot link them: ${kept.problem}`);
     else if (kept.value !== "") {
       this.warn(
         `Data files kept: ${why}. They are in ${kept.value}; delete it when you no longer need it`,
       );
+    } else if (config.ok && config.value.hasIncludes) {
+      this.warn(`No data files kept: ${why}, but hb found no files, and it follows no include`);
     } else if (hasOwnWrites) this.warn(`No data files kept: ${why}, but hb found no files`);
     return null;
   }

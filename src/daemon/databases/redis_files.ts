@@ -90,9 +90,7 @@ export async function readDump(
 }
 
 /** Returns the directory with the kept files, or "" if there are none. */
-export async function keepRedisFiles(params: Params): Promise<Result<string, string>> {
-  const config = await readRedisConfig(params);
-  return config.ok
-    ? await run(params, KEEP, [config.value.directory, ...config.value.names])
-    : config;
-}
+export const keepRedisFiles = (
+  params: Params,
+  { directory, names }: RedisConfig,
+): Promise<Result<string, string>> => run(params, KEEP, [directory, ...names]);
