@@ -21,9 +21,10 @@ export const acceptDataLossCommand: Command = {
   operands: "CLONE NODE",
   summary: "Allow the promotion of an outdated replica",
   details:
-    "hb does not promote a replica that was stopped or unreachable while a primary ran. If the\n" +
-    "primary cannot be recovered, this command allows one promotion on NODE. The writes that\n" +
-    "the replica has missed are lost. Without --yes, it only shows the time that is at stake.\n\n" +
+    "hb does not promote a replica that was stopped or unreachable while a primary ran, or a\n" +
+    "database whose data is empty, older than another copy, or not comparable with it. This\n" +
+    "command allows one promotion on NODE, and the writes that it lacks are lost. Without\n" +
+    "--yes, it only shows what is at stake.\n\n" +
     "The command does not replace fencing, and does not override bans or promotion scores. For\n" +
     "ocf:heartbeat:pgsql it deletes the node's data-status, so that the agent sets a score.",
   examples: [{ args: "db-clone node2 --yes", purpose: "Continue with the older data on node2" }],
@@ -42,7 +43,7 @@ export const acceptDataLossCommand: Command = {
           ? `Cannot ${what}: no such replica is marked as outdated; see hb status`
           : [
             `Cannot ${what}: --yes is required, because ${describeOutdatedReplica(replica)}`,
-            `When hb starts on ${replica.primary} again, replication can overwrite them there too.`,
+            `Replication can then overwrite the other nodes' data with that of ${node}.`,
             `To lose these writes, run: hb accept-data-loss ${unit} ${node} --yes`,
           ],
       );

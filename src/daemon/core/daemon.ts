@@ -86,7 +86,7 @@ import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { OpenedStateDirectory, StateDirectoryWriter } from "../state/state.ts";
 import { StatusHttpServer } from "../http/status_endpoint.ts";
 import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
-import { AutoRejoin } from "../databases/auto_rejoin.ts";
+import { AutoRejoin } from "../databases/pgsql/auto_rejoin.ts";
 import { Databases } from "../databases/databases.ts";
 import { serviceStateOf } from "../vip/drain_view.ts";
 import { Drainer } from "../vip/drainer.ts";
@@ -267,6 +267,7 @@ export class Daemon {
       log: (level, text) => this.#logger[level](text),
     });
     this.#databases = new Databases(self, {
+      config: () => this.#config,
       snapshot: () => this.#driver.snapshot(),
       report: (facts) => this.#driver.post({ kind: "databases", facts }),
       warn: (text) => this.#logger.warning(text),
@@ -425,7 +426,7 @@ export class Daemon {
     this.#unloadedFile.start();
     this.#conditions.start();
     this.#autoRejoin.configure();
-    this.#databases.configure(this.#config);
+    this.#databases.configure();
     this.#nodeHistory.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
@@ -591,7 +592,7 @@ export class Daemon {
     this.#external?.configure(config);
     this.#nodeHistory.configure(config);
     this.#autoRejoin.configure();
-    this.#databases.configure(this.#config);
+    this.#databases.configure();
     this.#configured = this.#configured.then(() => this.#configureStatus(config));
   }
 

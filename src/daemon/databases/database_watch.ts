@@ -1,7 +1,15 @@
 /** Keeps the facts of one local database up to date. */
+import { OCF, type RawAgentRunResult } from "../../engine/executor/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
-import { type DatabaseFacts, type Instant, type Millis, millisBetween } from "../../model/mod.ts";
+import {
+  type AgentAction,
+  type DatabaseReport,
+  type Instant,
+  type Millis,
+  millisBetween,
+  UNKNOWN_COPY,
+} from "../../model/mod.ts";
 import type { Params, Probe } from "./probe.ts";
 
 /** A replica finds a new primary within this time. */
@@ -11,16 +19,16 @@ const STALL: Millis = 35_000;
 
 export interface WatchHost {
   readonly params: () => Params;
-  readonly primary: () => DatabaseFacts | undefined;
+  readonly primary: () => DatabaseReport | undefined;
   readonly onChange: () => void;
 }
 
 export class DatabaseWatch {
-  facts: DatabaseFacts = {};
+  facts: DatabaseReport = { isPending: true };
   readonly #task = new PeriodicTask(
     () => this.#enqueue(),
     "the probe of a database",
-    () => this.#publish({ problem: "internal error" }),
+    () => this.#publish({ problem: "internal error", copy: UNKNOWN_COPY, stored: UNKNOWN_COPY }),
   );
   #queue: Promise<unknown> = Promise.resolve();
   #isClosed = false;
@@ -39,20 +47,27 @@ export class DatabaseWatch {
     this.#task.close();
   }
 
-  /** Suspends the probe, because Redis's agent adds the number of clients to its first score. */
-  beginStart(): void {
-    this.#isStarting = true;
-    this.#publish(this.probe.noteStart?.() ?? {});
-  }
-
-  /** Any operation may have changed the replication, so this takes a sample. */
-  endOperation(hasAnswered: boolean): void {
+  /** Runs an operation of the agent. Any may change the replication, so a sample follows. */
+  async during(
+    action: AgentAction,
+    run: () => Promise<RawAgentRunResult>,
+  ): Promise<RawAgentRunResult> {
+    // A start suspends the probe, because Redis's agent adds the number of clients to its score.
+    if (action === "start") {
+      if (this.facts.isPending) await this.refresh();
+      this.#isStarting = true;
+      this.#publish(this.probe.noteStart());
+    }
+    const outcome = await run();
     this.#isStarting = false;
-    if (hasAnswered) this.#agentPasses++;
+    const asksServer = ["monitor", "probe", "start", "promote"].includes(action);
+    const status = outcome.kind === "exited" ? outcome.status : null;
+    if (asksServer && (status === OCF.success || status === OCF.promoted)) this.#agentPasses++;
     this.#task.runAfter(0);
+    return outcome;
   }
 
-  async refresh(): Promise<DatabaseFacts> {
+  async refresh(): Promise<DatabaseReport> {
     this.#task.runAfter(Infinity);
     // The periodic sample reports such an error.
     this.#task.runAfter(await this.#enqueue().catch(() => 0));
@@ -82,7 +97,10 @@ export class DatabaseWatch {
     return pause;
   }
 
-  #isBroken({ isPrimary, isLinked, isPaused, position = 0 }: DatabaseFacts, now: Instant): boolean {
+  #isBroken(
+    { isPrimary, isLinked, isPaused, position = 0 }: DatabaseReport,
+    now: Instant,
+  ): boolean {
     const isStill = isPrimary === false && position === this.facts.position;
     const isStuck = isLinked === false || isPaused;
     const primary = isStill || isStuck ? this.host.primary() : undefined;
@@ -92,7 +110,7 @@ export class DatabaseWatch {
       millisBetween(this.#advancedAt, now) > STALL;
   }
 
-  #publish(facts: DatabaseFacts): void {
+  #publish(facts: DatabaseReport): void {
     const text = JSON.stringify(facts);
     if (text === JSON.stringify(this.facts)) return;
     this.facts = JSON.parse(text);

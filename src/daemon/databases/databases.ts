@@ -1,5 +1,4 @@
 /** Watches this node's replicated databases, and guards the operations of their agents. */
-import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   OCF,
   type RawAgentRunResult,
@@ -8,11 +7,9 @@ import {
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {
   type ClusterConfig,
-  type FactsByResource,
-  findOutdatedReplica,
-  isFencingEnabled,
+  databaseOf,
+  type DatabaseReports,
   isPgsql,
-  isRedis,
   isUniqueClone,
   isWitness,
   type NodeName,
@@ -22,126 +19,75 @@ import {
 } from "../../model/mod.ts";
 import { type DatabaseInstance, databaseInstancesOf } from "../../views/status/mod.ts";
 import type { RunAgent } from "../agent/run_agent.ts";
-import { DatabaseWatch } from "./database_watch.ts";
-import { LostWrites } from "./lost_writes.ts";
-import { PgsqlFreeze } from "./pgsql_freeze.ts";
-import { PgsqlProbe, saysFull } from "./pgsql_probe.ts";
-import { visitProcesses } from "./pgsql_processes.ts";
-import { awaitRecovery } from "./pgsql_recovery.ts";
-import { RedisProbe } from "./redis_probe.ts";
+import type { LocalDatabase, LocalHost } from "./local_database.ts";
+import { LocalPgsql } from "./pgsql/local_pgsql.ts";
+import { runPgsql } from "./pgsql/run_pgsql.ts";
+import { LocalRedis } from "./redis/local_redis.ts";
 
 export interface DatabasesHost {
+  readonly config: () => ClusterConfig;
   readonly snapshot: () => ClusterStatusSnapshot;
-  readonly report: (facts: FactsByResource | undefined) => void;
+  readonly report: (facts: DatabaseReports | undefined) => void;
   readonly warn: (text: string) => void;
 }
 
 export class Databases {
   #resources: readonly ResourceConfig[] = [];
-  readonly #watches = new Map<ResourceId, DatabaseWatch>();
-  readonly #freezes = new WeakMap<ResourceConfig, PgsqlFreeze>();
-  #hasFencing = false;
-  readonly #lostWrites: LostWrites;
+  readonly #databases = new Map<ResourceId, LocalDatabase>();
 
-  constructor(private readonly self: NodeName, private readonly daemon: DatabasesHost) {
-    this.#lostWrites = new LostWrites(daemon.snapshot, daemon.warn);
-  }
+  constructor(private readonly self: NodeName, private readonly daemon: DatabasesHost) {}
 
   /** Call this at the start, and after each change of the configuration. */
-  configure(config: ClusterConfig): void {
-    this.#hasFencing = isFencingEnabled(config.fencing);
-    const before = this.#resources;
+  configure(): void {
+    const [config, before] = [this.daemon.config(), this.#resources];
     this.#resources = isWitness(config, this.self) ? [] : unitsOf(config)
       .flatMap((unit) => unit.clone?.meta.promotable && !isUniqueClone(unit) ? unit.members : [])
-      .filter(({ agent }) => isPgsql(agent) || isRedis(agent));
+      .filter((resource) => databaseOf([resource]) !== null);
     for (const { id, agent } of before) {
       if (this.#resourceOf(id)?.agent.type === agent.type) continue;
-      this.#watches.get(id)?.close();
-      this.#watches.delete(id);
+      this.#databases.get(id)?.watch.close();
+      this.#databases.delete(id);
     }
-    for (const { id, agent } of this.#resources.filter(({ id }) => !this.#watches.has(id))) {
-      const watch = new DatabaseWatch(isRedis(agent) ? new RedisProbe() : new PgsqlProbe(), {
-        params: () => this.#resourceOf(id)?.params ?? {},
-        primary: () => this.#instanceOf(id)?.primary,
-        onChange: () => this.#report(),
-      });
-      this.#watches.set(id, watch);
+    for (const { id, agent } of this.#resources.filter(({ id }) => !this.#databases.has(id))) {
+      const host = this.#hostOf(id);
+      this.#databases.set(id, isPgsql(agent) ? new LocalPgsql(id, host) : new LocalRedis(id, host));
     }
-    if (before.length + this.#watches.size > 0) this.#report();
+    if (before.length + this.#databases.size > 0) this.#report();
   }
 
   close(): void {
-    this.#watches.forEach((watch) => watch.close());
+    this.#databases.forEach(({ watch }) => watch.close());
   }
 
   /** Wraps an operation of any agent. */
-  async around(
-    operation: ResourceAgentOperation,
-    runAgent: RunAgent,
-  ): Promise<RawAgentRunResult> {
-    const { action, resource } = operation;
-    const run = isPgsql(resource.agent) ? () => this.#runPgsql(operation, runAgent) : runAgent;
-    const watch = this.#watches.get(resource.id);
-    if (watch === undefined) return await run();
+  async around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
+    const { action, resource: { id, agent } } = operation;
+    const database = this.#databases.get(id);
+    if (database === undefined) {
+      const host = { warn: this.daemon.warn, delaysFailover: (): boolean => false };
+      return await (isPgsql(agent) ? runPgsql(operation, run, host) : run());
+    }
     // The engine's step, which has ordered the operation, must end before a snapshot or a report.
     await Promise.resolve();
-    const output = await this.#lostWrites.keep(action, resource, watch);
-    if (output !== null) return { kind: "exited", status: OCF.error, output, notes: [] };
-    // A node that has lost its lease must stop without delay.
-    if (
-      action === "demote" && !operation.isLocal && isRedis(resource.agent) && watch.facts.isPrimary
-    ) {
-      await this.#lostWrites.drain(resource.id, await watch.refresh());
+    const outcome = await database.around(operation, run);
+    if (action !== "monitor" || outcome.kind !== "exited" || outcome.status !== OCF.error) {
+      return outcome;
     }
-    if (action === "start") watch.beginStart();
-    const outcome = await run();
-    const status = outcome.kind === "exited" ? outcome.status : null;
-    const asksServer = ["monitor", "probe", "start", "promote"].includes(action);
-    watch.endOperation(asksServer && (status === OCF.success || status === OCF.promoted));
-    // The DC must have the new position before it plans the next step.
-    if (isRedis(resource.agent) && action !== "monitor") await watch.refresh();
-    if (action !== "monitor" || outcome.kind !== "exited") return outcome;
-    if (status === OCF.notRunning && isPgsql(resource.agent)) {
-      return { ...outcome, isLocked: (await watch.refresh()).isLocked };
-    }
-    if (status !== OCF.error) return outcome;
     // A server that says "too many clients" is alive, and serves the clients that it has.
-    const isFull = isRedis(resource.agent)
-      ? (await watch.refresh()).isFull
-      : saysFull(outcome.output);
-    const here = isFull ? this.#instanceOf(resource.id)?.here : undefined;
+    const here = await database.isFull(outcome.output) ? this.#instanceOf(id)?.here : undefined;
     return here?.state === "started"
       ? { ...outcome, status: here.promoted ? OCF.promoted : OCF.success }
       : outcome;
   }
 
-  #runPgsql(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
-    const { action, resource, resource: { id, params } } = operation;
-    const { warn } = this.daemon;
-    if (action === "start" || action === "promote") {
-      return awaitRecovery(operation, run, {
-        warn,
-        delaysFailover: () => this.#delaysFailover(id),
-      });
-    }
-    if (!this.#watches.has(id)) return run();
-    return getOrInsertComputed(this.#freezes, resource, () =>
-      new PgsqlFreeze({
-        visit: (task) => visitProcesses(params, task),
-        hasFailed: () => this.#instanceOf(id)?.here.state === "failed",
-        mayFence: () => this.#hasFencing,
-        warn: (consequence) => warn(`Database frozen: ${id} ignores signals; ${consequence}`),
-      })).around(action, run);
-  }
-
-  /** A promotion waits for all starts of its clone, even that of an outdated replica. */
-  #delaysFailover(id: ResourceId): boolean {
-    const instance = this.#instanceOf(id);
-    if (instance === undefined || instance.primary !== undefined) return false;
-    const snapshot = this.daemon.snapshot();
-    const isCurrent = (node: NodeName): boolean =>
-      !findOutdatedReplica(snapshot, instance.unit.name, node);
-    return !isCurrent(this.self) && instance.resource.on.some(({ node }) => isCurrent(node));
+  #hostOf(id: ResourceId): LocalHost {
+    return {
+      ...this.daemon,
+      params: () => this.#resourceOf(id)?.params ?? {},
+      instance: () => this.#instanceOf(id),
+      primary: () => this.#instanceOf(id)?.primary,
+      onChange: () => this.#report(),
+    };
   }
 
   #resourceOf(id: ResourceId): ResourceConfig | undefined {
@@ -154,7 +100,7 @@ export class Databases {
   }
 
   #report(): void {
-    const entries = [...this.#watches].map(([id, { facts }]) => [id, facts] as const);
+    const entries = [...this.#databases].map(([id, { watch }]) => [id, watch.facts] as const);
     this.daemon.report(entries.length > 0 ? Object.fromEntries(entries) : undefined);
   }
 }

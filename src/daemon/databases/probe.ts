@@ -3,12 +3,12 @@ import { shellProgram } from "../../base/mod.ts";
 import type { RawAgentRunResult } from "../../engine/executor/mod.ts";
 import { EXEC_AS_USER_SCRIPT } from "../../host/process/as_user.ts";
 import { runProgram } from "../../host/process/program.ts";
-import type { DatabaseFacts, Millis, ResourceConfig } from "../../model/mod.ts";
+import type { DatabaseReport, Millis, ResourceConfig } from "../../model/mod.ts";
 
 export type Params = ResourceConfig["params"];
 
 export interface Sample {
-  readonly facts: DatabaseFacts;
+  readonly facts: DatabaseReport;
   /** Why the server did not answer. */
   readonly failure?: string;
   /** The delay before the next sample. */
@@ -18,10 +18,12 @@ export interface Sample {
 export interface Probe {
   sample(params: Params): Promise<Sample>;
   /** The agent is about to start the server. Returns the facts that hold meanwhile. */
-  noteStart?(): DatabaseFacts;
+  noteStart(): DatabaseReport;
 }
 
 export const TIMEOUT: Millis = 5000;
+
+export const ENV = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" } as const;
 
 /** The files belong to the database's user, so root does not touch them. */
 export const runAs = (
@@ -33,7 +35,7 @@ export const runAs = (
   runProgram({
     programs: ["/bin/sh"],
     args: ["-c", EXEC_AS_USER_SCRIPT, "hb", "sh", "-c", shellProgram(script), "hb", ...args],
-    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C", USER: user, ...env },
+    env: { ...ENV, USER: user, ...env },
   }, { timeout: TIMEOUT, keptBytes: 65_536 });
 
 /** Returns the values of all lines of the form `name:value`. */

@@ -4,8 +4,8 @@ import type { ArbiterResponse } from "../arbiter/mod.ts";
 import type { FenceAgentResult } from "../fencing/mod.ts";
 import type {
   BanScope,
+  DatabaseReports,
   DeploymentReport,
-  FactsByResource,
   FenceAction,
   LinkName,
   Millis,
@@ -78,7 +78,7 @@ export type EngineInput =
    * nodes.
    */
   | { readonly kind: "externalChecks"; readonly report: StandbyHealthCheckReport }
-  | { readonly kind: "databases"; readonly facts: FactsByResource | undefined }
+  | { readonly kind: "databases"; readonly facts: DatabaseReports | undefined }
   /**
    * The result of a scan for strays. It lists this host's virtual IPs and its active or enabled
    * systemd units, including those that hb itself started.

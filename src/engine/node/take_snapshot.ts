@@ -35,7 +35,6 @@ import {
   isInMaintenance,
   isNodeInStandby,
   nodeAttributesOrUtilizationOf,
-  replicaRecordBy,
   runtimeOverridesIn,
   runtimeSettingKeyOfBan,
   unacknowledgedSplitBrainsIn,
@@ -86,7 +85,7 @@ export interface SnapshotSources
   readonly links: Pick<LocalLinkStateTracker, "all">;
   readonly observations: Pick<ObservationTracker, "all">;
   readonly outbox: Pick<Outbox, "datagrams">;
-  readonly replicas: Pick<Replicas, "outdated" | "unjoined" | "factsOn">;
+  readonly replicas: Pick<Replicas, "outdated" | "verified" | "unjoined" | "factsOn">;
   readonly settingExpiry: Pick<SettingExpiry, "timeLeft" | "view">;
   readonly strays: Pick<StrayResourceTracker, "report">;
   readonly throttle: Pick<LoadThrottle, "view">;
@@ -130,10 +129,7 @@ export function takeSnapshot(
     sources.runtimeSettings.unmanaged.here,
   );
   const outdatedReplicas = sources.replicas.outdated(sources, now);
-  const verifiedReplicas = sources.units.flatMap(({ name: unit, clone }) => {
-    const own = clone && replicaRecordBy(sources.settings, unit, self);
-    return own?.current.flatMap((node) => own.verified?.includes(node) ? { unit, node } : []) ?? [];
-  });
+  const verifiedReplicas = sources.replicas.verified(sources, now);
   const unjoinedClones = sources.replicas.unjoined(sources);
   const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
   const conditions =

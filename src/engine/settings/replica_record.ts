@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import {
   brandedNameSchema,
+  DATA_COPY_SCHEMA,
   type Infer,
   MAX_VALUE_OR_MESSAGE_LENGTH,
   type NodeName,
@@ -30,8 +31,10 @@ const SCHEMA = v.object({
   verified: v.optional(v.array(NODE)),
   /** The start of the primary's server, as its data directory shows it. */
   startedAt: v.optional(WHOLE_NUMBER_SCHEMA),
-  /** Its checkpoint when hb first saw it stopped. */
-  checkpoint: v.optional(v.string()),
+  /** The same for each verified replica. */
+  starts: v.optional(v.record(v.string(), WHOLE_NUMBER_SCHEMA)),
+  /** See `engine/node/replicas/floor.ts`. */
+  floor: v.optional(DATA_COPY_SCHEMA),
   /** The replicas that were current once. Only messages use this list. */
   former: v.array(
     v.object({ node: NODE, since: WALL_CLOCK_TIMESTAMP_SCHEMA, diverged: v.boolean() }),

@@ -78,7 +78,7 @@ export const setReplicaRecord: RuntimeSettingUpdater<[unit: UnitName, record: Re
   const stored = replicas.valueIn(settings, unit, record.primary);
   const textOf = (one: ReplicaRecord): string => {
     const { term, resource, definition, current, former, runs, reserve, startedAt } = one;
-    const lists = [current, former, reserve, one.verified];
+    const lists = [current, former, reserve, one.verified, one.starts, one.floor];
     return JSON.stringify([term, resource, definition, runs, startedAt, lists]);
   };
   return dataLoss.entriesIn(settings, unit).reduce(
@@ -101,11 +101,14 @@ export const isDataLossAccepted = (
   settings: RuntimeSettingsByKey,
   unit: UnitName,
   node: NodeName,
-  { term }: ReplicaRecord,
-): boolean => dataLoss.valueIn(settings, unit, node) === String(term);
+  record: ReplicaRecord | null,
+): boolean => dataLoss.valueIn(settings, unit, node) === termOf(record);
+
+/** A clone that has never had a primary is in term 0. */
+const termOf = (record: ReplicaRecord | null): string => String(record?.term ?? 0);
 
 /** Lets the replica on `node` succeed the primary of `record`, but no later primary. */
 export const acceptDataLoss: RuntimeSettingUpdater<
-  [unit: UnitName, node: NodeName, record: ReplicaRecord]
-> = (settings, unit, node, { term }, ...now) =>
-  dataLoss.write(settings, [unit, node], String(term), ...now);
+  [unit: UnitName, node: NodeName, record: ReplicaRecord | null]
+> = (settings, unit, node, record, ...now) =>
+  dataLoss.write(settings, [unit, node], termOf(record), ...now);

@@ -11,7 +11,7 @@ import type { StandbyReadinessReport } from "./readiness.ts";
 import type { UncleanReason } from "../reason.ts";
 import type { DispatchedActionName, ResourceReport } from "./report.ts";
 import type { AbsentNodeStopEvidence } from "./stop_evidence.ts";
-import type { ReplicaPositions } from "./database_facts.ts";
+import type { ReplicaPositions } from "../databases/database.ts";
 import type { OutdatedReplica } from "./outdated_replica.ts";
 
 export interface ClusterState {

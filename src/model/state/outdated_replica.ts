@@ -4,6 +4,16 @@ import type { NodeName, UnitName } from "../names.ts";
 import { brandedNameSchema, type Infer, WALL_CLOCK_TIMESTAMP_SCHEMA } from "../schema.ts";
 import { formatUtcDateTime } from "../time.ts";
 
+/** Why a replica's data must not be promoted. See `engine/node/replicas/election.ts`. */
+const OBJECTION_SCHEMA = v.object({
+  /** The result of the comparison, or why there is none: the rival is `pending` or `absent`. */
+  finding: v.picklist(["behind", "empty", "diverged", "unrelated", "unknown", "pending", "absent"]),
+  /** The node with the other copy. The replica's own node stands for the record's floor. */
+  rival: brandedNameSchema<NodeName>(),
+});
+
+export interface Objection extends Infer<typeof OBJECTION_SCHEMA> {}
+
 export const OUTDATED_REPLICA_SCHEMA = v.object({
   unit: brandedNameSchema<UnitName>(),
   node: brandedNameSchema<NodeName>(),
@@ -11,11 +21,13 @@ export const OUTDATED_REPLICA_SCHEMA = v.object({
    * - away: it did not run while `primary` was promoted.
    * - diverged: also, `primary` was promoted without this replica's latest writes.
    * - unknown: `primary` is absent, and may have been promoted without this partition's knowledge.
+   *   Also the cause if only `objection` excludes the replica.
    */
   cause: v.picklist(["away", "diverged", "unknown"]),
   primary: brandedNameSchema<NodeName>(),
   /** When it was last known to be current. Null if it never was. */
   since: v.nullable(WALL_CLOCK_TIMESTAMP_SCHEMA),
+  objection: v.optional(OBJECTION_SCHEMA),
 });
 
 export interface OutdatedReplica extends Infer<typeof OUTDATED_REPLICA_SCHEMA> {}
@@ -27,12 +39,41 @@ export const findOutdatedReplica = (
 ): OutdatedReplica | undefined =>
   outdatedReplicas?.find((one) => one.unit === unit && one.node === node);
 
-export const describeOutdatedReplica = ({ node, primary, since }: OutdatedReplica): string =>
-  `the replica on ${node} may lack ${
+export function describeOutdatedReplica(replica: OutdatedReplica): string {
+  const { node, primary, since, objection } = replica;
+  if (objection !== undefined) return describeObjection(node, objection);
+  return `the replica on ${node} may lack ${
     since === null ? "all writes" : `the writes since ${formatUtcDateTime(since)}`
   } from ${primary}`;
+}
+
+function describeObjection(node: NodeName, { finding, rival }: Objection): string {
+  const other = rival === node ? "the last primary's data" : `the data on ${rival}`;
+  const texts: Record<Objection["finding"], string> = {
+    behind: `the data on ${node} is older than ${other}`,
+    empty: `the data directory on ${node} is empty or not mounted, and would replace ${other}`,
+    diverged: `the data on ${node} and ${other} each have writes that the other lacks`,
+    unrelated: `the data on ${node} and ${other} belong to different databases`,
+    unknown: `hb cannot compare the data on ${node} with ${other}`,
+    pending: `hb has yet to read the data on ${rival}`,
+    absent: `${rival} is unreachable, and may have newer data than ${node}`,
+  };
+  return texts[finding];
+}
+
+/** True if the replica is known to have nothing that another reachable copy lacks. */
+export const isInferior = ({ node, objection }: OutdatedReplica): boolean =>
+  objection?.finding === "empty" || (objection?.finding === "behind" && objection.rival !== node);
 
 /** The two ways to get a primary if only outdated replicas are left. */
-export const outdatedReplicaRemedy = ({ unit, node, primary }: OutdatedReplica): string =>
-  `To keep these writes, bring ${unit} back on ${primary}. To lose them, run: ` +
-  `hb accept-data-loss ${unit} ${node}`;
+export function outdatedReplicaRemedy({ unit, node, primary, objection }: OutdatedReplica): string {
+  const accept = (one: NodeName): string => `hb accept-data-loss ${unit} ${one}`;
+  const rival = objection?.rival ?? node;
+  const isTie = ["diverged", "unrelated", "unknown"].includes(objection?.finding ?? "");
+  if (isTie && rival !== node) {
+    return `To choose the data that remains, run: ${accept(node)}, or: ${accept(rival)}`;
+  }
+  const source = rival === node ? primary : rival;
+  const repair = source === node ? "mount or recover that data" : `bring ${unit} back on ${source}`;
+  return `To keep these writes, ${repair}. To lose them, run: ${accept(node)}`;
+}

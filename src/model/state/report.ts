@@ -1,6 +1,6 @@
 /** A node's report of its own resources (Pacemaker: resource history). Only that node writes it. */
 import * as v from "valibot";
-import { DATABASE_FACTS_SCHEMA } from "./database_facts.ts";
+import { DATABASE_REPORT_SCHEMA } from "../databases/report.ts";
 import { dispatchedActionIdSchema, EPOCH_SCHEMA } from "./epoch.ts";
 import { STANDBY_HEALTH_CHECK_REPORT_SCHEMA } from "./external_check.ts";
 import { FENCING_REPORT_SCHEMA } from "../fencing.ts";
@@ -346,7 +346,7 @@ export const NODE_REPORT_SCHEMA = v.object({
   /** The results of the node's external health checks. Absent if none fails. */
   externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
   /** By resource. Absent if the node has no replicated database, or runs an older hb. */
-  databases: v.optional(nameKeyedRecordSchema(DATABASE_FACTS_SCHEMA)),
+  databases: v.optional(nameKeyedRecordSchema(DATABASE_REPORT_SCHEMA)),
   /**
    * The resources that are active or enabled at boot on this node outside of hb's control. Absent
    * if there are none, or if the node runs an older hb.

@@ -12,15 +12,24 @@ import {
 } from "../../model/mod.ts";
 import { isLockedOut } from "./locked_out.ts";
 import { promotedNodesOf } from "./queries.ts";
-import { markOn, mayUnlock, pgsqlInstancesOf } from "./warnings/former_primaries.ts";
+import {
+  hasFitMark,
+  hasWonComparison,
+  markOn,
+  mayUnlock,
+  pgsqlInstancesOf,
+} from "./warnings/former_primaries.ts";
 
 export type PgsqlDuty =
   & { readonly resource: ResourceConfig }
   & (
     /** Another node is the primary, and has all commits that this former primary acknowledged. */
     | { readonly kind: "rejoin" }
-    /** This former primary is the only node that can be promoted, so its lock file protects nothing. */
-    | { readonly kind: "unlock" }
+    /**
+     * This former primary is the only node that can be promoted, so its lock file protects nothing.
+     * Neither does the mark that a peer's failed promotion has left.
+     */
+    | { readonly kind: "unlock"; readonly hasStaleMark: boolean }
     /** This primary still waits for a standby whose node is known to be off. */
     | { readonly kind: "detach"; readonly standby: NodeName }
   );
@@ -38,9 +47,13 @@ export function pgsqlDutiesOf(
     const isOn = clones.some(({ name, meta }) => name === unit.name && meta.autoRejoin);
     // A cleanup would end the hold of `on_fail`.
     const isHeld = here.failures.some(({ unresolved }) => unresolved);
-    if (!resource || !isOn || here.node !== self || isHeld || !view.managed) return [];
+    if (!resource || here.node !== self || isHeld || !view.managed) return [];
+    // hb itself keeps the standby from taking over then, so this needs no `auto_rejoin`.
+    const hasWon = hasWonComparison(instance, snapshot);
+    if (!isOn && !hasWon) return [];
     const peers = nodes.filter(({ name, witness }) => name !== self && !witness);
     const [primary] = promotedNodesOf(unit, snapshot);
+    if (primary !== undefined && !isOn) return [];
     if (primary === self) {
       const { name: standby } = peers.find(({ name, standing }) =>
         standing === "offline" && markOn(name, instance, snapshot) === SYNCHRONOUS_STANDBY
@@ -54,9 +67,9 @@ export function pgsqlDutiesOf(
       return isDue && cause !== "diverged" ? { kind: "rejoin", resource } : [];
     }
     const isIdle = here.state === "stopped" && here.busy === null;
-    return isSynchronousPgsql(resource) && isLockedOut(here) && isIdle &&
+    return (hasWon || isSynchronousPgsql(resource)) && isLockedOut(here) && isIdle &&
         mayUnlock(instance, snapshot)
-      ? { kind: "unlock", resource }
+      ? { kind: "unlock", resource, hasStaleMark: !hasFitMark(self, instance, snapshot) }
       : [];
   });
 }

@@ -1,7 +1,7 @@
 /** Tests what hb does if it cannot keep the files of a new Redis node. */
 import { assertEquals, assertMatch } from "@std/assert";
 import type { DatabaseWatch } from "../../../src/daemon/databases/database_watch.ts";
-import { LostWrites } from "../../../src/daemon/databases/lost_writes.ts";
+import { LostWrites } from "../../../src/daemon/databases/redis/lost_writes.ts";
 import { n1, n2, ServiceRig } from "../../unit/engine/node/service_rig.ts";
 
 const AS_ROOT = { ignore: Deno.uid() !== 0 };

@@ -1,7 +1,7 @@
 /** Tests the probe against a real Redis and the dumps that it writes. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { userInfo } from "node:os";
-import { RedisProbe } from "../../../src/daemon/databases/redis_probe.ts";
+import { RedisProbe } from "../../../src/daemon/databases/redis/redis_probe.ts";
 import { statOrNull } from "../../../src/host/file/stat.ts";
 import { eventually } from "../../support/eventually.ts";
 

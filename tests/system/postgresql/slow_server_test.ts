@@ -2,9 +2,9 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { AgentRunner, type RunAgent } from "../../../src/daemon/agent/run_agent.ts";
 import { Databases } from "../../../src/daemon/databases/databases.ts";
-import { PgsqlFreeze } from "../../../src/daemon/databases/pgsql_freeze.ts";
-import { visitProcesses } from "../../../src/daemon/databases/pgsql_processes.ts";
-import { awaitRecovery } from "../../../src/daemon/databases/pgsql_recovery.ts";
+import { PgsqlFreeze } from "../../../src/daemon/databases/pgsql/pgsql_freeze.ts";
+import { visitProcesses } from "../../../src/daemon/databases/pgsql/pgsql_processes.ts";
+import { awaitRecovery } from "../../../src/daemon/databases/pgsql/pgsql_recovery.ts";
 import type { RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import { describeProgramFailure, runProgram } from "../../../src/host/process/program.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";

@@ -1,8 +1,8 @@
 /** Tests what the probes derive from a series of answers. `system/databases` asks real servers. */
 import { assertEquals } from "@std/assert";
 import { DatabaseWatch } from "../../../src/daemon/databases/database_watch.ts";
-import { PgsqlProbe } from "../../../src/daemon/databases/pgsql_probe.ts";
-import { RedisProbe } from "../../../src/daemon/databases/redis_probe.ts";
+import { PgsqlProbe } from "../../../src/daemon/databases/pgsql/pgsql_probe.ts";
+import { RedisProbe } from "../../../src/daemon/databases/redis/redis_probe.ts";
 import { type Instant, pgsqlServerOf } from "../../../src/model/mod.ts";
 
 Deno.test("a standby must flush the position at which its connection became synchronous", () => {

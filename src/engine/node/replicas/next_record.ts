@@ -1,11 +1,10 @@
 /** Derives a clone's replica record from the last one, on the node of the running primary. */
-import type { NodeName, WallTime } from "../../../model/mod.ts";
+import type { NodeName, ReplicaState, WallTime } from "../../../model/mod.ts";
 import type { ReplicaRecord } from "../../settings/mod.ts";
 
 export interface ReplicaObservation {
   readonly node: NodeName;
-  /** An `undecided` replica keeps its place in the record. */
-  readonly state: "following" | "away" | "undecided";
+  readonly state: ReplicaState;
   /** The time of the node's last heartbeat, or the present time. */
   readonly seenAt: WallTime;
 }

@@ -1,9 +1,8 @@
 /** Validates `hb accept-data-loss`. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
-  dataStatusName,
+  databaseOf,
   findOutdatedReplica,
-  isPgsql,
   type NodeName,
   type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
@@ -30,16 +29,16 @@ export function acceptDataLossRequest(
     return refuse(`${name} is promoted on ${primary.node}, so its replicas can catch up`);
   }
   const record = replicaRecordOf(settings, unit, definitions);
-  if (record === null || !findOutdatedReplica(snapshot, unit.name, node)) {
+  if (!findOutdatedReplica(snapshot, unit.name, node)) {
     return refuse(`the replica on ${node} is not marked as outdated; run: hb explain ${name}`);
   }
   if (snapshot.nodes.find((one) => one.name === node)?.standing !== "online") {
     return refuse(`${node} is not online`);
   }
   const accepted = acceptDataLoss(settings, unit.name, node, record, self, seconds);
-  const pgsql = unit.members.find(({ agent }) => isPgsql(agent));
-  if (pgsql === undefined) return ok(accepted);
+  const markName = databaseOf(unit.members)?.markName;
+  if (!markName) return ok(accepted);
   // The agent gives no score to a standby that it has marked as stale.
-  const mark = { kind: "attribute", node, name: dataStatusName(pgsql.id), value: null } as const;
+  const mark = { kind: "attribute", node, name: markName, value: null } as const;
   return setNodeAttributeOrUtilization(accepted, mark, self, seconds);
 }

@@ -47,11 +47,14 @@ import { advance, isGuarded, needsReadinessCheck, type Verdict } from "./guard.t
 import type { Lifecycle } from "../lifecycle.ts";
 import type { Outbox } from "../messaging/outbox.ts";
 import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
+import type { Replicas } from "../replicas/replicas.ts";
+import { CatchUp } from "./catch_up.ts";
 
 interface Parts extends ConfirmationParts {
   readonly lifecycle: Lifecycle;
   readonly outbox: Outbox;
   readonly readiness: ResourceReadinessTracker;
+  readonly replicas: Replicas;
 }
 
 type Command = EngineInput & { readonly kind: "request" };
@@ -94,6 +97,13 @@ interface Stored extends Waiting {
   readonly storedAt: Instant;
   readonly isTentative: boolean;
   readonly warnings: readonly (string | undefined)[];
+}
+
+interface Trial {
+  readonly waiting: Waiting;
+  readonly stages: Generator<void, Verdict>;
+  nextAt: Instant;
+  accepted?: { readonly verdict: Verdict; readonly catchUp: CatchUp };
 }
 
 const REQUIRED: RequiredCommandConfirmations = { quorum: true, save: "required" };
@@ -159,7 +169,7 @@ export class CommandQueue {
   readonly #stored = new Set<Stored>();
   #retryAt: Instant = NEVER;
   /** The guard judges one command at a time, so that it sees the effect of the previous one. */
-  #trial: { waiting: Waiting; stages: Generator<void, Verdict>; nextAt: Instant } | null = null;
+  #trial: Trial | null = null;
 
   /**
    * @param store a callback that validates and stores a command. It returns null on success, or the
@@ -240,11 +250,19 @@ export class CommandQueue {
     return this.#write({ ...waiting, warnings: [warning, stale] }, needs.allMembers === true, now);
   }
 
-  /** Returns null while the guard is still planning. */
+  /** Returns null while the guard is still planning, or a replica is catching up. */
   #verdictOn(waiting: Waiting, now: Instant): Verdict | null {
     const { command, command: { request }, arrived } = waiting;
     if (!isGuarded(request)) return {};
-    if (now >= instantAfter(arrived, JUDGE_WITHIN)) {
+    const isLate = now >= instantAfter(arrived, JUDGE_WITHIN);
+    if (this.#trial?.waiting === waiting && this.#trial.accepted) {
+      const { verdict, catchUp } = this.#trial.accepted;
+      const waitsFor = catchUp.awaited(now);
+      if (waitsFor === null) return verdict;
+      const problem = `${waitsFor}. Nothing was changed. Check the replication`;
+      return isLate ? { problem, waitsFor } : null;
+    }
+    if (isLate) {
       return request.force ? {} : {
         problem: "hb could not predict in time whether a service would stop. Nothing was " +
           `changed. Repeat the command, or use hb ${request.kind} with --force`,
@@ -253,7 +271,11 @@ export class CommandQueue {
     const trial = this.#trial ??= { waiting, stages: this.judge(command, now), nextAt: now };
     if (trial.waiting !== waiting) return null;
     trial.nextAt = instantAfter(now, 1);
-    return advance(trial.stages, this.parts.change.active.config);
+    const verdict = advance(trial.stages, this.parts.change.active.config);
+    if (verdict?.switchovers === undefined) return verdict;
+    const catchUp = new CatchUp(this.parts.replicas, verdict.switchovers, arrived);
+    trial.accepted = { verdict, catchUp };
+    return this.#verdictOn(waiting, now);
   }
 
   #write(

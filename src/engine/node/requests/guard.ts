@@ -29,6 +29,7 @@ import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts"
 import type { Schedule } from "../../scheduler/mod.ts";
 import { isNodeInStandby } from "../../settings/mod.ts";
 import type { AdminOrAgentRequest } from "../input.ts";
+import type { Switchover } from "./catch_up.ts";
 import {
   isUp,
   outcomeOf,
@@ -62,12 +63,14 @@ const isSiteShutdown = (
   kind === "standby" &&
   config.nodes.every(({ name }) => isWitness(config, name) || isNodeInStandby(settings, name));
 
-/** An empty verdict accepts the command. */
+/** A verdict without a problem accepts the command. */
 export interface Verdict {
   readonly problem?: string;
   /** Accompanies a problem that should pass by itself. */
   readonly waitsFor?: string;
   readonly warning?: string;
+  /** The primaries that an accepted command moves. */
+  readonly switchovers?: readonly Switchover[];
 }
 
 /** With more resources times nodes, the guard plans one stage per step, to delay no heartbeat. */
@@ -117,10 +120,12 @@ export function* judge(
     `${reason}. Nothing was changed, because ${namesOf(stopped)} would stop. ` +
     `${remedy}, or use hb ${request.kind} with --force`;
 
+  const switchovers: Switchover[] = [];
   for (const service of services) {
     const [old, next] = [workers(service, without), workers(service, outcome)];
     const from = old.find((node) => !next.includes(node));
     const to = next.find((node) => !old.includes(node));
+    if (service.promoted && from && to) switchovers.push({ unit: service.unit, from, to });
     const drawback = from && to && successors.drawbackFor(service, from, to, observed);
     if (!drawback) continue;
     return {
@@ -154,7 +159,7 @@ export function* judge(
   });
   const delayed = [...lost.filter((one) => !stranded.includes(one)), ...early];
   const first = delayed.find(({ unit }) => unit.clone !== null) ?? delayed[0];
-  if (first === undefined) return lost.length === 0 ? {} : { warning };
+  if (first === undefined) return { switchovers, ...lost.length > 0 && { warning } };
   const next = workers(first, lost.includes(first) ? later : outcome)[0]!;
   const waitsFor = successors.delayOf(first, next);
   return { problem: refusal(waitsFor, delayed, "Repeat the command later"), waitsFor };

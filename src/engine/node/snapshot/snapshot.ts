@@ -6,8 +6,8 @@ import type {
   AgentAction,
   AgentRef,
   Condition,
+  DatabaseReports,
   Epoch,
-  FactsByResource,
   FailedResourceRetryStatus,
   FenceAgentRef,
   FenceAttempt,
@@ -246,7 +246,7 @@ export interface NodeView {
    */
   readonly externalChecks?: StandbyHealthCheckReport;
   /** What the node's replicated databases report. */
-  readonly databases?: FactsByResource;
+  readonly databases?: DatabaseReports;
   /**
    * Resources that are active or enabled at boot on the node, outside of hb's control. Absent if
    * there are none.

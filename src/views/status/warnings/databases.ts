@@ -3,20 +3,19 @@ import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import {
   type Condition,
   conditionOf,
-  type DatabaseFacts,
+  type DatabaseReport,
   isPgsql,
   type NodeName,
-  positionIn,
 } from "../../../model/mod.ts";
 import { allReportedResources, isNodeUp, type ReportedResource } from "../queries.ts";
 
 export interface DatabaseInstance extends ReportedResource {
-  readonly facts: DatabaseFacts;
+  readonly facts: DatabaseReport;
   /** The facts of the promoted instance, if one runs. */
-  readonly primary?: DatabaseFacts;
+  readonly primary?: DatabaseReport;
 }
 
-const OLDER_RELEASE: DatabaseFacts = { problem: "that node reports no positions; upgrade its hb" };
+const OLDER_RELEASE: DatabaseReport = { problem: "that node reports no positions; upgrade its hb" };
 
 export function databaseInstancesOf(snapshot: ClusterStatusSnapshot): readonly DatabaseInstance[] {
   const nodes = snapshot.nodes.filter(isNodeUp);
@@ -36,8 +35,8 @@ export function databaseInstancesOf(snapshot: ClusterStatusSnapshot): readonly D
 /** The bytes that a replica has yet to apply, or null if that is unknown. */
 export function lagOf({ facts, primary }: DatabaseInstance): number | null {
   if (facts.isPrimary !== false || primary?.position === undefined) return null;
-  const position = positionIn(primary, facts);
-  return position < 0 ? null : Math.max(0, primary.position - position);
+  if (facts.position === undefined || facts.history !== primary.history) return null;
+  return Math.max(0, primary.position - facts.position);
 }
 
 export const describeLoweredLimits = (names: readonly string[]): string =>
@@ -47,7 +46,7 @@ export const describeLoweredLimits = (names: readonly string[]): string =>
 export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condition[] =>
   databaseInstancesOf(snapshot).flatMap((instance) => {
     const { resource: { id }, here: { node, state }, facts } = instance;
-    const running: DatabaseFacts = state === "started" ? facts : {};
+    const running: DatabaseReport = state === "started" ? facts : {};
     const { isBroken, isFull, isPrimary, problem, lowered = [] } = running;
     const where = `${id} on ${node}`;
     return ([
@@ -59,6 +58,7 @@ export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condi
         `Replication not verified: hb cannot query ${where}, so it may promote a lagging replica: ` +
           problem,
       ],
+      ["replication_unprotected", describeWeakSettings(where, running)],
       [
         "database_limit_lowered",
         isPrimary && lowered.length > 0 &&
@@ -74,6 +74,21 @@ export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condi
       text ? conditionOf(kind, text, { node, resource: id }) : []
     );
   });
+
+function describeWeakSettings(
+  where: string,
+  { weakCommit, conninfoFile }: DatabaseReport,
+): string | null {
+  const causes = [
+    weakCommit &&
+    `synchronous_commit is ${weakCommit}, so a failover can lose commits. Set it to on, or ` +
+      'accept that with rep_mode = "async"',
+    conninfoFile &&
+    `${conninfoFile} overrides the agent's primary_conninfo, so this node may never become ` +
+      "eligible as a standby. Delete that line, and reload PostgreSQL",
+  ].filter((cause) => cause);
+  return causes.length > 0 ? `Replication not protected: ${where}: ${causes.join(". ")}` : null;
+}
 
 function describeBreak({ resource: { id, agent }, facts }: DatabaseInstance): string {
   if (facts.isPaused) return "has paused its replay, so a promotion may fail; see the server's log";

@@ -75,12 +75,28 @@ export const markOn = (
   snapshot.nodes.find(({ name }) => name === node)?.attributes
     .permanent[dataStatusName(resource.id)];
 
+/** True if the comparison of the copies has excluded a current replica in favour of this one. */
+export const hasWonComparison = (
+  { unit, here }: ReportedResource,
+  snapshot: ClusterStatusSnapshot,
+): boolean =>
+  !findOutdatedReplica(snapshot, unit.name, here.node) &&
+  (snapshot.outdatedReplicas ?? []).some((one) =>
+    one.unit === unit.name && one.cause === "unknown" && one.objection?.rival === here.node
+  );
+
+export const hasFitMark = (
+  node: NodeName,
+  instance: ReportedResource,
+  snapshot: ClusterStatusSnapshot,
+): boolean => FIT_MARKS.includes(markOn(node, instance, snapshot));
+
 /** True if hb would promote this instance, and no other, in a clone without a primary. */
 export function mayUnlock(instance: ReportedResource, snapshot: ClusterStatusSnapshot): boolean {
   const { unit, resource, here } = instance;
   const isCurrent = (node: NodeName): boolean => !findOutdatedReplica(snapshot, unit.name, node);
   const isElectable = (node: NodeName): boolean =>
-    isCurrent(node) && FIT_MARKS.includes(markOn(node, instance, snapshot));
+    isCurrent(node) && hasFitMark(node, instance, snapshot);
   const isAllowed = (node: NodeName): boolean =>
     !snapshot.nodes.some(({ name, standby }) => name === node && standby) &&
     !snapshot.bans?.some((ban) => ban.resource === unit.name && banAppliesToNode(ban, node));
@@ -90,11 +106,13 @@ export function mayUnlock(instance: ReportedResource, snapshot: ClusterStatusSna
     if (standing !== "online" || there?.state !== "stopped" || there.busy !== null) return true;
     return isAllowed(name) && there.lastFailure?.action !== "start";
   });
+  if (hasRival || !isAllowed(here.node)) return false;
+  if (hasWonComparison(instance, snapshot)) return true;
   // If the saved state was lost, the lock file is the only sign that the data may be old.
   const hasMarks = snapshot.nodes.some(({ name }) =>
     markOn(name, instance, snapshot) !== undefined
   );
-  return hasMarks && isElectable(here.node) && isAllowed(here.node) && !hasRival;
+  return hasMarks && isElectable(here.node);
 }
 
 export const pgsqlInstancesOf = (snapshot: ClusterStatusSnapshot): readonly ReportedResource[] =>

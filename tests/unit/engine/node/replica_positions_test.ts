@@ -1,7 +1,7 @@
 /** Tests that the databases' own facts decide which replica has the data. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { LostWrites } from "../../../../src/daemon/databases/lost_writes.ts";
-import type { DatabaseFacts, NodeName, ResourceId } from "../../../../src/model/mod.ts";
+import { LostWrites } from "../../../../src/daemon/databases/redis/lost_writes.ts";
+import type { DatabaseReport, NodeName, ResourceId } from "../../../../src/model/mod.ts";
 import { pgsqlDutiesOf } from "../../../../src/views/status/mod.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
@@ -20,7 +20,7 @@ class Pair extends ServiceRig {
     this.boot().during(1000);
   }
 
-  tell(node: NodeName, db: DatabaseFacts): void {
+  tell(node: NodeName, db: DatabaseReport): void {
     this.sendInput(node, { kind: "databases", facts: { db } });
     this.during(200);
   }

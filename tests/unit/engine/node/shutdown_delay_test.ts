@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { MAX_SHUTDOWN_DELAY } from "../../../../src/engine/node/shutdown_delay.ts";
-import type { DatabaseFacts, NodeName } from "../../../../src/model/mod.ts";
+import type { DatabaseReport, NodeName } from "../../../../src/model/mod.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 /** n1 is the primary, and the standby on n2 has yet to catch up. */
@@ -21,7 +21,7 @@ class LaggingPair extends ServiceRig {
     this.set("db-data-status", "STREAMING|SYNC");
   }
 
-  report(node: NodeName, db: DatabaseFacts): void {
+  report(node: NodeName, db: DatabaseReport): void {
     this.sendInput(node, { kind: "databases", facts: { db } });
     this.run(200);
   }

@@ -81,7 +81,7 @@ export function blockedUnits(
     );
     const [, veto] = vetoesOf(unit.name).find(([copy]) => copy.service === service) ?? [];
     if (veto !== undefined) return [...outdated, { ...veto, passing: isChanging }];
-    if (service.roleOf !== null) return outdated;
+    if (service.roleOf !== null || outdated.some(({ passing }) => passing)) return outdated;
     const objections = candidates.flatMap(({ node, against }) => {
       const isForbidden = all.some(({ copies, roleOf }) =>
         !roleOf &&

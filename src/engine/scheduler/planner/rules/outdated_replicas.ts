@@ -1,8 +1,9 @@
 /** Keeps the promoted role off outdated replicas. A running primary is never demoted for that. */
 import {
+  databaseOf,
   findOutdatedReplica,
   INFINITY,
-  isRedis,
+  isInferior,
   type OutdatedReplica,
   type Unit,
 } from "../../../../model/mod.ts";
@@ -23,19 +24,28 @@ export const excludedReplicas = (unit: Unit, input: ScheduleInput): readonly Out
   });
 
 /**
- * The outdated instances that must not start yet. Redis starts as a primary, and a current replica
- * that still points to it would copy its old data. Other agents may need a peer for a promotion.
+ * The outdated instances that must wait for a primary. Other agents may need a peer for a promotion.
+ *
+ * Redis starts as a primary, and a replica that still points to it would copy its old data.
+ * PostgreSQL's agent elects by position alone, and permanently marks the loser. A server that
+ * started on an empty mount point would not see its volume later.
  */
 export function prematureStarts(unit: Unit, input: ScheduleInput): readonly OutdatedReplica[] {
-  const redis = unit.clone === null ? undefined : unit.members.find(({ agent }) => isRedis(agent));
-  if (redis === undefined) return [];
-  const running = input.nodes.filter(({ standing }) => standing === "online")
-    .map((node) => ({ node: node.name, ...resourceStatusOn(node, redis) }))
-    .filter(({ state }) => state === "on");
+  const database = unit.clone && databaseOf(unit.members);
+  if (database === null) return [];
+  const online = input.nodes.filter(({ standing }) => standing === "online")
+    .map((node) => ({ node: node.name, ...resourceStatusOn(node, database) }));
+  const running = online.filter(({ state }) => state === "on");
+  if (running.some(({ promoted, changing }) => promoted && !changing)) return [];
   const outdated = excludedReplicas(unit, input);
-  const isAtRisk = running.some(({ node }) => !outdated.some((one) => one.node === node)) &&
-    !running.some(({ promoted, changing }) => promoted && !changing);
-  return isAtRisk ? outdated.filter(({ node }) => !running.some((one) => one.node === node)) : [];
+  const eligible = online.filter(({ node }) => !outdated.some((one) => one.node === node));
+  const mayBeCopied = database.memory !== null && eligible.some(({ state }) => state === "on");
+  const holdsElection = database.markName !== null && eligible.length > 0;
+  return outdated.filter(({ node, objection }) =>
+    running.some((one) => one.node === node)
+      ? holdsElection && (objection?.finding === "diverged" || objection?.finding === "unrelated")
+      : mayBeCopied || objection !== undefined
+  );
 }
 
 /** PostgreSQL's agent sets -INFINITY until its election has ended. */
@@ -54,7 +64,9 @@ export function onlyOutdatedReplicas(
   const online = excludedReplicas(unit, input).filter(({ node }) =>
     input.nodes.some(({ name, standing }) => name === node && standing === "online")
   );
-  const [replica] = online.toSorted((one, other) => (other.since ?? 0) - (one.since ?? 0));
+  const [replica] = online.toSorted((one, other) =>
+    Number(isInferior(one)) - Number(isInferior(other)) || (other.since ?? 0) - (one.since ?? 0)
+  );
   // A replica that only lacks a score may be about to get one.
   const isExcluded = ({ host }: Copy): boolean =>
     online.some(({ node }) => node === host.name) ||
@@ -68,6 +80,7 @@ export function onlyOutdatedReplicas(
   });
   if (replica === undefined || isRetried || !chosen.every(isExcluded)) return [];
   // The node with the writes may be about to join.
-  const passing = input.nodes.some(({ standing }) => standing === "joining");
+  const passing = input.nodes.some(({ standing }) => standing === "joining") ||
+    online.some(({ objection }) => objection?.finding === "pending");
   return [{ reason: { kind: "outdatedReplica", replica }, passing }];
 }

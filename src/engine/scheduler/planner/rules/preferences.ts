@@ -18,7 +18,6 @@ import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_s
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { membersBannedByConfigMismatch } from "./other_config.ts";
 import { excludedReplicas, prematureStarts } from "./outdated_replicas.ts";
-import { contestedCandidates } from "./pgsql_election.ts";
 
 type Rule = (unit: Unit, input: ScheduleInput) => readonly Preference[];
 
@@ -94,14 +93,15 @@ const outdatedReplicas: Rule = (unit, input) =>
   excludedReplicas(unit, input)
     .map((one) => ban(one.unit, one.node, describeOutdatedReplica(one), { promoted: true }));
 
-const openElections: Rule = (unit, input) =>
-  contestedCandidates(unit, input).map(({ node, rival }) =>
-    ban(unit.name, node, `${rival} may have more data`, { promoted: true })
-  );
-
 const awaitedPrimaries: Rule = (unit, input) =>
   prematureStarts(unit, input)
-    .map((one) => ban(one.unit, one.node, "an outdated replica waits for a primary"));
+    .map((one) =>
+      ban(
+        one.unit,
+        one.node,
+        one.objection ? describeOutdatedReplica(one) : "an outdated replica waits for a primary",
+      )
+    );
 
 const otherConfigs: Rule = (unit, input) =>
   input.nodes.filter((node) => !node.sameConfig).flatMap((node) =>
@@ -167,7 +167,6 @@ const RULES: readonly Rule[] = [
   promotionBackoffs,
   formerPrimaries,
   outdatedReplicas,
-  openElections,
   awaitedPrimaries,
   otherConfigs,
   missingUnfencing,

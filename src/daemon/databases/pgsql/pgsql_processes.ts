@@ -1,8 +1,11 @@
 /** The kernel's view of a PostgreSQL server that accepts no query. */
-import { guard } from "../../host/system/guard.ts";
-import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import { type Millis, pgsqlServerOf } from "../../model/mod.ts";
-import { type Params, runAs } from "./probe.ts";
+import { shellProgram } from "../../../base/mod.ts";
+import { runProgram } from "../../../host/process/program.ts";
+import { guard } from "../../../host/system/guard.ts";
+import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
+import { type Millis, pgsqlServerOf } from "../../../model/mod.ts";
+import { ENV, type Params, runAs, TIMEOUT } from "../probe.ts";
+import ABSENCE from "./pgsql_absence.sh" with { type: "text" };
 import SCRIPT from "./pgsql_processes.sh" with { type: "text" };
 
 export type ProcessTask = "activity" | "recovery" | "CONT" | "KILL";
@@ -12,6 +15,13 @@ export async function visitProcesses(params: Params, task: ProcessTask): Promise
   const { owner, data } = pgsqlServerOf(params);
   const outcome = await runAs(owner, SCRIPT, [data, task]);
   return outcome.kind === "exited" && outcome.status === 0 ? outcome.output : "";
+}
+
+/** True only if the kernel shows that no server runs. Its user may not exist, so root inspects. */
+export async function isServerAbsent(params: Params): Promise<boolean> {
+  const args = ["-c", shellProgram(ABSENCE), "hb", pgsqlServerOf(params).data];
+  const outcome = await runProgram({ programs: ["/bin/sh"], args, env: ENV }, { timeout: TIMEOUT });
+  return outcome.kind === "exited" && outcome.status === 0;
 }
 
 /** Repeats `inspect` until the operation ends. No inspection lasts into the next operation. */

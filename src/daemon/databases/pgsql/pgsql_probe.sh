@@ -1,5 +1,7 @@
 # shellcheck shell=sh
 # Prints the facts of a PostgreSQL server of version 10 or later. The last arguments run psql.
+# shellcheck source-path=SCRIPTDIR
+. ./pgsql_copy.sh
 data=$1 lock=$2 unarchived=$3 bin=$4
 shift 4
 cd / || exit
@@ -10,8 +12,10 @@ if ! { read -r pid <"$data/postmaster.pid" && kill -0 "${pid#-}"; } 2>/dev/null;
   "$bin/pg_controldata" "$data" 2>/dev/null |
     sed -nE 's/^Latest checkpoint( location|.s TimeLineID): */checkpoint:/p'
 fi
-[ -e "$data/postmaster.pid" ] || { echo "$data/postmaster.pid does not exist"; exit 1; }
-exec "$@" -XAtqw -v ON_ERROR_STOP=1 <<'END'
+
+query() {
+  [ -e "$data/postmaster.pid" ] || { echo "$data/postmaster.pid does not exist"; return 1; }
+  "$@" -XAtqw -v ON_ERROR_STOP=1 <<'END'
 set search_path = pg_catalog; -- a user's function must not run as the superuser
 select 'primary:' || (not pg_is_in_recovery());
 select 'standby:' || concat_ws(' ', pid, sync_state, coalesce(flush_lsn - '0/0', 0), application_name)
@@ -26,4 +30,28 @@ select 'lowered:' || name from (
     'max_prepared_transactions', 'max_wal_senders', 'max_worker_processes')
   order by name, seqno desc offset 0
 ) files where wanted < current_setting(name)::numeric;
+select 'commit:' || value || scope from (
+  select current_setting('synchronous_commit'), ''
+  union all select lower(split_part(one, '=', 2)), ' for a role or a database'
+    from pg_db_role_setting, unnest(setconfig) one where one like 'synchronous_commit=%'
+) settings (value, scope) where value not in ('on', 'true', 'yes', '1', 'remote_apply');
+select 'conninfo:' || sourcefile from pg_settings
+  where name = 'primary_conninfo' and sourcefile not like '%/recovery.conf';
+select 'flushed:' || (case when pg_is_in_recovery()
+  then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+  else pg_current_wal_flush_lsn() end - '0/0');
+select 'timeline:' || case when pg_is_in_recovery()
+  then (select lpad(upper(to_hex(received_tli)), 8, '0') from pg_stat_wal_receiver where status = 'streaming')
+  else left(pg_walfile_name(pg_current_wal_lsn()), 8) end;
 END
+}
+
+answer=$(query "$@")
+status=$?
+printf '%s\n' "$answer"
+# `hb rejoin` writes into the lock file while the data is unusable.
+[ -s "$lock" ] || case $answer in
+  *timeline:????????) print_copy "$data" "${answer##*timeline:}" ;;
+  *) print_copy "$data" ;;
+esac 2>/dev/null
+exit $status

@@ -1,13 +1,15 @@
 /** Performs the duties of `auto_rejoin` (`views/status/pgsql_duties.ts`), outside the engine. */
-import type { AdminOrAgentRequest, ClusterStatusSnapshot } from "../../engine/node/mod.ts";
-import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
-import { bootNow } from "../../host/system/clock.ts";
-import { PeriodicTask } from "../../host/system/periodic_task.ts";
+import type { AdminOrAgentRequest, ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { describeProgramFailure, runProgram } from "../../../host/process/program.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import {
   type ClusterConfig,
+  dataStatusName,
   formatMillis,
   type Instant,
   instantAfter,
+  isPgsql,
   lockFileOf,
   type Millis,
   pgsqlServerOf,
@@ -15,9 +17,9 @@ import {
   rejoinAttributeName,
   rejoinMutexOf,
   type ResourceId,
-} from "../../model/mod.ts";
-import { pgsqlDutiesOf, type PgsqlDuty } from "../../views/status/mod.ts";
-import { ownCommand } from "../agent/tools.ts";
+} from "../../../model/mod.ts";
+import { pgsqlDutiesOf, type PgsqlDuty } from "../../../views/status/mod.ts";
+import { ownCommand } from "../../agent/tools.ts";
 
 const POLL: Millis = 1000;
 const FIRST_DELAY: Millis = 5000;
@@ -54,7 +56,8 @@ export class AutoRejoin {
 
   async #poll(): Promise<Millis> {
     const config = this.daemon.config();
-    const isOn = config.clones.some(({ meta }) => meta.autoRejoin);
+    const isOn = config.clones.some(({ meta }) => meta.promotable) &&
+      config.resources.some(({ agent }) => isPgsql(agent));
     const duties = isOn ? pgsqlDutiesOf(this.daemon.snapshot(), config) : [];
     for (const id of this.#shown) {
       if (!duties.some(({ resource }) => resource.id === id)) this.#show(id, null);
@@ -99,8 +102,13 @@ export class AutoRejoin {
       this.daemon.log("warning", `Automatic ${kind} failed: ${id}: ${text}`);
       return this.#show(id, text.slice(-1000));
     }
-    if (kind === "unlock") {
-      this.daemon.request({ kind: "cleanup", resource: id, node: this.daemon.snapshot().node });
+    if (duty.kind === "unlock") {
+      const { node } = this.daemon.snapshot();
+      if (duty.hasStaleMark) {
+        const name = dataStatusName(id);
+        this.daemon.request({ kind: "attribute", node, scope: "forever", name, value: null });
+      }
+      this.daemon.request({ kind: "cleanup", resource: id, node });
     }
     const output = kind === "rejoin" && outcome.kind === "exited" ? outcome.output : "";
     this.daemon.log("info", oneLine(`Automatic ${kind} finished: ${id}\n${output}`));

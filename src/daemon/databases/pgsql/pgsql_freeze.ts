@@ -8,12 +8,12 @@
  *
  * Invariant: hb kills only a server that has failed, must stop, and is frozen in all its processes.
  */
-import type { RawAgentRunResult } from "../../engine/executor/mod.ts";
-import { bootNow } from "../../host/system/clock.ts";
-import { type AgentAction, type Instant, type Millis, millisBetween } from "../../model/mod.ts";
-import type { RunAgent } from "../agent/run_agent.ts";
+import type { RawAgentRunResult } from "../../../engine/executor/mod.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import { type AgentAction, type Instant, type Millis, millisBetween } from "../../../model/mod.ts";
+import type { RunAgent } from "../../agent/run_agent.ts";
 import { inspectDuring, type ProcessTask } from "./pgsql_processes.ts";
-import { numberIn } from "./probe.ts";
+import { numberIn } from "../probe.ts";
 
 const FROZEN_AFTER: Millis = 10_000;
 
@@ -30,9 +30,10 @@ export class PgsqlFreeze {
 
   constructor(private readonly host: FreezeHost) {}
 
-  around(action: AgentAction, run: RunAgent): Promise<RawAgentRunResult> {
+  around(action: AgentAction, run: RunAgent, outer?: AbortSignal): Promise<RawAgentRunResult> {
     const { visit, hasFailed, mayFence, warn } = this.host;
     const patience = new AbortController();
+    outer?.addEventListener("abort", () => patience.abort());
     const giveUp = (consequence: string): void => {
       warn(consequence);
       patience.abort();

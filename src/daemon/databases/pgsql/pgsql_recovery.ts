@@ -5,12 +5,12 @@
  * forever. Progress is a *step* that was not seen before: a WAL segment or another file that the
  * startup process has reached, or a write of the checkpointer.
  */
-import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
-import { bootNow } from "../../host/system/clock.ts";
-import { formatMillis, type Millis, millisBetween } from "../../model/mod.ts";
-import type { RunAgent } from "../agent/run_agent.ts";
+import type { RawAgentRunResult, ResourceAgentOperation } from "../../../engine/executor/mod.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import { formatMillis, type Millis, millisBetween } from "../../../model/mod.ts";
+import type { RunAgent } from "../../agent/run_agent.ts";
 import { inspectDuring, visitProcesses } from "./pgsql_processes.ts";
-import { valuesIn } from "./probe.ts";
+import { valuesIn } from "../probe.ts";
 
 export interface RecoveryHost {
   readonly delaysFailover: () => boolean;

@@ -1,0 +1,21 @@
+/** What the daemon does for one instance of a replicated database, besides running its agent. */
+import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
+import type { DatabaseInstance } from "../../views/status/mod.ts";
+import type { RunAgent } from "../agent/run_agent.ts";
+import type { DatabaseWatch, WatchHost } from "./database_watch.ts";
+
+export interface LocalDatabase {
+  readonly watch: DatabaseWatch;
+  around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult>;
+  /** True if the monitor with this output failed only for lack of a connection slot. */
+  isFull(output: string): Promise<boolean>;
+}
+
+export interface LocalHost extends WatchHost {
+  readonly config: () => ClusterConfig;
+  readonly snapshot: () => ClusterStatusSnapshot;
+  readonly instance: () => DatabaseInstance | undefined;
+  readonly warn: (text: string) => void;
+}

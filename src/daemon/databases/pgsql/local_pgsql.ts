@@ -1,0 +1,71 @@
+/** Guards the operations of a replicated `ocf:heartbeat:pgsql` instance. */
+import {
+  OCF,
+  type RawAgentRunResult,
+  type ResourceAgentOperation,
+} from "../../../engine/executor/mod.ts";
+import {
+  findOutdatedReplica,
+  isFencingEnabled,
+  type NodeName,
+  type ResourceId,
+} from "../../../model/mod.ts";
+import type { RunAgent } from "../../agent/run_agent.ts";
+import { DatabaseWatch } from "../database_watch.ts";
+import type { LocalDatabase, LocalHost } from "../local_database.ts";
+import { PgsqlFreeze } from "./pgsql_freeze.ts";
+import { PgsqlProbe, saysFull } from "./pgsql_probe.ts";
+import { visitProcesses } from "./pgsql_processes.ts";
+import { runPgsql } from "./run_pgsql.ts";
+
+export class LocalPgsql implements LocalDatabase {
+  readonly watch: DatabaseWatch;
+  /** A stop has the parameters of its start, which the configuration may have replaced. */
+  readonly #freezes = new WeakMap<object, PgsqlFreeze>();
+
+  constructor(private readonly id: ResourceId, private readonly host: LocalHost) {
+    this.watch = new DatabaseWatch(new PgsqlProbe(), host);
+  }
+
+  async around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
+    const { action } = operation;
+    const isStarting = action === "start" || action === "promote";
+    const guarded: RunAgent = isStarting
+      ? run
+      : (limits) => this.#freezeOf(operation).around(action, run, limits?.signal);
+    const outcome = await this.watch.during(action, () =>
+      runPgsql(operation, guarded, {
+        warn: this.host.warn,
+        delaysFailover: () => this.#delaysFailover(),
+      }));
+    return action === "monitor" && outcome.kind === "exited" && outcome.status === OCF.notRunning
+      ? { ...outcome, isLocked: (await this.watch.refresh()).isLocked }
+      : outcome;
+  }
+
+  isFull(output: string): Promise<boolean> {
+    return Promise.resolve(saysFull(output));
+  }
+
+  #freezeOf({ resource }: ResourceAgentOperation): PgsqlFreeze {
+    const { instance, config, warn } = this.host;
+    const freeze = this.#freezes.get(resource) ?? new PgsqlFreeze({
+      visit: (task) => visitProcesses(resource.params, task),
+      hasFailed: () => instance()?.here.state === "failed",
+      mayFence: () => isFencingEnabled(config().fencing),
+      warn: (consequence) => warn(`Database frozen: ${this.id} ignores signals; ${consequence}`),
+    });
+    this.#freezes.set(resource, freeze);
+    return freeze;
+  }
+
+  /** A promotion waits for all starts of its clone, even that of an outdated replica. */
+  #delaysFailover(): boolean {
+    const instance = this.host.instance();
+    if (instance === undefined || instance.primary !== undefined) return false;
+    const snapshot = this.host.snapshot();
+    const isCurrent = (node: NodeName): boolean =>
+      !findOutdatedReplica(snapshot, instance.unit.name, node);
+    return !isCurrent(snapshot.node) && instance.resource.on.some(({ node }) => isCurrent(node));
+  }
+}

@@ -1,0 +1,24 @@
+/** Runs an operation of any `ocf:heartbeat:pgsql` resource, also one that does not replicate. */
+import type { RawAgentRunResult, ResourceAgentOperation } from "../../../engine/executor/mod.ts";
+import type { RunAgent } from "../../agent/run_agent.ts";
+import { isServerAbsent } from "./pgsql_processes.ts";
+import { awaitRecovery, type RecoveryHost } from "./pgsql_recovery.ts";
+import { stopUnlessAbsent } from "./pgsql_stop.ts";
+
+export function runPgsql(
+  operation: ResourceAgentOperation,
+  run: RunAgent,
+  host: RecoveryHost,
+): Promise<RawAgentRunResult> {
+  const { action, resource: { id, params } } = operation;
+  if (action === "start" || action === "promote") return awaitRecovery(operation, run, host);
+  if (action !== "stop") return run();
+  return stopUnlessAbsent(run, {
+    isAbsent: () => isServerAbsent(params),
+    warn: () =>
+      host.warn(
+        `Stop not needed: the agent of ${id} cannot finish its stop, but no server process ` +
+          "exists. Check the data volume and the parameters",
+      ),
+  });
+}

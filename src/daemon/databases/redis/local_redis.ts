@@ -1,0 +1,59 @@
+/** Guards the operations of a replicated `ocf:heartbeat:redis` instance. */
+import {
+  OCF,
+  type RawAgentRunResult,
+  type ResourceAgentOperation,
+} from "../../../engine/executor/mod.ts";
+import type { ResourceId } from "../../../model/mod.ts";
+import type { RunAgent } from "../../agent/run_agent.ts";
+import { DatabaseWatch } from "../database_watch.ts";
+import type { LocalDatabase, LocalHost } from "../local_database.ts";
+import { awaitReplicas } from "./await_replicas.ts";
+import { LostWrites } from "./lost_writes.ts";
+import { keepRedisFiles } from "./redis_files.ts";
+import { RedisProbe } from "./redis_probe.ts";
+
+export class LocalRedis implements LocalDatabase {
+  readonly watch: DatabaseWatch;
+  readonly #lostWrites: LostWrites;
+
+  constructor(
+    private readonly id: ResourceId,
+    private readonly host: LocalHost,
+    private readonly probe: RedisProbe = new RedisProbe(host),
+  ) {
+    this.watch = new DatabaseWatch(probe, host);
+    this.#lostWrites = new LostWrites(id, () => keepRedisFiles(host.params()), host.warn);
+  }
+
+  async around(
+    { action, isLocal }: ResourceAgentOperation,
+    run: RunAgent,
+  ): Promise<RawAgentRunResult> {
+    const { watch } = this;
+    // The agent resynchronizes in these two actions.
+    const output = action === "start" || action === "notify" ? await this.#keepFiles() : null;
+    if (output !== null) return { kind: "exited", status: OCF.error, output, notes: [] };
+    // A node that has lost its lease must stop without delay.
+    if (action === "demote" && !isLocal && watch.facts.isPrimary) {
+      await awaitReplicas(this.id, await watch.refresh(), this.host);
+    }
+    const outcome = await watch.during(action, run);
+    // The DC must have the new position before it plans the next step.
+    if (action !== "monitor") await watch.refresh();
+    return outcome;
+  }
+
+  async isFull(): Promise<boolean> {
+    return (await this.watch.refresh()).isFull === true;
+  }
+
+  async #keepFiles(): Promise<string | null> {
+    const own = await this.watch.refresh();
+    const { unit, primary } = this.host.instance() ?? {};
+    const isCache = this.host.config().clones
+      .some(({ name, meta }) => name === unit?.name && meta.promoteOutdated);
+    const { hasIgnoredDump } = this.probe;
+    return await this.#lostWrites.keep({ own, primary, isCache, hasIgnoredDump });
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Holds a switchover back until the new primary has every write from before the command.
+ *
+ * An asynchronous replica stays current for a few seconds after its link has failed. The demotion
+ * would notice that too, but only after the clients have lost their virtual IP.
+ */
+import {
+  databaseOf,
+  type Holder,
+  type Instant,
+  instantAfter,
+  type Millis,
+  type NodeName,
+  type Unit,
+} from "../../../model/mod.ts";
+import { hasReplicas, type Replicas } from "../replicas/replicas.ts";
+
+/** By then, the primary's report has a sample from after the command. */
+const SAMPLED_AFTER: Millis = 1200;
+
+export interface Switchover {
+  readonly unit: Unit;
+  readonly from: NodeName;
+  readonly to: NodeName;
+}
+
+export class CatchUp {
+  readonly #targets = new Map<Switchover, Holder>();
+
+  constructor(
+    private readonly replicas: Pick<Replicas, "holderOn">,
+    private readonly switchovers: readonly Switchover[],
+    private readonly arrived: Instant,
+  ) {}
+
+  /** Describes a replica that is not yet known to have caught up. */
+  awaited(now: Instant): string | null {
+    const [first] = this.switchovers.filter((one) => this.#isBehind(one, now));
+    return first === undefined
+      ? null
+      : `the replica of ${first.unit.name} on ${first.to} lacks writes from ${first.from}`;
+  }
+
+  #isBehind(switchover: Switchover, now: Instant): boolean {
+    const { unit, from, to } = switchover;
+    const database = hasReplicas(unit) ? databaseOf(unit.members) : null;
+    if (!database?.memory) return false;
+    const target = this.#targets.get(switchover) ?? this.replicas.holderOn(from, database, now);
+    if (!target.report?.isPrimary) return false;
+    if (now < instantAfter(this.arrived, SAMPLED_AFTER)) return true;
+    this.#targets.set(switchover, target);
+    return database.memory.trailsServer(target, this.replicas.holderOn(to, database, now));
+  }
+}
