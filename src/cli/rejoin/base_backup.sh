@@ -1,9 +1,39 @@
 # shellcheck shell=sh disable=SC2154
 # Replaces the data with a copy of the primary's, and keeps the old data together with its WAL.
-# The variables come from data_directory.ts and check_layout.sh.
+# The variables come from data_directory.ts, local_files.sh and check_layout.sh.
+replace_entries() {
+  mark_unusable pg_basebackup
+  mkdir -p "$aside"
+  chmod --reference="$new" "$aside" "$data"
+  each_entry "$data" move_aside
+  mv -T "$aside" "$old"
+  sync "$old" "$work" "$data"
+  move_in "$new"
+}
+
+replace_directory() {
+  [ ! -e "$data" ] || mv -T "$data" "$old"
+  mv -T "$new" "$data"
+  each_entry "$old" restore_if_local
+  sync "$data" "$(dirname "$data")"
+}
+
+restore_if_local() {
+  if is_local "$1" && [ -w "$old/$1" ] && ! is_mounted "$old/$1"; then
+    rm -rf "${data:?}/$1" # the primary's local file
+    mv -T "$old/$1" "$data/$1"
+  fi
+}
+
 [ -e "$lock" ] || touch "$lock"
 now=$(date +%Y%m%d-%H%M%S)
-"$bin/pg_basebackup" -w -d "$source" -c fast -D "$data.new-$now" ${wal:+"--waldir=$wal.new-$now"}
+if $stays_inside; then
+  new=$uncopied.new old=$uncopied.old-$now
+  rm -rf "$new" # an interrupted copy
+else
+  new=$data.new-$now old=$data.old-$now
+fi
+"$bin/pg_basebackup" -w -d "$source" -c fast -D "$new" ${wal:+"--waldir=$wal.new-$now"}
 if [ -n "$wal" ]; then
   mark_unusable pg_basebackup
   if [ -e "$wal" ]; then mv -T "$wal" "$wal.old-$now"; else mkdir -m 700 "$wal.old-$now"; fi
@@ -13,13 +43,13 @@ if [ -n "$wal" ]; then
     -exec mv -t "$wal.old-$now" {} +
   ln -sfT "$wal.old-$now" "$data/pg_wal"
   mv -T "$wal.new-$now" "$wal"
-  ln -sfT "$wal" "$data.new-$now/pg_wal"
-  sync "$(dirname "$wal")" "$wal.old-$now" "$data" "$data.new-$now"
+  ln -sfT "$wal" "$new/pg_wal"
+  sync "$(dirname "$wal")" "$wal.old-$now" "$data" "$new"
 fi
-if [ -e "$data" ]; then
-  mv -T "$data" "$data.old-$now"
-  echo "The old data is in $data.old-$now${wal:+ and $wal.old-$now}; delete it when you no longer need it"
+if $stays_inside; then replace_entries; else replace_directory; fi
+if [ ! -e "$old" ] || rmdir "$old" 2>/dev/null; then
+  echo "There was no old data in $data"
+else
+  echo "The old data is in $old${wal:+ and $wal.old-$now}; delete it when you no longer need it"
 fi
-mv -T "$data.new-$now" "$data"
-sync "$(dirname "$data")"
 rm -f "$lock"

@@ -2,9 +2,20 @@
 # Checks that base_backup.sh can set the old data aside. If pg_wal is a symlink, $old_wal is its
 # target, and $wal is the place for the new WAL on the same disk.
 can_rename() { ! mountpoint -q "$1" && [ -w "$(dirname "$1")" ]; }
-data=$(readlink -f "$data")
-# Old data inside the new directory would enter every backup, and the next rewind would delete it.
-can_rename "$data" || fail "$(id -un) cannot rename $data; run pg_basebackup manually"
+# An unmounted disk looks like an erased one. The copy would fill the disk below, and later be hidden.
+directory=$data
+while [ ! -e "$data/PG_VERSION" ] && ! mountpoint -q "$directory" && [ "$directory" != / ]; do
+  ! findmnt --fstab --mountpoint "$directory" >/dev/null 2>&1 ||
+    fail "$directory is not mounted; mount it, or remove it from /etc/fstab"
+  directory=$(dirname "$directory")
+done
+# The old data stays inside if it must, or if an interrupted rejoin has left a part of it there.
+stays_inside=false
+if ! can_rename "$data" || [ -e "$aside" ]; then
+  stays_inside=true
+  immovable=$(why_immovable)
+  [ -z "$immovable" ] || fail "$immovable; run pg_basebackup manually"
+fi
 wal=
 if [ -L "$data/pg_wal" ]; then
   old_wal=$(readlink -f "$data/pg_wal") || fail "the target of $data/pg_wal is missing; mount its disk"

@@ -24,6 +24,9 @@ import AS_OWNER from "./as_owner.sh" with { type: "text" };
 import BASE_BACKUP from "./base_backup.sh" with { type: "text" };
 import CHECK_LAYOUT from "./check_layout.sh" with { type: "text" };
 import DISCARDED_WAL from "./discarded_wal.sh" with { type: "text" };
+import LOCAL_FILES from "./local_files.sh" with { type: "text" };
+import PREPARE_DIRECTORIES from "./prepare_directories.sh" with { type: "text" };
+import RUN_REWIND from "./rewind.sh" with { type: "text" };
 
 /** A script's output, or the reason why it failed. */
 type Outcome = Promise<Result<string, string>>;
@@ -39,8 +42,10 @@ mark_unusable() {
   mv -f "$lock.new" "$lock" # the agent's file belongs to root
   sync "$lock" "$(dirname "$lock")"
 }
-exec 9<"$(dirname "$lock")"
-flock -n 9 || fail "another hb rejoin is running"
+if [ -e "$(dirname "$lock")" ]; then # an erased node lacks it during the checks
+  exec 9<"$(dirname "$lock")"
+  flock -n 9 || fail "another hb rejoin is running"
+fi
 `;
 
 const CHECK_SOURCE = `
@@ -54,7 +59,8 @@ const CHECK_STOPPED = `
 
 const CHECK_REWIND = `
 [ -e "$lock" ] || unfit "this node is not a former primary, because $lock does not exist"
-[ ! -s "$lock" ] || unfit "an earlier hb rejoin did not finish"
+[ ! -s "$lock" ] && [ ! -e "$aside" ] || unfit "an earlier hb rejoin did not finish"
+[ -e "$data/PG_VERSION" ] || unfit "$data contains no database"
 version=$(cat "$data/PG_VERSION")
 [ "\${version%.*}" -ge 13 ] || unfit "PostgreSQL $version is older than 13"
 `;
@@ -87,14 +93,11 @@ theirs=$(query 'select timeline_id from pg_control_checkpoint()')
 ours=$(control "Latest checkpoint's TimeLineID")
 [ "$ours" -lt "$theirs" ] ||
   unfit "this node may have newer data: it is on timeline $ours, and the primary on $theirs"
-rewind() { log=$("$bin/pg_rewind" -D "$data" --source-server="$source" "$@" 2>&1) || unfit "$log"; }
-rewind --dry-run
+rewind() { log=$("$bin/pg_rewind" --source-server="$source" -D "$@" 2>&1); }
+rewind "$data" --dry-run || unfit "$log"
 ${shellCommand(["sh", "-c", shellProgram(ARCHIVE_WAL)])}
 ${shellProgram(DISCARDED_WAL)}
-mark_unusable pg_rewind
-rewind
-rm -f "$lock"
-echo "$log"
+${shellProgram(RUN_REWIND)}
 `;
 
 const PASSWORD = /\bpassword\s*=\s*([^\s'\\]+)(?=\s|$)/;
@@ -118,23 +121,42 @@ export class DataDirectory {
   }
 
   /** @param mayDiscardCommits false limits a rewind to WAL without a commit record. */
-  resynchronize(mayDiscardCommits: boolean): Outcome {
+  async resynchronize(mayDiscardCommits: boolean): Outcome {
+    const checked = await this.check();
+    if (!checked.ok) return checked;
+    const prepared = await this.#prepareDirectories();
+    if (!prepared.ok) return prepared;
     const work = this.tool === "pg_rewind" ? REWIND : shellProgram(BASE_BACKUP);
-    return this.#run(
+    return await this.#run(
       `may_discard_commits=${mayDiscardCommits}\n${this.#checks}${CHECK_STOPPED}${work}`,
     );
   }
 
   get #checks(): string {
-    return (this.tool === "pg_rewind" ? CHECK_REWIND : shellProgram(CHECK_LAYOUT)) + CHECK_SOURCE;
+    const own = this.tool === "pg_rewind" ? CHECK_REWIND : shellProgram(CHECK_LAYOUT);
+    return shellProgram(LOCAL_FILES) + own + CHECK_SOURCE;
   }
 
-  async #run(script: string): Outcome {
+  #prepareDirectories(): Outcome {
+    const { owner, data } = pgsqlServerOf(this.params);
+    const tmpdir = lockFileOf(this.params).replace(/\/+[^/]*$/, "");
+    return this.#runAsRoot(PREPARE_DIRECTORIES, ["hb-rejoin", owner, data, tmpdir]);
+  }
+
+  #run(script: string): Outcome {
     const variables = Object.entries(variablesOf(this.params))
       .map(([name, value]) => `export ${name}=${quoteShellArgument(value)}\n`).join("");
-    const { status, stdout, stderr } = await this.shell.run(
-      shellCommand(["sh", "-c", shellProgram(AS_OWNER), pgsqlServerOf(this.params).owner]),
+    return this.#runAsRoot(
+      AS_OWNER,
+      [pgsqlServerOf(this.params).owner],
       `{ ${variables}${FUNCTIONS}${script}} </dev/null`,
+    );
+  }
+
+  async #runAsRoot(program: string, args: readonly string[], input?: string): Outcome {
+    const { status, stdout, stderr } = await this.shell.run(
+      shellCommand(["sh", "-c", shellProgram(program), ...args]),
+      input,
     );
     return status === 0 ? ok(stdout.trim()) : refuse(stderr.trim() || `exit status ${status}`);
   }
@@ -149,6 +171,7 @@ function variablesOf(params: ResourceConfig["params"]): Readonly<Record<string, 
     bin,
     psql,
     config: params["config"] || `${data}/postgresql.conf`,
+    logfile: params["logfile"] || "/dev/null",
     lock: lockFileOf(params),
     unarchived: unarchivedWalOf(params),
     source: `host=${params["master_ip"]} port=${port} dbname=postgres ` +

@@ -28,6 +28,8 @@ case $log in *'no rewind required'*) ;; *)
   [ -n "$fork" ] || unfit "pg_rewind did not name the point of divergence: $log"
   if [ "$may_discard_commits" != true ]; then
     doubt="this node may have acknowledged commits that the primary lacks: replication was not verified"
+    [ -x "$bin/pg_waldump" ] || fail "$doubt, and $bin/pg_waldump is missing; install it" \
+      "(postgresql-contrib on RHEL), or use --base-backup, which keeps the old data directory"
     commits=$(count_commits) || unfit "$doubt, and the WAL after $fork is unreadable ($commits)"
     [ "$commits" = 0 ] || unfit "$doubt, and the WAL after $fork has commit records ($commits)"
   fi
