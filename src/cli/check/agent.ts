@@ -62,7 +62,7 @@ export const agentCommand: Command = {
     if (!trial.ok) return printUsageError("agent", trial.problem, io);
     if (given.operands[0] === "meta") return await showMetadata(trial.value, io);
     const rows = given.operands[0] === "validate"
-      ? await validate(trial.value, io)
+      ? await validate({ ...trial.value, resource: withHostChecks(trial.value.resource) }, io)
       : await testAgent(trial.value, given.flags.has("cycle"), io);
     if (rows.length === 0) {
       io.printError("Cannot validate the parameters: only OCF agents support validation");
@@ -136,6 +136,12 @@ export const resourceConfigForAgentTest = (
   migrationThreshold: INFINITY,
   failureTimeout: 0,
   stickiness: 0,
+});
+
+/** Without level 10, the validation of an OCF 1.1 agent may skip whatever depends on the host. */
+export const withHostChecks = (resource: ResourceConfig): ResourceConfig => ({
+  ...resource,
+  params: { OCF_CHECK_LEVEL: "10", ...resource.params },
 });
 
 async function list(io: CliIo): Promise<ExitCode> {

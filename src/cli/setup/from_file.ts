@@ -5,6 +5,7 @@ import { nagiosResultOf, statusWarningsOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
+import { planAgentValidation } from "./agent_validation.ts";
 import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import {
@@ -63,6 +64,8 @@ export async function planSetupFromClusterToml(
   const files = { text, config, keys };
   const nodes = all.filter(({ host }) => !isWitnessHost(host, config));
   const ports = await planPorts(nodes, config);
+  const validation = nodes.filter(({ isRunning }) => !isRunning)
+    .flatMap(({ host }) => planAgentValidation(host, config, io));
   if (!starts) {
     printPorts(ports, io);
     if (ports.hasFirewall && ports.stopped.length > 0) {
@@ -78,6 +81,7 @@ export async function planSetupFromClusterToml(
         ports.steps,
         (await runAllAndAggregateSetupErrors(stopped, (one) => planHbInstallation(one, files)))
           .flat(),
+        validation,
       ],
       finish: () =>
         io.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
@@ -88,7 +92,8 @@ export async function planSetupFromClusterToml(
     all,
     (one) => planHostProvisioning(one, files),
   );
-  const phases = [copies, ports.steps, ...groupStepsIntoPhases(provisions)];
+  const [installation = [], ...takeover] = groupStepsIntoPhases(provisions);
+  const phases = [copies, ports.steps, installation, validation, ...takeover];
   const isConfirmed = phases.flat().length > 0;
   const finishPorts = announcePorts(ports, () => planPorts(nodes, config), isConfirmed, io);
   return {

@@ -30,6 +30,7 @@ export {
 } from "./agent/refused_call.ts";
 export * from "./agent/check_agent.ts";
 export {
+  cloneMetaVariables,
   type EffectiveCloneMetaAttributes,
   resourceIdWithoutInstanceNumber,
   resourceInstancesOf,

@@ -176,6 +176,18 @@ Deno.test("hb agent validate checks an OCF agent's parameters and starts nothing
   assertEquals(steps, []);
 });
 
+Deno.test("hb agent validate requests the checks of the host, unless a level is given", async () => {
+  const levels: unknown[] = [];
+  const queryAgent: CliIo["queryAgent"] = ({ params }) => {
+    levels.push(params["OCF_CHECK_LEVEL"]);
+    return Promise.resolve(exitedOutcome(0, ""));
+  };
+  const io = fakeIo({ changes: { queryAgent } });
+  await main(["agent", "validate", "ocf:heartbeat:pgsql"], io);
+  await main(["agent", "validate", "ocf:heartbeat:pgsql", "OCF_CHECK_LEVEL=0"], io);
+  assertEquals(levels, ["10", "0"]);
+});
+
 /** Runs the cycle on a real init script. `guard` precedes the start of its daemon. */
 async function cycleWith(guard: string): Promise<{ code: number; text: string; pids: string[] }> {
   const initDir = await Deno.makeTempDir();

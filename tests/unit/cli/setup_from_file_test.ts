@@ -67,6 +67,16 @@ Deno.test("hb setup --config --dry-run accepts nodes in different subnets and pr
   await expect(0, `${line} --no-start`, "you must open the ports of nginx", firewalld(""));
 });
 
+Deno.test("hb setup --config validates with the OCF agents before it starts hb", async () => {
+  const line = `${SETUP} --dry-run`;
+  const step = "node2.example.com: let the OCF agents validate";
+  const files = { "new/cluster.toml": CONFIG.replace("systemd:", "ocf:heartbeat:") };
+  const output = await expect(0, line, step, {}, files);
+  assert(output.indexOf(step) < output.indexOf("enable and start hb"), output);
+  await expect(0, `${line} --no-start`, step, {}, files);
+  assert(!(await expect(0, line, "Plan:")).includes(step));
+});
+
 Deno.test("hb setup --no-start writes cluster.toml and the keys file while an old cluster is running, and starts nothing", async () => {
   const written: string[] = [];
   const oldCluster: ShellReplies = {
