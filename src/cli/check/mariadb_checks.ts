@@ -13,7 +13,14 @@ export interface MariadbChecks {
   /** Shell code for `ocf:hb:check`. */
   readonly writable: string;
   readonly preflight: readonly string[];
+  /** Shell code that prints the input of `reportsSource`, and fails unless that is complete. */
+  readonly sources: string;
 }
+
+/** Members of Galera, NDB and group replication have no replica status. */
+const MEMBERSHIP = "show global status where variable_name in " +
+  "('wsrep_cluster_size', 'Ndb_cluster_node_id'); " +
+  "show global variables like 'group_replication_group_name'";
 
 /**
  * Errors below 2000 come from a live server, such as one at `max_connections`, which must keep its
@@ -43,8 +50,17 @@ export function mariadbChecksFor(ping: string): MariadbChecks | null {
     query,
     writable: `${query} | awk '${WRITABLE}'`,
     preflight: ["sh", "-c", `${status}; echo "$status" | awk '${REPLICATING}'`],
+    sources: `${status} && echo "$status" && ${client} -NBe "${MEMBERSHIP}"`,
   };
 }
+
+/** True if the server is configured to receive another's writes, even if that has stopped. */
+export const reportsSource = (output: string): boolean =>
+  [
+    /^ *(Master|Source)_Host: \S/m,
+    /^(wsrep_cluster_size|Ndb_cluster_node_id)\t[1-9]/m,
+    /^group_replication_group_name\t[\da-f]/im,
+  ].some((pattern) => pattern.test(output));
 
 /** @param output that of `query` or `writable`. MariaDB 12 adds values that begin with NO_LOCK. */
 export const reportsReadOnly = (output: string): boolean => /read_only\W+(ON|NO_LOCK)/.test(output);

@@ -33,6 +33,7 @@ import {
   sourceAddressForPeer,
 } from "./network.ts";
 import { chooseReadinessKeys, NO_READINESS_KEYS, type ReadinessKeys } from "./readiness_keys.ts";
+import { requireReplicationSource } from "./replication_source.ts";
 import { DEFAULT_NAMES, type RequestedCheck, type SetupCommandOptions } from "./request.ts";
 import { resourceOfVirtualIp } from "./services.ts";
 
@@ -243,7 +244,8 @@ export async function discoverService(
 ): Promise<DiscoveredService> {
   const { check, preferred, warnings } = await resolveCheck(request, hosts);
   const { notes, ...layout } = await chooseDataLayout({ ...request, check }, hosts);
-  warnings.forEach((line) => io.printError(line));
+  const unverified = await requireReplicationSource(request, hosts);
+  [...warnings, ...unverified].forEach((line) => io.printError(line));
   if (request.service !== null && request.check === null) {
     io.printError(`Warning: ${request.service} has no health check`);
   }

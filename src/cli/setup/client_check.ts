@@ -44,7 +44,7 @@ export async function resolveCheck(
 }
 
 /** Returns the client's command, or the reason why it is unusable. */
-async function findClient(
+export async function findClient(
   service: string,
   port: number,
   hosts: readonly RootShellHost[],

@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { sleepMillis } from "../../../src/cli/demo/lab/until.ts";
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
-import { addressOf } from "./pair.ts";
+import { addressOf, type Pair } from "./pair.ts";
 import type { Service } from "./service.ts";
 
 /** Name resolution stays on, because MariaDB blocks no host without it. */
@@ -38,6 +38,12 @@ journalctl -q -u mariadb | grep -c 'Aborted connection' || true`;
 /** Long enough for more checks than `max_connect_errors` allows. */
 const IDLE_MS = 12_000;
 
+async function replicate({ nodes }: Pair): Promise<void> {
+  for (const [at, node] of nodes.entries()) {
+    await node.shell(`mariadb -e "${replicateFrom(addressOf(nodes[1 - at]!))}"`);
+  }
+}
+
 export const MARIADB: Service = {
   title: "MariaDB pair",
   options: "--service mariadb --replicated",
@@ -62,13 +68,14 @@ export const MARIADB: Service = {
       firewall-cmd --add-port=3306/tcp; firewall-cmd --permanent --add-port=3306/tcp
       systemctl enable --now mariadb
       mariadb -e "${SCHEMA}"`);
-    for (const [at, node] of pair.nodes.entries()) {
-      await node.shell(`mariadb -e "${replicateFrom(addressOf(pair.nodes[1 - at]!))}"`);
-    }
+    await replicate(pair);
   },
   async beforeSetup(pair) {
     await pair.assertRefused("--service mariadb", /--replicated/);
     await pair.assertRefused("--service mariadb --stateless", /--replicated/);
+    await pair.shell("mariadb -e 'stop slave; reset slave all'");
+    await pair.assertRefused("--service mariadb --replicated", /does not replicate/);
+    await replicate(pair);
     await pair.shell("mariadb -e 'set global max_connect_errors = 3'");
   },
   async afterSetup(pair) {

@@ -252,7 +252,11 @@ Deno.test("with --replicated, hb setup neither stops nor manages the service", a
   );
 });
 
-const mariadb = (reply: string | number): ShellReplies => ({
+const mariadb = (
+  reply: string | number,
+  sources: string | number = "Master_Host: peer",
+): ShellReplies => ({
+  "wsrep_cluster_size": sources,
   "hb-client": "mariadb-admin\n--protocol=socket\nping",
   "mariadb-admin": 0,
   "show variables": reply,
@@ -277,6 +281,28 @@ Deno.test("with --replicated, hb setup requires a writable MariaDB, or warns tha
     // Without the strict checks, this is the file of 0.5.0.
     const file = /# Change this file[^]*"-INFINITY"\n/.exec(output)![0].replaceAll(/^ +/gm, "");
     assert(readEarlierAttempt(file.replaceAll(/"(node\d)" =/g, "$1 =")) !== null, file);
+  }
+});
+
+Deno.test("with --replicated, hb setup refuses only if every MariaDB reports no source", async () => {
+  const server = (sources: string | number): ShellReplies => mariadb("read_only\tOFF", sources);
+  const alone = server(
+    "wsrep_cluster_size\t0\ngroup_replication_group_name\t\nNdb_cluster_node_id\t0",
+  );
+  for (const options of ["mariadb --replicated", "mariadb --replicated --check tcp"]) {
+    assertStringIncludes(await plan(options, alone, alone, 1), "mariadb does not replicate");
+  }
+  await plan("mariadb --local-data", alone);
+  assertStringIncludes(await plan("mariadb --replicated", alone, server(1)), "not verified");
+  const sources = [
+    "  Master_Host: node1",
+    "  Source_Host: node1",
+    "wsrep_cluster_size\t2",
+    "group_replication_group_name\t8a94f357-aab4-11df-86ab-c80aa9429562",
+    "Ndb_cluster_node_id\t4",
+  ];
+  for (const source of sources) {
+    assert(!(await plan("mariadb --replicated", alone, server(source))).includes("not verified"));
   }
 });
 
