@@ -20,6 +20,7 @@ import { checkSbd } from "./sbd_check.ts";
 import type { SbdProcess } from "./sbd_process.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
 
+/** Peers trust the last report, so this bounds how long a stopped sbd is reported as working. */
 const INTERVAL: Millis = 1000;
 /**
  * The delay before sbd is checked again after a failed check. It is longer than the normal

@@ -90,6 +90,7 @@ interface Repair {
   logged: InterfaceNotReadyReason | null;
 }
 
+/** If another program keeps removing the address, the resource must fail so that it can recover. */
 const MAX_REPAIRS = 10;
 const WINDOW: Millis = 60_000;
 

@@ -34,6 +34,7 @@ import {
 import { FENCE_RESULT_GRACE_PERIOD } from "./device_queue.ts";
 import type { FenceAgentResult, FenceExecutorEffect } from "./fence_operation.ts";
 
+/** A failed call is repeated soon, because the node starts no resource until it is unfenced. */
 const RETRY_AFTER: Millis = 5000;
 
 /** A reason why the node must not unfence itself now. */

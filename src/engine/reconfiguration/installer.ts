@@ -26,6 +26,7 @@ import {
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
+/** A failed installation is repeated, because its cause, such as a full disk, can end unnoticed. */
 export const RETRY_INSTALL: Millis = 3000;
 
 export class ConfigRevisionInstaller {
