@@ -103,6 +103,7 @@ export const CONDITIONS = {
   replication_broken: warning("partition", "Read the replica's log"),
   replication_unverified: warning("partition", "Correct the cause in the message"),
   replication_unprotected: warning("partition", "Correct the setting in the message"),
+  database_missing: warning("partition", "Mount the volume, or take a base backup"),
   database_full: warning("partition", "Close idle connections, or raise the limit"),
   database_limit_lowered: warning("partition", "Restart the servers by hand, in maintenance"),
   wal_unarchived: warning("partition", "Archive the kept files, and delete their directory"),

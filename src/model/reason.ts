@@ -68,7 +68,8 @@ interface WaitingReasons {
   /** As `notStopped`, but hb has exited on the node, so a cleanup cannot reach it. */
   leftNotStopped: { resource: ResourceId; node: NodeName };
   /** Only outdated replicas are left to promote. */
-  outdatedReplica: { replica: OutdatedReplica };
+  /** `source` is the replica that should have the missing writes, if its data is unfit too. */
+  outdatedReplica: { replica: OutdatedReplica; source?: OutdatedReplica };
   stopAll: null;
   nowhere: { what: string; objections: readonly ClusterDecisionReason[] };
   /**

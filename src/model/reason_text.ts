@@ -46,9 +46,10 @@ const FORMATTERS: {
     `${node} left the cluster after failing to stop ${resource}. Start hb there or, if you are ` +
     `sure that the node is powered off, run: hb fence confirm ${node}`,
 
-  outdatedReplica: ({ replica }) =>
-    `no current replica is available: ${describeOutdatedReplica(replica)}. ` +
-    outdatedReplicaRemedy(replica),
+  outdatedReplica: ({ replica, source }) =>
+    `no current replica is available: ${describeOutdatedReplica(replica)}` +
+    `${source ? `; ${describeOutdatedReplica(source)}` : ""}. ` +
+    outdatedReplicaRemedy(replica, source),
   stopAll: () => "all resources are disabled (stop_all_resources)",
   nowhere: ({ what, objections }) =>
     `${what} cannot run anywhere: ${objections.map(formatReasonClause).join("; ")}`,

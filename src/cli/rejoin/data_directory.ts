@@ -75,6 +75,21 @@ is_done() {
 is_done
 `;
 
+const ARCHIVE = shellCommand(["sh", "-c", shellProgram(ARCHIVE_WAL)]);
+
+/**
+ * Crashed data that the primary includes recovers as its standby. A recovery here would add WAL that
+ * the primary lacks, and pg_rewind does not notice that before the point of the promotion.
+ */
+const UNLOCK_IF_CRASHED = `
+if [ "$(control 'Database cluster state')" != 'shut down' ]; then
+  ${ARCHIVE}
+  rm -f "$lock"
+  echo "No rewind is required, because the primary has all WAL of this node"
+  exit
+fi
+`;
+
 /**
  * pg_rewind's own crash recovery fails on the agent's standby.signal, can recycle the WAL that the
  * rewind needs, and before version 15 misses a configuration outside the data directory. pg_rewind
@@ -95,7 +110,7 @@ ours=$(control "Latest checkpoint's TimeLineID")
   unfit "this node may have newer data: it is on timeline $ours, and the primary on $theirs"
 rewind() { log=$("$bin/pg_rewind" --source-server="$source" -D "$@" 2>&1); }
 rewind "$data" --dry-run || unfit "$log"
-${shellCommand(["sh", "-c", shellProgram(ARCHIVE_WAL)])}
+${ARCHIVE}
 ${shellProgram(DISCARDED_WAL)}
 ${shellProgram(RUN_REWIND)}
 `;
@@ -120,13 +135,17 @@ export class DataDirectory {
     return done.ok ? ok(done.value === "t") : done;
   }
 
-  /** @param mayDiscardCommits false limits a rewind to WAL without a commit record. */
-  async resynchronize(mayDiscardCommits: boolean): Outcome {
+  /**
+   * @param mayDiscardCommits false limits a rewind to WAL without a commit record.
+   * @param isIncluded true if the primary is known to have all WAL of this node.
+   */
+  async resynchronize(mayDiscardCommits: boolean, isIncluded = false): Outcome {
     const checked = await this.check();
     if (!checked.ok) return checked;
     const prepared = await this.#prepareDirectories();
     if (!prepared.ok) return prepared;
-    const work = this.tool === "pg_rewind" ? REWIND : shellProgram(BASE_BACKUP);
+    const rewind = (isIncluded ? UNLOCK_IF_CRASHED : "") + REWIND;
+    const work = this.tool === "pg_rewind" ? rewind : shellProgram(BASE_BACKUP);
     return await this.#run(
       `may_discard_commits=${mayDiscardCommits}\n${this.#checks}${CHECK_STOPPED}${work}`,
     );

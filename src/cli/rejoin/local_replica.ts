@@ -4,10 +4,12 @@ import type { NodeView, ResourceStatusOnNode } from "../../engine/node/mod.ts";
 import {
   dataStatusName,
   findOutdatedReplica,
+  includesCopy,
   isPgsql,
   type NodeName,
   type ResourceConfig,
   type UnitName,
+  UNKNOWN_COPY,
 } from "../../model/mod.ts";
 import {
   describeMissingQuorum,
@@ -26,8 +28,10 @@ export interface LocalReplica {
   readonly replicates: boolean;
   /** Why it may have acknowledged commits that the primary lacks, or null. */
   readonly whyNewer: string | null;
-  /** True if this node's database showed that the present primary had caught up with it. */
+  /** True if the primary's server has kept running since it was this node's synchronous standby. */
   readonly isVerified: boolean;
+  /** True if the primary has all WAL of this node's stopped server. */
+  readonly isIncluded: boolean;
 }
 
 export function findLocalReplica(
@@ -78,5 +82,19 @@ export function findLocalReplica(
     : "replication is asynchronous";
   const isVerified = (snapshot.verifiedReplicas ?? [])
     .some((one) => one.unit === clone && one.node === primary.node);
-  return ok({ clone, resource, here, primary: primary.node, replicates, whyNewer, isVerified });
+  const [own, source] = [node, primary.node]
+    .map((one) => snapshot.nodes.find(({ name }) => name === one)?.databases?.[view.id]);
+  // Only a sample of the stopped server has a checkpoint, and the final position.
+  const isIncluded = own?.checkpoint !== undefined &&
+    includesCopy(source?.copy ?? UNKNOWN_COPY, own.copy ?? UNKNOWN_COPY);
+  return ok({
+    clone,
+    resource,
+    here,
+    primary: primary.node,
+    replicates,
+    whyNewer,
+    isVerified,
+    isIncluded,
+  });
 }

@@ -160,6 +160,7 @@ class Rejoin {
     // A verified standby has every acknowledged commit, so no client knows of the others.
     const done = await data.resynchronize(
       stopped.value.isVerified || this.given.flags.has("discard-commits"),
+      stopped.value.isIncluded,
     );
     if (!done.ok) return done.problem;
     this.io.print(done.value.split("\n"));

@@ -51,7 +51,7 @@ function describeObjection(node: NodeName, { finding, rival }: Objection): strin
   const other = rival === node ? "the last primary's data" : `the data on ${rival}`;
   const texts: Record<Objection["finding"], string> = {
     behind: `the data on ${node} is older than ${other}`,
-    empty: `the data directory on ${node} is empty or not mounted, and would replace ${other}`,
+    empty: `the data directory on ${node} is empty or not mounted`,
     diverged: `the data on ${node} and ${other} each have writes that the other lacks`,
     unrelated: `the data on ${node} and ${other} belong to different databases`,
     unknown: `hb cannot compare the data on ${node} with ${other}`,
@@ -66,14 +66,19 @@ export const isInferior = ({ node, objection }: OutdatedReplica): boolean =>
   objection?.finding === "empty" || (objection?.finding === "behind" && objection.rival !== node);
 
 /** The two ways to get a primary if only outdated replicas are left. */
-export function outdatedReplicaRemedy({ unit, node, primary, objection }: OutdatedReplica): string {
+export function outdatedReplicaRemedy(
+  { unit, node, primary, objection }: OutdatedReplica,
+  source?: OutdatedReplica,
+): string {
   const accept = (one: NodeName): string => `hb accept-data-loss ${unit} ${one}`;
   const rival = objection?.rival ?? node;
   const isTie = ["diverged", "unrelated", "unknown"].includes(objection?.finding ?? "");
   if (isTie && rival !== node) {
     return `To choose the data that remains, run: ${accept(node)}, or: ${accept(rival)}`;
   }
-  const source = rival === node ? primary : rival;
-  const repair = source === node ? "mount or recover that data" : `bring ${unit} back on ${source}`;
+  const holder = rival === node ? primary : rival;
+  const repair = holder === node || holder === source?.node
+    ? `mount or recover the data on ${holder}`
+    : `bring ${unit} back on ${holder}`;
   return `To keep these writes, ${repair}. To lose them, run: ${accept(node)}`;
 }

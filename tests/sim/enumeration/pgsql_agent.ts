@@ -42,10 +42,13 @@ export class PgsqlAgent extends DatabaseAgent {
   readonly #rounds = new Map<NodeName, number>();
   /** The last mark that any agent has set. */
   readonly #marks = new Map<NodeName, Mark>();
+  /** The servers that have replicated or been promoted since their start. */
+  readonly #live = new Set<NodeName>();
   #hasDuties = false;
 
   override beforeAction(name: NodeName, action: AgentAction): RawAgentRunResult | null {
     const { site, replicas } = this;
+    if (!replicas.runsOn(name)) this.#live.delete(name);
     if (action === "start" && this.#locked.has(name)) {
       return { kind: "exited", status: 1, output: LOCKED, notes: [] };
     }
@@ -83,11 +86,13 @@ export class PgsqlAgent extends DatabaseAgent {
     const { replicas, site: { cluster } } = this;
     const [standby, daemon] = [this.#standbys.get(name), cluster.daemons.get(name)];
     const synchronized = standby && replicas.missingOn(standby) === 0 ? [standby] : [];
-    const facts = { [id]: isPrimary ? { isPrimary, synchronized } : {} };
+    const data = { copy: replicas.copyOn(name), isLive: isPrimary || this.#live.has(name) };
+    const facts = { [id]: { ...data, ...isPrimary && { isPrimary, synchronized } } };
     if (daemon) cluster.deliver(name, daemon, { kind: "databases", facts });
   }
 
   override onCopy(name: NodeName): void {
+    this.#live.add(name);
     this.#streamedAt.set(name, this.site.cluster.now);
   }
 
@@ -96,12 +101,23 @@ export class PgsqlAgent extends DatabaseAgent {
   }
 
   override obstacleOn(name: NodeName): Obstacle | null {
+    if (this.#isOutranked(name)) return "stale replica";
     const isAlone = this.#marks.get(name) === "LATEST" &&
       this.site.runners.every((one) =>
-        one === name || !isFit(this.#marks.get(one)) || this.#hasBacklog(one)
+        one === name || !isFit(this.#marks.get(one)) || this.#hasBacklog(one) ||
+        this.#isOutranked(one)
       );
     if (this.#locked.has(name) && !this.replicas.runsOn(name) && !isAlone) return "lock file";
     return isFit(this.#marks.get(name)) && !this.#hasBacklog(name) ? null : "stale replica";
+  }
+
+  /** A server that has restarted may have been restored, so any copy with more data excludes it. */
+  #isOutranked(name: NodeName): boolean {
+    const { site, replicas } = this;
+    return !(this.#live.has(name) && replicas.runsOn(name)) &&
+      site.connected.some((one) =>
+        replicas.onlyOn(one, name).length > 0 && replicas.onlyOn(name, one).length === 0
+      );
   }
 
   #hasBacklog(name: NodeName): boolean {
@@ -207,6 +223,10 @@ export class PgsqlAgent extends DatabaseAgent {
         if (duty.kind === "detach") this.#streamedAt.delete(duty.standby);
         else if (duty.kind === "unlock" || this.#rewind(node)) {
           this.#locked.delete(node);
+          if (duty.kind === "unlock" && duty.hasStaleMark) {
+            this.#marks.delete(node);
+            this.setAttribute(node, node, `${duty.resource.id}-data-status`, null, "forever");
+          }
           this.request(node, { kind: "cleanup", resource: duty.resource.id, node });
         }
       }

@@ -2,7 +2,14 @@
  * The data of a replicated service, and a client that keeps writing to its primary. A replica that
  * reaches the primary copies its data instantly, and discards its own.
  */
-import { instantAfter, type Millis, type NodeName } from "../../../src/model/mod.ts";
+import {
+  type DataCopy,
+  dataCopy,
+  instantAfter,
+  lineageOf,
+  type Millis,
+  type NodeName,
+} from "../../../src/model/mod.ts";
 import type { DatabaseAgent } from "./database_agent.ts";
 import { PgsqlAgent } from "./pgsql_agent.ts";
 import { RedisAgent } from "./redis_agent.ts";
@@ -14,7 +21,15 @@ const WRITE_INTERVAL: Millis = 250;
 /** A write, and through `previous` the history before it. */
 export interface Write {
   readonly previous: Write | undefined;
+  readonly copy: DataCopy;
   isAcknowledged: boolean;
+}
+
+const NEW_DATABASE = dataCopy({ history: "0", end: 0 });
+
+function nextCopy(last: DataCopy, history: string): DataCopy {
+  const end = (lineageOf(last)[0]?.end ?? 0) + 1;
+  return dataCopy({ history, end }, lineageOf(last).filter((one) => one.history !== history));
 }
 
 function historyOf(last: Write | undefined): ReadonlySet<Write> {
@@ -37,6 +52,8 @@ export class Replicas {
   lastPrimary: NodeName | undefined;
   /** The acknowledged writes that the promoted instances lacked. */
   lostWrites = 0;
+  /** The node of each promotion. Its place in the list names the history. */
+  readonly #promotions: NodeName[] = [];
   #acknowledged: Write | undefined;
 
   constructor(private readonly site: SimulatedSite) {
@@ -64,6 +81,15 @@ export class Replicas {
     return [...historyOf(this.data.get(name)).difference(historyOf(this.data.get(other)))];
   }
 
+  copyOn(name: NodeName): DataCopy {
+    return this.data.get(name)?.copy ?? NEW_DATABASE;
+  }
+
+  /** Replaces the node's data with a backup that lacks the last three writes. */
+  restore(name: NodeName): void {
+    this.data.set(name, this.data.get(name)?.previous?.previous?.previous);
+  }
+
   runsOn(name: NodeName): boolean {
     return this.site.cluster.host(name).running.has(DATA);
   }
@@ -76,6 +102,7 @@ export class Replicas {
 
   onPromotion(name: NodeName): void {
     this.lastPrimary = name;
+    this.#promotions.push(name);
     this.lostWrites += this.missingOn(name);
     this.#acknowledged = this.data.get(name);
   }
@@ -94,7 +121,8 @@ export class Replicas {
     cluster.at(instantAfter(cluster.now, WRITE_INTERVAL), () => this.#write());
     const { primary } = this;
     if (primary === undefined) return;
-    const write: Write = { previous: this.data.get(primary), isAcknowledged: false };
+    const copy = nextCopy(this.copyOn(primary), `${this.#promotions.lastIndexOf(primary) + 1}`);
+    const write: Write = { previous: this.data.get(primary), copy, isAcknowledged: false };
     this.data.set(primary, write);
     this.replicate();
     const standby = this.agent.awaitedBy(primary);

@@ -74,6 +74,7 @@ const STACK_TARGETS: Targets = {
   "fail-promote": ["successor"],
   "fail-check": ["active"],
   "lag": ["successor"],
+  "restore": ["active", "successor"],
   "backlog": ["successor"],
   "lose-ping": ["active"],
 };

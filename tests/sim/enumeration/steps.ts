@@ -168,7 +168,7 @@ function hostSteps(
 }
 
 function siteSteps(site: SimulatedSite): readonly SequenceStep[] {
-  const { cluster } = site;
+  const { cluster, replicas } = site;
   const up = site.members.filter((name) => site.isUp(name));
   const old = up.filter((name) => cluster.host(name).release === null);
   const upgrade = (): void => {
@@ -178,13 +178,17 @@ function siteSteps(site: SimulatedSite): readonly SequenceStep[] {
       cluster.run(DEADTIME / 2);
     }
   };
-  const powerLoss = (): void => {
+  const powerLoss = (restored?: NodeName): void => {
     for (const name of site.members) site.powerOff(name);
+    if (restored) replicas.restore(restored);
     for (const name of up) site.start(name);
   };
+  const isRedundant = replicas.isSynchronous &&
+    site.runners.every((name) => site.connected.includes(name) && replicas.missingOn(name) === 0);
   return [
+    ...site.runners.flatMap((node) => lossIf(isRedundant, "restore", node, () => powerLoss(node))),
     ...returnIf(old.length > 0, "upgrade", null, upgrade),
-    ...lossIf(up.length > 0, "power-loss", null, powerLoss),
+    ...lossIf(up.length > 0, "power-loss", null, () => powerLoss()),
   ];
 }
 

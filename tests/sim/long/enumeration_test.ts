@@ -109,17 +109,24 @@ const PLANTED: readonly (SourceMutation & { readonly sequence: string; readonly 
     },
     {
       bug: "a synchronous standby is outdated after deadtime",
-      file: "src/engine/node/replicas/replicas.ts",
-      guards: [["marker = members.find(isSynchronousPgsql)?.id", "marker = undefined"]],
+      file: "src/engine/node/replicas/recorder.ts",
+      guards: [["!database?.isSynchronous ||", "true ||"]],
       sequence: "pgsql-three-fenced/crash:n2,crash:n1,start:n2",
       finds: /^unavailable:/m,
     },
     {
       bug: "a standby with a backlog counts as synchronous",
-      file: "src/engine/node/replicas/positions.ts",
-      guards: [["primary.synchronized?.includes(node.toLowerCase())", "true"]],
+      file: "src/model/databases/pgsql_database.ts",
+      guards: [["synchronized.includes(node.toLowerCase())", "true"]],
       sequence: "pgsql-three-fenced/backlog:n3,stop:n2,crash:n1",
       finds: /^stale: n3 promotes data without/m,
+    },
+    {
+      bug: "a restored standby counts as a survivor",
+      file: "src/engine/node/replicas/election.ts",
+      guards: [['own.holding.kind === "live"', "true"]],
+      sequence: "pgsql-two-fenced/restore:n2",
+      finds: /^stale: n2 promotes data without/m,
     },
     {
       bug: "node maintenance ends without new probes",

@@ -123,7 +123,7 @@ export const RULE_BUGS: readonly RuleBug[] = [
   planted(
     "Replica records",
     "a primary without a lease writes the record",
-    "node/replicas/replicas",
+    "node/replicas/recorder",
     ["membership.hasQuorumLease(now) ||", "true ||"],
     ["node/replicas", "without a lease marks no"],
   ),
@@ -135,7 +135,7 @@ export const RULE_BUGS: readonly RuleBug[] = [
     "runs === undefined ||",
     "true ||",
   ], ["node/replicas", "fails or reboots beside"]),
-  planted("Replica records", "a new replica is current immediately", "node/replicas/replicas", [
+  planted("Replica records", "a new replica is current immediately", "node/replicas/recorder", [
     'trustedFrom.delete(node);\n      return "away";',
     'trustedFrom.set(node, now);\n      return "away";',
   ], ["node/replicas", "for 10 s with a score"]),

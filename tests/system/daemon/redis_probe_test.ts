@@ -18,7 +18,8 @@ Deno.test("the probe reads a dump's position, also of a stopped or restarted Red
     params.config,
     `port 0\ndir "${rundir}"\nunixsocket redis.sock\nrequirepass 'a b'\nrepl-diskless-sync-delay 0\n`,
   );
-  const facts = async () => (await new RedisProbe().sample(params)).facts;
+  const facts = async () =>
+    (await new RedisProbe({ primary: () => undefined, warn: console.log }).sample(params)).facts;
   const cli = (...args: string[]) =>
     new Deno.Command("redis-cli", { args: ["-s", "redis.sock", "-a", "a b", ...args], cwd: rundir })
       .output();
@@ -53,7 +54,11 @@ Deno.test("the probe reads a dump's position, also of a stopped or restarted Red
     assertEquals([isRestored, saved], [true, position]);
     if (Deno.uid() !== 0) return;
     await Deno.chown(`${rundir}/redis.sock`, 65534, null);
-    assertMatch((await new RedisProbe().sample(params)).failure ?? "", /belongs to another user/);
+    assertMatch(
+      (await new RedisProbe({ primary: () => undefined, warn: console.log }).sample(params))
+        .failure ?? "",
+      /belongs to another user/,
+    );
   } finally {
     await server[Symbol.asyncDispose]();
     await Deno.remove(rundir, { recursive: true });

@@ -4,6 +4,7 @@ import { main } from "../../../src/cli/mod.ts";
 import type { ResourceStatusOnNode } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
+import { copy } from "../../support/data_copies.ts";
 import { PROMOTABLE_CLONE_VIEW } from "../views/status/clones.ts";
 import {
   localNodeView,
@@ -70,10 +71,12 @@ async function rejoin(
   { flag = "--timeout=2s", mode = "sync", toolStatus = 0 } = {},
 ) {
   const steps: string[] = [];
+  const scripts: string[] = [];
   const noteRequests = () => steps.push(...io.requests.splice(0).map(({ kind }) => kind));
   const run = (_: string, input: unknown) => {
     const tool = /bin\/(pg_rewind|pg_basebackup)/.exec(String(input))?.[1];
     noteRequests();
+    scripts.push(String(input));
     if (tool) steps.push(tool);
     return Promise.resolve({ status: tool ? toolStatus : 0, stdout: "t", stderr: "disk full" });
   };
@@ -84,13 +87,46 @@ async function rejoin(
   });
   const code = await main(["rejoin", "db", flag], io);
   noteRequests();
-  return { result: [code, ...steps], errors: io.complaints.join("\n") };
+  return { result: [code, ...steps], script: scripts.join(), errors: io.complaints.join("\n") };
 }
 
 Deno.test("hb rejoin changes the data only under a ban, and nothing on a standby", async () => {
   const { result } = await rejoin([status(), status(), REPLICATING]);
   assertEquals(result, [0, "ban", "pg_rewind", "cleanup", "clear"]);
   assertEquals((await rejoin([REPLICATING])).result, [0]);
+});
+
+Deno.test("hb rejoin discards commits only with a proof for this primary, or with consent", async () => {
+  const verified = (node: typeof n1) =>
+    status({ verifiedReplicas: [{ unit: PROMOTABLE_CLONE_VIEW.name, node }] });
+  for (
+    const [document, flag, mayDiscard] of [
+      [status(), undefined, false],
+      [verified(n1), undefined, false],
+      [verified(n2), undefined, true],
+      [status(), "--discard-commits", true],
+    ] as const
+  ) {
+    const { script } = await rejoin([document, document, REPLICATING], { flag });
+    assertEquals(/may_discard_commits=(\w+)/.exec(script)?.[1], `${mayDiscard}`);
+  }
+});
+
+Deno.test("hb rejoin skips the rewind only if the primary has all WAL of the stopped server", async () => {
+  for (
+    const [own, checkpoint, skips] of [["a50", "1 0/9", true], ["a51", "1 0/9", false], [
+      "a50",
+      undefined,
+      false,
+    ]] as const
+  ) {
+    const nodes = [
+      localNodeView({ databases: { db: { copy: copy(own), checkpoint } } }),
+      peerView({ databases: { db: { copy: copy("a50 b90") } } }),
+    ];
+    const { script } = await rejoin([status({ nodes }), status({ nodes }), REPLICATING]);
+    assertEquals(script.includes("No rewind is required"), skips);
+  }
 });
 
 Deno.test("hb rejoin refuses on the wrong node", async () => {

@@ -2,7 +2,8 @@
 import { assertEquals } from "@std/assert";
 import { DatabaseWatch } from "../../../src/daemon/databases/database_watch.ts";
 import { PgsqlProbe } from "../../../src/daemon/databases/pgsql/pgsql_probe.ts";
-import { RedisProbe } from "../../../src/daemon/databases/redis/redis_probe.ts";
+import { parseInfo } from "../../../src/daemon/databases/redis/redis_info.ts";
+import { RedisPositions } from "../../../src/daemon/databases/redis/redis_positions.ts";
 import { type Instant, pgsqlServerOf } from "../../../src/model/mod.ts";
 
 Deno.test("a standby must flush the position at which its connection became synchronous", () => {
@@ -28,31 +29,33 @@ Deno.test("hb bypasses Debian's wrapper, and otherwise runs the agent's psql", (
   assertEquals(pgsqlServerOf({ pgctl: "/opt/pg_ctl" }).psql, "/usr/bin/psql");
 });
 
-const info = (role: string, history: string, position: number, isAppendOnly = false) =>
-  `role:${role}\r\nmaster_replid:${history}\r\nmaster_repl_offset:${position}\r\n` +
-  `aof_enabled:${Number(isAppendOnly)}\r\n`;
+const info = (role: string, history: string, position: number, isAppendOnly = false, more = "") =>
+  parseInfo(
+    `role:${role}\r\nmaster_replid:${history}\r\nmaster_repl_offset:${position}\r\n` +
+      `aof_enabled:${Number(isAppendOnly)}\r\n${more}`,
+  )!;
+
+const withDump = (isAppendOnly: boolean) =>
+  Object.assign(new RedisPositions(), { dump: { history: "a", position: 500 }, isAppendOnly });
 
 Deno.test("a Redis replica needs the writes that are older than 5 s", () => {
-  const probe = new RedisProbe();
+  const probe = new RedisPositions();
   for (
     const [second, history, required] of [[1, "a"], [2, "a"], [6, "a", 100], [7, "a", 200], [
       8,
       "b",
     ]] as const
   ) {
-    const { facts } = probe.read(info("master", history, 100 * second), 1000 * second as Instant);
+    const facts = probe.read(info("master", history, 100 * second), 1000 * second as Instant);
     assertEquals(facts.required, required);
   }
 });
 
 Deno.test("a restarted Redis has the position of its files, although it counts from 0", () => {
   for (const [isAppendOnly, saved, later] of [[false, 500, 0], [true, 900, 10]] as const) {
-    const probe = new RedisProbe();
+    const probe = withDump(isAppendOnly);
     const read = (role: string, history: string, position: number) =>
-      probe.read(info(role, history, position, isAppendOnly), 0 as Instant, {
-        history: "a",
-        position: 500,
-      }).facts;
+      probe.read(info(role, history, position, isAppendOnly), 0 as Instant);
     probe.noteStart();
     read("slave", "z", 0);
     read("master", "a", 900);
@@ -65,8 +68,7 @@ Deno.test("a restarted Redis has the position of its files, although it counts f
 });
 
 Deno.test("an append-only file that was enabled at run time does not count for a restart", () => {
-  const dump = { history: "a", position: 500 };
-  const { facts } = new RedisProbe().read(info("master", "a", 900, true), 0 as Instant, dump);
+  const facts = withDump(false).read(info("master", "a", 900, true), 0 as Instant);
   assertEquals([facts.saved, facts.logged], [500, 900]);
 });
 
@@ -81,7 +83,10 @@ Deno.test("a restarted daemon recognizes a Redis that has only loaded its files"
     ] as const
   ) {
     const more = `second_repl_offset:${second}\nrepl_backlog_histlen:${backlog}\n`;
-    const { facts } = new RedisProbe().read(info("slave", "b", position) + more, 0 as Instant);
+    const facts = new RedisPositions().read(
+      info("slave", "b", position, false, more),
+      0 as Instant,
+    );
     assertEquals(facts.isRestored, isRestored, state);
   }
 });
@@ -89,10 +94,13 @@ Deno.test("a restarted daemon recognizes a Redis that has only loaded its files"
 Deno.test("a refresh replaces the sample that follows an operation", async () => {
   let position = 0;
   const watch = new DatabaseWatch(
-    { sample: () => Promise.resolve({ facts: { position: ++position }, pause: Infinity }) },
+    {
+      noteStart: () => ({}),
+      sample: () => Promise.resolve({ facts: { position: ++position }, pause: Infinity }),
+    },
     { params: () => ({}), primary: () => undefined, onChange: () => {} },
   );
-  watch.endOperation(true);
+  await watch.during("monitor", () => Promise.resolve({ kind: "timedOut", after: 0, output: "" }));
   await watch.refresh();
   await new Promise((resolve) => setTimeout(resolve, 20));
   watch.close();

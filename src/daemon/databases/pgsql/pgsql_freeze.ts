@@ -24,11 +24,20 @@ export interface FreezeHost {
   readonly warn: (consequence: string) => void;
 }
 
+/** `pause` is the time between two inspections. */
+interface Clock {
+  readonly now: () => Instant;
+  readonly pause?: Millis;
+}
+
 export class PgsqlFreeze {
   /** The context switches. They outlast an operation, so the wait of a monitor counts. */
   readonly #switches = new Map<string, { readonly count?: number; readonly since: Instant }>();
 
-  constructor(private readonly host: FreezeHost) {}
+  constructor(
+    private readonly host: FreezeHost,
+    private readonly clock: Clock = { now: bootNow },
+  ) {}
 
   around(action: AgentAction, run: RunAgent, outer?: AbortSignal): Promise<RawAgentRunResult> {
     const { visit, hasFailed, mayFence, warn } = this.host;
@@ -40,7 +49,7 @@ export class PgsqlFreeze {
     };
     const stops = action === "demote" || action === "stop";
     // Frequent inspections would slow the monitor of an overloaded host further.
-    const pause = action === "monitor" || action === "probe" ? FROZEN_AFTER : undefined;
+    const pause = action === "monitor" || action === "probe" ? FROZEN_AFTER : this.clock.pause;
     let sent: "CONT" | "KILL" | undefined;
     return inspectDuring(run({ signal: patience.signal }), async () => {
       // A suspended server can still shut down cleanly, and send its last WAL.
@@ -59,8 +68,8 @@ export class PgsqlFreeze {
 
   #isStill(name: string, output: string): boolean {
     const [count, last] = [numberIn(output, name), this.#switches.get(name)];
-    const since = count !== undefined && count === last?.count ? last.since : bootNow();
+    const since = count !== undefined && count === last?.count ? last.since : this.clock.now();
     this.#switches.set(name, { count, since });
-    return millisBetween(since, bootNow()) >= FROZEN_AFTER;
+    return millisBetween(since, this.clock.now()) >= FROZEN_AFTER;
   }
 }

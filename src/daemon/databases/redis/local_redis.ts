@@ -8,6 +8,7 @@ import type { ResourceId } from "../../../model/mod.ts";
 import type { RunAgent } from "../../agent/run_agent.ts";
 import { DatabaseWatch } from "../database_watch.ts";
 import type { LocalDatabase, LocalHost } from "../local_database.ts";
+import type { Probe } from "../probe.ts";
 import { awaitReplicas } from "./await_replicas.ts";
 import { LostWrites } from "./lost_writes.ts";
 import { keepRedisFiles } from "./redis_files.ts";
@@ -20,7 +21,7 @@ export class LocalRedis implements LocalDatabase {
   constructor(
     private readonly id: ResourceId,
     private readonly host: LocalHost,
-    private readonly probe: RedisProbe = new RedisProbe(host),
+    private readonly probe: Probe & Pick<RedisProbe, "hasIgnoredDump"> = new RedisProbe(host),
   ) {
     this.watch = new DatabaseWatch(probe, host);
     this.#lostWrites = new LostWrites(id, () => keepRedisFiles(host.params()), host.warn);

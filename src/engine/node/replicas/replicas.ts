@@ -206,7 +206,7 @@ export class Replicas {
     const nodes = dataNodesOf(config);
     const hasPrimary = nodes.some((node) => {
       const { state, promoted, busy } = this.#instances.on(node, database.id, now) ?? {};
-      return busy === "promote" || (promoted && state === "started");
+      return promoted && state === "started" && busy !== "promote";
     });
     if (hasPrimary) return null;
     const candidates = nodes.map((node): Candidate => {

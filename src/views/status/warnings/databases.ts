@@ -1,6 +1,7 @@
 /** What the replicated databases report about themselves, and the warnings that follow from it. */
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import {
+  compareCopies,
   type Condition,
   conditionOf,
   type DatabaseReport,
@@ -64,6 +65,7 @@ export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condi
         isPrimary && lowered.length > 0 &&
         `Database cannot restart: ${where}: ${describeLoweredLimits(lowered)}`,
       ],
+      ["database_missing", describeMissingData(instance)],
       [
         "wal_unarchived",
         facts.unarchived &&
@@ -88,6 +90,18 @@ function describeWeakSettings(
       "eligible as a standby. Delete that line, and reload PostgreSQL",
   ].filter((cause) => cause);
   return causes.length > 0 ? `Replication not protected: ${where}: ${causes.join(". ")}` : null;
+}
+
+/** Redis copies its primary by itself. */
+function describeMissingData({ resource, here, facts, primary }: DatabaseInstance): string | null {
+  if (!isPgsql(resource.agent) || facts.copy === undefined || primary?.copy === undefined) {
+    return null;
+  }
+  const isMissing = ["empty", "unrelated"].includes(compareCopies(facts.copy, primary.copy));
+  // A node that never tries to start the database needs none.
+  if (!isMissing || (here.lastFailure === null && here.state === "stopped")) return null;
+  return `Database missing: the data directory of ${resource.id} on ${here.node} does not contain ` +
+    `the primary's database. Mount its volume, or run there: hb rejoin ${resource.id} --base-backup`;
 }
 
 function describeBreak({ resource: { id, agent }, facts }: DatabaseInstance): string {

@@ -1,56 +1,11 @@
 /** Tests that the databases' own facts decide which replica has the data. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { LostWrites } from "../../../../src/daemon/databases/redis/lost_writes.ts";
-import type { DatabaseReport, NodeName, ResourceId } from "../../../../src/model/mod.ts";
-import { pgsqlDutiesOf } from "../../../../src/views/status/mod.ts";
+import { awaitReplicas } from "../../../../src/daemon/databases/redis/await_replicas.ts";
+import type { NodeName, ResourceId } from "../../../../src/model/mod.ts";
+import { copy, files } from "../../../support/data_copies.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
+import { CLONE, Pair, PGSQL, REDIS } from "./database_pair.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
-
-const REDIS = ['agent = "ocf:heartbeat:redis"', 'monitor = "1s"'];
-const PGSQL = ['agent = "ocf:heartbeat:pgsql"', 'params = { rep_mode = "sync" }'];
-const CLONE = '[[clone]]\nname = "data"\nof = "db"\npromotable = true\n';
-
-class Pair extends ServiceRig {
-  constructor(db: string[], nodes = 2) {
-    const more = [CLONE + (db === PGSQL ? "auto_rejoin = true" : "")];
-    super({ nodes, alone: ["db"], resource: { db }, more });
-    for (const [node, score] of ([[n1, "100"], [n2, "90"], [n3, "80"]] as const).slice(0, nodes)) {
-      this.host(node).scoreAfter = ({ action }) => action === "start" ? score : null;
-    }
-    this.boot().during(1000);
-  }
-
-  tell(node: NodeName, db: DatabaseReport): void {
-    this.sendInput(node, { kind: "databases", facts: { db } });
-    this.during(200);
-  }
-
-  mark(value: string): void {
-    const attribute = { name: "db-data-status", scope: "forever", fromAgent: true } as const;
-    this.sendRequest(n1, { kind: "attribute", node: n2, value, ...attribute });
-    this.during(200);
-  }
-
-  get outdated(): readonly NodeName[] {
-    return this.status().snapshot.outdatedReplicas?.map(({ node }) => node) ?? [];
-  }
-
-  get duties(): readonly string[] {
-    return pgsqlDutiesOf(this.status().snapshot, this.config).map(({ kind }) => kind);
-  }
-
-  killPrimary(): readonly string[] {
-    this.host(n1).running.clear();
-    this.host(n1).promoted.clear();
-    return this.during(6000).filter((one) => /^(start|promote)/.test(one));
-  }
-
-  lockPrimary(): void {
-    const output = "ocf-exit-reason:You have to remove PGSQL.lock";
-    this.agent = (node, { action }) =>
-      node === n1 && action === "start" ? { kind: "exited", status: 1, output, notes: [] } : null;
-  }
-}
 
 Deno.test("a synchronous standby is current once it has caught up, or by its mark if the probe is broken", () => {
   for (const proof of [{ synchronized: ["n2"] }, { problem: "no psql" }]) {
@@ -74,13 +29,14 @@ Deno.test("a synchronous standby is current once it has caught up, or by its mar
 });
 
 Deno.test("a former primary that ran by hand is unlocked, and one that did not is rewound", async () => {
-  for (const [startedAt, duty] of [[200, "unlock"], [100, "rejoin"]] as const) {
+  for (const [startedAt, data, duty] of [[200, "a90", "unlock"], [100, "a30", "rejoin"]] as const) {
     const pair = new Pair(PGSQL);
     pair.tell(n1, { isPrimary: true, synchronized: ["n2"], isLocked: true, startedAt: 100 });
     pair.mark("STREAMING|SYNC");
     await hb(pair, n1, "stop data");
     pair.lockPrimary();
-    pair.tell(n1, { isLocked: true, startedAt });
+    pair.tell(n1, { isLocked: true, startedAt, copy: copy(data) });
+    pair.tell(n2, { copy: copy("a30") });
     await hb(pair, n1, "start data --no-wait");
     pair.during(1500);
     assertEquals(pair.duties, [duty]);
@@ -152,14 +108,15 @@ Deno.test("hb restart refuses a limit that is lowered on every node", async () =
   assertMatch(await hb(pair, n1, "restart data"), /^\[0\]/);
 });
 
-Deno.test("work in single-user mode moves the checkpoint, and outdates the standby", async () => {
-  for (const [checkpoint, outdated] of [["1 0/30", []], ["1 0/90", [n2]]] as const) {
+Deno.test("work in single-user mode outdates the standby", async () => {
+  for (const [data, outdated] of [["a30", []], ["a90", [n2]]] as const) {
     const pair = new Pair(PGSQL);
-    const files = { isLocked: true, startedAt: 100 };
-    pair.tell(n1, { isPrimary: true, synchronized: ["n2"], ...files });
+    const locked = { isLocked: true, startedAt: 100 };
+    pair.tell(n1, { isPrimary: true, synchronized: ["n2"], ...locked });
     pair.mark("STREAMING|SYNC");
     await hb(pair, n1, "stop data");
-    for (const one of ["1 0/30", checkpoint]) pair.tell(n1, { ...files, checkpoint: one });
+    pair.tell(n2, { copy: copy("a30") });
+    pair.tell(n1, { ...locked, copy: copy(data) });
     assertEquals(pair.outdated, outdated);
   }
 });
@@ -286,8 +243,8 @@ Deno.test("a Redis replica that lost power first wins only if its dump is newer 
       pair.host(node).duration = ({ action }) => action === "start" ? 2000 : 0;
       pair.start(node);
     }
-    pair.tell(n1, { isRestored: true, saved: 100 });
-    pair.tell(n2, { isRestored: true, saved });
+    pair.tell(n1, files("a100"));
+    pair.tell(n2, files(`a${saved}`));
     assertEquals(pair.during(15_000).find((one) => /^promote/.test(one)), `promote db ${winner}`);
   }
 });
@@ -310,8 +267,8 @@ Deno.test("a Redis demotion waits a limited time for a current replica, and only
   for (
     const [step, required, hasQuorum, expected] of [
       [200, 500, true, { pauses: 2, warnings: 0 }],
-      [0, 500, true, { pauses: 30, warnings: 1 }],
-      [0, 501, true, { pauses: 0, warnings: 0 }],
+      [0, 500, true, { pauses: 40, warnings: 1 }],
+      [0, 501, true, { pauses: 0, warnings: 1 }],
       [0, 500, false, { pauses: 0, warnings: 0 }],
     ] as const
   ) {
@@ -326,38 +283,12 @@ Deno.test("a Redis demotion waits a limited time for a current replica, and only
       const { snapshot } = pair.status();
       return { ...snapshot, quorum: { ...snapshot.quorum, held: hasQuorum } };
     };
-    await new LostWrites(snapshot, () => seen.warnings++)
-      .drain("db" as ResourceId, primary, () => Promise.resolve(reach(500 + step * ++seen.pauses)));
+    await awaitReplicas(
+      "db" as ResourceId,
+      primary,
+      { snapshot, warn: () => seen.warnings++ },
+      () => Promise.resolve(reach(500 + step * ++seen.pauses)),
+    );
     assertEquals(seen, expected);
-  }
-});
-
-Deno.test("PostgreSQL's election counts once no running, unmarked peer can have more data", async () => {
-  const [low, high] = ["0000000003000000", "00000000030000A0"];
-  for (const end of ["ahead", "equal", "marked", "standby"]) {
-    const rig = new ServiceRig({ nodes: 2, alone: ["db"], resource: { db: PGSQL }, more: [CLONE] });
-    for (const node of [n1, n2]) rig.host(node).scoreAfter = () => null;
-    rig.boot().during(1000);
-    const set = (node: NodeName, name: string, value: string): void => {
-      const scope = name === "db-data-status" ? "forever" : "reboot";
-      rig.sendRequest(node, { kind: "attribute", node, name, value, scope, fromAgent: true });
-      rig.during(1000);
-    };
-    const primaries = () => [n1, n2].filter((node) => rig.host(node).promoted.size > 0);
-    set(n2, "db-xlog-loc", low);
-    set(n2, "master-db", "1000");
-    assertEquals(primaries(), []);
-    assertMatch(await hb(rig, n1, "explain data"), /n1 may have more data/);
-    if (end === "standby") await hb(rig, n1, "standby n1");
-    else if (end === "marked") set(n1, "db-data-status", "DISCONNECT");
-    else set(n1, "db-xlog-loc", end === "equal" ? low : high);
-    if (end === "ahead") {
-      // The loser's agent keeps its score.
-      set(n2, "db-data-status", "DISCONNECT");
-      assertEquals(primaries(), []);
-      set(n1, "master-db", "1000");
-    }
-    rig.during(1000);
-    assertEquals(primaries(), [end === "ahead" ? n1 : n2], end);
   }
 });

@@ -82,5 +82,9 @@ export function onlyOutdatedReplicas(
   // The node with the writes may be about to join.
   const passing = input.nodes.some(({ standing }) => standing === "joining") ||
     online.some(({ objection }) => objection?.finding === "pending");
-  return [{ reason: { kind: "outdatedReplica", replica }, passing }];
+  const source = online.find(({ node, objection }) =>
+    objection && node === replica.primary && node !== replica.node &&
+    node !== replica.objection?.rival
+  );
+  return [{ reason: { kind: "outdatedReplica", replica, ...source && { source } }, passing }];
 }
