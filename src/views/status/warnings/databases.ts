@@ -9,6 +9,7 @@ import {
   type NodeName,
 } from "../../../model/mod.ts";
 import { allReportedResources, isNodeUp, type ReportedResource } from "../queries.ts";
+import { markOn } from "./former_primaries.ts";
 
 export interface DatabaseInstance extends ReportedResource {
   readonly facts: DatabaseReport;
@@ -65,7 +66,7 @@ export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condi
         isPrimary && lowered.length > 0 &&
         `Database cannot restart: ${where}: ${describeLoweredLimits(lowered)}`,
       ],
-      ["database_missing", describeMissingData(instance)],
+      ["database_missing", describeMissingData(instance, snapshot)],
       [
         "wal_unarchived",
         facts.unarchived &&
@@ -92,14 +93,14 @@ function describeWeakSettings(
   return causes.length > 0 ? `Replication not protected: ${where}: ${causes.join(". ")}` : null;
 }
 
-/** Redis copies its primary by itself. */
-function describeMissingData({ resource, here, facts, primary }: DatabaseInstance): string | null {
-  if (!isPgsql(resource.agent) || facts.copy === undefined || primary?.copy === undefined) {
-    return null;
-  }
-  const isMissing = ["empty", "unrelated"].includes(compareCopies(facts.copy, primary.copy));
-  // A node that never tries to start the database needs none.
-  if (!isMissing || (here.lastFailure === null && here.state === "stopped")) return null;
+function describeMissingData(
+  instance: DatabaseInstance,
+  snapshot: ClusterStatusSnapshot,
+): string | null {
+  const { resource, here, facts: { copy }, primary } = instance;
+  // PostgreSQL's agent marks the nodes that need the data. Redis copies its primary by itself.
+  if (!copy || !primary?.copy || markOn(here.node, instance, snapshot) === undefined) return null;
+  if (!["empty", "unrelated"].includes(compareCopies(copy, primary.copy))) return null;
   return `Database missing: the data directory of ${resource.id} on ${here.node} does not contain ` +
     `the primary's database. Mount its volume, or run there: hb rejoin ${resource.id} --base-backup`;
 }

@@ -133,6 +133,14 @@ Deno.test("a primary with asynchronous commits warns and verifies no standby, bu
   assertEquals(pair.primaries, [n2]);
 });
 
+Deno.test("a standby without the primary's database gets the advice to take a base backup", () => {
+  const pair = synchronousPair();
+  for (const [data, warns] of [["empty", true], ["x:a50", true], ["a10", false]] as const) {
+    pair.tell(n2, { copy: copy(data) });
+    assertEquals(/Database missing: .* on n2 .*--base-backup/.test(pair.nagios()), warns);
+  }
+});
+
 Deno.test("a new clone promotes the data, and waits for consent between two data sets", async () => {
   for (
     const [db, first, keys, expected] of [
