@@ -35,27 +35,27 @@ async function patch(node: LabNode, pair: Pair): Promise<void> {
   await hb(node, "online");
 }
 
-const losePower = (node: LabNode, pair: Pair): Promise<unknown> => {
+export const losePower = (node: LabNode, pair: Pair): Promise<unknown> => {
   pair.withoutPower.add(node);
   return node.disconnectSilently().then(() => pair.crash(node));
 };
 
-function restorePower(node: LabNode, pair: Pair): void {
+function restorePower(node: LabNode, pair: Pair, bootTime?: number): void {
   pair.withoutPower.delete(node);
-  pair.boot(node);
+  pair.boot(node, bootTime);
 }
 
 /** The fence devices lose power with their hosts. */
-async function loseSite(pair: Pair, first: LabNode, gap: number): Promise<void> {
+export async function loseSite(pair: Pair, first: LabNode, gap: number): Promise<void> {
   pair.power.behaviour = "fails";
   await Promise.all(
     pair.nodes.map((node) => delay(node === first ? 0 : gap).then(() => losePower(node, pair))),
   );
 }
 
-function restoreSite(pair: Pair): void {
+export function restoreSite(pair: Pair, bootTime?: number): void {
   pair.power.behaviour = "works";
-  for (const node of pair.withoutPower) restorePower(node, pair);
+  for (const node of pair.withoutPower) restorePower(node, pair, bootTime);
 }
 
 const blackout = (pair: Pair, first: LabNode, gap: number): Promise<void> =>
@@ -232,6 +232,7 @@ export const EVENTS: Readonly<Record<string, Event>> = {
       restorePower(former, pair);
       if (pair.service === "redis") return;
       await eventually("the status warns", () => warns(former, "Former primary has newer data"));
+      pair.repairs.push(`${former.name}# ${STEPS.baseBackup.trim()}`);
       await follow(former, STEPS.baseBackup);
     },
     risks: "consent",

@@ -1,25 +1,15 @@
 /** Plays events, and judges each by the rows on every node. */
 import { assert, assertEquals } from "@std/assert";
-import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { replaySequence } from "../../sim/enumeration/explore.ts";
 import type { Event } from "./events.ts";
 import { rejoinIfAhead } from "./operator.ts";
-import { type Pair, warningsOn } from "./pair.ts";
+import { type Pair, warningsOn, within } from "./pair.ts";
 import { parseEvent } from "./sequence.ts";
+import type { State } from "./states.ts";
+import { lostRows, type Rows, rowsOn, violation, type Violations } from "./verdicts.ts";
 
-type Violations = readonly string[];
-type Rows = ReadonlySet<number>;
-
-const withinMinute = (check: () => Promise<boolean>): Promise<boolean> =>
-  until("a minute has passed", 60_000, check, undefined, 1000).catch(() => false);
-
-const rowsOn = async (
-  nodes: readonly LabNode[],
-  read: (node: LabNode) => Promise<readonly number[]>,
-): Promise<Rows> => new Set((await Promise.all(nodes.map(read))).flat());
-
-const violation = (rule: string, rows: Rows): Violations =>
-  rows.size === 0 ? [] : [`${rule}: ${rows.size}, ${Math.min(...rows)} to ${Math.max(...rows)}`];
+const MINUTE = 60_000;
 
 /** @param copied The rows of the replicas that outlived the primary. */
 function judgeLoss({ service }: Pair, { risks }: Event, lost: Rows, copied: Rows): Violations {
@@ -44,7 +34,7 @@ async function judgeFiles(pair: Pair, lost: Rows, mustServe: boolean): Promise<V
 async function judgeReplica(pair: Pair, primary: LabNode, replica: LabNode): Promise<Violations> {
   const read = async (node: LabNode): Promise<Rows> => new Set(await pair.storedOn(node));
   const wanted = await read(primary);
-  await withinMinute(async () => wanted.isSubsetOf(await read(replica)));
+  await within(MINUTE, async () => wanted.isSubsetOf(await read(replica)));
   const rows = await read(replica);
   // A standby can show a commit before its primary does.
   await pair.serving();
@@ -66,17 +56,17 @@ function judgeModel(pair: Pair, event: Event, moved: boolean, lost: Rows): Viola
   return agrees ? [] : [`the model differs: ${JSON.stringify({ violation, outcome, moved })}`];
 }
 
-/** Yields the violations. A cluster that does not recover ends the test. */
-async function* play(pair: Pair, name: string): AsyncGenerator<string> {
-  const { writer } = pair;
-  const { states, event } = parseEvent(name);
-  assert([...states, event].every(({ only = pair.service }) => only === pair.service), name);
-  const [primary, standby] = await pair.ready();
-  writer.takeLongestGap();
-  for (const { begin, warning } of states) {
+async function* playFault(
+  event: Event,
+  states: readonly State[],
+  [primary, standby]: readonly [LabNode, LabNode],
+  pair: Pair,
+): AsyncGenerator<string> {
+  for (const { begin, warning, isSilent } of states) {
+    const limit = isSilent && pair.service === "pgsql" ? 3 * MINUTE : MINUTE;
     await begin(primary, standby, pair);
     const isShown = async () => (await warningsOn(primary)).some((text) => warning?.test(text));
-    if (warning && !await withinMinute(isShown)) yield "no warning of broken replication";
+    if (warning && !await within(limit, isShown)) yield "no warning of broken replication";
   }
   await Promise.all(pair.dataNodes.map((node) => pair.noteSaved(node)));
   await event.fault(primary, standby, pair);
@@ -86,23 +76,43 @@ async function* play(pair: Pair, name: string): AsyncGenerator<string> {
   const copied = await rowsOn(survivors, (node) => pair.storedOn(node));
   await event.repair?.(primary, standby, pair);
   await pair.serving();
-  const lost = new Set(await writer.lost());
+  const lost = await lostRows(pair);
   yield* judgeLoss(pair, event, lost, copied);
   for (const { end } of [event, ...states]) await end?.(primary, standby, pair);
   const [next] = await pair.ready((node) => rejoinIfAhead(node, pair));
-  yield* violation("writes lost in the rejoin", new Set(await writer.lost()).difference(lost));
+  yield* violation("writes lost in the rejoin", (await lostRows(pair)).difference(lost));
   yield* await judgeFiles(
     pair,
     lost,
     states.length === 0 && pair.isModeled && comparesDumps(pair, event),
   );
-  for (const node of pair.replicasOf(next)) yield* await judgeReplica(pair, next, node);
   if (states.length === 0) yield* judgeModel(pair, event, next !== primary, lost);
+}
+
+const takeRepairs = ({ repairs }: Pair): string =>
+  `operator: ${repairs.splice(0).join("; ") || "none"}`;
+
+/** Yields the violations. A cluster that does not recover ends the test. */
+async function* play(pair: Pair, name: string): AsyncGenerator<string> {
+  const { writer } = pair;
+  const { states, event } = parseEvent(name);
+  assert([...states, event].every(({ only = pair.service }) => only === pair.service), name);
+  const roles = await pair.ready();
+  const began = performance.now();
+  writer.takeLongestGap();
+  yield* "fault" in event ? playFault(event, states, roles, pair) : event.play(...roles, pair);
+  const lost = await lostRows(pair);
+  const next = await pair.primary();
+  for (const node of pair.replicasOf(next)) yield* await judgeReplica(pair, next, node);
   await Promise.all(pair.dataNodes.map((node) => pair.run(node, "deleteCopies")));
   writer.committed = writer.committed.filter((one) => !lost.has(one));
   const stall = (writer.takeLongestGap() / 1000).toFixed(1);
   const time = new Date().toISOString().slice(11, 19);
-  console.log(`${time} ${name}: stall ${stall} s, ${lost.size} lost, primary ${next.name}`);
+  const took = ((performance.now() - began) / 1000).toFixed(0);
+  console.log(
+    `${time} ${name}: stall ${stall} s, ${lost.size} lost, primary ${next.name}, ` +
+      `took ${took} s, ${takeRepairs(pair)}`,
+  );
 }
 
 async function keepLogs(pair: Pair): Promise<string> {
@@ -123,11 +133,12 @@ export async function playEvents(pair: Pair, names: readonly string[]): Promise<
     console.log(`VIOLATION in ${name}: ${text} (logs in ${await keepLogs(pair)})`);
   };
   try {
-    for (const name of names) {
+    for (const [index, name] of names.entries()) {
       try {
         for await (const text of play(pair, name)) await report(name, text);
       } catch (error) {
-        await report(name, String(error));
+        await report(name, `${error} (${takeRepairs(pair)})`);
+        console.log(`Not played: ${names.slice(index + 1).join(" ") || "none"}`);
         throw error;
       }
     }

@@ -10,8 +10,13 @@ import type { Writer } from "./writer.ts";
 /** A namespace would return from fencing within a second, and reset its peer's connections. */
 const BOOT_TIME = 15_000;
 
+/** The limit allows for `wal_sender_timeout`, followed by a boot and an election. */
 export const eventually = <T>(what: string, check: () => Promise<T | false> | T | false) =>
-  until(what, 240_000, check, undefined, 500);
+  until(what, 330_000, check, undefined, 500);
+
+/** True if the check passes within that many milliseconds. */
+export const within = (limit: number, check: () => Promise<boolean> | boolean): Promise<boolean> =>
+  until("the check passes", limit, check, undefined, 1000).catch(() => false);
 
 export async function warningsOn(node: LabNode): Promise<readonly string[]> {
   const status = await node.status();
@@ -59,6 +64,8 @@ export abstract class Pair {
   power!: PowerSwitch;
   /** The nodes that do not boot after fencing. */
   readonly withoutPower = new Set<LabNode>();
+  /** The commands that the operator has needed in this event. */
+  readonly repairs: string[] = [];
   readonly #boots = new Map<LabNode, ReturnType<typeof setTimeout>>();
 
   readonly nodes: readonly LabNode[];
@@ -137,14 +144,15 @@ export abstract class Pair {
     this.#boots.set(node, setTimeout(() => node.powerOn(), takes));
   }
 
+  primary(): Promise<LabNode> {
+    return eventually("a node has the virtual IP", () => this.dataNodes.find(hasAddress) ?? false);
+  }
+
   /** Waits for new commits, and returns the primary and another data node. */
   async serving(): Promise<readonly [LabNode, LabNode]> {
     const wanted = this.writer.committed.length + 5;
     await eventually("the client commits", () => this.writer.committed.length >= wanted);
-    const primary = await eventually(
-      "a node has the virtual IP",
-      () => this.dataNodes.find(hasAddress) ?? false,
-    );
+    const primary = await this.primary();
     return [primary, this.replicasOf(primary)[0]!];
   }
 

@@ -14,10 +14,18 @@ export const REDIS_PROGRAMS = {
   "/usr/lib/ocf/resource.d/heartbeat/redis": "resource-agents",
 };
 
+export const REDIS_DATA = "/var/lib/redis/data";
+
+/** The numbers in the dumps and append-only files of the directories that match the pattern. */
+export const rowsInFiles = (
+  node: LabNode,
+  pattern: string = REDIS_DATA,
+): Promise<readonly number[]> => node.shell(`set -- ${pattern}\n${ROWS}`).then(numbersIn);
+
 const INSTALL = `mount -t tmpfs -o mode=755 none /var/lib
-install -d -o nobody /var/lib/redis
+install -d -o nobody /var/lib/redis ${REDIS_DATA}
 ln -s ${SERVER} /var/lib/redis/redis-server
-printf 'dir /var/lib/redis\\nprotected-mode no\\nlogfile /var/lib/redis/log\\n' >/var/lib/redis/redis.conf
+printf 'dir ${REDIS_DATA}\\nprotected-mode no\\nlogfile /var/lib/redis/log\\n' >/var/lib/redis/redis.conf
 printf '10.77.0.1 n1\\n10.77.0.2 n2\\n10.77.0.3 n3\\n' | cat /etc/hosts - >/var/lib/hosts
 mount --bind /var/lib/hosts /etc/hosts`;
 
@@ -59,7 +67,7 @@ const ACTIONS: Readonly<Record<Action, string>> = {
   bulkLoad: "head -c 20M /dev/zero | redis-cli -e -x set bulk && redis-cli del bulk",
   failPromotion: "redis-cli -e acl setuser default -slaveof -replicaof",
   allowPromotion: "redis-cli acl setuser default +@all || true",
-  deleteCopies: "rm -rf /var/lib/saved.* /var/lib/redis/hb-kept-*",
+  deleteCopies: `rm -rf /var/lib/saved.* ${REDIS_DATA}/hb-kept-*`,
   printLog: "cat /var/lib/redis/log",
 };
 
@@ -112,16 +120,16 @@ export class RedisPair extends Pair {
 
   override noteSaved(node: LabNode): Promise<unknown> {
     return node.shell(
-      `find /var/lib/redis -maxdepth 1 '(' -name dump.rdb -o -name appendonlydir ')' \\
+      `find ${REDIS_DATA} -maxdepth 1 '(' -name dump.rdb -o -name appendonlydir ')' \\
       -exec cp -rt "$(mktemp -d /var/lib/saved.XXXXXX)" {} +`,
     );
   }
 
   override savedOn(node: LabNode): Promise<readonly number[]> {
-    return node.shell(`set -- /var/lib/saved.*\n${ROWS}`).then(numbersIn);
+    return rowsInFiles(node, "/var/lib/saved.*");
   }
 
   override keptOn(node: LabNode): Promise<readonly number[]> {
-    return node.shell(`set -- /var/lib/redis/hb-kept-*\n${ROWS}`).then(numbersIn);
+    return rowsInFiles(node, `${REDIS_DATA}/hb-kept-*`);
   }
 }

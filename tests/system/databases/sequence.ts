@@ -1,9 +1,12 @@
 /** Reads and draws the names of events. `slow-link+primary-reset` is a fault in a lasting state. */
 import { assert } from "@std/assert";
 import { Random } from "../../../src/base/random.ts";
+import { DAMAGE_TRIALS } from "./damage.ts";
 import { type Event, EVENTS } from "./events.ts";
-import type { Service } from "./pair.ts";
+import type { Pair, Service } from "./pair.ts";
+import { REDIS_TRIALS } from "./redis_trials.ts";
 import { type State, STATES } from "./states.ts";
+import type { Trial } from "./verdicts.ts";
 
 /** The primary's node returns from these, so they need no operator whatever the replicas lack. */
 const FAULTS_IN_STATES = ["primary-killed", "primary-reset", "site-power"];
@@ -13,22 +16,31 @@ function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T {
   return table[name];
 }
 
-export function parseEvent(name: string): { states: readonly State[]; event: Event } {
+export function parseEvent(name: string): { states: readonly State[]; event: Event | Trial } {
   const parts = name.split("+");
-  const event = lookUp(EVENTS, parts.pop()!);
+  const event = lookUp<Event | Trial>(
+    { ...EVENTS, ...REDIS_TRIALS, ...DAMAGE_TRIALS },
+    parts.pop()!,
+  );
+  assert("fault" in event || parts.length === 0, `${name}: this event accepts no lasting state`);
   return { event, states: parts.map((part) => lookUp(STATES, part)) };
 }
 
-export const namesFor = (service: Service, table: typeof EVENTS | typeof STATES): string[] =>
-  Object.keys(table).filter((name) => (table[name]?.only ?? service) === service);
+export const namesFor = (
+  service: Service,
+  table: Readonly<Record<string, Event | State | Trial>>,
+): string[] => Object.keys(table).filter((name) => (table[name]?.only ?? service) === service);
 
 /** Replaces `COUNT@SEED` with random events. */
-export function expand(name: string, service: Service): readonly string[] {
+export function expand(name: string, { service, dataNodes }: Pair): readonly string[] {
   const [, count, seed] = /^(\d+)@(\d+)$/.exec(name) ?? [];
   if (count === undefined) return [name];
   const random = new Random(Number(seed));
   return Array.from({ length: Number(count) }, () => {
-    if (random.chance(0.7)) return random.pick(namesFor(service, EVENTS));
+    if (dataNodes.length === 2 && random.chance(1 / 3)) {
+      return random.pick(namesFor(service, DAMAGE_TRIALS));
+    }
+    if (random.chance(0.7)) return random.pick(namesFor(service, { ...EVENTS, ...REDIS_TRIALS }));
     const states = new Set([random.pick(namesFor(service, STATES))]);
     if (service === "redis" && random.chance(0.5)) states.add("primary-dump");
     return [...states, random.pick(FAULTS_IN_STATES)].join("+");

@@ -10,6 +10,8 @@ export interface State {
   readonly end?: Step;
   /** The status must show this within a minute. */
   readonly warning?: RegExp;
+  /** The warning may instead take until `wal_sender_timeout` has expired. */
+  readonly isSilent?: true;
   readonly only?: Service;
 }
 
@@ -23,21 +25,24 @@ const throttle = (primary: LabNode, replica: LabNode, { port }: Pair): Promise<s
     tc filter add dev eth0 parent 1: protocol ip u32 match ip sport ${port} 0xffff \\
       match ip dst ${replica.vethLinks[0]!.address} flowid 1:1`);
 
+/** Both servers keep the connection until their own timeouts. */
+export const DROPPED_PACKETS: State = {
+  begin: (_, standby, { port }) =>
+    standby.shell(`nft 'table ip replication {
+        chain in { type filter hook input priority 0; iifname eth0 tcp sport ${port} drop; }
+      }'`),
+  end: (_, standby) => standby.shell("nft delete table ip replication"),
+  warning: /^(Replication broken|Failover not possible)/,
+  isSilent: true,
+};
+
 export const STATES: Readonly<Record<string, State>> = {
   "broken-link": {
     begin: (_, standby, pair) => pair.run(standby, "breakLink"),
     end: (_, standby, pair) => pair.run(standby, "restoreLink"),
     warning: BROKEN,
   },
-  // Both servers keep the connection until their own timeouts.
-  "dropped-packets": {
-    begin: (_, standby, { port }) =>
-      standby.shell(`nft 'table ip replication {
-        chain in { type filter hook input priority 0; iifname eth0 tcp sport ${port} drop; }
-      }'`),
-    end: (_, standby) => standby.shell("nft delete table ip replication"),
-    warning: /^(Replication broken|Failover not possible)/,
-  },
+  "dropped-packets": DROPPED_PACKETS,
   "paused-replay": {
     only: "pgsql",
     begin: (_, standby) => follow(standby, "as_postgres psql -c 'select pg_wal_replay_pause()'"),

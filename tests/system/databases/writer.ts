@@ -7,6 +7,8 @@ export abstract class Writer {
   /** The acknowledged writes. One without a response may or may not have been stored. */
   committed: number[] = [];
   #stopped = false;
+  #paused = false;
+  #attempt: Promise<void> = Promise.resolve();
   #lastCommitAt = performance.now();
   #longestGap = 0;
   readonly #done: Promise<void>;
@@ -34,6 +36,13 @@ export abstract class Writer {
     await this.#done;
   }
 
+  /** Runs the action while no write is in progress. */
+  async whilePaused<T>(action: () => Promise<T>): Promise<T> {
+    this.#paused = true;
+    await this.#attempt;
+    return await action().finally(() => this.#paused = false);
+  }
+
   /** Returns the acknowledged writes that the database lacks. */
   async lost(): Promise<readonly number[]> {
     const committed = [...this.committed];
@@ -45,13 +54,17 @@ export abstract class Writer {
 
   async #write(): Promise<void> {
     for (let number = 1; !this.#stopped; number += 1) {
-      if ((await this.#run(this.insert(number), 2)).code === 0) {
-        this.committed.push(number);
-        this.#longestGap = Math.max(this.#longestGap, performance.now() - this.#lastCommitAt);
-        this.#lastCommitAt = performance.now();
-      }
+      if (!this.#paused) this.#attempt = this.#commit(number);
+      await this.#attempt;
       await delay(this.pause);
     }
+  }
+
+  async #commit(number: number): Promise<void> {
+    if ((await this.#run(this.insert(number), 2)).code !== 0) return;
+    this.committed.push(number);
+    this.#longestGap = Math.max(this.#longestGap, performance.now() - this.#lastCommitAt);
+    this.#lastCommitAt = performance.now();
   }
 
   async #run(client: readonly string[], seconds: number) {

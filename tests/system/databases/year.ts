@@ -10,7 +10,7 @@ import { expand, namesFor } from "./sequence.ts";
 
 export const SERVERS = ["pgsql", "redis", "redis-aof"] as const;
 
-/** Without names, it plays every event that needs no operator. */
+/** Without names, it plays every event of `events.ts` that needs no operator. */
 export function year(
   server: typeof SERVERS[number],
   layout: Layout,
@@ -28,7 +28,7 @@ export function year(
     const unattended = namesFor(pair.service, EVENTS).filter((name) => !EVENTS[name]?.repair);
     await playEvents(
       pair,
-      names.length > 0 ? names.flatMap((one) => expand(one, pair.service)) : unattended,
+      names.length > 0 ? names.flatMap((one) => expand(one, pair)) : unattended,
     );
   });
 }
