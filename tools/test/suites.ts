@@ -171,7 +171,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "postgresql-days",
     tier: "release",
-    files: below("system/postgresql", "ordinary_days slow_server"),
+    files: below("system/postgresql", "ordinary_days slow_fencing slow_server"),
     ...DATABASES,
   },
   {

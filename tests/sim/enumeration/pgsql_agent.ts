@@ -20,7 +20,7 @@ import { DatabaseAgent } from "./database_agent.ts";
 import type { Obstacle } from "./exemptions.ts";
 import { DATA, DEADTIME } from "./shapes.ts";
 
-/** `wal_sender_timeout`, in the guide's proportion. */
+/** `wal_sender_timeout`, in the proportion of the guide's setting for a fast fence device. */
 const SENDER_TIMEOUT: Millis = 3 * DEADTIME;
 const DUTY_INTERVAL: Millis = 2000;
 /** The number of monitors without a primary before a standby may be promoted. */

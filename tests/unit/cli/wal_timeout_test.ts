@@ -20,10 +20,10 @@ async function check(output: string, calls: readonly number[] = [], text = GUIDE
   return found.map(({ isAdvice }) => isAdvice ? "advice" : "warning").join();
 }
 
-Deno.test("the guide's wal_sender_timeout passes unless a device last took 14 s", async () => {
-  assertEquals(await check("30000"), "");
-  assertEquals(await check("30000", [20_000, 13_900]), "");
-  assertEquals(await check("30000", [14_000]), "warning");
+Deno.test("the guide's wal_sender_timeout passes unless a device last took 74 s", async () => {
+  assertEquals(await check("90000"), "");
+  assertEquals(await check("90000", [80_000, 73_900]), "");
+  assertEquals(await check("90000", [74_000]), "warning");
 });
 
 Deno.test("a short wal_sender_timeout fails --strict only if that needs no guess", async () => {
