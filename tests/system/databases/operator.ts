@@ -33,8 +33,9 @@ function noteRepair(node: LabNode, pair: Pair, command: string, failure: string 
 /** The command that the operator may use besides `hb cleanup`. */
 type Remedy = "accept-data-loss" | "rejoin";
 
-/** The named commands that give up no data of the node `best`. */
+/** The named commands that give up no data of the node `best`, and interrupt no rejoin. */
 function safeCommandsIn(status: string, best: LabNode, remedy: Remedy): readonly string[] {
+  if (status.includes("auto_rejoin: running")) return [];
   const cleanups = status.match(/(?<=: hb )cleanup( [a-z][\w-]*)?( --node \w+)?/g) ?? [];
   const [pattern, command] = remedy === "rejoin"
     ? [/hb rejoin postgresql.*--base-backup/, "rejoin postgresql --base-backup"]
