@@ -5,7 +5,7 @@ import { userInfo } from "node:os";
 import { keepRedisFiles } from "../../../src/daemon/databases/redis/redis_files.ts";
 import { RedisProbe } from "../../../src/daemon/databases/redis/redis_probe.ts";
 import { statOrNull } from "../../../src/host/file/stat.ts";
-import { compareCopies, includesCopy } from "../../../src/model/mod.ts";
+import { compareCopies, includesCopy, lineageOf } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const SERVER = Deno.env.get("REDIS_SERVER") ?? "/usr/bin/redis-check-rdb";
@@ -51,17 +51,19 @@ for (const appendonly of ["no", "yes"]) {
       await start();
       await crash();
       assertEquals((await afterBoot()).kind, "empty", "a start creates no data");
+      sh("rm -r data/*");
 
       await start();
       await promote();
       cli("set first 1");
       await save();
-      const early = (await sample()).copy!;
+      await sample();
       sh("cp -a data backup");
       cli("set second 2");
+      const position = Number(/master_repl_offset:(\d+)/.exec(cli("info"))?.[1]);
       await crash();
       const intact = await afterBoot();
-      assertEquals(compareCopies(intact, early), "ahead", "writes after the last sample count");
+      assertEquals(lineageOf(intact)[0]?.end, position, "writes after the last sample count");
 
       for (const _ of [1, 2]) {
         await start();

@@ -11,6 +11,8 @@ const MAX_SHORT_LENGTH = 0x3f;
 export interface DumpHeader {
   /** Where in the replication stream the dump was taken. A primary without replicas omits that. */
   readonly point: { readonly history: string; readonly position: number } | null;
+  /** The size of the dump if it has no keys, or else 0. */
+  readonly blankSize: number;
   readonly isBlank: boolean;
 }
 
@@ -36,8 +38,10 @@ export function dumpHeaderOf({ kind, size, head }: DataFile): DumpHeader {
   }
   const [history = "", position] = [fields.get("repl-id"), fields.get("repl-offset")];
   const hasPoint = kind === "dump" && /^[\da-f]{40} \d{1,15}$/.test(`${history} ${position}`);
+  const blankSize = head[offset] === OPCODE.end ? offset + 1 + CHECKSUM_SIZE : 0;
   return {
     point: hasPoint ? { history, position: Number(position) } : null,
-    isBlank: size === 0 || (head[offset] === OPCODE.end && size <= offset + 1 + CHECKSUM_SIZE),
+    blankSize,
+    isBlank: size <= blankSize,
   };
 }

@@ -43,7 +43,7 @@ export class RedisCopies {
   /** Spares reading an append-only file that has only grown. */
   noteGrowth({ log }: RedisInfo): void {
     if (log.state !== "complete" || this.disk?.file?.kind !== "log") return;
-    this.disk = { ...this.disk, file: { ...this.disk.file, size: log.size } };
+    this.disk = { ...this.disk, file: asReported(this.disk.file, log) };
   }
 
   /** The stamp for files that were just read. Null if there is no data to describe. */
@@ -55,6 +55,11 @@ export class RedisCopies {
     return { format: 1, memory, file: bindingOf(disk, memory, info, hasSaved) };
   }
 }
+
+/** The append-only file at the moment of the server's answer. */
+const asReported = (file: DataFile, log: RedisInfo["log"] & { state: "complete" }): DataFile => (
+  { ...file, size: log.size + (log.isNew ? dumpHeaderOf(file).blankSize : 0) }
+);
 
 function bindingOf(
   { file, stamp }: Disk,
@@ -69,6 +74,6 @@ function bindingOf(
     return bind(file, isUnnamed ? memory.copy : copyOfFile(file, stamp), last);
   }
   return memory.isLive && log.state === "complete"
-    ? bind({ ...file, size: log.size }, memory.copy, last)
+    ? bind(asReported(file, log), memory.copy, last)
     : last;
 }

@@ -21,7 +21,8 @@ export interface RedisInfo {
   /** The append-only file. After a resynchronization, it has the old data until it is rewritten. */
   readonly log:
     | { readonly state: "off" | "rewriting" }
-    | { readonly state: "complete"; readonly size: number };
+    /** Redis 7 omits from `size` the dump without keys with which a new file begins. */
+    | { readonly state: "complete"; readonly size: number; readonly isNew: boolean };
 }
 
 /** Returns null if the text is an error. */
@@ -35,7 +36,10 @@ export function parseInfo(answer: string): RedisInfo | null {
   const isRewriting = text("aof_rewrite_in_progress") === "1" ||
     text("aof_rewrite_scheduled") === "1" || text("aof_last_bgrewrite_status") === "err";
   const size = (number("aof_current_size") ?? 0) + (number("aof_buffer_length") ?? 0);
-  const log: RedisInfo["log"] = isRewriting ? { state: "rewriting" } : { state: "complete", size };
+  const isNew = number("aof_base_size") === 0;
+  const log: RedisInfo["log"] = isRewriting
+    ? { state: "rewriting" }
+    : { state: "complete", size, isNew };
   return {
     run: text("run_id"),
     pid: number("process_id"),
