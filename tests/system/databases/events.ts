@@ -195,7 +195,26 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     end: onReplicas((node, pair) => pair.run(node, "restoreLink")),
     risks: "lag",
   },
+  "lone-redis-killed": {
+    only: "redis",
+    fault: (primary, _, pair) => runAlone(primary, pair).then(() => pair.killServer(primary)),
+    // The replica has saved a dump at its stop, which may be newer than the primary's.
+    repair: async (primary, _, pair) => {
+      await delay(2000);
+      const before = pair.writer.committed.length;
+      await eventually("the writes resume", async () => {
+        const holder = /bring db-cluster back on (\w+)/.exec((await primary.hb("status")).output)
+          ?.[1];
+        if (holder === undefined) return pair.writer.committed.length > before;
+        pair.repairs.push(`hb online ${holder}`);
+        return await hb(primary, "online", holder).then(() => true);
+      });
+    },
+    end: onReplicas((node) => hb(node, "online")),
+    risks: "memory",
+  },
   "lone-primary-killed": {
+    only: "pgsql",
     fault: (primary, _, pair) => runAlone(primary, pair).then(() => pair.killServer(primary)),
     end: onReplicas((node) => hb(node, "online")),
     risks: "memory",
