@@ -8,7 +8,7 @@ import type {
   RawAgentRunResult,
   ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
-import type { Instant, ResourceId } from "../../../src/model/mod.ts";
+import type { Instant, RedisReport, ResourceId } from "../../../src/model/mod.ts";
 import { Pair, REDIS } from "../engine/node/database_pair.ts";
 import { n1, n2 } from "../engine/node/service_rig.ts";
 
@@ -67,32 +67,53 @@ Deno.test("a stop that fails or hangs counts only if no server process exists", 
   }
 });
 
+/** Runs one operation on the Redis of n1, whose agent exits with these statuses in turn. */
+async function runRedis(
+  pair: Pair,
+  facts: RedisReport,
+  operation: Partial<ResourceAgentOperation>,
+  statuses = [0],
+) {
+  const warnings: string[] = [];
+  const redis = new LocalRedis("db" as ResourceId, {
+    config: () => pair.config,
+    snapshot: () => pair.status().snapshot,
+    instance: () => undefined,
+    primary: () => undefined,
+    params: () => ({}),
+    onChange: () => {},
+    warn: (text) => warnings.push(text.split(":")[0]!),
+  }, {
+    sample: () => Promise.resolve({ facts, pause: Infinity }),
+    noteStart: () => ({}),
+    hasIgnoredDump: false,
+  });
+  await redis.watch.refresh();
+  const outcome = await redis.around(
+    operation as ResourceAgentOperation,
+    () => Promise.resolve(exited(statuses.shift()!)),
+  );
+  redis.watch.close();
+  return { outcome, warnings };
+}
+
 Deno.test("a Redis demotion awaits the replicas, except after a lost lease", async () => {
   const pair = new Pair(REDIS);
   const facts = { isPrimary: true, history: "a", position: 900, required: 900 };
   pair.tell(n2, { isPrimary: false, history: "a", position: 500 });
   pair.tell(n1, facts);
   for (const isLocal of [true, false]) {
-    const warnings: string[] = [];
-    const redis = new LocalRedis("db" as ResourceId, {
-      config: () => pair.config,
-      snapshot: () => pair.status().snapshot,
-      instance: () => undefined,
-      primary: () => undefined,
-      params: () => ({}),
-      onChange: () => {},
-      warn: (text) => warnings.push(text.split(":")[0]!),
-    }, {
-      sample: () => Promise.resolve({ facts, pause: Infinity }),
-      noteStart: () => ({}),
-      hasIgnoredDump: false,
-    });
-    await redis.watch.refresh();
-    await redis.around(
-      { action: "demote", isLocal } as ResourceAgentOperation,
-      () => Promise.resolve(exited(0)),
-    );
-    redis.watch.close();
+    const { warnings } = await runRedis(pair, facts, { action: "demote", isLocal });
     assertEquals(warnings, isLocal ? [] : ["Replica behind"]);
+  }
+});
+
+Deno.test("a failed Redis monitor is repeated once, and only if the server answers", async () => {
+  const pair = new Pair(REDIS);
+  for (
+    const [isPrimary, second, expected] of [[true, 8, 8], [true, 1, 1], [undefined, 8, 1]] as const
+  ) {
+    const { outcome } = await runRedis(pair, { isPrimary }, { action: "monitor" }, [1, second]);
+    assertEquals(outcome, exited(expected));
   }
 });

@@ -40,9 +40,14 @@ export class LocalRedis implements LocalDatabase {
       await awaitReplicas(this.id, await watch.refresh(), this.host);
     }
     const outcome = await watch.during(action, run);
+    const hasFailed = outcome.kind === "exited" && outcome.status === OCF.error;
+    if (action === "monitor" && !hasFailed) return outcome;
     // The DC must have the new position before it plans the next step.
-    if (action !== "monitor") await watch.refresh();
-    return outcome;
+    const { isPrimary } = await watch.refresh();
+    // A server that answers now may just have been full, which the agent's output does not show.
+    return action === "monitor" && isPrimary !== undefined
+      ? await watch.during(action, run)
+      : outcome;
   }
 
   async isFull(): Promise<boolean> {
