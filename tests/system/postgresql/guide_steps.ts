@@ -1,28 +1,24 @@
 /** The commands and the configuration of the PostgreSQL guide, with the lab's names and addresses. */
-import { assert } from "@std/assert";
-import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
+import { stepReader, withFenceCommand } from "../hosts/guide_page.ts";
 import { withLabNamesAndAddresses } from "../hosts/readme_steps.ts";
 
-const GUIDE = withLabNamesAndAddresses(readPage("docs/operate/postgresql.md"));
-
-function step(heading: string, index = 0, language = "sh"): string {
-  const block = codeBlocks(sectionText(GUIDE, `## ${heading}`), language)[index];
-  assert(block !== undefined, `the guide lacks a step under ${heading}`);
-  return block;
-}
+const step = stepReader("docs/operate/postgresql.md");
 
 export const STEPS = {
   variables: step("Set-up"),
   configure: step("Set-up", 1),
   createUser: step("Set-up", 2),
   copy: step("Set-up", 3),
-  share: step("Set-up", 4),
-  start: step("Set-up", 5),
+  setUp: step("Set-up", 4),
   switchover: step("Planned switchover"),
   rewind: step("Rejoin a former primary"),
   baseBackup: step("Rejoin a former primary", 1),
   restartByHand: step("Change a parameter"),
   minorUpgrade: step("Minor upgrade"),
+  backUp: step("Restore from a backup"),
+  replaceData: step("Restore from a backup", 1),
+  acceptLoss: step("Restore from a backup", 2),
+  copyRestored: step("Restore from a backup", 3),
   unlock: step("No node is promoted"),
 } as const;
 
@@ -33,5 +29,5 @@ export const ADMIT_CLIENT: string = withLabNamesAndAddresses(
 export const CREATE_TABLE = "as_postgres psql -c 'create table written (number int primary key)'";
 
 export const guideConfig = (fenceCommand: string, rejoin: "automatic" | "manual"): string =>
-  step("Set-up", 0, "toml").replace("auto_rejoin = true", `auto_rejoin = ${rejoin === "automatic"}`)
-    .replaceAll(/agent = "fence_.*\n.*/g, `agent = "command"\ncommand = ["${fenceCommand}"]`);
+  withFenceCommand(step("Set-up", 0, "toml"), fenceCommand)
+    .replace("auto_rejoin = true", `auto_rejoin = ${rejoin === "automatic"}`);

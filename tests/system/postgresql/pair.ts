@@ -66,7 +66,7 @@ export class PostgresPair extends Pair {
     rejoin: "automatic" | "manual",
     { layout = "two", edit = (config) => config, preparation = "" }: Variation = {},
   ): Promise<PostgresPair> {
-    const configure = STEPS.configure.replace(/^(systemctl|\.\/hb|firewall-cmd) .*\n/gm, "");
+    const configure = STEPS.configure.replace(/^(systemctl|firewall-cmd) .*\n/gm, "");
     const nodes = lab.nodes.slice(0, LAYOUTS[layout].dataNodes);
     await Promise.all(
       nodes.map((node) => follow(node, [INSTALL, configure, ADMIT_CLIENT].join("\n"))),
@@ -75,7 +75,7 @@ export class PostgresPair extends Pair {
     for (const node of nodes.slice(1)) {
       await follow(node, STEPS.copy.replace("-h n1", "-h 10.77.0.1"));
     }
-    await follow(lab.node(1), STEPS.share.replace(/\n.*/s, ""));
+    await follow(lab.node(1), STEPS.setUp.replace(/\n.*/s, ""));
     await Promise.all(nodes.map((node) => follow(node, preparation)));
     return await new PostgresPair(lab, layout).start((command) =>
       edit(guideConfig(command, rejoin)).replace("[resource.params]", `$&\n${PLAIN_PSQL}`)
