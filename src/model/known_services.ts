@@ -258,7 +258,7 @@ pg_lsclusters -h | awk '{ print $6 }'`,
     directories: `cat /etc/redis.conf /etc/redis/redis.conf /etc/valkey/valkey.conf | awk '
 /^dir / { dir = $2 } /^save / { cache = $2 == "\\"\\"" } /^appendonly yes/ { logs = 1 }
 END { if (!cache || logs) print dir }'`,
-    promotion: "replicas.md",
+    promotion: "redis.md",
   },
   {
     units: ["smb", "smbd"],

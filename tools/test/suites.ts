@@ -189,7 +189,7 @@ export const SUITES: readonly Suite[] = [
       ...below(
         "system/hosts",
         `unit_matrix incident_alerts membership postgresql_guide pcs_cluster ansible routine_tasks
-        setup_sites`,
+        setup_sites redis_guide`,
       ),
       "system/field",
     ],

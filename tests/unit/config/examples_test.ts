@@ -59,6 +59,10 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
     "db-address node1, db-cluster, Promoted [node1], Unpromoted [node2 node3]",
     "db-address node2, db-cluster, Promoted [node2], Unpromoted [node3]",
   ],
+  "redis.toml": [
+    "redis-address node1, redis-cluster, Promoted [node1], Unpromoted [node2]",
+    "redis-address node2, redis-cluster, Promoted [node2]",
+  ],
   "routed.toml": [
     "vip node1, nginx node1, bgp-clone, Started [node1 node2]",
     "vip node2, nginx node2, bgp-clone, Started [node2]",
@@ -127,7 +131,8 @@ const withAgentAttributes = (text: string): string =>
   /promotable = true/.test(text)
     ? text.replaceAll(/^name = "node(\d)".*$/gm, (line, number) => {
       const score = 100 - Number(number);
-      return `${line}\nattributes = { master-drbd = ${score}, master-postgresql = ${score} }`;
+      const scores = ["drbd", "postgresql", "redis"].map((id) => `master-${id} = ${score}`);
+      return `${line}\nattributes = { ${scores.join(", ")} }`;
     })
     : /not_defined bgp/.test(text)
     ? text.replaceAll(/^name = "node\d".*$/gm, "$&\nattributes = { bgp = 1 }")
