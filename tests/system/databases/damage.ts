@@ -109,6 +109,8 @@ const awaitMembers = ({ nodes }: Pair): Promise<boolean> =>
     const statuses = await Promise.all(nodes.map((node) => node.status()));
     return statuses.every((status) =>
       status?.snapshot.phase === "joined" && status.snapshot.coordinator !== null &&
+      // A fence call that began while the node was off cannot be withdrawn.
+      status.snapshot.fencing.pending.length === 0 &&
       status.snapshot.nodes.every(({ standing }) => standing === "online" || standing === "standby")
     );
   });
