@@ -54,8 +54,8 @@ function describeObjection(node: NodeName, { finding, rival }: Objection): strin
     empty: `the data directory on ${node} is empty or not mounted`,
     diverged: `the data on ${node} and ${other} each have writes that the other lacks`,
     unrelated: `the data on ${node} and ${other} belong to different databases`,
-    unknown: `hb cannot compare the data on ${node} with ${other}`,
-    pending: `hb has yet to read the data on ${rival}`,
+    unknown: `the data on ${node} cannot be compared with ${other}`,
+    pending: `the data on ${rival} has not been read yet`,
     absent: `${rival} is unreachable, and may have newer data than ${node}`,
   };
   return texts[finding];

@@ -164,7 +164,7 @@ Deno.test("a new clone promotes the data, and waits for consent between two data
     rig.during(1000);
     assertEquals([n1, n2].filter((node) => rig.host(node).promoted.size > 0), [...expected]);
     if (expected.length > 0) continue;
-    assertMatch(rig.nagios(), /^CLUSTER CRIT.*cannot compare.*accept-data-loss data n2/);
+    assertMatch(rig.nagios(), /^CLUSTER CRIT.*cannot be compared.*accept-data-loss data n2/);
     assertMatch(await hb(rig, n1, "accept-data-loss data n2 --yes"), /^\[0\].*promoted on n2/s);
   }
 });
