@@ -18,6 +18,7 @@ import {
   CHILD_PROCESS_PATH_DIRS,
   collectHostFacts,
   compareWithFileOnDisk,
+  confirmWithin,
   createEditableTempFile,
   describeReadError,
   detectTerminal,
@@ -85,6 +86,7 @@ export const productionCliIo: UnescapedCliIo = {
   // SYN therefore counts as a failed connection attempt.
   answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
   confirm: (question) => process.stdin.isTTY ? globalThis.confirm(question) : null,
+  confirmWithin,
   onInterrupt: (act) => {
     process.on("SIGINT", act);
     return () => void process.off("SIGINT", act);

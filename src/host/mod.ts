@@ -54,3 +54,4 @@ export {
   runFirewallCmdLazily,
   runHostUtilityLazily,
 } from "./on_demand.ts";
+export { confirmWithin } from "./process/prompt.ts";

@@ -226,7 +226,7 @@ interface Events {
    * The listed resources, groups or clones could not fail over if their active node failed now.
    * `why` gives the reason for the first of them. Only the DC emits this event.
    */
-  failoverImpossible: { units: readonly string[]; why: string };
+  failoverImpossible: { units: readonly string[]; why: string; isLastResort?: true };
   /**
    * All resources can fail over again. `units` lists the resources, groups and clones that
    * previously could not.

@@ -1,6 +1,7 @@
 /**
  * A flaw makes a node a worse place for a resource, but never bans it.
- * docs/operate/placement.md explains the ranking to administrators.
+ * An obstacle (`engine/failover`) is anything that keeps a node from being ready: such a flaw, a
+ * ban, or a standby. docs/operate/placement.md explains the ranking to administrators.
  */
 import { type NodeName, type ResourceId, VIP_CONNECTIVITY_LOSS_TEXTS } from "./names.ts";
 
@@ -10,6 +11,10 @@ export interface Flaw {
   readonly node: NodeName;
   /** For ping flaws: how many more ping nodes the best node reaches. */
   readonly missing?: number;
+  /** The closed port. */
+  readonly detail?: string;
+  /** A node without this flaw. */
+  readonly better?: NodeName;
 }
 
 interface Row {
@@ -20,9 +25,15 @@ interface Row {
   readonly isHint?: true;
   /** The service would probably not work on the node, so failover readiness warns. */
   readonly warns?: true;
-  readonly text: (resource: ResourceId, node: NodeName) => string;
-  readonly remedy: (resource: ResourceId, node: NodeName) => string;
+  /** A planned command moves no service to the node, from one without this flaw. */
+  readonly refuses?: true;
+  /** A planned command counts the service as stopped on the node. */
+  readonly isFatal?: true;
+  readonly text: Text;
+  readonly remedy: Text;
 }
+
+type Text = (resource: ResourceId, node: NodeName, more: Pick<Flaw, "detail" | "better">) => string;
 
 type Texts = Pick<Row, "text" | "remedy">;
 
@@ -47,26 +58,53 @@ const lossOf = (level: keyof typeof VIP_CONNECTIVITY_LOSS_TEXTS): Texts => ({
   remedy: checkNetwork,
 });
 
+const OLD_FILES: Texts = {
+  text: (id, node) => `${node} missed a deployment of ${id}`,
+  remedy: (id, _, { better }) => `run on ${better}: hb deploy ${id}`,
+};
+
 const TABLE = {
+  // These two rank no node; see `engine/scheduler/planner/rules/takeover.ts`.
+  failedOut: { warns: true, isFatal: true, ...FAILURE },
+  checkWorse: {
+    warns: true,
+    refuses: true,
+    isFatal: true,
+    text: (id, node) => `the health check of ${id} fails on ${node}`,
+    remedy: fixCause,
+  },
   failedEarlier: { health: 1, isHint: true, ...FAILURE },
   checkFailedEarlier: { health: 1, isHint: true, warns: true, ...CHECK, remedy: cleanupRemedy },
   retryOverdue: { health: 2, ...FAILURE },
+  // A deployment may be in progress, so the node's readiness is only unverified.
+  deploymentPending: { health: 3, isHint: true, refuses: true, ...OLD_FILES },
+  deploymentMissed: { health: 3, isHint: true, warns: true, refuses: true, ...OLD_FILES },
+  portClosed: {
+    health: 4,
+    isHint: true,
+    warns: true,
+    refuses: true,
+    text: (id, node, { detail, better }) =>
+      `port ${detail} of ${id} is open on ${better} but closed on ${node}`,
+    remedy: (_, node) => `open the port on ${node}`,
+  },
   // A service whose check fails moves only to a node above this row, so it tries each node once.
-  checkFailing: { health: 3, warns: true, ...FAILING },
+  checkFailing: { health: 5, warns: true, ...FAILING },
   // The evidence does not justify a move, or no other instance of the clone has proved better.
-  checkFailingAlike: { health: 3, isHint: true, warns: true, ...FAILING },
-  checkFailedRecently: { health: 4, warns: true, ...CHECK },
+  checkFailingAlike: { health: 5, isHint: true, warns: true, ...FAILING },
+  checkFailedRecently: { health: 6, warns: true, ...CHECK },
   unverified: {
-    health: 5,
+    health: 7,
     isHint: true,
     text: (_, node) => `${node} has not verified its readiness yet`,
     remedy: wait,
   },
-  retryDue: { health: 6, ...FAILURE },
+  retryDue: { health: 8, ...FAILURE },
   unready: {
-    health: 7,
+    health: 9,
     isHint: true,
     warns: true,
+    isFatal: true,
     text: (id, node) => `${node} failed the readiness verification of ${id}`,
     remedy: fixCause,
   },
@@ -101,8 +139,8 @@ export const worstFlaw = (flaws: readonly Flaw[]): Flaw | null =>
   flaws.toSorted((one, other) => rankOfFlaws([other]) - rankOfFlaws([one]))[0] ?? null;
 
 export const describeFlaw = (
-  { kind, resource, node }: Flaw,
+  { kind, resource, node, ...more }: Flaw,
 ): { readonly reason: string; readonly remedy: string } => ({
-  reason: FLAWS[kind].text(resource, node),
-  remedy: FLAWS[kind].remedy(resource, node),
+  reason: FLAWS[kind].text(resource, node, more),
+  remedy: FLAWS[kind].remedy(resource, node, more),
 });

@@ -24,9 +24,12 @@ const MEMBERSHIP = "show global status where variable_name in " +
 
 /**
  * Errors below 2000 come from a live server, such as one at `max_connections`, which must keep its
- * address. A client that expects TLS wraps that error 1040 in one of its own.
+ * address. A client that expects TLS wraps that error 1040 in one of its own. Such a server
+ * counts with its last answer, so the file `mark` has text while that was read-only.
  */
-const WRITABLE = "{ $1 = $1; print } / OFF|^ERROR 1|: 1040 / { ok = 1 } END { exit !ok }";
+const WRITABLE = "BEGIN { was = (getline line <mark) > 0; close(mark) } { $1 = $1; print } " +
+  '/^read_only (ON|NO_LOCK)/ { print >mark } / OFF/ { ok = 1; if (was) printf "" >mark } ' +
+  "/^ERROR 1|: 1040 / { ok = !was } END { exit !ok }";
 
 /**
  * `Connecting` fails too, because a wrong password looks the same. A stopped server is left to the
@@ -43,12 +46,13 @@ export function mariadbChecksFor(ping: string): MariadbChecks | null {
   // The client finds root's .my.cnf only through HOME, which a system service lacks.
   const client = `HOME=~root ${program} ${options}`;
   const query = `${client} -NBe "show variables like 'read_only'" 2>&1`;
+  const mark = `\${HA_RSCTMP:-/run}/hb-read-only${options?.replaceAll(/\W+/g, "-")}`;
   // The statements of MariaDB, of MySQL since 8.0.22, and of older MySQL.
   const status = "for name in 'all slaves' replica slave; do " +
     `status=$(${client} -Ee "show $name status" 2>&1) && break; done`;
   return {
     query,
-    writable: `${query} | awk '${WRITABLE}'`,
+    writable: `${query} | awk -v mark="${mark}" '${WRITABLE}'`,
     preflight: ["sh", "-c", `${status}; echo "$status" | awk '${REPLICATING}'`],
     sources: `${status} && echo "$status" && ${client} -NBe "${MEMBERSHIP}"`,
   };

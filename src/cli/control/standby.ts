@@ -12,10 +12,11 @@ import {
   isNodeUp,
   nodesWithAnyResourceActive,
   promotedNodesOf,
+  servicesOf,
   unmanagedLabelOf,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { printUsageError } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
@@ -30,6 +31,7 @@ import {
   settingLifetimeRequestField,
   withSettingExpiryMessage,
 } from "./for_option.ts";
+import { confirmsLastStandby, isLastNode } from "./last_node.ts";
 import { describeNewResourceLocation, formatGroupMembersInParentheses } from "../format.ts";
 
 export const standbyCommand: Command = {
@@ -42,17 +44,34 @@ export const standbyCommand: Command = {
     "expires. The command waits until the node's open connections have drained, unless you add\n" +
     "--no-wait.\n\n" +
     "Nothing changes while a successor is still starting or catching up. Without --force, hb\n" +
-    "refuses to stop the only primary, or to move a service to a broken node. If all other\n" +
-    "nodes are in standby, the services stop with a warning.",
+    "refuses to stop the only primary, or to move a service to a broken node.\n\n" +
+    "The standby of the last node stops the services, unless you add --keep-services. On a\n" +
+    "terminal hb asks first, and continues if nobody answers within 15 seconds.",
   examples: [
     { args: "", purpose: "Put this node in standby" },
+    { args: "--keep-services", purpose: "The same, unless a service would stop" },
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
-  options: [SETTING_LIFETIME_OPTION, FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: statusDependentCommand((given, before, io) => {
+  options: [
+    { name: "keep-services", help: "Refuse if any service would stop" },
+    SETTING_LIFETIME_OPTION,
+    FORCE_MOVE_OPTION,
+    ...AWAIT_REQUEST_CLI_OPTIONS,
+  ],
+  run: statusDependentCommand(async (given, before, io) => {
     const node = nodeOf(given, before);
     const lasts = parseSettingLifetimeOption(given);
     if (!lasts.ok) return printUsageError("standby", lasts.problem, io);
+    const [keepServices, isForced] = [given.flags.has("keep-services"), given.flags.has("force")];
+    if (keepServices && isForced) {
+      return printUsageError("standby", "--keep-services cannot be combined with --force", io);
+    }
+    const services = servicesOn(node, before);
+    const stops = !keepServices && services.length > 0 && isLastNode(node, before);
+    if (stops && !isForced && !await confirmsLastStandby(node, services, io)) {
+      io.printError("Nothing was changed. To end another node's standby, run: hb online NODE");
+      return ExitCode.couldNot;
+    }
     const moving = before.snapshot.units.filter((unit) => isToMove(unit, node, before));
     const names = new Set(moving.map(({ name }) => name));
     return {
@@ -62,12 +81,13 @@ export const standbyCommand: Command = {
         node,
         ...settingLifetimeRequestField(lasts.value),
         ...forceMoveRequestField(given, before),
+        ...keepServices && { keepServices },
       },
       isLocal: node === before.madeBy,
-      asked: `standby requested for ${node}`,
+      asked: `standby requested for ${node}${stops ? `; ${describeDown(services, node)}` : ""}`,
       affects: unitsOn(node, before).map(({ name }) => name),
       judge: (document) =>
-        withSettingExpiryMessage(judgeStandby(node, names, document), lasts.value),
+        withSettingExpiryMessage(judgeStandby(node, names, services, document), lasts.value),
     };
   }),
 };
@@ -100,6 +120,15 @@ const nodeOf = (given: ParsedArgs, document: StatusDocument): NodeName =>
 const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
   snapshot.units.filter((unit) => nodesWithAnyResourceActive(unit, snapshot).includes(node));
 
+/** The services that the node's standby takes off it. */
+const servicesOn = (node: NodeName, document: StatusDocument): readonly UnitName[] =>
+  servicesOf(document.snapshot).filter((unit) =>
+    unit.holders.includes(node) && !isLeftAlone(unit, node, document)
+  ).map(({ name }) => name);
+
+const describeDown = (services: readonly UnitName[], node: NodeName): string =>
+  `SERVICE DOWN: no node takes over ${services.join(", ")}. To undo that, run: hb online ${node}`;
+
 /**
  * True if the resource, group or clone must move when `node` enters standby. A clone counts only if
  * it is promoted on `node`, because its other instances just stop.
@@ -112,6 +141,7 @@ const isToMove = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument):
 function judgeStandby(
   node: NodeName,
   moving: ReadonlySet<UnitName>,
+  services: readonly UnitName[],
   document: StatusDocument,
 ): ControlRequestProgress {
   const { snapshot } = document;
@@ -150,6 +180,11 @@ function judgeStandby(
   );
   const staying = alone.map(({ name }) => `${name} stays on ${node} because it is not managed`);
   const remarks = [...staying, ...unknown?.kind === "waiting" ? [unknown.what] : []];
+  const down = visible.filter((unit) =>
+    services.includes(unit.name) && unit.blocked !== null &&
+    firstActiveNodeOf(unit, snapshot) === null
+  ).map(({ name }) => name);
+  if (down.length > 0) remarks.push(describeDown(down, node));
   const mayDrain = snapshot.units.some(({ resources }) => resources.some((one) => one.draining));
   // With another node down, a reboot could cost the quorum.
   if (mayDrain && remarks.length === 0 && snapshot.nodes.every(isNodeUp)) {

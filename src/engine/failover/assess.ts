@@ -29,6 +29,7 @@ import {
   type PlacementDecision,
   type PredictedPlanAndOutcome,
   predictPlanOutcomeInStages,
+  takeoverFlawsOf,
 } from "../scheduler/mod.ts";
 import {
   explainFlaw,
@@ -43,7 +44,7 @@ import {
   healthyClusterAfterNodeLoss,
   withRolesHandedOver,
 } from "./hypothetical_states.ts";
-import type { FailoverBlocker, FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
+import type { FailoverObstacle, FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
 import {
   type FailoverInput,
   nodeAttributesIfHealthy,
@@ -175,6 +176,7 @@ function stateOf(
   if (explainFlaw(unit, node, cluster) !== null) return "unready";
   const { readiness } = node;
   const isVerified = !needsRole && readiness?.state === "current" &&
+    takeoverFlawsOf(unit, node, cluster).length === 0 &&
     unit.members.every(({ id }) =>
       readiness.inconclusive[id] === undefined && node.resources?.[id]?.retry?.cause !== "check"
     );
@@ -197,7 +199,7 @@ class Loss {
     this.#placements = new Map(plan.transition.placements.map((one) => [one.unit, one]));
   }
 
-  nodeObstacles(unit: Unit): readonly FailoverBlocker[] {
+  nodeObstacles(unit: Unit): readonly FailoverObstacle[] {
     return this.#standbys(unit).flatMap((node) => this.#obstacleOn(node, unit) ?? []);
   }
 
@@ -206,7 +208,7 @@ class Loss {
    * may be blocked only by constraints. If it is colocated with another entry that has its own
    * obstacles, it gets that entry's reasons.
    */
-  explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverBlocker[]> {
+  explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverObstacle[]> {
     const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));
     const dependents = new Set([...stranded].filter((unit) => this.#isOnlyConstrained(unit)));
     for (const cause of stranded.difference(dependents)) {
@@ -226,7 +228,7 @@ class Loss {
     );
   }
 
-  #whyImpossible(unit: Unit): readonly FailoverBlocker[] {
+  #whyImpossible(unit: Unit): readonly FailoverObstacle[] {
     const { lost, input, plan: { outcome, transition } } = this;
     if (!outcome.quorum && outcome.config.noQuorum !== "ignore") {
       return [explainNoQuorumAfterNodeLoss(lost, input), ...this.nodeObstacles(unit)];
@@ -242,7 +244,7 @@ class Loss {
     return [explainImpossibleFailover(lost, blocked?.reason), ...obstacles];
   }
 
-  #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverBlocker | null {
+  #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverObstacle | null {
     const { bans = [] } = this.input.cluster;
     return explainWhyUnitMustNotRunOnNode(unit, node, this.#objectionTo(node, unit), bans) ??
       explainOutdatedReplica(unit, node, this.input.cluster) ??

@@ -23,9 +23,9 @@ import {
   type Unit,
   worstFlaw,
 } from "../../model/mod.ts";
-import { flawsOf } from "../scheduler/mod.ts";
+import { takeoverFlawsOf } from "../scheduler/mod.ts";
 import { votesAfterNodeLoss } from "./hypothetical_states.ts";
-import type { FailoverBlocker } from "./view.ts";
+import type { FailoverObstacle } from "./view.ts";
 import type { FailoverInput } from "../node/mod.ts";
 
 /**
@@ -39,7 +39,7 @@ export function explainWhyUnitMustNotRunOnNode(
   { name: node }: ClusterNodeState,
   objection: ClusterDecisionReason | null,
   bans: readonly ResourceBan[],
-): FailoverBlocker | null {
+): FailoverObstacle | null {
   if (objection?.kind === "otherConfig") return configMismatch(node, formatReasonClause(objection));
   const remedy = objection && remedyFor(objection);
   if (remedy !== null) {
@@ -57,7 +57,7 @@ export function explainWhyUnitMustNotRunOnNode(
   };
 }
 
-const configMismatch = (node: NodeName | null, reason: string): FailoverBlocker => ({
+const configMismatch = (node: NodeName | null, reason: string): FailoverObstacle => ({
   node,
   reason,
   remedy: "make the cluster.toml files identical",
@@ -84,7 +84,7 @@ export function explainOutdatedReplica(
   { name, members }: Unit,
   { name: node, resources }: ClusterNodeState,
   cluster: ClusterState,
-): FailoverBlocker | null {
+): FailoverObstacle | null {
   const replica = findOutdatedReplica(cluster, name, node);
   if (!replica || members.some(({ id }) => resources?.[id]?.state !== "started")) return null;
   return { node, reason: describeOutdatedReplica(replica), remedy: CHECK_REPLICATION };
@@ -97,8 +97,10 @@ export function explainFlaw(
   unit: Unit,
   node: ClusterNodeState,
   cluster: ClusterState,
-): FailoverBlocker | null {
-  const flaw = worstFlaw(flawsOf(unit, node, cluster).filter(({ kind }) => FLAWS[kind].warns));
+): FailoverObstacle | null {
+  const flaw = worstFlaw(
+    takeoverFlawsOf(unit, node, cluster).filter(({ kind }) => FLAWS[kind].warns),
+  );
   if (flaw === null) return null;
   const { reason, remedy } = describeFlaw(flaw);
   // hb cannot check a stopped service, so only a move can prove the repair.
@@ -118,7 +120,7 @@ export function explainWhyNodeIsNotChosen(
   { name: node, resources }: ClusterNodeState,
   objection: ClusterDecisionReason | null,
   lost: NodeName,
-): FailoverBlocker | null {
+): FailoverObstacle | null {
   if (objection !== null) {
     return { node, reason: formatReasonClause(objection), remedy: simulate(lost) };
   }
@@ -142,7 +144,7 @@ export function explainWhyNodeIsNotChosen(
 export function explainImpossibleFailover(
   lost: NodeName,
   blocked: ClusterDecisionReason | undefined,
-): FailoverBlocker {
+): FailoverObstacle {
   if (blocked?.kind === "notConfigured") {
     const { node, resource } = blocked;
     return configMismatch(
@@ -162,7 +164,7 @@ const simulate = (lost: NodeName): string =>
 export function explainNoQuorumAfterNodeLoss(
   lost: NodeName,
   input: FailoverInput,
-): FailoverBlocker {
+): FailoverObstacle {
   const { config, nodes } = input.cluster;
   if (safetyPolicyOf(config).allowsSurvivor) {
     const reason = "the remaining node reaches no ping node, so it would have no quorum";

@@ -99,9 +99,13 @@ export class FailoverTracker {
     const before = this.#reported.split(",");
     [this.#reported, this.#unreportedSince] = [units.join(), null];
     const [first] = exposed;
-    return first === undefined
-      ? { kind: "failoverPossible", units: before }
-      : { kind: "failoverImpossible", units, why: describeWhyFailoverIsBlocked(first) };
+    const isLastResort = exposed.every(({ state }) => state === "unready");
+    return first === undefined ? { kind: "failoverPossible", units: before } : {
+      kind: "failoverImpossible",
+      units,
+      why: describeWhyFailoverIsBlocked(first),
+      ...isLastResort && { isLastResort },
+    };
   }
 }
 

@@ -32,10 +32,10 @@ export interface UnitFailoverPrediction {
    * The reasons why individual nodes cannot take over the resources. The list may have entries even
    * if another node is ready to take over.
    */
-  readonly obstacles: readonly FailoverBlocker[];
+  readonly obstacles: readonly FailoverObstacle[];
 }
 
-export interface FailoverBlocker {
+export interface FailoverObstacle {
   /**
    * The node that cannot take over the resources. Null if the problem affects the whole cluster.
    */

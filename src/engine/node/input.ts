@@ -136,7 +136,12 @@ export type EngineInput =
 
 /** A request from an administrator or a resource agent. */
 export type AdminOrAgentRequest =
-  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean }
+  | {
+    readonly kind: "standby";
+    readonly node: NodeName;
+    readonly on: boolean;
+    readonly keepServices?: boolean;
+  }
     & Expiring
     & Forced
     & FromAgent

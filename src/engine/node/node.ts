@@ -464,8 +464,7 @@ export class Node {
     if (!accepted.ok) return {};
     const view = { ...this.#view(now), settings: accepted.value.settings };
     const after = this.#coordination.clusterState(view, now);
-    const observed = this.#parts.observations.all(view.config);
-    return yield* judge(request, view, this.clusterState(now), after, observed);
+    return yield* judge(request, view, this.clusterState(now), after);
   }
 
   #requestContext(now: Instant): AdminRequestContext {
@@ -718,6 +717,7 @@ export class Node {
         readiness: this.#parts.readiness.of(self),
         observations: this.#parts.observations.report,
         externalChecks: this.#parts.external.report,
+        isJudging: this.#commands.isJudging || undefined,
         databases: this.#parts.replicas.factsOn(self),
         ...this.#parts.strays.report,
         unsaved: this.#parts.persistence.unsaved(

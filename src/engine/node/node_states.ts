@@ -36,10 +36,11 @@ import type { Executor } from "../executor/mod.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 import type { ManualControl } from "./resources/manual_control.ts";
 import type { ManualStarts } from "./resources/manual_starts.ts";
+import type { ObservationTracker } from "./readiness/observations.ts";
 import type { ResourceReadinessTracker } from "./readiness/readiness.ts";
 import type { RejoiningNodeTracker } from "./resources/rejoining.ts";
 import type { Safeguards } from "./safeguards/safeguards.ts";
-import { assert } from "../../base/mod.ts";
+import { assert, type Guard } from "../../base/mod.ts";
 import { peerFactsOf, type PeerSources, resourcesLeftRunningOn } from "./peer_facts.ts";
 import { stopEvidenceOf, type Uncovered } from "./stop_evidence.ts";
 
@@ -49,6 +50,8 @@ export interface NodeStateParts extends PeerSources {
   readonly lifecycle: Pick<Lifecycle, "phase">;
   readonly manualControl: Pick<ManualControl, "outdatedIn">;
   readonly manualStarts: Pick<ManualStarts, "on">;
+  readonly guard: Guard;
+  readonly observations: Pick<ObservationTracker, "flaws">;
   readonly readiness: Pick<ResourceReadinessTracker, "of">;
   readonly rejoining: Pick<RejoiningNodeTracker, "includes">;
   readonly safeguards: Pick<Safeguards, "fencing" | "pingScoreOf">;
@@ -65,12 +68,22 @@ export function deriveNodeStates(
   now: Instant,
 ): readonly NodeStateWithoutDcOrders[] {
   const sources = { ...parts, ...view, now };
+  const flaws = parts.guard.run(
+    "the flaws of the nodes",
+    () => parts.observations.flaws(view.config),
+  );
   return view.config.nodes.map(({ name }) => {
     const seen = name === parts.self ? ownNodeState(sources) : peerState(name, sources);
     const readiness = parts.readiness.of(name);
     const isDifferent = !seen.sameConfig && seen.departure === undefined;
     const outdated = isDifferent ? parts.transactions.installationOn(name) : null;
-    return { ...seen, ...readiness && { readiness }, ...outdated && { outdated } };
+    const differences = flaws?.get(name);
+    return {
+      ...seen,
+      ...differences && { differences },
+      ...readiness && { readiness },
+      ...outdated && { outdated },
+    };
   });
 }
 

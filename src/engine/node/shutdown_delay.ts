@@ -88,7 +88,9 @@ export class ShutdownDelay {
     if (promoted.length === 0 || lifecycle.phase !== "ready") return {};
     const standby = { ...view, settings: setNodeStandby(view.settings, self, true, self, 0) };
     const before = this.coordination.clusterState(view, now);
-    const after = this.coordination.clusterState(standby, now);
+    const planned = this.coordination.clusterState(standby, now);
+    // A shutdown cannot be refused, so it also waits for a successor that is only a last resort.
+    const after = { ...planned, nodes: planned.nodes.map(({ differences: _, ...node }) => node) };
     const request = { kind: "standby", node: self, on: true } as const;
     for (const unit of promoted) {
       const candidates = after.nodes.filter(({ name, standing }) =>
@@ -96,7 +98,7 @@ export class ShutdownDelay {
         !unit.members.some(({ id }) => replicas.factsOn(name)?.[id]?.isBroken)
       );
       if (candidates.length === 0) continue;
-      const verdict = yield* judge(request, standby, before, after, new Map(), [unit]);
+      const verdict = yield* judge(request, standby, before, after, [unit]);
       if (verdict.waitsFor !== undefined) return verdict;
       const next = verdict.problem && candidates.find((node) => this.#rejoins(unit, node, before));
       if (next) return { waitsFor: `${unit.name} is still rejoining on ${next.name}` };

@@ -21,6 +21,7 @@ import {
   millisBetween,
   type NodeName,
   type NodeState,
+  resourceHierarchyByName,
   type ResourceId,
   type ResourceReport,
   sbdFenceDevicesTargeting,
@@ -38,6 +39,7 @@ import {
   runtimeOverridesIn,
   runtimeSettingKeyOfBan,
   unacknowledgedSplitBrainsIn,
+  warnOfForgottenSettings,
 } from "../settings/mod.ts";
 import type { BlockedUnit } from "../wire/mod.ts";
 import { buildQuorumOverrideView, type OverrideParts } from "./requests/accept_override.ts";
@@ -83,7 +85,7 @@ export interface SnapshotSources
   >;
   readonly lifecycle: Pick<Lifecycle, "phase">;
   readonly links: Pick<LocalLinkStateTracker, "all">;
-  readonly observations: Pick<ObservationTracker, "all">;
+  readonly observations: Pick<ObservationTracker, "all" | "flaws">;
   readonly outbox: Pick<Outbox, "datagrams">;
   readonly replicas: Pick<Replicas, "outdated" | "verified" | "unjoined" | "factsOn">;
   readonly settingExpiry: Pick<SettingExpiry, "timeLeft" | "view">;
@@ -508,8 +510,18 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributesV
 
 /** Returns the conditions that no other field of the snapshot shows. */
 function conditionsOf(
-  { self, addressHold, persistence, leadership, membership, inbox, reports, config }:
-    SnapshotSources,
+  {
+    self,
+    addressHold,
+    persistence,
+    leadership,
+    membership,
+    inbox,
+    reports,
+    config,
+    settings,
+    wall,
+  }: SnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,
   now: Instant,
 ): readonly Condition[] {
@@ -532,6 +544,8 @@ function conditionsOf(
   );
   const rejections = isMissing ? inbox.rejectionWarnings(config.deadtime, now) : [];
   const { problem } = persistence;
+  const names = (): ReadonlySet<string> =>
+    new Set([...config.nodes.map(({ name }) => name), ...resourceHierarchyByName(config).keys()]);
   const hold = addressHold.current;
   return [
     ...problem === null
@@ -546,5 +560,6 @@ function conditionsOf(
       ? []
       : [conditionOf("takeover_held", formatBlockedTakeoverWarning(hold), { node: hold.node })],
     ...remarks,
+    ...warnOfForgottenSettings(settings, names, wall.at(now)),
   ];
 }

@@ -77,3 +77,4 @@ export {
   timeLimitedSettingsIn,
 } from "./time_limits.ts";
 export type { RestartTurn } from "./setting_kinds.ts";
+export { warnOfForgottenSettings } from "./forgotten.ts";

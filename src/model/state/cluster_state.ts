@@ -4,6 +4,7 @@
  */
 import type { ResourceBan } from "./ban.ts";
 import type { ClusterConfig } from "../config/cluster.ts";
+import type { Flaw } from "../flaw.ts";
 import type { NodeName, ResourceId, UnitName } from "../names.ts";
 import type { NodeState } from "./node_state.ts";
 import type { RuntimeResourceOverrides } from "./overrides.ts";
@@ -110,6 +111,8 @@ export interface ClusterNodeState {
    * results are unknown.
    */
   readonly readiness?: StandbyReadinessReport;
+  /** The flaws that a comparison with the other nodes has found. Absent if there are none. */
+  readonly differences?: readonly Flaw[];
   /**
    * The number of ping nodes that the node reaches. Null if none is configured, or if the nodes'
    * counts are not comparable yet.

@@ -42,6 +42,8 @@ const FILE_DIGESTS = v.object({
   basis: LENGTH_LIMITED_NAME_SCHEMA,
   /** One digest for each bucket. A file's path determines its bucket. */
   buckets: v.array(LENGTH_LIMITED_NAME_SCHEMA),
+  /** The node lacks a deployment, and that is no longer in progress. */
+  isBehind: v.optional(v.boolean()),
   /** The deployments whose files the node has. Absent if that is unknown, as with hb 0.5.0. */
   received: v.optional(VERSION_VECTOR_SCHEMA),
   /** The buckets with a lasting difference. `files` is null if the report has no room for them. */

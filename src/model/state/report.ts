@@ -345,6 +345,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   observations: v.optional(OBSERVATIONS_SCHEMA),
   /** The results of the node's external health checks. Absent if none fails. */
   externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
+  /** The node has yet to store or refuse an `hb standby --keep-services`. */
+  isJudging: v.optional(v.boolean()),
   /** By resource. Absent if the node has no replicated database, or runs an older hb. */
   databases: v.optional(nameKeyedRecordSchema(DATABASE_REPORT_SCHEMA)),
   /**

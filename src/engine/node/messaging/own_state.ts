@@ -41,6 +41,7 @@ export const URGENT_FIELDS = [
   "written",
   "externalChecks",
   "databases",
+  "isJudging",
   "fencing",
   "fenced",
   "unreachable",

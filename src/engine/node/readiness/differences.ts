@@ -1,5 +1,11 @@
 /** Derives a node's differences from the observations of all nodes. The result has no digests. */
-import type { FirewallVerdict, NodeName, Observations, ResourceId } from "../../../model/mod.ts";
+import type {
+  FirewallVerdict,
+  Flaw,
+  NodeName,
+  Observations,
+  ResourceId,
+} from "../../../model/mod.ts";
 import {
   type FileDifference,
   findFileDifferences,
@@ -22,11 +28,29 @@ export interface NodeDifferences {
   readonly missedDeployments?: readonly {
     readonly resource: ResourceId;
     readonly other: NodeName;
+    /** The deployment may still be in progress. */
+    readonly isPending?: true;
   }[];
   /** Describes each file or program that a key needs and the node lacks. */
   readonly missing?: readonly string[];
   /** Describes what the node could not compare. */
   readonly notCompared?: readonly string[];
+}
+
+/** The differences with which the node would serve worse than another. */
+export function flawsAmong(
+  node: NodeName,
+  all: ReadonlyMap<NodeName, Observations>,
+): readonly Flaw[] {
+  const { closedPorts = [], missedDeployments = [] } = differencesOf(node, all);
+  return [
+    ...closedPorts.map(({ resource, port, protocol, openOn }): Flaw => (
+      { kind: "portClosed", resource, node, detail: `${port}/${protocol}`, better: openOn }
+    )),
+    ...missedDeployments.map(({ resource, other, isPending }): Flaw => (
+      { kind: isPending ? "deploymentPending" : "deploymentMissed", resource, node, better: other }
+    )),
+  ];
 }
 
 /** @param all the observations of the nodes, in the order of the configuration. */
@@ -53,8 +77,15 @@ export function differencesOf(
     own.files,
     earlier.map(([name, { files }]) => [name, files]),
   );
+  // A node of 0.6.0 reports only that its files have differed for some time.
+  const isPending = (id: ResourceId): boolean =>
+    own.files.some((one) => one.resource === id && !one.isBehind && one.differing.length === 0);
   const missedDeployments = nodes.flatMap(([other, { files }]) =>
-    findMissedDeployments(own.files, files).map((resource) => ({ resource, other }))
+    findMissedDeployments(own.files, files).map((resource) => ({
+      resource,
+      other,
+      ...isPending(resource) && { isPending: true as const },
+    }))
   ).filter((one, at, all) => all.findIndex(({ resource }) => resource === one.resource) === at);
   return {
     ...missedDeployments.length > 0 && { missedDeployments },

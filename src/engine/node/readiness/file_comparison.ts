@@ -102,7 +102,12 @@ export class FileComparison {
         return [{ bucket, files: room < 0 ? null : files }];
       });
       const equal = comparable.filter((peer) => peer.buckets.join() === buckets.join());
-      return { resource, basis, buckets, differing, ...this.#credit(compared, equal) };
+      const digests = { resource, basis, buckets, differing, ...this.#credit(compared, equal) };
+      // A deployment includes only the nodes that were online when it began.
+      const wasApart = count > last.count || !peersBefore.has(resource);
+      const isBehind = findMissedDeployments([digests], others).length > 0 &&
+        hasLasted(`${resource} deployment`, wasApart);
+      return { ...digests, ...isBehind && { isBehind } };
     });
     return { files, gaps };
   }

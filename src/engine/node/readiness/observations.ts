@@ -1,8 +1,8 @@
 /**
  * Builds this node's observations from the facts of its host and the observations of its peers.
  *
- * Only an occupied port affects placement, through the node's readiness. A closed port and a
- * different file are warnings, because a degraded service is better than none.
+ * An occupied port, a closed port and a missed deployment become flaws of the node. None excludes
+ * it, because a degraded service is better than none.
  */
 import { getOrInsertComputed, ok } from "../../../base/mod.ts";
 import { ipAddressesAddedByResource } from "../../../config/mod.ts";
@@ -11,6 +11,7 @@ import {
   type ClusterKey,
   companionsOf,
   type FirewallVerdict,
+  type Flaw,
   type Instant,
   isStartedAndNotStopping,
   type Millis,
@@ -25,6 +26,7 @@ import {
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
+import { flawsAmong } from "./differences.ts";
 import { FileComparison } from "./file_comparison.ts";
 import { NOTHING_OBSERVED, type ObservedHost } from "./host_facts.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
@@ -66,6 +68,8 @@ export class ObservationTracker {
   #config: ClusterConfig | null = null;
   #key: ClusterKey | null = null;
   #hasNews = false;
+  #compared: ReadonlyMap<NodeName, Observations> = new Map();
+  #flaws: ReadonlyMap<NodeName, readonly Flaw[]> = new Map();
 
   constructor(
     private readonly self: NodeName,
@@ -87,6 +91,16 @@ export class ObservationTracker {
         : this.#peerReport(name)?.observations ?? this.#openPorts.get(name);
       return found === undefined ? [] : [[name, found] as const];
     }));
+  }
+
+  /** The nodes that have flaws. Every step asks, so the result lasts until an observation changes. */
+  flaws(config: ClusterConfig): ReadonlyMap<NodeName, readonly Flaw[]> {
+    const [all, last] = [this.all(config), this.#compared];
+    if (all.size !== last.size || [...all].some(([name, one]) => one !== last.get(name))) {
+      const flaws = [...all.keys()].flatMap((name) => flawsAmong(name, all));
+      [this.#compared, this.#flaws] = [all, Map.groupBy(flaws, ({ node }) => node)];
+    }
+    return this.#flaws;
   }
 
   noteHost(host: ObservedHost): void {

@@ -20,6 +20,11 @@
  *
  * The guard (`guard.ts`) judges a move, standby or ban between steps 1 and 2.
  *
+ * Two standbys with `keepServices` must not each count on the other's node. A node reports such a
+ * command from its arrival until step 2, and step 1 waits for all members. So the later command sees
+ * either that report or the stored standby. If both see a report, the node with the later name
+ * postpones its command, and the other waits for that.
+ *
  * No step waits for a resource action, so an agent can issue a command during a transition.
  */
 import { hasQuorum } from "../../membership/mod.ts";
@@ -43,7 +48,7 @@ import {
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
 import type { AdminOrAgentRequest, EngineInput } from "../input.ts";
-import { advance, isGuarded, needsReadinessCheck, type Verdict } from "./guard.ts";
+import { advance, isGuarded, keepsServices, needsReadinessCheck, type Verdict } from "./guard.ts";
 import type { Lifecycle } from "../lifecycle.ts";
 import type { Outbox } from "../messaging/outbox.ts";
 import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
@@ -137,6 +142,7 @@ function requirementsOf(
       // its daemon. Wait for the peers' reports, because only a peer may know that generation.
       return { reports: true, ...leadership.quorum.held && { save: "advised" } };
     case "standby":
+      if (request.keepServices) return { ...ADVISED, allMembers: true };
       if (request.node !== self) return ADVISED;
       return leadership.quorum.held ? { save: "advised" } : null;
     case "cleanup":
@@ -183,6 +189,10 @@ export class CommandQueue {
 
   get isEmpty(): boolean {
     return this.#waiting.size === 0 && this.#stored.size === 0;
+  }
+
+  get isJudging(): boolean {
+    return this.#waiting.values().some(({ command }) => keepsServices(command.request));
   }
 
   get deadline(): Instant {
@@ -247,7 +257,8 @@ export class CommandQueue {
       ? `the readiness check of ${verifying.join(", ")} took more than ` +
         `${PEER_DATA_WITHIN / 1000} s, so hb used the previous result`
       : undefined;
-    return this.#write({ ...waiting, warnings: [warning, stale] }, needs.allMembers === true, now);
+    const isTentative = command.request.kind === "ban" && needs.allMembers === true;
+    return this.#write({ ...waiting, warnings: [warning, stale] }, isTentative, now);
   }
 
   /** Returns null while the guard is still planning, or a replica is catching up. */
@@ -261,6 +272,12 @@ export class CommandQueue {
       if (waitsFor === null) return verdict;
       const problem = `${waitsFor}. Nothing was changed. Check the replication`;
       return isLate ? { problem, waitsFor } : null;
+    }
+    const rival = keepsServices(request) && this.#trial?.waiting !== waiting ? this.#rival() : null;
+    if (rival !== null) {
+      const waitsFor = `${rival} is processing another standby`;
+      const problem = `${waitsFor}. Nothing was changed`;
+      return isLate || rival < this.parts.self ? { problem, waitsFor } : null;
     }
     if (isLate) {
       return request.force ? {} : {
@@ -331,6 +348,12 @@ export class CommandQueue {
         )
         : reply(command, save.problem),
     ];
+  }
+
+  #rival(): NodeName | null {
+    const { membership, reports } = this.parts;
+    return membership.onlinePeers.filter((peer) => reports.of(peer)?.isJudging).toSorted()[0] ??
+      null;
   }
 
   #lacksReports(): boolean {

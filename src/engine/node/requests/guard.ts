@@ -11,18 +11,19 @@
  * - accepted with a warning, if a standby or ban takes the last node from an ordinary service;
  * - refused otherwise. A primary is never ordinary: its replicas cannot catch up without it.
  *
- * The guard also refuses to move a service to a node that has a drawback for it.
+ * The guard also refuses to move a service to a node that is unfit for it
+ * (`engine/scheduler/planner/rules/takeover.ts`).
  *
  * A *site shutdown* is a standby that leaves every node but the witnesses in standby. The services
- * are then meant to stop, so it only gets the warning.
+ * are then meant to stop, so it only gets the warning. With `keepServices`, no service may stop.
  */
 import {
   type ClusterConfig,
   type ClusterNodeState,
   type ClusterState,
+  describeFlaw,
   isWitness,
   type NodeName,
-  type Observations,
   type Unit,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
@@ -48,6 +49,9 @@ export const isGuarded = (request: AdminOrAgentRequest): request is Guarded =>
   request.kind === "move" ||
   (request.kind === "standby" && request.on && !request.fromAgent) ||
   (request.kind === "ban" && request.id === null && !request.validateOnly && !request.fromAgent);
+
+export const keepsServices = (request: AdminOrAgentRequest): boolean =>
+  request.kind === "standby" && request.keepServices === true;
 
 /** True if the guard or a failback depends on which resources the nodes could start now. */
 export const needsReadinessCheck = (request: AdminOrAgentRequest): boolean =>
@@ -98,14 +102,13 @@ export function* judge(
   view: ActiveConfigWithRuntimeState,
   before: ClusterState,
   after: ClusterState,
-  observed: ReadonlyMap<NodeName, Observations>,
   units: readonly Unit[] = view.units,
 ): Generator<void, Verdict> {
   const without = yield* outcomeOf(before);
   const outcome = yield* outcomeOf(after);
   const successors = new Successors(view, after);
   const workers = (service: Service, state: ClusterState): readonly NodeName[] =>
-    providersOf(service, state).filter((node) => successors.faultOf(service.unit, node) === null);
+    providersOf(service, state).filter((node) => successors.canServe(service.unit, node));
   const services = servicesIn(units, without).filter((one) => workers(one, without).length > 0);
   const lost = services.filter((one) => workers(one, outcome).length === 0);
 
@@ -115,10 +118,14 @@ export function* judge(
   }
 
   const warning = `${namesOf(lost)} will stop, because no other node can take over`;
-  if (request.force || isSiteShutdown(request, view)) return lost.length === 0 ? {} : { warning };
+  const isStrict = keepsServices(request);
+  if (!isStrict && (request.force || isSiteShutdown(request, view))) {
+    return lost.length === 0 ? {} : { warning };
+  }
+  const orForce = isStrict ? "" : `, or use hb ${request.kind} with --force`;
   const refusal = (reason: string, stopped: readonly Service[], remedy: string): string =>
     `${reason}. Nothing was changed, because ${namesOf(stopped)} would stop. ` +
-    `${remedy}, or use hb ${request.kind} with --force`;
+    remedy + orForce;
 
   const switchovers: Switchover[] = [];
   for (const service of services) {
@@ -126,11 +133,12 @@ export function* judge(
     const from = old.find((node) => !next.includes(node));
     const to = next.find((node) => !old.includes(node));
     if (service.promoted && from && to) switchovers.push({ unit: service.unit, from, to });
-    const drawback = from && to && successors.drawbackFor(service, from, to, observed);
-    if (!drawback) continue;
+    const flaw = from && to && successors.newFlawOf(service.unit, from, to);
+    if (!flaw) continue;
+    const { reason, remedy } = describeFlaw(flaw);
     return {
-      problem: `${drawback.text}. Nothing was changed, because ${namesOf([service])} would move ` +
-        `there. ${drawback.remedy}, or use hb ${request.kind} with --force`,
+      problem: `${reason}. Nothing was changed, because ${namesOf([service])} would move ` +
+        `there. To continue, ${remedy}${orForce}`,
     };
   }
 
@@ -143,8 +151,9 @@ export function* judge(
   for (const service of stranded) {
     schedule ??= yield* scheduleOf(later);
     const from = workers(service, without)[0]!;
-    const reason = successors.defectFor(service, from, schedule) ??
-      (service.promoted || request.kind === "move" ? successors.explain(service, from) : null);
+    const mustRun = isStrict || service.promoted || request.kind === "move";
+    const reason = successors.obstacleFor(service, from, schedule) ??
+      (mustRun ? successors.explain(service, from) : null);
     if (reason !== null) return { problem: refusal(reason, stranded, "Fix the cause") };
   }
 

@@ -3,22 +3,27 @@ import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
-  colocatedUnits,
+  describeFlaw,
   describeOutdatedReplica,
   findOutdatedReplica,
+  type Flaw,
+  FLAWS,
   formatReasonClause,
   formatScore,
-  INFINITY,
   isWitness,
   type NodeName,
-  type Observations,
   type ResourceId,
   type Unit,
 } from "../../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
-import { promotionScoreOf, type Reason, type Schedule } from "../../scheduler/mod.ts";
-import { type Drawback, drawbacksOf } from "../readiness/drawbacks.ts";
+import {
+  fatalFlawOf,
+  promotionScoreOf,
+  type Reason,
+  type Schedule,
+  takeoverFlawsOf,
+} from "../../scheduler/mod.ts";
 import { nodeAttributesIfHealthy, resourcesExcludedFromNode } from "../readiness/exclusions.ts";
 import { isUp, type Service } from "./outcome.ts";
 
@@ -36,48 +41,18 @@ export class Successors {
     private readonly cluster: ClusterState,
   ) {}
 
-  /** Why the unit would not work on the node, although a plan may use it as a last resort. */
-  faultOf({ members }: Unit, name: NodeName): string | null {
-    const { resources, readiness } = this.#node(name);
-    for (const { id, migrationThreshold } of members) {
-      const { state, failcount = 0, check } = resources?.[id] ?? {};
-      if (state === "started") {
-        const isWorse = check?.state === "failing" &&
-          this.cluster.nodes.some((other) => other.resources?.[id]?.check?.state === "passing");
-        if (isWorse) return `the health check of ${id} fails on ${name}`;
-        continue;
-      }
-      const unready = readiness?.failed[id];
-      if (unready !== undefined) return `${name} is not ready to run ${id}: ${unready}`;
-      if (failcount >= (migrationThreshold || INFINITY)) {
-        return `${id} has failed on ${name} (to clear that, run: hb cleanup ${id} --node ${name})`;
-      }
-    }
-    return null;
+  /** False if the unit would not work on the node, although a plan may use it as a last resort. */
+  canServe(unit: Unit, name: NodeName): boolean {
+    return fatalFlawOf(unit, this.#node(name), this.cluster) === null;
   }
 
-  /** Why the service, or one that it runs beside, would serve worse on `to` than on `from`. */
-  drawbackFor(
-    { unit }: Service,
-    from: NodeName,
-    to: NodeName,
-    observed: ReadonlyMap<NodeName, Observations>,
-  ): Drawback | undefined {
-    const ids = colocatedUnits(this.view.config, [unit.name], "primaries", ({ score }) => score > 0)
-      .flatMap(({ members }) => members.map(({ id }) => id));
-    const checkOn = (name: NodeName, id: ResourceId): string | undefined =>
-      this.#node(name).resources?.[id]?.check?.state;
-    // The plan does not show this, because it leaves an instance only on more evidence.
-    const resource = ids.find((id) =>
-      checkOn(to, id) === "failing" && checkOn(from, id) === "passing"
-    );
-    return resource === undefined
-      ? drawbacksOf(to, from, observed).find((one) => ids.includes(one.resource))
-      : {
-        resource,
-        text: `the health check of ${resource} fails on ${to}`,
-        remedy: "Fix the cause",
-      };
+  /** The flaw with which the unit would serve worse on `to` than on `from`. */
+  newFlawOf(unit: Unit, from: NodeName, to: NodeName): Flaw | undefined {
+    const keyOf = ({ kind, resource, detail, better }: Flaw): string =>
+      [kind, resource, detail, better].join();
+    const present = takeoverFlawsOf(unit, this.#node(from), this.cluster).map(keyOf);
+    return takeoverFlawsOf(unit, this.#node(to), this.cluster)
+      .find((flaw) => FLAWS[flaw.kind].refuses && !present.includes(keyOf(flaw)));
   }
 
   /** Why the node's replica must not be promoted now. */
@@ -103,11 +78,11 @@ export class Successors {
   }
 
   /**
-   * The defect of an online node that is meant to take over from the node `from`. Null if there is
+   * The obstacle on an online node that is meant to take over from the node `from`. Null if there is
    * no such node, or if only the configuration is in the way.
    * @param schedule the placement after the command.
    */
-  defectFor({ unit, id }: Service, from: NodeName, schedule: Schedule): string | null {
+  obstacleFor({ unit, id }: Service, from: NodeName, schedule: Schedule): string | null {
     const { view, cluster } = this;
     const member = resourceIdWithoutInstanceNumber(id);
     const excludes = (name: NodeName, like: NodeName | null): boolean =>
@@ -120,8 +95,8 @@ export class Successors {
     const unknown = cluster.nodes.find(({ standing }) => ["silent", "unclean"].includes(standing));
     for (const { name, standing, sameConfig, outdated, unfencing } of this.#others(from)) {
       if (standing !== "online" || excludes(name, from)) continue;
-      const fault = this.faultOf(unit, name);
-      if (fault !== null) return fault;
+      const flaw = fatalFlawOf(unit, this.#node(name), cluster);
+      if (flaw !== null) return this.#describe(flaw);
       if (!sameConfig || outdated === "failed") return `${name} has a different configuration`;
       if (unfencing === "blocked") return `${name} has no access to the shared storage`;
       if (excludes(name, null)) return `the node attributes of ${name} exclude ${unit.name}`;
@@ -136,7 +111,7 @@ export class Successors {
     return reason === undefined ? null : formatReasonClause(reason);
   }
 
-  /** Describes the best of the other nodes, if none has a defect. */
+  /** Describes the best of the other nodes, if none has an obstacle. */
   explain({ unit, promoted }: Service, from: NodeName): string {
     const others = this.#others(from);
     const [only] = others;
@@ -148,6 +123,18 @@ export class Successors {
     if (others.length > 1) return "no other node is online";
     const isSet = only.standing === "standby" || only.standing === "maintenance";
     return `${only.name} is ${isSet ? `in ${only.standing}` : "not online"}`;
+  }
+
+  /** Adds the details that the status has in other warnings. */
+  #describe(flaw: Flaw): string {
+    const { kind, resource, node } = flaw;
+    if (kind === "unready") {
+      return `${node} is not ready to run ${resource}: ${
+        this.#node(node).readiness?.failed[resource]
+      }`;
+    }
+    const cleanup = ` (to clear that, run: hb cleanup ${resource} --node ${node})`;
+    return describeFlaw(flaw).reason + (kind === "failedOut" ? cleanup : "");
   }
 
   #others(from: NodeName): readonly ClusterNodeState[] {

@@ -42,4 +42,4 @@ export { computePlan, computePlanInStages } from "./schedule.ts";
 export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input.ts";
 export { type SimulatedEvent, withSimulatedEvents } from "./prediction/scenario.ts";
 export { invalidatesPlan, nodeKeyFor } from "./input/changes.ts";
-export { flawsOf } from "./rules/flaws.ts";
+export { fatalFlawOf, takeoverFlawsOf } from "./rules/takeover.ts";

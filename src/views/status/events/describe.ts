@@ -369,11 +369,15 @@ const SENTENCES: Sentences = {
     problem === null
       ? info(`Node ready: ${node} passed the readiness verification of ${resource}`)
       : warning(`Node not ready: ${node} would fail to start ${resource}: ${problem}`),
-  failoverImpossible: ({ units, why }) =>
+  failoverImpossible: ({ units, why, isLastResort }) =>
     warning(
-      `Failover not possible: ${
-        formatAbbreviatedList(units)
-      } could not fail over now, because ${why}`,
+      isLastResort
+        ? `Failover at risk: ${
+          formatAbbreviatedList(units)
+        } would move to a node that is not ready, because ${why}`
+        : `Failover not possible: ${
+          formatAbbreviatedList(units)
+        } could not fail over now, because ${why}`,
     ),
   failoverPossible: ({ units }) =>
     info(`Failover warning cleared: ${formatAbbreviatedList(units)}`),

@@ -20,6 +20,7 @@ import {
 } from "../queries.ts";
 import { uncleanReasonOf } from "../fence_state.ts";
 import { formatElapsedTime, formatQuorumVotes, joinWithAnd } from "../format.ts";
+import { obstacleOn } from "../warnings/failover.ts";
 
 export interface HealthEndpointCheckResult {
   readonly name: string;
@@ -124,21 +125,31 @@ export function checkNodeCanTakeOver(
         ? "this node is in standby and cannot take over"
         : null,
     },
-    { name: "management", problem: takeoverObstacle(unit, snapshot) },
+    { name: "management", problem: whyNoFailover(unit, snapshot) },
     {
       name: "fail-count",
       problem: banned.length === 0
         ? null
         : `${joinWithAnd(banned)} reached the migration threshold on this node; run: hb cleanup`,
     },
+    { name: "readiness", problem: whyNotReady(unit, document) },
   ];
+}
+
+function whyNotReady(unit: UnitView | null, document: StatusDocument): string | null {
+  const { snapshot, failover } = document;
+  if (unit !== null && localNodeOf(snapshot)?.readiness?.excluded.includes(unit.name)) {
+    return `a ban or a constraint excludes ${unit.name} from this node`;
+  }
+  if (failover === null) return "failover readiness is not known yet";
+  return obstacleOn(snapshot.node, unit?.name ?? null, document);
 }
 
 /**
  * Returns the reason why this node would not take over the resource, group or clone if its active
  * node failed. Returns null if there is no such reason.
  */
-function takeoverObstacle(unit: UnitView | null, snapshot: ClusterStatusSnapshot): string | null {
+function whyNoFailover(unit: UnitView | null, snapshot: ClusterStatusSnapshot): string | null {
   if (snapshot.maintenance) return "the cluster is in maintenance, so failover is disabled";
   if (localNodeOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";
   if (localNodeOf(snapshot)?.maintenance === true) {

@@ -39,6 +39,7 @@ const NODE = {
   fenceProblem: "public",
   unfencing: "public",
   readiness: "public",
+  differences: "internal",
   reach: "public",
   attributes: "public",
   ordered: "public",

@@ -31,13 +31,20 @@ export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Co
       ...[...byResource].map(([resource, files]) =>
         conditionOf("files_differ", describeFiles(name, resource, files), { node: name, resource })
       ),
-      ...(readiness?.missedDeployments ?? []).map(({ resource, other }) =>
-        conditionOf(
-          "deployment_missed",
-          `Deployment missed: ${name} has older files of ${resource} than ${other}, so hb ` +
-            `refuses planned moves to it. Run on ${other}: hb deploy ${resource}`,
-          { node: name, resource },
-        )
+      ...(readiness?.missedDeployments ?? []).map(({ resource, other, isPending }) =>
+        isPending
+          ? conditionOf(
+            "deployment_pending",
+            `Deployment pending: ${name} has yet to receive the files of ${resource} that ${other} ` +
+              `has. If no deployment is in progress, run on ${other}: hb deploy ${resource}`,
+            { node: name, resource },
+          )
+          : conditionOf(
+            "deployment_missed",
+            `Deployment missed: ${name} has older files of ${resource} than ${other}, so hb ` +
+              `refuses planned moves to it. Run on ${other}: hb deploy ${resource}`,
+            { node: name, resource },
+          )
       ),
       // One condition for each node, because conditions with the same subject share a key.
       ...missing.length === 0 ? [] : [
@@ -78,7 +85,11 @@ function describeFiles(node: NodeName, resource: string, files: readonly FileDif
   } else if (named.length > LISTED) {
     parts.push(`and ${countWithNoun(named.length - LISTED, "more file")}`);
   }
+  // Without these options, a deployment spares a peer's own edits and additions.
+  const options = files.some(({ missingOn }) => missingOn !== null)
+    ? "--force --delete"
+    : "--force";
   return `Files differ: ${parts.join(", ")}. ${resource} may behave differently after a ` +
     "failover. Add them to compare_exclude, or on the node with the correct files run: " +
-    `hb deploy ${resource}`;
+    `hb deploy ${resource} ${options}`;
 }

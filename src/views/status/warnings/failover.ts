@@ -56,7 +56,13 @@ export function failoverReadinessWarnings(document: StatusDocument): readonly Co
     ...groups.slice(0, MAX_WARNINGS).map(([why, entries]) =>
       warnOf(
         entries,
-        `Failover not possible: ${formatAbbreviatedList(unitsOf(entries))} would be down ${why}`,
+        entries.every(({ state }) => state === "unready")
+          ? `Failover at risk: ${
+            formatAbbreviatedList(unitsOf(entries))
+          } would move to a node that is not ready ${why}`
+          : `Failover not possible: ${
+            formatAbbreviatedList(unitsOf(entries))
+          } would be down ${why}`,
       )
     ),
     ...rest.length === 0 ? [] : [warnOf(
@@ -120,13 +126,20 @@ export function failoverHeadlineClauses(document: StatusDocument): readonly stri
   });
 }
 
+/** Why the node is not ready to take over the unit. With null, any unit counts. */
+export const obstacleOn = (
+  node: NodeName,
+  unit: string | null,
+  document: StatusDocument,
+): string | null =>
+  entriesOf(document).filter((one) => one.from !== node && one.unit === (unit ?? one.unit))
+    .flatMap(({ obstacles }) => obstacles).find((one) => (one.node ?? node) === node)?.reason ??
+    null;
+
 /** Whether the node could take over every resource that it is allowed to run; null if unknown. */
 export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boolean | null {
   if (!isNodeUp(node) || node.witness) return null;
-  const hasObstacle = entriesOf(document).some(({ from, obstacles }) =>
-    from !== node.name && obstacles.some((one) => one.node === null || one.node === node.name)
-  );
-  if (hasObstacle) return false;
+  if (obstacleOn(node.name, null, document) !== null) return false;
   const verified = hasPassedReadinessVerification(node);
   return verified && document.failover === null ? null : verified;
 }

@@ -1,5 +1,5 @@
 /** Tests the comparison of ports, firewalls and files between the nodes of a simulated cluster. */
-import { assert, assertEquals, assertMatch, assertStrictEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import {
   type ClientFirewall,
@@ -24,7 +24,16 @@ import {
 import { nagiosResultOf } from "../../../../src/views/status/mod.ts";
 import { warnOfDifferences } from "../../../../src/views/status/warnings/differences.ts";
 import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
-import { hb } from "../../cli/simulated_cluster.ts";
+import { FailoverTracker } from "../../../../src/engine/failover/mod.ts";
+import {
+  checkNodeCanTakeOver,
+  findUnitViewByName,
+} from "../../../../src/views/status/http/health_endpoints.ts";
+import {
+  failoverHeadlineClauses,
+  failoverReadinessMetricSamples,
+} from "../../../../src/views/status/warnings/failover.ts";
+import { activeOn, engineOf, hb } from "../../cli/simulated_cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const n3 = asNodeName("n3");
@@ -110,10 +119,8 @@ const zone = (
 });
 const [OPEN, CLOSED, ACCEPT] = [zone([[443, 443]]), zone([[80, 80]]), zone([[0, 65_535]])];
 
-Deno.test("a port that only the standby's firewall closes is a warning until it is opened, and causes no plan", () => {
+Deno.test("a port that only the standby's firewall closes is a warning until it is opened", () => {
   const cluster = new Cluster();
-  const plans = () => cluster.rig.names.map((name) => cluster.rig.daemons.get(name)!.node.lastPlan);
-  const before = plans();
   cluster.listen(n1, HTTPS, { ...HTTPS, address: "::" }).filter(n1, OPEN).filter(n2, CLOSED);
   for (const node of [n1, n2]) {
     assertEquals(
@@ -127,8 +134,6 @@ Deno.test("a port that only the standby's firewall closes is a warning until it 
   assertEquals(nagiosResultOf(statusDocumentOf(cluster.snapshot())).code, 1);
   assertEquals(cluster.unready(), "");
   assertEquals(cluster.filter(n2, OPEN).warnings(), "");
-  assert(before.some((plan) => plan !== null));
-  plans().forEach((plan, at) => assertStrictEquals(plan, before[at]));
 });
 
 Deno.test("a closed port allows a forced move, and the warning stays after it", () => {
@@ -281,7 +286,8 @@ Deno.test("only a lasting difference between files is a warning, which names the
     cluster.wait(50).warnings(n2),
     "Files differ: /etc/edited differs between n1 and n2, /etc/new exists on n2 but not on n1, " +
       "/etc/old exists on n1 but not on n2. nginx may behave differently after a failover. Add " +
-      "them to compare_exclude, or on the node with the correct files run: hb deploy nginx",
+      "them to compare_exclude, or on the node with the correct files run: hb deploy nginx " +
+      "--force --delete",
   );
   assertEquals(cluster.unready(), "");
   const digests = cluster.rig.messagesSentBy(n2).flatMap((message) =>
@@ -396,6 +402,63 @@ Deno.test("a missing file or program is a warning on all nodes, and refuses no m
   assertEquals(cluster.rig.runsOn(n2), ["vip", "nginx"]);
   cluster.observe(n2, { missing: ok([]) });
   assertEquals(warnOfDifferences(cluster.snapshot(n1)), []);
+});
+
+/** What the status, a metric, the headline and /standby on n2 say about its readiness. */
+function viewsOf({ rig }: Cluster) {
+  const tracker = new FailoverTracker();
+  while (tracker.advance(engineOf(rig, n2).failoverInput(rig.now), rig.now));
+  const snapshot = engineOf(rig, n2).snapshot(rig.now);
+  const document = { ...statusDocumentOf(snapshot), madeBy: n2, failover: tracker.view };
+  return {
+    isOk: nagiosResultOf(document).code === 0,
+    metric: failoverReadinessMetricSamples(document).every(([, isReady]) => isReady),
+    headline: failoverHeadlineClauses(document).includes("n2 is ready to take over"),
+    standby: checkNodeCanTakeOver(document, findUnitViewByName(snapshot, "web")!)
+      .every(({ problem }) => problem === null),
+  };
+}
+
+const all = (value: boolean) => ({ isOk: value, metric: value, headline: value, standby: value });
+
+Deno.test("no view calls a node ready to which hb refuses a move", async () => {
+  for (const keys of [[], ["stateless = true"]]) {
+    for (
+      const spoil of [
+        (cluster: Cluster) => cluster.filter(n2, CLOSED),
+        (cluster: Cluster) =>
+          cluster.store(n1, NEW_FILES, { n1: 2 }).store(n2, OLD_FILES, { n1: 1 }),
+        ({ rig }: Cluster) => hb(rig, n1, "ban web n2"),
+      ]
+    ) {
+      const cluster = new Cluster(2, [], keys).listen(n1, HTTPS).filter(n1, OPEN).filter(n2, OPEN);
+      assertEquals(viewsOf(cluster), all(true));
+      await spoil(cluster);
+      assertMatch(await hb(cluster.rig, n1, "move web n2"), /^\[1\]/);
+      assertEquals(viewsOf(cluster), all(false));
+    }
+  }
+});
+
+Deno.test("a closed port moves no service, but a failover avoids it", () => {
+  for (const keys of [[], ["stateless = true"]]) {
+    for (const [closed, open] of [[n2, n3], [n3, n2]] as const) {
+      const cluster = new Cluster(3, [], keys).listen(n1, HTTPS).filter(open, OPEN);
+      const { rig } = cluster.filter(closed, CLOSED).filter(n1, CLOSED);
+      rig.run(3000);
+      assertEquals(activeOn(rig, "vip"), [n1]);
+      rig.crash(n1);
+      rig.run(10_000);
+      assertEquals(activeOn(rig, "vip"), [open]);
+    }
+  }
+});
+
+Deno.test("a deployment in progress raises no alarm, unless it never ends", () => {
+  const cluster = new Cluster().store(n1, OLD_FILES, { n1: 1 }).store(n2, OLD_FILES, { n1: 1 });
+  cluster.store(n1, NEW_FILES, { n1: 2 });
+  assertEquals(viewsOf(cluster), { ...all(true), headline: false });
+  assertEquals(viewsOf(cluster.wait(200)), all(false));
 });
 
 const [OLD_FILES, NEW_FILES] = [{ "/etc/a": "1" }, { "/etc/a": "2" }];

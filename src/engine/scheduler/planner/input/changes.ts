@@ -36,6 +36,7 @@ const NODE: Readonly<Record<keyof Node, Row>> = {
     ...everything(({ readiness: r }) => r?.state === "starting" ? "*" : namesIn(r?.failed)),
     forecast: ({ readiness: r }) => `${r?.state} ${namesIn(r?.failed)} ${namesIn(r?.inconclusive)}`,
   },
+  differences: everything((node) => JSON.stringify(node.differences)),
   // Agents rewrite attributes all the time, so `targets` and `failback` each select their own.
   attributes: plans((node) => JSON.stringify(node.attributes)),
   // `REPORT` covers the contents.

@@ -46,6 +46,7 @@ export function flawsOf(
     }
     add(readinessFlaw(resource, node, state));
     if (unit.clone === null) add(CONNECTIVITY[virtualIpConnectivityOf(resource, node.attributes)]);
+    flaws.push(...node.differences?.filter((one) => one.resource === resource) ?? []);
     if (pings !== null) flaws.push({ ...pings, resource, node: node.name });
   }
   return flaws;
