@@ -255,6 +255,7 @@ export class Leadership {
     this.hadQuorum ||= this.quorum.held;
     const { held } = this.quorum;
     if (!held && hasEnoughVotes && this.#isPlannedElection(now)) return [];
+    if (!held && this.#isElectionAfterJoin(now)) return [];
     const wasHeld = this.#lastQuorum !== null;
     this.#lastQuorum = held && this.coordinator !== null ? { dc: this.coordinator, at: now } : null;
     return wasHeld === held ? [] : [{ kind: "quorum", ...this.quorum }];
@@ -272,6 +273,21 @@ export class Leadership {
       ? dc.cause === "left"
       : lastHeartbeatOfAlivePeer(dc)?.phase === "leaving") &&
       millisBetween(last.at, now) < this.membership.deadtime;
+  }
+
+  /**
+   * Returns true if a peer has just joined, as after a restart of its daemon, and this node's lease
+   * bridges the election. No resource stops, so it is logged as a loss of quorum only if it lasts
+   * for `deadtime`.
+   */
+  #isElectionAfterJoin(now: Instant): boolean {
+    const { membership } = this;
+    const isRecent = (at: Instant): boolean => millisBetween(at, now) < membership.deadtime;
+    if (this.#lastQuorum === null || !isRecent(this.#lastQuorum.at)) return false;
+    return membership.hasQuorumLease(now) && membership.names.some((name) => {
+      const peer = membership.peer(name);
+      return peer.kind === "alive" && isRecent(peer.aliveSince);
+    });
   }
 
   #votes(now: Instant): QuorumState {

@@ -1,4 +1,4 @@
-/** Tests which quorum events the remaining nodes log after the DC shuts down cleanly. */
+/** Tests which quorum events the nodes log after a clean shutdown or a restart. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
@@ -32,4 +32,31 @@ Deno.test("if the DC shuts down cleanly and the remaining nodes cannot elect a n
   rig.network.cut(second, first);
   rig.run(5000);
   assertEquals([quorumChanges(rig, first), quorumChanges(rig, second)], [[false], [false]]);
+});
+
+Deno.test("if a daemon restarts within deadtime, no node logs a loss of quorum", () => {
+  for (const nodes of [2, 3]) {
+    const rig = Rig.settled({ nodes, ...WEB });
+    for (const pause of [200, 700, 1300]) {
+      for (const name of rig.names) {
+        rig.kill(name);
+        rig.run(pause);
+        rig.start(name);
+        rig.run(5000);
+        const losers = rig.names.filter((one) => quorumChanges(rig, one).includes(false));
+        assertEquals(losers, [], `${name} of ${nodes} nodes, after ${pause} ms`);
+      }
+    }
+  }
+});
+
+Deno.test("if the DC restarts and then receives nothing, its peer logs a loss of quorum", () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB });
+  const dc = rig.daemons.get(rig.names[0]!)!.node.snapshot(rig.now).coordinator!;
+  const peer = rig.names.find((name) => name !== dc)!;
+  rig.kill(dc);
+  rig.network.cut(peer, dc);
+  rig.start(dc);
+  rig.run(rig.config.deadtime + 300);
+  assertEquals(quorumChanges(rig, peer), [false]);
 });
