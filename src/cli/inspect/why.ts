@@ -5,6 +5,7 @@ import {
   type IncidentNarrative,
   joinWithAnd,
   narrateIncidents,
+  narrateLatestIncident,
 } from "../../views/status/mod.ts";
 import {
   EVENT_TIMELINE_OPTIONS,
@@ -49,7 +50,9 @@ export const whyCommand: Command = {
     const nodes = sources.map(({ node }) => node).sort();
     const narratives = narrateIncidents(events, self);
     const [typed] = given.operands;
-    const narrative = choose(narratives, typed, io.wallClock() * 1000);
+    const narrative = typed === undefined
+      ? narrateLatestIncident(events, self)
+      : choose(narratives, typed, io.wallClock() * 1000);
     const outage = given.flags.has("json") ? null : startWithoutQuorum(timeline.value);
     if (outage !== null) io.print(outage);
     if (narrative === undefined) {
@@ -104,10 +107,9 @@ const deploymentLines = (
 
 function choose(
   narratives: readonly IncidentNarrative[],
-  typed: string | undefined,
+  typed: string,
   now: WallTime,
 ): IncidentNarrative | undefined {
-  if (typed === undefined) return narratives.at(-1);
   const ofName = narratives.findLast(({ about }) => about.includes(typed));
   const moment = ofName === undefined ? parseTimestampOrAgeArgument(typed, now) : null;
   if (moment === null) return ofName;

@@ -114,7 +114,12 @@ export {
   upNodeNames,
   withStatelessMembers,
 } from "./queries.ts";
-export { type IncidentNarrative, narrateIncidents, type UnitDowntime } from "./events/timeline.ts";
+export {
+  type IncidentNarrative,
+  narrateIncidents,
+  narrateLatestIncident,
+  type UnitDowntime,
+} from "./events/timeline.ts";
 export { failedStopWarningText, statusWarningsOf } from "./warnings/warnings.ts";
 export {
   countWithNoun,

@@ -1,7 +1,7 @@
 /** Summarizes the latest incident for the status page, from the same analysis as `hb why`. */
 import type { NodeName, WallTime } from "../../../model/mod.ts";
 import type { IncidentSummary } from "./incident_summary.ts";
-import { narrateIncidents } from "./timeline.ts";
+import { narrateLatestIncident } from "./timeline.ts";
 import type { ClusterEventTimeline } from "./merge_histories.ts";
 
 export interface LatestIncidentSummary extends IncidentSummary {
@@ -13,7 +13,7 @@ export interface LatestIncidentSummary extends IncidentSummary {
 export function summarizeLatestIncident(
   { self, events, sources, missing }: ClusterEventTimeline,
 ): LatestIncidentSummary | null {
-  const narrative = narrateIncidents(events, self).at(-1);
+  const narrative = narrateLatestIncident(events, self);
   if (narrative === undefined) return null;
   const { from, summary } = narrative;
   const incomplete = [...missing, ...sources.filter(({ completeSince }) => from <= completeSince)];

@@ -118,9 +118,57 @@ export function narrateIncidents(
   events: readonly EventWithRecordingNode[],
   self: NodeName,
 ): readonly IncidentNarrative[] {
+  return findIncidents(events, self).map(({ narrative }) => narrative);
+}
+
+/** Returns the last failure or move. If there is none, returns the last join of a node. */
+export function narrateLatestIncident(
+  events: readonly EventWithRecordingNode[],
+  self: NodeName,
+): IncidentNarrative | undefined {
+  const incidents = findIncidents(events, self);
+  return (incidents.findLast(({ entries }) => !isPlainJoin(entries)) ?? incidents.at(-1))
+    ?.narrative;
+}
+
+/** Whether a node joined and at most started its clone instances, while nothing failed or moved. */
+function isPlainJoin(incident: readonly Entry[]): boolean {
+  const isUneventful = (entry: Entry): boolean => {
+    const { event } = entry;
+    switch (event.kind) {
+      case "serves":
+        return !incident.some((other) => activates(other, event));
+      case "blocked":
+        // A start waits for the probes of the new node.
+        return incident.some((other) => isStart(other) && other.wall >= entry.wall);
+      case "peerLeft":
+        return false;
+      default:
+        return isStart(entry) || !isSignificant(event);
+    }
+  };
+  return incident.some(({ event }) => event.kind === "started" || event.kind === "peerAlive") &&
+    incident.every(isUneventful);
+}
+
+/** Whether the entry is a step towards `serves`, which can also report a service that kept running. */
+const activates = ({ event, node }: Entry, serves: Serves): boolean =>
+  (event.kind === "operation" || event.kind === "action") &&
+  (event.kind === "action" ? event.node : node) === serves.node &&
+  event.action !== "announce" && serves.resources.includes(event.resource);
+
+interface Incident {
+  readonly entries: readonly Entry[];
+  readonly narrative: IncidentNarrative;
+}
+
+function findIncidents(
+  events: readonly EventWithRecordingNode[],
+  self: NodeName,
+): readonly Incident[] {
   const activeNodes = new Map<UnitName, NodeName>();
   let coordinator: NodeName | null = null;
-  const narratives: IncidentNarrative[] = [];
+  const found: Incident[] = [];
   const entries = events.filter(({ event }) => !isRoutine(event))
     .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
   for (const incident of groupIntoIncidents(entries)) {
@@ -129,9 +177,11 @@ export function narrateIncidents(
     }
     const other = coordinator === self ? null : coordinator;
     const narrative = narrate(withoutDuplicates(incident), self, activeNodes, other);
-    if (incident.some(({ event }) => isSignificant(event))) narratives.push(narrative);
+    if (incident.some(({ event }) => isSignificant(event))) {
+      found.push({ entries: incident, narrative });
+    }
   }
-  return narratives;
+  return found;
 }
 
 /**

@@ -235,3 +235,19 @@ Deno.test("a start that has waited for slow probes belongs to the planned work b
   assertEquals(await isPlanned(6000, [5900, STOP]), false);
   assertEquals(await isPlanned(60_000), false);
 });
+
+Deno.test("a boot hides the failover before it only if something fails or moves", async () => {
+  const failover: Recorded[] = [[5000, DEAD], [5100, operation("start")], [5200, SERVES]];
+  const boot: Recorded = [90_000, { kind: "started", generation: 2 }];
+  const instance: Recorded = [90_100, { ...operation("start"), resource: "nginx" }];
+  const shownAfter = async (...events: Recorded[]) =>
+    (await incidentOf(failover, [boot, ...events]))?.from;
+  assertEquals(await shownAfter(instance), 2000);
+  assertEquals(await shownAfter(instance, [90_200, SERVES]), 2000);
+  assertEquals(await shownAfter([90_100, operation("start", false)]), 90_000);
+  assertEquals(
+    await shownAfter([90_100, operation("start")], [90_200, { ...SERVES, node: "n2" }]),
+    90_000,
+  );
+  assertEquals((await incidentOf([], [boot, instance]))?.from, 90_000);
+});
