@@ -1,10 +1,17 @@
 /**
  * Delivers events to the `[[alert]]` targets: programs, webhooks and mail. Each target has its own
  * queue and receives its events in order. A target that hangs or fails delays neither other targets
- * nor the engine.
+ * nor the engine. The outbox keeps each alert until its delivery.
  */
-import { describeBug } from "../../base/mod.ts";
-import { type AlertConfig, type Instant, type Millis, SENDMAIL_PATH } from "../../model/mod.ts";
+import { createHash } from "node:crypto";
+import { describeBug, getOrInsertComputed } from "../../base/mod.ts";
+import {
+  type AlertConfig,
+  type Instant,
+  type Millis,
+  SENDMAIL_PATH,
+  type WallTime,
+} from "../../model/mod.ts";
 import {
   type Alert,
   type AlertTrial,
@@ -14,47 +21,45 @@ import {
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { alertToDeliver } from "./backlog.ts";
+import { Outbox } from "./outbox.ts";
+import { AlertQueue, type QueueHost, type Target } from "./queue.ts";
+import type { Refusal } from "./refusal.ts";
 import { type MailOptions, MailSender } from "./mail.ts";
 import { type WebhookOptions, WebhookSender } from "./webhook.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 
-/**
- * The maximum number of queued alerts per target and event kind. Kinds are counted separately, so
- * that a mass failover cannot displace a fencing alert.
- */
-const MAX_WAITING = 100;
+const MAX_TRIALS = 100;
 
-/** The longest time that an exit waits for mail to reach a server or the local queue. */
-const MAIL_EXIT_LIMIT: Millis = 3000;
+const FIRST_PAUSES: readonly Millis[] = [1000, 4000, 15_000];
+const LATER_PAUSE: Millis = 60_000;
+
+/** The longest times that an exit waits for deliveries, and then for the outbox's file. */
+const DELIVERY_LIMIT: Millis = 1000;
+const MAIL_LIMIT: Millis = 3000;
+const SAVE_LIMIT: Millis = 1000;
+
+/** The exit status with which a program requests a retry. Source: sysexits.h. */
+const EX_TEMPFAIL = 75;
 
 /** The Pacemaker version whose alert interface hb implements. */
 const VERSION = "2.1.5";
 
-interface Queue {
-  readonly waiting: Alert["kind"][];
-  last: Promise<void>;
-  /** The errors that were logged since the last successful delivery. */
-  readonly output: Set<string>;
-}
-
-/**
- * An alert that waits for delivery. `at` is the time when it was queued. `recipient` is empty if
- * the [[alert]] table has no recipient.
- */
-interface QueuedAlert extends Alert {
-  readonly at: Instant;
-  readonly recipient: string;
-}
-
 export interface AlertDispatcherOptions extends WebhookOptions, MailOptions {
   readonly sendmail?: string;
+  /** The directory of the outbox's file. */
+  readonly directory?: string;
+  /** The delays between attempts. The last one repeats. */
+  readonly pauses?: readonly Millis[];
+  readonly wall?: () => WallTime;
 }
 
 export class AlertDispatcher {
-  readonly #queues = new Map<string, Queue>();
+  readonly outbox: Outbox;
+  readonly #host: QueueHost;
+  readonly #queues = new Map<string, AlertQueue>();
   readonly #webhooks: WebhookSender;
   readonly #mail: MailSender;
-  readonly #pendingMail = new Set<Promise<void>>();
   readonly #trials = new Map<string, AlertTrial>();
   #sequence = 0;
 
@@ -67,7 +72,20 @@ export class AlertDispatcher {
     options: AlertDispatcherOptions = {},
   ) {
     this.#webhooks = new WebhookSender(options);
-    const { sendmail = SENDMAIL_PATH } = options;
+    const { sendmail = SENDMAIL_PATH, pauses = [...FIRST_PAUSES, LATER_PAUSE], wall = wallNow } =
+      options;
+    const startedAt = bootNow();
+    this.outbox = new Outbox(options.directory ?? null, logError);
+    this.#host = {
+      outbox: this.outbox,
+      wall,
+      logError,
+      pauseAfter: (failures) => pauses.slice(0, failures).at(-1) ?? LATER_PAUSE,
+      deliver: (entry, target) => {
+        const queuedAt = Math.max(startedAt, bootNow() - Math.max(0, wall() - entry.at));
+        return this.#deliver(alertToDeliver(entry, wall()), target, queuedAt as Instant);
+      },
+    };
     this.#mail = new MailSender(
       (message, timeout) => run([sendmail, "-t", "-i"], {}, timeout, message),
       options,
@@ -75,25 +93,44 @@ export class AlertDispatcher {
   }
 
   /**
-   * Queues the event for every target that subscribes to its kind. The result resolves when each of
-   * these deliveries has succeeded or failed.
+   * Delivers the outbox to these targets, and drops the alerts of all others. Resolves when their
+   * queues are empty or closed.
+   */
+  async configure(alerts: readonly AlertConfig[]): Promise<void> {
+    const targets = alerts.flatMap(targetsOf);
+    const known = new Set(targets.map(queueIdOf));
+    for (const [id, queue] of this.#queues) {
+      if (known.has(id)) continue;
+      queue.close();
+      this.#queues.delete(id);
+    }
+    const orphans = this.outbox.entries.filter(({ queue }) => !known.has(queue));
+    for (const entry of orphans) this.outbox.remove(entry);
+    if (orphans.length > 0) {
+      this.logError(
+        `Alerts dropped: ${orphans.length}, because their recipient is no longer configured`,
+      );
+    }
+    await Promise.all(targets.map((target) => this.#queueOf(target).run()));
+  }
+
+  /**
+   * Queues the event for every target that subscribes to its kind. Resolves when their queues are
+   * empty or closed.
    */
   async send(event: Alert, alerts: readonly AlertConfig[]): Promise<void> {
-    const facts = this.#stamp(event);
-    this.#pruneQueues(alerts);
+    const entry = { ...event, facts: this.#stamp(event), at: this.#host.wall(), omitted: 0 };
     const subscribed = alerts.filter(({ on }) => on.some((kind) => kind === event.kind));
     await Promise.all(
-      subscribed.flatMap((alert) =>
-        recipientsOf(alert).map((recipient) =>
-          this.#enqueue(alert, { ...event, facts, recipient, at: bootNow() })
-        )
+      subscribed.flatMap(targetsOf).map((target) =>
+        this.#queueOf(target).add({ ...entry, queue: queueIdOf(target) })
       ),
     );
   }
 
   /**
    * Starts to deliver a test alert, or returns the progress of the test with this ID. It bypasses
-   * the queue, in which an earlier alert may be retried for minutes.
+   * the queue, in which an earlier alert may be retried for hours.
    */
   test(event: Alert, alert: AlertConfig, id: string): AlertTrial {
     const known = this.#trials.get(id);
@@ -101,13 +138,11 @@ export class AlertDispatcher {
     const way = alert.webhook !== null ? "webhook" : alert.mail !== null ? "mail" : "command";
     const pending: AlertTrial = { way, isPending: true, failure: null };
     this.#trials.set(id, pending);
-    for (const old of [...this.#trials.keys()].slice(0, -MAX_WAITING)) this.#trials.delete(old);
+    for (const old of [...this.#trials.keys()].slice(0, -MAX_TRIALS)) this.#trials.delete(old);
     const facts = this.#stamp(event);
     void Promise.all(
-      recipientsOf(alert).map((recipient) =>
-        this.#deliver(alert, { ...event, facts, recipient, at: bootNow() })
-      ),
-    ).then((all) => all.find((why) => why !== null) ?? null, describeBug)
+      targetsOf(alert).map((target) => this.#deliver({ ...event, facts }, target, bootNow())),
+    ).then((all) => all.find((refusal) => refusal !== null)?.why ?? null, describeBug)
       .then((failure) => this.#trials.set(id, { way, isPending: false, failure }));
     return pending;
   }
@@ -127,95 +162,72 @@ export class AlertDispatcher {
     };
   }
 
-  /** Aborts pending webhook requests, and briefly waits for mail. Running programs continue. */
+  /** Briefly waits for deliveries and the disk, so that an exit neither repeats nor loses alerts. */
+  async settle(limit: Millis = DELIVERY_LIMIT): Promise<void> {
+    const deliveries = [...this.#queues.values()].map((queue) => queue.idle());
+    await awaitWithTimeout(limit, Promise.allSettled(deliveries));
+    await awaitWithTimeout(SAVE_LIMIT, this.outbox.flush());
+  }
+
+  /** Leaves the undelivered alerts to the next daemon. Running programs continue. */
   async close(): Promise<void> {
     this.#mail.hurry();
-    await Promise.all([
-      this.#webhooks.close(),
-      awaitWithTimeout(MAIL_EXIT_LIMIT, Promise.allSettled(this.#pendingMail)),
-    ]);
+    const hasMail = [...this.#queues.values()].some((queue) => queue.hasMail);
+    await this.settle(hasMail ? MAIL_LIMIT : DELIVERY_LIMIT);
+    for (const queue of this.#queues.values()) queue.close();
+    await this.#webhooks.close();
   }
 
-  /** Drops the empty queues of targets that are no longer configured. */
-  #pruneQueues(alerts: readonly AlertConfig[]): void {
-    const known = new Set(alerts.map(targetOf));
-    for (const [key, { waiting }] of this.#queues) {
-      if (waiting.length === 0 && !known.has(key.split("\n")[0] ?? "")) this.#queues.delete(key);
-    }
+  #queueOf(target: Target): AlertQueue {
+    const id = queueIdOf(target);
+    const queue = getOrInsertComputed(
+      this.#queues,
+      id,
+      () => new AlertQueue(id, target, this.#host),
+    );
+    queue.retarget(target);
+    return queue;
   }
 
-  /** Appends the alert to the queue of its target and recipient, and waits for its delivery. */
-  async #enqueue(alert: AlertConfig, queued: QueuedAlert): Promise<void> {
-    const key = `${targetOf(alert)}\n${queued.recipient}`;
-    const queue: Queue = this.#queues.get(key) ??
-      { waiting: [], last: Promise.resolve(), output: new Set<string>() };
-    this.#queues.set(key, queue);
-    const logProblem = (why: string) => {
-      if (queue.output.has(why)) return;
-      // A webhook's reason can differ each time, for example by a request ID.
-      if (queue.output.size >= MAX_WAITING) queue.output.clear();
-      queue.output.add(why);
-      this.logError(`Cannot deliver alert ${alert.name}: ${why}`);
-    };
-    if (queue.waiting.filter((kind) => kind === queued.kind).length >= MAX_WAITING) {
-      return logProblem(`its queue is full (${MAX_WAITING} ${queued.kind} events)`);
-    }
-    queue.waiting.push(queued.kind);
-    queue.last = queue.last.then(async () => {
-      const why = await this.#deliver(alert, queued);
-      if (why === null) queue.output.clear();
-      else logProblem(why);
-      queue.waiting.shift();
-    });
-    const { last } = queue;
-    if (alert.mail !== null) this.#pendingMail.add(last);
-    await last.finally(() => this.#pendingMail.delete(last));
-  }
-
-  /**
-   * Delivers one alert by webhook, mail or program. Returns null on success, or the reason for the
-   * failure.
-   */
-  #deliver(alert: AlertConfig, queued: QueuedAlert): Promise<string | null> {
+  /** Makes one attempt by webhook, mail or program. Returns null on success. */
+  #deliver(event: Alert, { alert, recipient }: Target, queuedAt: Instant): Promise<Refusal | null> {
     const { command, webhook, mail, timeout } = alert;
-    if (webhook !== null) {
-      const body = formatAlertWebhookBody(queued);
-      return queued.kind === "test"
-        ? this.#webhooks.postOnce(alert, body)
-        : this.#webhooks.post(alert, body, queued.at);
-    }
+    if (webhook !== null) return this.#webhooks.post(alert, formatAlertWebhookBody(event));
     if (mail !== null) {
-      const format = (to: readonly string[]): string => formatAlertMail(queued, to);
-      return this.#mail.send({ to: mail, format, at: queued.at, timeout });
+      const format = (to: readonly string[]): string => formatAlertMail(event, to);
+      return this.#mail.send({ to: mail, format, at: queuedAt, timeout });
     }
-    const facts = { kind: queued.kind, ...queued.facts, recipient: queued.recipient };
+    const facts = { kind: event.kind, ...event.facts, recipient };
     const variables = Object.entries(facts).map(([fact, value]) => [`CRM_alert_${fact}`, value]);
     return run([command ?? ""], Object.fromEntries(variables), timeout);
   }
 }
 
-const recipientsOf = ({ recipients }: AlertConfig): readonly string[] =>
-  recipients.length === 0 ? [""] : recipients;
+const targetsOf = (alert: AlertConfig): readonly Target[] =>
+  (alert.recipients.length === 0 ? [""] : alert.recipients).map((recipient) => ({
+    alert,
+    recipient,
+  }));
+
+const queueIdOf = ({ alert, recipient }: Target): string =>
+  `${alert.name} ${createHash("sha256").update(recipient).digest("hex").slice(0, 8)}`;
 
 /**
- * Returns the key of an alert destination's queue. The key is JSON, so it contains no newline. If
- * the command or address changes, the destination gets a new queue, which logs its delivery errors
- * afresh.
+ * Runs a program, and returns null on success. A program may fail after it has sent the alert, so
+ * it runs again only on request.
  */
-const targetOf = ({ name, command, webhook, headers, mail }: AlertConfig): string =>
-  JSON.stringify([name, command, webhook, headers, mail]);
-
-/** Runs a program. Returns null on success, or the reason for the failure. */
 async function run(
   [program, ...args]: readonly [string, ...string[]],
   variables: Readonly<Record<string, string>>,
   timeout: number,
   input?: string,
-): Promise<string | null> {
+): Promise<Refusal | null> {
   const env = { ...CHILD_PROCESS_BASE_ENV, ...variables };
   const outcome = await runProgram({ programs: [program], args, env }, {
     timeout,
     ...input === undefined ? {} : { input },
   });
-  return describeProgramFailure(outcome, `timed out after ${timeout / 1000} s`);
+  const why = describeProgramFailure(outcome, `timed out after ${timeout / 1000} s`);
+  const wantsRetry = "status" in outcome && outcome.status === EX_TEMPFAIL;
+  return why === null ? null : { why, kind: wantsRetry ? "unclear" : "final" };
 }

@@ -2,8 +2,8 @@
  * Logs and alerts the beginning and the end of each condition. It polls the status outside the
  * engine's steps: seldom in an idle cluster, and often after an event.
  *
- * `/var/lib/hb/conditions.json` holds the open conditions and the undelivered alerts, so that a
- * restart neither repeats a beginning nor loses an end.
+ * `/var/lib/hb/conditions.json` holds the open conditions, so that a restart neither repeats a
+ * beginning nor loses an end.
  *
  * A target that also asks for incidents gets each consequence within the alert of its cause. The
  * log and the other targets get every condition separately, because their rules may match any code.
@@ -67,6 +67,7 @@ const FEED = v.object({
   /** The names of the alerts that have received the open conditions. */
   targets: v.array(v.string()),
   open: v.array(v.object({ condition: FOLDED, owner: v.string() })),
+  /** Releases without an outbox keep their undelivered alerts here, and require the field. */
   unsent: v.array(v.object({ condition: FOLDED, state: v.picklist(["began", "ended"]) })),
 });
 const SAVED = v.object({ ...FEED.entries, folded: v.optional(FEED) });
@@ -77,8 +78,7 @@ const NOTHING: Saved = { targets: [], open: [], unsent: [] };
 /** The alerts of the targets that fold consequences, or of those that do not. */
 class Feed {
   readonly tracker: ConditionTracker;
-  readonly unsent = new Set<ConditionChange>();
-  /** The alerts that the previous daemon did not deliver. The first poll sends them. */
+  /** The alerts that an earlier release did not deliver. The first poll sends them. */
   leftOver: readonly ConditionChange[];
   targets: readonly string[];
 
@@ -89,8 +89,8 @@ class Feed {
   }
 
   get saved(): object | undefined {
-    const { targets, tracker: { open }, unsent } = this;
-    return targets.length === 0 ? undefined : { targets, open, unsent: [...unsent] };
+    const { targets, tracker: { open } } = this;
+    return targets.length === 0 ? undefined : { targets, open, unsent: [] };
   }
 }
 
@@ -98,7 +98,7 @@ export interface ConditionWatcherHost {
   readonly now: () => Instant;
   readonly document: () => StatusDocument;
   readonly alerts: () => readonly AlertConfig[];
-  /** Resolves when each delivery has succeeded or failed. */
+  /** Resolves when the outbox has saved the alert, or has failed to. */
   readonly send: (alert: Alert, targets: readonly AlertConfig[]) => Promise<void>;
   readonly log: (level: EventLogLevel, text: string) => void;
 }
@@ -148,7 +148,6 @@ export class ConditionWatcher {
     return this.#writing;
   }
 
-  /** The file keeps the alerts that are still queued, because the shutdown aborts them. */
   close(): void {
     this.#isClosed = true;
     this.#task.close();
@@ -182,11 +181,9 @@ export class ConditionWatcher {
     feed.targets = targets.map(({ name }) => name);
     const send = (change: ConditionChange, to: readonly AlertConfig[]): void => {
       if (to.length === 0) return;
-      feed.unsent.add(change);
-      void this.host.send(alertForCondition(change, snapshot), to).then(() => {
-        feed.unsent.delete(change);
-        this.#save();
-      });
+      const queued = this.host.send(alertForCondition(change, snapshot), to);
+      // Save the change after its alert, or a crash in between would lose the alert.
+      this.#writing = this.#writing.then(() => queued);
     };
     for (const change of feed.leftOver) send(change, targets);
     feed.leftOver = [];

@@ -4,6 +4,8 @@
  * The node on which the service recovered sends it, because the DC may be the node that has lost
  * its network. So each node reads the cluster's timeline after it has started a resource, and stays
  * silent if the incident's first recovery was on another node that is still reachable.
+ *
+ * The outbox records that starts await this examination, so that the next daemon can do it.
  */
 import {
   type AlertConfig,
@@ -22,6 +24,8 @@ import {
   narrateIncidents,
 } from "../../views/status/mod.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
+import { isExpired } from "./backlog.ts";
+import type { Outbox } from "./outbox.ts";
 
 /** An incident is over if no resource has started here for this long, and none is busy. */
 const QUIET: Millis = 3000;
@@ -34,6 +38,7 @@ const CLOCK_ERROR: Millis = 1000;
 const STARTS: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]);
 
 export interface IncidentWatcherHost {
+  readonly outbox: Pick<Outbox, "unexaminedSince">;
   readonly now: () => Instant;
   readonly wall: () => WallTime;
   readonly snapshot: () => ClusterStatusSnapshot;
@@ -49,12 +54,22 @@ export class IncidentWatcher {
 
   constructor(private readonly host: IncidentWatcherHost) {}
 
+  start(): void {
+    const since = this.host.outbox.unexaminedSince;
+    if (since !== null) this.#noteStart(since);
+  }
+
   onEvent(event: Event): void {
     if (event.kind !== "operation" || !event.good || !STARTS.has(event.action)) return;
     if (!this.host.alerts().some(({ on }) => on.includes("incident"))) return;
+    this.host.outbox.unexaminedSince ??= this.host.wall();
+    this.#noteStart(this.host.wall());
+  }
+
+  #noteStart(wall: WallTime): void {
     const now = this.host.now();
     if (this.#starts === null) this.#task.runAfter(QUIET);
-    this.#starts ??= { wall: this.host.wall(), first: now, last: now };
+    this.#starts ??= { wall, first: now, last: now };
     this.#starts.last = now;
   }
 
@@ -70,14 +85,20 @@ export class IncidentWatcher {
     const isOver = millisBetween(last, now) >= QUIET && !isAnyResourceBusy(snapshot);
     if (!isOver && millisBetween(first, now) < MAX_WAIT) return INTERVAL;
     this.#starts = null;
+    await this.#examine(wall, snapshot);
+    return INTERVAL;
+  }
+
+  async #examine(since: WallTime, snapshot: ClusterStatusSnapshot): Promise<void> {
     const { self, events, sources } = await this.host.timeline();
     for (const { from, summary } of narrateIncidents(events, self)) {
       const sender = summary.recoveries.find(({ node }) =>
         sources.some((one) => one.node === node)
       );
-      if (summary.isPlanned || sender?.node !== self || sender.at < wall - CLOCK_ERROR) continue;
+      if (summary.isPlanned || sender?.node !== self || sender.at < since - CLOCK_ERROR) continue;
+      if (isExpired(sender.at, this.host.wall())) continue;
       void this.host.send(alertForIncident(summary, from, snapshot), this.host.alerts());
     }
-    return INTERVAL;
+    this.host.outbox.unexaminedSince = this.#starts?.wall ?? null;
   }
 }

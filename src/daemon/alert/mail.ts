@@ -21,6 +21,7 @@ import { readText } from "../../host/file/text_file.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import type { Refusal } from "./refusal.ts";
 import { submitMail } from "./smtp.ts";
 
 /** A managed mail server that does not run on this node. */
@@ -69,7 +70,7 @@ export class MailSender {
 
   /** @param sendmail queues a message, and returns the reason for a failure or null. */
   constructor(
-    private readonly sendmail: (message: string, timeout: Millis) => Promise<string | null>,
+    private readonly sendmail: (message: string, timeout: Millis) => Promise<Refusal | null>,
     private readonly options: MailOptions,
   ) {}
 
@@ -79,7 +80,7 @@ export class MailSender {
   }
 
   /** Returns null if the message is on its way, or else the reason. */
-  async send(mail: Mail): Promise<string | null> {
+  async send(mail: Mail): Promise<Refusal | null> {
     const { signal } = this.#hurried;
     const left = (): Millis =>
       signal.aborted ? 0 : mail.timeout - millisBetween(mail.at, bootNow());
@@ -91,7 +92,11 @@ export class MailSender {
       if (to.length === 0) return null;
       if (isFinal || left() <= 0) {
         return await this.sendmail(mail.format(to), mail.timeout) ??
-          `it waits in the local mail queue until ${server.resource} runs on this node; ${why}`;
+          {
+            kind: "final",
+            why:
+              `it waits in the local mail queue until ${server.resource} runs on this node; ${why}`,
+          };
       }
       await awaitWithTimeout(RETRY_PAUSE, new Promise<never>(() => {}), signal);
     }

@@ -1,34 +1,17 @@
-/** Posts alerts to the webhooks of `[[alert]]`, and retries after transient failures. */
+/** Posts alerts to the webhooks of `[[alert]]`. */
 import { getOrInsertComputed } from "../../base/mod.ts";
-import {
-  type AlertConfig,
-  type Instant,
-  type Millis,
-  millisBetween,
-  redactSecretsInText,
-} from "../../model/mod.ts";
+import { type AlertConfig, redactSecretsInText } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
-import { bootNow } from "../../host/system/clock.ts";
-import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
 import {
   createHttpClientIgnoringProxyEnv,
   type SelectedProxy,
   selectProxyForUrl,
 } from "../../host/net/proxy.ts";
+import type { Refusal } from "./refusal.ts";
 import { readRefusalText } from "./refusal_text.ts";
 
-/** The delays between attempts. A failover may disconnect this host for a while. */
-const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
-
-/**
- * An alert older than this is not retried. Without this limit, retries to an unreachable webhook
- * would delay all later alerts.
- */
-const OLD_AFTER: Millis = 300_000;
-
 export interface WebhookOptions {
-  readonly pauses?: readonly Millis[];
   readonly authorities?: readonly string[];
 }
 
@@ -42,33 +25,14 @@ export class WebhookSender {
 
   constructor(private readonly options: WebhookOptions = {}) {}
 
-  /**
-   * Posts the body, with retries. `happened` is the time of the event. Returns null on success, or
-   * the reason for the failure.
-   */
-  async post(alert: AlertConfig, body: string, happened: Instant): Promise<string | null> {
-    const pauses = this.options.pauses ?? PAUSES;
-    for (let nth = 0;; nth++) {
-      const refusal = await this.#tryOnce(alert, body);
-      if (refusal === null || !refusal.again) return refusal?.why ?? null;
-      const pause = pauses[nth];
-      const isOld = millisBetween(happened, bootNow()) > OLD_AFTER;
-      if (pause === undefined || isOld || this.#end.signal.aborted) return refusal.why;
-      await awaitWithTimeout(pause, new Promise(() => {}), this.#end.signal);
-    }
-  }
-
-  /** Like `post`, but without retries. */
-  async postOnce(alert: AlertConfig, body: string): Promise<string | null> {
-    return (await this.#tryOnce(alert, body))?.why ?? null;
-  }
-
   async close(): Promise<void> {
     this.#end.abort();
     for (const client of this.#clients.values()) (await client.catch(() => null))?.close();
+    this.#clients.clear();
   }
 
-  async #tryOnce(alert: AlertConfig, body: string): Promise<Refusal | null> {
+  /** Returns null on success. */
+  async post(alert: AlertConfig, body: string): Promise<Refusal | null> {
     const { webhook, headers, timeout } = alert;
     const signal = AbortSignal.any([this.#end.signal, AbortSignal.timeout(timeout)]);
     let route = "";
@@ -100,26 +64,22 @@ export class WebhookSender {
       const text = mayBeProxy ? "" : await readRefusalText(answer, alert);
       return {
         why: `the server returned HTTP status ${status}${route}${text && `: ${text}`}`,
-        again: isTransientStatus(status),
+        kind: refusalKindOf(status),
       };
     } catch (error) {
       const why = signal.aborted
         ? `no response within ${timeout / 1000} s`
         : reasonOf(error as Error);
-      return { why: redactSecretsInText(why, secretsOf(alert)) + route, again: true };
+      return { why: redactSecretsInText(why, secretsOf(alert)) + route, kind: "outage" };
     }
   }
 }
 
-interface Refusal {
-  readonly why: string;
-  /** True if a retry may succeed. */
-  readonly again: boolean;
-}
-
 /** Request Timeout, Too Many Requests and server errors are worth a retry. */
-const isTransientStatus = (status: number): boolean =>
-  status === 408 || status === 429 || status >= 500;
+function refusalKindOf(status: number): Refusal["kind"] {
+  if (status === 500) return "unclear";
+  return status === 408 || status === 429 || status > 500 ? "outage" : "final";
+}
 
 async function openClient(
   authorities: readonly string[],

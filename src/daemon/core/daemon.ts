@@ -205,6 +205,7 @@ export class Daemon {
       (input) => this.#driver.post(input),
       (level, text) => this.#logger[level](text),
       paths.runtime,
+      paths.state,
       () => this.#driver.snapshot(),
     );
     this.#notifier = new NotifyScriptDispatcher(
@@ -221,6 +222,7 @@ export class Daemon {
       log: (level, text) => this.#logger[level](text),
     });
     this.#incidents = new IncidentWatcher({
+      outbox: this.#services.outbox,
       now: bootNow,
       wall: wallNow,
       snapshot: () => this.#driver.snapshot(),
@@ -425,6 +427,7 @@ export class Daemon {
     this.#failover?.start();
     this.#unloadedFile.start();
     this.#conditions.start();
+    this.#incidents.start();
     this.#autoRejoin.configure();
     this.#databases.configure();
     this.#nodeHistory.follow(() => this.#driver.snapshot());
@@ -529,11 +532,12 @@ export class Daemon {
    * tests that the disk works. Returns null if the process may exit and leave its resources
    * running, or else the reason why it may not.
    */
-  #prepareRestart(): Promise<string | null> {
+  async #prepareRestart(): Promise<string | null> {
+    await this.#services.settleAlerts();
     this.#events.flush();
     this.#report({ kind: "restarting" });
     this.crashLoop.forget();
-    return awaitPendingDiskWrites([
+    return await awaitPendingDiskWrites([
       this.#store.idle(),
       this.#nodeHistory.idle(),
       this.#history.idle(),

@@ -22,6 +22,7 @@ import {
 } from "../../views/status/mod.ts";
 import { SystemdDropInWriter } from "../agent/unit_overrides.ts";
 import { AlertDispatcher } from "../alert/alerts.ts";
+import type { Outbox } from "../alert/outbox.ts";
 import { findStoppedMailServer } from "../alert/mail.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { guard } from "../../host/system/guard.ts";
@@ -73,6 +74,7 @@ export class DaemonBackgroundServices {
    * resource.
    * @param log writes a message to the log.
    * @param runtime a directory whose content survives a daemon restart, but not a reboot.
+   * @param state a directory whose content also survives a reboot.
    */
   constructor(
     private readonly self: NodeName,
@@ -81,6 +83,7 @@ export class DaemonBackgroundServices {
     private readonly post: (input: EngineInput) => void,
     private readonly log: (level: "info" | "warning" | "error", text: string) => void,
     runtime: string,
+    state: string,
     snapshot: () => ClusterStatusSnapshot,
   ) {
     const logProblem = (problem: string) => log("warning", problem);
@@ -115,6 +118,7 @@ export class DaemonBackgroundServices {
       logProblem,
     );
     this.#alerts = new AlertDispatcher(logProblem, {
+      directory: state,
       stoppedMailServer: () =>
         guard.run(ALERTS, () => findStoppedMailServer(this.config, snapshot)) ?? null,
     });
@@ -161,6 +165,7 @@ export class DaemonBackgroundServices {
     this.#programs.start(this.config.runs);
     this.readiness.start();
     this.#strays.start(this.config);
+    void guard.runAsync(ALERTS, () => this.#alerts.configure(this.config.alerts));
     const swap = guard.run("the swap check", missingSwapProtectionWarning);
     if (swap) this.log("warning", swap);
     void guard.runAsync("the check of the heartbeat ports", () => this.#warnOfFirewall());
@@ -206,6 +211,7 @@ export class DaemonBackgroundServices {
     void this.#units.configure(config.resources);
     this.#strays.configure(config);
     this.#programs.configure(config.runs);
+    void guard.runAsync(ALERTS, () => this.#alerts.configure(config.alerts));
   }
 
   /** Sends the alerts for an event. `snapshot` is called only if alerts are configured. */
@@ -223,9 +229,18 @@ export class DaemonBackgroundServices {
     return target ? this.#alerts.test(alertForTest(this.config.name, self), target, id) : null;
   }
 
-  /** Sends an alert to `targets`, and resolves when each delivery has succeeded or failed. */
+  /** Sends an alert to `targets`, and resolves when the outbox has saved it, or has failed to. */
   sendAlert(alert: Alert, targets: readonly AlertConfig[]): Promise<void> {
-    return guard.runAsync(ALERTS, () => this.#alerts.send(alert, targets));
+    void guard.runAsync(ALERTS, () => this.#alerts.send(alert, targets));
+    return this.outbox.flush();
+  }
+
+  get outbox(): Outbox {
+    return this.#alerts.outbox;
+  }
+
+  settleAlerts(): Promise<void> {
+    return guard.runAsync(ALERTS, () => this.#alerts.settle());
   }
 
   /**

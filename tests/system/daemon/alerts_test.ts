@@ -2,6 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
 import { NEEDS_OPENSSL, withCertificate } from "./certificate.ts";
+import { eventually } from "../../support/eventually.ts";
 import { alert, lost, onListen } from "../../unit/daemon/alerts_rig.ts";
 
 Deno.test(
@@ -31,7 +32,8 @@ Deno.test(
       assertEquals(problems, []);
       assertEquals(got, ["secret|node n1 is dead|n1|node", "secret|node n2 is dead|n2|node"]);
       await server.shutdown();
-      await Promise.all(["n3", "n4"].map((node) => alerts.send(lost(node), [chat])));
+      for (const node of ["n3", "n4"]) void alerts.send(lost(node), [chat]);
+      await eventually(() => problems.length > 0);
       await alerts.close();
       assertMatch(problems.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
       assertEquals(problems.join().includes("secret"), false);

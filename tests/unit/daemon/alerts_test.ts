@@ -1,6 +1,7 @@
 /** Delivers [[alert]] events to real programs and webhooks. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
+import { eventually } from "../../support/eventually.ts";
 import { alert, lost, onListen } from "./alerts_rig.ts";
 
 Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert variables", async () => {
@@ -70,7 +71,7 @@ Deno.test("a mail alert with several recipients is passed to sendmail as one mes
 Deno.test("hb retries a webhook request after a timeout, but not after HTTP status 404", async () => {
   let asked = 0;
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen }, (request) => {
-    asked += 1;
+    if (request.url.endsWith("/gone")) asked += 1;
     return request.url.endsWith("/deaf")
       ? new Promise<Response>((resolve) =>
         request.signal.addEventListener("abort", () => resolve(new Response()))
@@ -83,16 +84,16 @@ Deno.test("hb retries a webhook request after a timeout, but not after HTTP stat
     authorities: [],
   });
   const at = (path: string) => `http://127.0.0.1:${server.addr.port}/${path}`;
-  await alerts.send(lost("n1"), [
+  void alerts.send(lost("n1"), [
     alert(null, { name: "gone", webhook: at("gone") }),
     alert(null, { name: "deaf", webhook: at("deaf"), timeout: 200 }),
   ]);
-  assertEquals(problems.length, 2);
+  await eventually(() => problems.length === 2);
   assertMatch(
     problems.join("\n"),
-    /gone: the server returned HTTP status 404\n.*deaf: no response within 0.2 s/,
+    /gone: the server returned HTTP status 404\n.*deaf: no response within 0.2 s. hb retries/,
   );
-  assertEquals(asked, 3);
+  assertEquals(asked, 1);
   await alerts.close();
   await server.shutdown();
 });

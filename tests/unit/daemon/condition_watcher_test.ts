@@ -34,7 +34,6 @@ class Watched {
   readonly #watchers = new Map<NodeName, ConditionWatcher>();
   readonly #directory = Deno.makeTempDirSync();
   targets: readonly AlertConfig[] = [alert("/bin/true", { on: ["condition"] })];
-  isDelivering = true;
   /** The parts of a node's status that only its daemon knows. */
   local: (node: NodeName) => Partial<StatusDocument> = () => ({});
   edit: (snapshot: Snapshot) => Snapshot = (snapshot) => snapshot;
@@ -53,9 +52,10 @@ class Watched {
     return this;
   }
 
-  start(name: NodeName): void {
+  start(name: NodeName, saved?: object): void {
     const directory = `${this.#directory}/${name}`;
     Deno.mkdirSync(directory, { recursive: true });
+    if (saved) Deno.writeTextFileSync(`${directory}/conditions.json`, JSON.stringify(saved));
     this.rig.start(name);
     const watcher = new ConditionWatcher(directory, {
       now: () => this.rig.now,
@@ -63,7 +63,6 @@ class Watched {
       alerts: () => this.targets,
       log: (_level, text) => assert(text.startsWith("Condition "), text),
       send: ({ facts: { state, code, node, rsc, severity, consequences } }) => {
-        if (!this.isDelivering) return new Promise(() => {});
         const line = [name, state, code, node, rsc, consequences && `(${consequences})`].filter((
           word,
         ) => word).join(" ");
@@ -195,7 +194,7 @@ Deno.test("an end is not lost if the DC fails right after it has sent the beginn
   assertEquals(await cluster.run(20, /failover/), [`${cluster.dc} ended failover_impossible n1`]);
 });
 
-Deno.test("a restarted daemon repeats no beginning, and delivers the end that was still queued", async () => {
+Deno.test("a restarted daemon repeats neither a beginning nor an end", async () => {
   await using cluster = await new Watched({ nodes: 2, groups: WEB }).boot();
   const restart = async (): Promise<void> => {
     await cluster.end(n2, "kill");
@@ -210,12 +209,21 @@ Deno.test("a restarted daemon repeats no beginning, and delivers the end that wa
   assertEquals(await cluster.run(20), []);
   cluster.local = unloaded;
   assertEquals(await cluster.run(20), []);
-  [cluster.local, cluster.isDelivering] = [() => ({}), false];
-  await cluster.run(15);
-  await new Promise((resolve) => setTimeout(resolve));
+  cluster.local = () => ({});
+  assertEquals(await cluster.run(15), ["n2 ended config_not_loaded n2"]);
   await restart();
-  cluster.isDelivering = true;
-  assertEquals(await cluster.run(5), ["n2 ended config_not_loaded n2"]);
+  assertEquals(await cluster.run(5), []);
+});
+
+Deno.test("the alerts that a release without an outbox left undelivered are sent once", async () => {
+  await using cluster = await new Watched({ nodes: 1, groups: WEB }).boot();
+  await cluster.end(n1, "kill");
+  const condition = { code: "config_not_loaded", text: "", node: n1, resource: null };
+  cluster.start(n1, { targets: ["mail"], open: [], unsent: [{ condition, state: "ended" }] });
+  assertEquals(await cluster.run(5), ["n1 ended config_not_loaded n1"]);
+  await cluster.end(n1, "kill");
+  cluster.start(n1);
+  assertEquals(await cluster.run(5), []);
 });
 
 Deno.test("a flapping condition sends nothing, and an open one does not end in a short gap", async () => {

@@ -1,7 +1,10 @@
 /** Runs an incident watcher beside each engine of a simulated cluster, and records its alerts. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { IncidentWatcher } from "../../../src/daemon/alert/incident_watcher.ts";
+import {
+  IncidentWatcher,
+  type IncidentWatcherHost,
+} from "../../../src/daemon/alert/incident_watcher.ts";
 import type { Event, NodeName } from "../../../src/model/mod.ts";
 import {
   buildClusterEventTimeline,
@@ -16,6 +19,7 @@ class Watched {
   readonly rig: Rig;
   readonly #texts: string[] = [];
   readonly #histories = new Map<NodeName, string[]>();
+  readonly #hosts = new Map<NodeName, IncidentWatcherHost>();
   readonly #watchers = new Map<NodeName, IncidentWatcher>();
 
   constructor(nodes: number, groups: readonly string[]) {
@@ -30,7 +34,8 @@ class Watched {
             : refuse("unreachable"),
         );
       const peers = rig.names.filter((peer) => peer !== name);
-      const watcher = new IncidentWatcher({
+      this.#hosts.set(name, {
+        outbox: { unexaminedSince: null },
         now: () => rig.now,
         wall: () => rig.now,
         snapshot,
@@ -38,9 +43,7 @@ class Watched {
         alerts: () => [alert("/bin/true", { on: ["incident"] })],
         send: ({ text }) => Promise.resolve(void this.#texts.push(text)),
       });
-      // The test polls by the simulated clock.
-      watcher.close();
-      this.#watchers.set(name, watcher);
+      this.restartWatcher(name);
       this.#histories.set(name, []);
     }
     rig.onEffect = (name, effect) => {
@@ -48,6 +51,14 @@ class Watched {
       this.#histories.get(name)!.push(JSON.stringify({ at: rig.now, event: effect.event }));
       this.#watchers.get(name)!.onEvent(effect.event);
     };
+  }
+
+  restartWatcher(name: NodeName): void {
+    const watcher = new IncidentWatcher(this.#hosts.get(name)!);
+    // The test polls by the simulated clock.
+    watcher.close();
+    watcher.start();
+    this.#watchers.set(name, watcher);
   }
 
   async run(seconds: number): Promise<readonly string[]> {
@@ -69,6 +80,19 @@ Deno.test("the loss of a node is one alert, even if its groups recover on differ
   assertMatch(text, /web recovered on n2/);
   assertMatch(text, /db recovered on n3/);
   assertMatch(text, /Cause: .*n1 was declared dead after 2s.*web was down for up to 2\.\ds/);
+});
+
+Deno.test("if the daemon ends before it reports an incident, the next daemon does so once", async () => {
+  const cluster = new Watched(2, [WEB]);
+  cluster.rig.crash(n1);
+  assertEquals(await cluster.run(3), []);
+  assertEquals(cluster.rig.runsOn(n2), ["vip", "nginx"]);
+  for (const expected of [1, 0]) {
+    cluster.rig.kill(n2);
+    cluster.restartWatcher(n2);
+    cluster.rig.start(n2);
+    assertEquals((await cluster.run(10)).length, expected);
+  }
 });
 
 Deno.test("each restart of a failed resource is reported once", async () => {

@@ -2,7 +2,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { WebhookSender } from "../../../src/daemon/alert/webhook.ts";
 import { EtcdGateway } from "../../../src/daemon/arbiter/etcd_gateway.ts";
-import { bootNow } from "../../../src/host/system/clock.ts";
 import { fetchUrlAsText } from "../../../src/host/net/client.ts";
 import { selectProxyForUrl } from "../../../src/host/net/proxy.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
@@ -36,9 +35,9 @@ testInOwnProcess(
     assertEquals(await fetchUrlAsText(url, 30_000), { ok: true, value: "{}" });
     assertEquals(proxied, []);
 
-    const webhooks = new WebhookSender({ pauses: [] });
+    const webhooks = new WebhookSender();
     const alert = { webhook: url, headers: {}, timeout: 30_000 } as AlertConfig;
-    const post = () => webhooks.post(alert, "{}", bootNow());
+    const post = async () => (await webhooks.post(alert, "{}"))?.why ?? null;
     const route = `(through the proxy http://${proxyHost} from http_proxy)`;
     assertEquals(await post(), `the server returned HTTP status 403 ${route}`);
     assertEquals(proxied, [`Basic ${btoa("ops:p@ss")}`]);
@@ -80,10 +79,10 @@ Deno.test("a configured header of a webhook replaces hb's own, whatever its case
       return new Response();
     },
   );
-  const webhooks = new WebhookSender({ pauses: [] });
+  const webhooks = new WebhookSender();
   const webhook = `http://127.0.0.1:${server.addr.port}`;
   for (const headers of [{}, { "Content-Type": "text/plain", "User-Agent": "ops" }]) {
-    await webhooks.post({ webhook, headers, timeout: 30_000 } as AlertConfig, "{}", bootNow());
+    (await webhooks.post({ webhook, headers, timeout: 30_000 } as AlertConfig, "{}"))?.why ?? null;
   }
   await webhooks.close();
   assertEquals(seen, ["application/json", "hb", "text/plain", "ops"]);
