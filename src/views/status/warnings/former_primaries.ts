@@ -34,7 +34,8 @@ export function warnOfLockedFormerPgsqlPrimaries(
         "former_primary_newer",
         `Former primary has newer data: ${node} may have the only copy of some commits of ${id}, ` +
           "because a replica without them was promoted. Copy its data directory to a safe place " +
-          "before you change anything there (see docs/operate/replicas.md)",
+          "before you change anything there (see docs/operate/replicas.md). To rejoin and keep " +
+          `that directory, run on ${node}: hb rejoin ${id} --base-backup`,
         { node, resource: id },
       );
     }
