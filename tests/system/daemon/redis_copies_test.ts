@@ -73,6 +73,16 @@ for (const appendonly of ["no", "yes"]) {
 
       await start();
       await promote();
+      if (appendonly === "no") {
+        cli("config set appendonly yes");
+        await eventually(() => /aof_base_size:[1-9]/.test(cli("info persistence")));
+        await sample();
+        sh("echo appendonly yes >>redis.conf");
+        await sample();
+        assertEquals(compareCopies(await afterBoot(), intact), "ahead", "a new file is stamped");
+        sh("sed -i '$d' redis.conf");
+        cli("config set appendonly no");
+      }
       cli("flushall");
       await crash();
       const flushed = await afterBoot();

@@ -53,7 +53,9 @@ export class RedisProbe implements Probe {
     const answer = await awaitWithTimeout(TIMEOUT, request) ?? "timed out";
     done.abort();
     const info = parseInfo(answer);
-    this.#config = info === null ? undefined : config.value;
+    // After `CONFIG SET appendonly`, an administrator is about to change the file too.
+    const isSettled = info !== null && config.value.isAppendOnly === (info.log.state !== "off");
+    this.#config = isSettled ? config.value : undefined;
     if (info !== null) {
       return { facts: await this.#withServer(params, config.value, info), pause: INTERVAL };
     }
@@ -75,7 +77,7 @@ export class RedisProbe implements Probe {
     const at = bootNow();
     const primary = (info.role === "primary" ? undefined : this.host.primary()?.copy) ??
       UNKNOWN_COPY;
-    const version = `${versionOf(info)} ${lineageOf(primary)[0]?.history}`;
+    const version = [versionOf(info), config.isAppendOnly, lineageOf(primary)[0]?.history].join();
     const hasChanged = version !== this.#version;
     if (hasChanged) await this.#readFiles(params, config, info.pid);
     const positions = this.#positions.read(info, at);
