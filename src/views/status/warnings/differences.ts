@@ -86,10 +86,8 @@ function describeFiles(node: NodeName, resource: string, files: readonly FileDif
     parts.push(`and ${countWithNoun(named.length - LISTED, "more file")}`);
   }
   // Without these options, a deployment spares a peer's own edits and additions.
-  const options = files.some(({ missingOn }) => missingOn !== null)
-    ? "--force --delete"
-    : "--force";
+  const removal = files.some(({ missingOn }) => missingOn !== null) ? " --delete" : "";
   return `Files differ: ${parts.join(", ")}. ${resource} may behave differently after a ` +
     "failover. Add them to compare_exclude, or on the node with the correct files run: " +
-    `hb deploy ${resource} ${options}`;
+    `hb deploy ${resource} --force` + removal;
 }
