@@ -70,8 +70,11 @@ function bindingOf(
   const last = stamp?.file ?? null;
   if (file === null) return null;
   if (file.kind === "dump") {
-    const isUnnamed = hasSaved && dumpHeaderOf(file).point === null;
-    return bind(file, isUnnamed ? memory.copy : copyOfFile(file, stamp), last);
+    if (hasSaved && dumpHeaderOf(file).point === null) return bind(file, memory.copy, last);
+    // A resynchronization writes a dump in a history that the last stamp does not know.
+    const known = copyOfFile(file, stamp);
+    const placed = copyOfFile(file, { format: 1, memory, file: null });
+    return bind(file, lineageOf(placed).length > lineageOf(known).length ? placed : known, last);
   }
   return memory.isLive && log.state === "complete"
     ? bind(asReported(file, log), memory.copy, last)
