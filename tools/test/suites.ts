@@ -107,6 +107,7 @@ export const SUITES: readonly Suite[] = [
     ),
     ...HOSTS,
   },
+  { name: "web-week", tier: "ci", files: ["system/web_year/week"], ...HOSTS },
   {
     name: "e2e",
     tier: "ci",
@@ -154,6 +155,7 @@ export const SUITES: readonly Suite[] = [
     cores: "spare",
     needs: ["git history"],
   },
+  { name: "web-year", tier: "release", files: ["system/web_year/year"], ...HOSTS },
   { name: "database-year", tier: "release", files: ["system/databases/year"], ...DATABASES },
   {
     name: "database-clusters",

@@ -1,0 +1,180 @@
+/** A web cluster on booted hosts, with the page and the certificate that its clients must get. */
+import { assert, assertEquals } from "@std/assert";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../src/cli/demo/lab/until.ts";
+import { eventuallyMatches } from "../../support/eventually.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { SITE_NAME } from "../hosts/sites.ts";
+import { enableSsh } from "../hosts/ssh_access.ts";
+import { Client } from "../services/client.ts";
+import { unpack } from "../services/packages.ts";
+import { CERTIFICATE, KEY, type Server, SERVERS, SHOP_PORT } from "./servers.ts";
+
+export interface Shape {
+  readonly server: keyof typeof SERVERS;
+  readonly mode: "stateless" | "single";
+  readonly nodes: 2 | 3;
+}
+
+/** Long enough for a busy machine. */
+export const DEADTIME_SECONDS = 6;
+
+/** Prints each site's page and the certificate's subject, or curl's errors. */
+const VISIT = `curl -q -sSk --noproxy '*' --connect-to "::$address:" -w '\\n%{certs}' \
+  http://${SITE_NAME}/ https://${SITE_NAME}/ http://${SITE_NAME}:${SHOP_PORT}/ 2>&1 |
+  grep -E '^[a-z0-9]+ page$|^Subject:|<title>|^curl:' | sed 's/^Subject:.*= *//'`;
+
+const ZONE = `<zone><service name="ssh"/>${
+  [80, 443, SHOP_PORT].map((port) => `<port port="${port}" protocol="tcp"/>`).join("")
+}</zone>\n`;
+
+const PAGER = `#!/bin/sh
+logger -t pager -- "$CRM_alert_kind $CRM_alert_state $CRM_alert_severity $CRM_alert_code: $CRM_alert_desc"
+`;
+
+export class Cluster {
+  readonly server: Server;
+  readonly unit: string;
+  readonly nodes: readonly BootedHost[];
+  readonly #client: Client;
+  #page = 0;
+  #certificate = 0;
+
+  constructor(private readonly lab: BootedLab, readonly shape: Shape) {
+    this.server = SERVERS[shape.server];
+    this.unit = this.server.unit;
+    this.nodes = lab.hosts;
+    this.#client = new Client(lab, { ...this.server.service, request: VISIT });
+  }
+
+  /** Starts the same sites on all hosts, and clusters them with the executable. */
+  async create(executable: string): Promise<void> {
+    const first = this.nodes[0]!;
+    await Promise.all([unpack(this.lab, this.server.service.packages), enableSsh(this.nodes)]);
+    await Promise.all(this.nodes.map(async (node) => {
+      await node.copy(executable, "/opt/hb", 0o755);
+      await node.write("/usr/local/bin/pager-alert", PAGER, 0o755);
+      await node.write("/etc/firewalld/zones/public.xml", ZONE);
+    }));
+    await this.onAll(`sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf; rm -f /etc/rc?.d/K*
+      firewall-cmd --reload
+      ${this.server.install ?? ""}
+      cp -a /etc/${this.unit} /opt/packaged`);
+    await this.editPage(first);
+    await this.renew(first);
+    await this.copyFiles(first);
+    await this.onAll(`systemctl enable --now ${this.unit}`);
+    await this.setUp(first);
+  }
+
+  async setUp(first: BootedHost): Promise<void> {
+    const names = [first, ...this.peersOf(first)].map(({ name }) => name).join(" ");
+    const mode = this.shape.mode === "stateless" ? "--stateless" : "";
+    await first.shell(`set -e
+      /opt/hb setup ${names} --vip ${SERVICE_ADDRESS} --service ${this.unit} ${mode} \
+        --name ${GROUP_NAME} --yes
+      hb set cluster.deadtime ${DEADTIME_SECONDS}s
+      hb alert add pager /usr/local/bin/pager-alert`);
+    await eventuallyMatches(() => first.shell("journalctl -t pager"), / pager\[\d+\]: test/);
+  }
+
+  async onAll(script: string): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.shell(`set -e\n${script}`)));
+  }
+
+  peersOf(node: BootedHost): readonly BootedHost[] {
+    return this.nodes.filter((one) => one !== node);
+  }
+
+  peerOf(node: BootedHost): BootedHost {
+    return this.peersOf(node)[0]!;
+  }
+
+  named(name: string | null | undefined): BootedHost {
+    const node = this.nodes.find((one) => one.name === name);
+    assert(node, `no node has the name ${name}`);
+    return node;
+  }
+
+  /** The only node whose kernel has the virtual IP. */
+  async active(): Promise<BootedHost> {
+    const results = await Promise.all(
+      this.nodes.map((node) => node.run("ip", "-brief", "address", "show", "to", SERVICE_ADDRESS)),
+    );
+    const found = this.nodes.filter((_, at) => results[at]!.output.includes(SERVICE_ADDRESS));
+    assertEquals(found.length, 1, `the virtual IP is on [${found.map(({ name }) => name)}]`);
+    return found[0]!;
+  }
+
+  /** The node that hb would choose in a failover, where a mistake does the most harm. */
+  async standby(): Promise<BootedHost> {
+    const active = await this.active();
+    return this.named(
+      await until("hb names a successor", EVENTUAL_TIMEOUT_MS, async () => {
+        const units = (await active.status())?.failover?.units ?? [];
+        return units.find(({ unit, from }) => unit === GROUP_NAME && from === active.name)?.to ??
+          null;
+      }),
+    );
+  }
+
+  /** Writes the sites' file, by default with the page that clients must get. */
+  writeSites(node: BootedHost, page = `www${this.#page}`): Promise<void> {
+    const { file, sites, siteOn } = this.server;
+    return node.write(file, sites(page) + siteOn(SHOP_PORT, "shop"));
+  }
+
+  /** Writes a new page, which clients must get from the end of this step. */
+  editPage(node: BootedHost): Promise<void> {
+    this.#page += 1;
+    return this.writeSites(node);
+  }
+
+  /** Writes a new certificate and key, which clients must get from the end of this step. */
+  async renew(node: BootedHost): Promise<void> {
+    this.#certificate += 1;
+    await node.shell(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
+      -days 365 -subj /CN=certificate${this.#certificate} -keyout ${KEY} -out ${CERTIFICATE}`);
+  }
+
+  /** Copies the sites and the certificate without hb, as Ansible would. */
+  async copyFiles(from: BootedHost): Promise<void> {
+    for (const { name } of this.peersOf(from)) {
+      await from.shell(`tar -cP ${this.server.file} ${CERTIFICATE} ${KEY} | ssh ${name} tar -xP`);
+    }
+  }
+
+  async awaitSites(when: string, address = SERVICE_ADDRESS): Promise<void> {
+    const www = `www${this.#page} page`;
+    const expected = [www, www, `certificate${this.#certificate}`, "shop page"].join(", ");
+    let received = "";
+    const isServed = async (): Promise<boolean> => {
+      received = (await this.#client.request(address)).output.trim().split(/\s*\n\s*/).join(", ");
+      return received === expected;
+    };
+    const difference = (): string => `Expected: ${expected}. Received: ${received}`;
+    await until(`${address} serves ${when}`, EVENTUAL_TIMEOUT_MS, isServed, difference, 500);
+  }
+
+  /** Boots a host that is off. Its network namespace has kept rules that a real host would lose. */
+  async boot(node: BootedHost): Promise<void> {
+    await runOrThrow(node.space.enter(["nft", "flush", "ruleset"]));
+    await node.powerOn();
+    await node.shell("mount -t tmpfs -o mode=700 tmpfs /root && systemctl start ssh");
+  }
+
+  async reboot(node: BootedHost): Promise<void> {
+    await node.run("systemctl", "poweroff");
+    await until(`${node.name} is off`, 2 * EVENTUAL_TIMEOUT_MS, () => node.isOff);
+    await this.boot(node);
+  }
+
+  /** Cuts a node's power, requires that the other nodes serve the sites, and boots it. */
+  async losePower(node: BootedHost): Promise<void> {
+    await node.powerOff();
+    await this.awaitSites(`after the power loss of ${node.name}`);
+    await this.boot(node);
+  }
+}
