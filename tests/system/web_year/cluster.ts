@@ -154,7 +154,7 @@ export class Cluster {
       received = (await this.#client.request(address)).output.trim().split(/\s*\n\s*/).join(", ");
       return received === expected;
     };
-    const difference = (): string => `Expected: ${expected}. Received: ${received}`;
+    const difference = (): string => `Expected: ${expected}. Received: ${received || "nothing"}`;
     await until(`${address} serves ${when}`, EVENTUAL_TIMEOUT_MS, isServed, difference, 500);
   }
 

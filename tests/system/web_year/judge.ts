@@ -77,18 +77,17 @@ export async function judgeMistake(
   if (isNoticed) {
     if (step.disqualifies) await checkNotReady(cluster, node);
     await recover();
-    await checkSites(cluster);
   }
 
-  await cluster.awaitSites("while the status is OK");
-  // The power loss comes first, because a restart would repair a standby that has loaded old files.
-  await cluster.losePower(await cluster.active());
-  // The boot can reveal a mistake that hb could not see before.
-  if (!isNoticed) await awaitWarning(cluster, SCAN_SECONDS);
-  await recover();
+  // Each trial can hide a mistake from the later ones: a restart loads files, and a boot frees ports.
+  await checkSites(cluster);
   for (const one of cluster.nodes) await one.run("systemctl", "try-restart", cluster.unit);
   await cluster.awaitSites("after a restart of the service, although the status was OK");
+  await recover();
+  await cluster.losePower(await cluster.active());
 
+  // The boot can reveal a mistake that hb could not see before.
+  if (!isNoticed && await awaitWarning(cluster, SCAN_SECONDS)) await recover();
   if (!isNoticed && !isUndone) await step.undo?.(cluster, node);
   await recover();
   await checkSites(cluster);
