@@ -23,6 +23,8 @@ import {
 /** The seconds of docs/operate/readiness.md. A comparison needs one hash and three minutes. */
 const [IMMEDIATELY, SCAN, VERIFICATION, COMPARISON] = [0, 10, 60, 240];
 
+const HOUR = 3600;
+
 const NEW_PORT = 8082;
 
 const occupy = (port: number): Action =>
@@ -41,18 +43,19 @@ const deployBrokenPages: Action = async (cluster, node) => {
   await deployInVain(cluster, node);
 };
 
-const forgotten = (command: string, undo: string): Mistake => ({
+const forgotten = (command: string, undo: string, noticedIn = IMMEDIATELY): Mistake => ({
   play: sh(command),
-  noticedIn: IMMEDIATELY,
+  noticedIn,
   undo: sh(undo),
 });
 
 export const MISTAKES: Readonly<Record<string, Mistake>> = {
   "forgotten-standby": forgotten("hb standby $node", "hb online $node"),
   "forgotten-ban": forgotten("hb ban web $node", "hb clear web"),
-  "forgotten-maintenance": forgotten("hb maintenance on", "hb maintenance off"),
-  "forgotten-node-maintenance": forgotten("hb maintenance on $node", "hb maintenance off $node"),
-  "forgotten-unmanage": forgotten("hb unmanage web", "hb manage web"),
+  "forgotten-node-maintenance": {
+    ...forgotten("hb maintenance on $node", "hb maintenance off $node"),
+    appliesTo: isStandby,
+  },
   "forgotten-stop": {
     ...forgotten("systemctl stop hb", "systemctl start hb"),
     cause: /systemctl status hb|back online/,
@@ -179,6 +182,12 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
     noticedIn: COMPARISON,
     hasCorrectFiles: true,
   },
+};
+
+/** hb takes these for planned work at first, so they run only if the command line names them. */
+export const SLOW: Readonly<Record<string, Mistake>> = {
+  "forgotten-maintenance": forgotten("hb maintenance on", "hb maintenance off", HOUR),
+  "forgotten-unmanage": forgotten("hb unmanage web", "hb manage web", HOUR),
 };
 
 /** Mistakes that hb cannot observe. They fail, so they run only if the command line names them. */

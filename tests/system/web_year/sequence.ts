@@ -5,7 +5,7 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { Cluster, Shape } from "./cluster.ts";
 import { FAULTS } from "./faults.ts";
 import { judgeFault, judgeMistake, judgeRoutine } from "./judge.ts";
-import { MISTAKES, UNOBSERVABLE } from "./mistakes.ts";
+import { MISTAKES, SLOW, UNOBSERVABLE } from "./mistakes.ts";
 import { ROUTINE } from "./routine.ts";
 import { ROLES, type Step } from "./step.ts";
 
@@ -47,7 +47,7 @@ export function expand(word: string, shape: Shape): readonly Turn[] {
   const drawable = Object.values(kinds).flat();
   const [, count, seed] = /^(\d+)@(\d+)$/.exec(word) ?? [];
   if (count !== undefined) return draw(drawable, Number(count), new Random(Number(seed)));
-  const all = [...drawable, ...turnsOf(shape, UNOBSERVABLE, judgeMistake)];
+  const all = [...drawable, ...turnsOf(shape, { ...SLOW, ...UNOBSERVABLE }, judgeMistake)];
   const found = kinds[word] ?? all.filter(({ name }) => `${name}:`.startsWith(`${word}:`));
   assert(
     found.length > 0,
