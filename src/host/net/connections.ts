@@ -23,6 +23,7 @@ const SOCK_DIAG_BY_FAMILY = 20;
 const SOCK_DESTROY = 21;
 const INET_DIAG_REQ_BYTECODE = 1;
 const INET_DIAG_INFO = 2;
+const INET_DIAG_SKV6ONLY = 11;
 const SIZE_OF_MESSAGE = 72;
 const IPPROTO_TCP = 6;
 const SIZE_OF_SOCKET_ID = 48;
@@ -35,7 +36,7 @@ const STATES = 1 << 1 | 1 << 3 | 1 << 4 | 1 << 8;
 
 /** In LAST_ACK and CLOSING, a socket may still have data to send. */
 const UNFINISHED_STATES = STATES | 1 << 9 | 1 << 11;
-const [ESTABLISHED, CLOSE_WAIT] = [1, 8];
+const [ESTABLISHED, CLOSE_WAIT, LISTEN] = [1, 8, 10];
 
 /**
  * The number of connections that are listed and reset in one batch. It is small, so that few
@@ -135,6 +136,17 @@ export function listTcpSockets(
       receivedAgo: word(at + 52),
     };
   }));
+}
+
+/** Lists the inodes of the IPv6 TCP listeners that also accept IPv4, which /proc does not show. */
+export function listDualStackListeners(): Result<ReadonlySet<string>, string> {
+  const query = request(AF_INET6, [], 1 << LISTEN);
+  const found = dumpNetlinkObjectsUpTo(Infinity, SOCK_DIAG_BY_FAMILY, query, NETLINK_SOCK_DIAG);
+  if (!found.ok) return refuse(found.problem.text);
+  const listeners = found.value.filter(({ body }) =>
+    readNetlinkAttributes(body, SIZE_OF_MESSAGE).get(INET_DIAG_SKV6ONLY)?.[0] === 0
+  );
+  return ok(new Set(listeners.map(({ body }) => String(body.getUint32(68, true)))));
 }
 
 function localAddressOf(body: Body): string {

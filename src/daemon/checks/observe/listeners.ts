@@ -14,6 +14,7 @@ import {
   type ResourceConfig,
   type ResourceId,
 } from "../../../model/mod.ts";
+import { listDualStackListeners } from "../../../host/net/connections.ts";
 import {
   findSocketHolders,
   isLoopback,
@@ -32,6 +33,17 @@ const REREAD_AFTER: Millis = 600_000;
 const OWN_UNIT = new RegExp(`^(hb\\.service$|${PREFLIGHT_UNIT_PREFIX})`);
 
 type Families = readonly (readonly [ResourceId, UnitFamily])[];
+
+/** Lists a dual-stack wildcard once for each family, if the kernel can confirm that it is one. */
+function withIpv4Wildcards(sockets: readonly ListeningSocket[]): readonly ListeningSocket[] {
+  const dualStack = listDualStackListeners();
+  if (!dualStack.ok) return sockets;
+  return sockets.flatMap((socket) =>
+    socket.address === "::" && dualStack.value.has(socket.inode)
+      ? [socket, { ...socket, address: "0.0.0.0" }]
+      : socket
+  );
+}
 
 export class ListenerScanner {
   readonly #units: readonly (readonly [ResourceId, string])[];
@@ -76,13 +88,15 @@ export class ListenerScanner {
       this.#families.flatMap(([id, { members }]) => members.map((unit) => ({ id, unit }))),
       ({ unit }) => unit,
     );
-    return ok(sockets.map((socket) => {
-      const holders = this.#holders.get(socket.inode) ?? [];
-      const owners = new Set(
-        holders.flatMap(({ unit }) => byMember.get(unit) ?? []).map(({ id }) => id),
-      );
-      return this.#describe(socket, holders, [...owners], previous.has(socket.inode));
-    }));
+    return ok(
+      withIpv4Wildcards(sockets).map((socket) => {
+        const holders = this.#holders.get(socket.inode) ?? [];
+        const owners = new Set(
+          holders.flatMap(({ unit }) => byMember.get(unit) ?? []).map(({ id }) => id),
+        );
+        return this.#describe(socket, holders, [...owners], previous.has(socket.inode));
+      }),
+    );
   }
 
   #describe(

@@ -9,7 +9,7 @@ type Socket = Pick<ServicePort, "protocol" | "address" | "port">;
 
 export const isWildcard = (address: string): boolean => address === "0.0.0.0" || address === "::";
 
-/** An IPv6 wildcard may or may not cover IPv4, so only sockets of one family collide. */
+/** Only sockets of one family collide. An IPv6 wildcard that covers IPv4 is listed for both. */
 const collide = (one: Socket, other: Socket): boolean =>
   one.port === other.port && one.protocol === other.protocol &&
   one.address.includes(":") === other.address.includes(":") &&
