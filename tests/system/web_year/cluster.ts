@@ -22,8 +22,8 @@ export interface Shape {
 export const DEADTIME_SECONDS = 6;
 
 /** Prints each site's page and the certificate's subject, or curl's errors. */
-const VISIT = `curl -q -sSk --noproxy '*' --connect-to "::$address:" -w '\\n%{certs}' \
-  http://${SITE_NAME}/ https://${SITE_NAME}/ http://${SITE_NAME}:${SHOP_PORT}/ 2>&1 |
+const VISIT = `curl -q -sSk --stderr - --noproxy '*' --connect-to "::$address:" -w '\\n%{certs}' \
+  http://${SITE_NAME}/ https://${SITE_NAME}/ http://${SITE_NAME}:${SHOP_PORT}/ |
   grep -E '^[a-z0-9]+ page$|^Subject:|<title>|^curl:' | sed 's/^Subject:.*= *//'`;
 
 const ZONE = `<zone><service name="ssh"/>${

@@ -21,7 +21,7 @@ import {
 } from "./step.ts";
 
 /** The seconds of docs/operate/readiness.md. A comparison needs one hash and three minutes. */
-const [IMMEDIATELY, SCAN, VERIFICATION, COMPARISON] = [0, 10, 60, 240];
+const [IMMEDIATELY, SCAN, VERIFICATION, FIREWALL, COMPARISON] = [0, 10, 60, 120, 240];
 
 const HOUR = 3600;
 
@@ -64,7 +64,7 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
   "closed-port": {
     play: sh(`firewall-cmd --remove-port=${SHOP_PORT}/tcp
       firewall-cmd --permanent --remove-port=${SHOP_PORT}/tcp`),
-    noticedIn: SCAN,
+    noticedIn: FIREWALL,
     disqualifies: true,
   },
   "port-open-until-boot": {
