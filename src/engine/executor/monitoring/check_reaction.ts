@@ -25,6 +25,8 @@ export interface CheckFacts {
   readonly hasPeer: boolean;
   /** The fault arrived with the virtual IP, and the back-off has not ended. */
   readonly followsAddress: boolean;
+  /** systemd restarts the unit on request, and a stop would cancel that job. */
+  readonly isRestarting?: boolean;
   /** How long the service usually takes to start. */
   readonly startTime: Millis;
   /** The node's recent failures before this one. */
@@ -50,7 +52,7 @@ function delaysFor(facts: CheckFacts): Delays {
   const isCovered = isCloned && hasPeer;
   switch (symptom) {
     case "down":
-      return { restart: 0 };
+      return hasPeer && facts.isRestarting ? { move: 0 } : { restart: 0 };
     case "wrong":
       return { move: hasPeer ? 0 : wait(BRIEF * 2 ** failures) };
     case "flaky":

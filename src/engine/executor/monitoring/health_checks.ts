@@ -124,6 +124,10 @@ const REMARKS: Readonly<Partial<Record<CheckSymptom, string>>> = {
 
 const NO_RESULT = { cause: null, detail: "no result yet" } as const;
 
+/** A restart does not excuse an earlier failure. */
+const mayBeRestarted = ({ config, state, verdict }: ExecutorResourceState): boolean =>
+  config?.agent.class === "systemd" && state === "started" && verdict.failure === null;
+
 export class HealthCheckScheduler {
   #records: readonly ExecutorResourceState[] = [];
   readonly #watches = new Map<ExecutorResourceState, Watch>();
@@ -200,13 +204,9 @@ export class HealthCheckScheduler {
     startup.until = startup.restarts > MAX_RESTARTS ? now : until;
   }
 
-  /**
-   * A restart does not excuse an earlier failure. Nor do clients wait for it if another instance of
-   * the clone can serve them.
-   */
+  /** Clients do not wait for a restart if another instance of the clone can serve them. */
   #awaitsRestarts(record: ExecutorResourceState): boolean {
-    return record.config?.agent.class === "systemd" && record.state === "started" &&
-      record.verdict.failure === null && this.#peersOf(record).compared.size === 0;
+    return mayBeRestarted(record) && this.#peersOf(record).compared.size === 0;
   }
 
   /**
@@ -405,7 +405,7 @@ export class HealthCheckScheduler {
     } else {
       const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
       const limited = { ...check, timeout: Math.min(check.timeout, left) };
-      const id = this.owner.run(record, limited, startup === null && this.#awaitsRestarts(record));
+      const id = this.owner.run(record, limited, startup === null && mayBeRestarted(record));
       watch.attempt = { id, kind: "check" };
       watch.rivals = new Map(this.#peersOf(record).rivals);
       watch.dueAt = instantAfter(now, check.interval);
@@ -518,6 +518,7 @@ export class HealthCheckScheduler {
     const facts = recent.factsAfter(result, check, now);
     const symptom = isFlaky ? "flaky" : facts.symptom;
     const reaction = reactionTo({
+      isRestarting: now < (record.restart?.until ?? now),
       ...facts,
       symptom,
       isPatient: check.isPatient === true && (result.cause !== "tls" || symptom !== "wrong"),

@@ -110,3 +110,14 @@ Deno.test("clients do not wait for a restart if another instance can serve them"
   assertEquals(rig.kinds(), ["unitRestarted"]);
   assertEquals(checkFor(rig, 2000, FAIL).of("app").check?.state, "failing");
 });
+
+Deno.test("an instance with a peer is not stopped during its restart, but after the start timeout", () => {
+  const rig = started();
+  const reports = { [APP.id]: { ...rig.of("app"), outdoes: [] } };
+  rig.executor.notePeerReports(asNodeName("n2"), reports, asInstant(rig.now));
+  rig.tick(1000);
+  assertEquals([...rig.running.values()].map(({ attempt }) => attempt?.detectsRestart), [true]);
+  checkFor(rig, 0, { ...FAIL, ...restart() });
+  assertEquals(checkFor(rig, 50_000, FAIL).of("app").checkFault === "noResponse", false);
+  assertEquals(checkFor(rig, 12_000, FAIL).of("app").checkFault, "noResponse");
+});
