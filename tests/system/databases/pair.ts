@@ -109,7 +109,8 @@ export abstract class Pair {
       get isOff() {
         return node.isOff;
       },
-      crash: () => this.crash(node),
+      // The test may be working on the disk of a node without power.
+      crash: () => node.isOff && this.withoutPower.has(node) ? Promise.resolve() : this.crash(node),
       powerOn: () => Promise.resolve(this.withoutPower.has(node) || this.boot(node)),
     }));
     this.power = lab.attach(await PowerSwitch.install(switched, lab.directory));

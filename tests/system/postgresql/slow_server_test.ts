@@ -1,5 +1,5 @@
 /** The timeouts of one real server that recovers, idles or hangs. It has only a Unix socket. */
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch, fail } from "@std/assert";
 import { AgentRunner, type RunAgent } from "../../../src/daemon/agent/run_agent.ts";
 import { Databases } from "../../../src/daemon/databases/databases.ts";
 import { PgsqlFreeze } from "../../../src/daemon/databases/pgsql/pgsql_freeze.ts";
@@ -63,6 +63,7 @@ class Server {
   start(): Promise<string | null> {
     const { snapshot } = statusDocumentOf({});
     const databases = new Databases(HOST.node, {
+      config: () => fail("no clone is configured"),
       snapshot: () => snapshot,
       report() {},
       warn: this.warn,

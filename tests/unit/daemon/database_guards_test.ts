@@ -102,7 +102,7 @@ Deno.test("a Redis demotion awaits the replicas, except after a lost lease", asy
   const facts = { isPrimary: true, history: "a", position: 900, required: 900 };
   pair.tell(n2, { isPrimary: false, history: "a", position: 500 });
   pair.tell(n1, facts);
-  for (const isLocal of [true, false]) {
+  for (const isLocal of [true, undefined] as const) {
     const { warnings } = await runRedis(pair, facts, { action: "demote", isLocal });
     assertEquals(warnings, isLocal ? [] : ["Replica behind"]);
   }

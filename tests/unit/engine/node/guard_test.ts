@@ -125,11 +125,15 @@ Deno.test("a bug in a snapshot's warnings leaves the rest of the snapshot, and r
   );
   const snapshot = snapshotOf(rig, n1);
   assertEquals(snapshot.units[0]?.holder, n1);
-  assertEquals(partsOf(rig), ["the readiness status", "the engine's warnings"]);
+  assertEquals(partsOf(rig), [
+    "the flaws of the nodes",
+    "the readiness status",
+    "the engine's warnings",
+  ]);
   const document = statusDocumentOf(snapshot, { internalErrors: rig.guard.bugs });
   assertEquals(
     statusWarningsOf(document).filter(({ code }) => code === "internal_error").length,
-    2,
+    3,
   );
 });
 
