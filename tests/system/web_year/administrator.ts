@@ -1,6 +1,7 @@
 /** An administrator who knows only the status, and follows its remedies as they are printed. */
 import { assert, assertEquals } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
+import type { Condition } from "../../../src/model/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { runOnTerminal } from "../hosts/ssh_access.ts";
 import type { Cluster } from "./cluster.ts";
@@ -22,8 +23,9 @@ interface Reading {
 }
 
 async function readNode(node: BootedHost): Promise<Reading> {
-  const warnings = (await node.status())?.warnings;
-  if (warnings === undefined) return { isOk: false, text: `hb does not respond on ${node.name}` };
+  const response = await node.get("/api/v1/status");
+  if (response?.status !== 200) return { isOk: false, text: `hb does not respond on ${node.name}` };
+  const warnings: readonly Condition[] = JSON.parse(response.body).warnings;
   return {
     isOk: warnings.every(({ severity }) => severity === "notice"),
     text: warnings.map(({ text }) => text).join("\n"),

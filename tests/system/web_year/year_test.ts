@@ -17,13 +17,20 @@ const SHAPES: readonly Shape[] = (["nginx", "haproxy", "apache"] as const).flatM
 );
 const STEPS_PER_SHAPE = 8;
 
-const args = parseArgs(Deno.args, { string: ["hb"] });
+const words: string[] = [];
+const args = parseArgs(Deno.args, {
+  string: ["hb"],
+  unknown: (word) => {
+    words.push(word);
+    return false;
+  },
+});
 const executable = args.hb === undefined ? undefined : resolve(args.hb);
 
 const describes = (word: string, shape: Shape): boolean =>
   Object.values(shape).map(String).includes(word);
 const { traits = [], steps = [] } = Object.groupBy(
-  args._.map(String),
+  words,
   (word) => SHAPES.some((shape) => describes(word, shape)) ? "traits" : "steps",
 );
 const shapes = SHAPES.filter((shape) => traits.every((word) => describes(word, shape)));
