@@ -1,4 +1,8 @@
-/** The slice for CI. Its seed draws a renewal, a closed port on the standby and a restart of hb. */
+/** The slice for CI. It names its steps, because a seed draws others whenever a step is added. */
 import { year } from "./year.ts";
 
-year({ server: "nginx", mode: "stateless", nodes: 2 }, ["3@51231"]);
+year({ server: "nginx", mode: "stateless", nodes: 2 }, [
+  "renew:active",
+  "restart-hb:active",
+  "closed-port:standby",
+]);
