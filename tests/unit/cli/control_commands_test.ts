@@ -76,7 +76,10 @@ Deno.test("hb standby reports the resources that can no longer run on any node",
   ];
   const { code, printed } = await order("standby n1", { documents });
   assertEquals(code, 0);
-  assertEquals(printed, ["n1 is in standby after 0 ms; web is not running: no node may run it"]);
+  assertEquals(printed, [
+    "n1 is in standby after 0 ms; web is not running: no node may run it; " +
+    "SERVICE DOWN: no node takes over web. To undo that, run: hb online n1",
+  ]);
 });
 
 Deno.test("hb online waits until the node has left standby", async () => {

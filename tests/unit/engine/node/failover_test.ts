@@ -260,7 +260,7 @@ Deno.test("if a standby would fail to start a resource or has no carrier, the st
     const document = status(rig);
     assertEquals(states(document), ["web unready n2"]);
     assertEquals(headline(document), `${cause}web runs on n1; n2 is NOT ready to take over`);
-    assertMatch(nagiosResultOf(document).line, /^CLUSTER WARN: .*Failover not possible: web/);
+    assertMatch(nagiosResultOf(document).line, /^CLUSTER WARN: .*Failover at risk: web/);
   }
 });
 

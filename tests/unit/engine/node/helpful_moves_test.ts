@@ -172,7 +172,7 @@ Deno.test("a single instance that keeps moving waits longer each time", () => {
   assertEquals(rig.during(4000), FULL_MOVE);
 });
 
-const NOT_READY = /^CLUSTER WARN: Failover not possible: .* health check of nginx on n1 failed/;
+const NOT_READY = /^CLUSTER WARN: Failover at risk: .* health check of nginx on n1 failed/;
 
 Deno.test("a standby whose check failed is not ready, but takes over as a last resort", () => {
   const rig = single();
