@@ -51,7 +51,12 @@ scenario(
     const writer = new RowWriter(lab);
     await until("rows are written", EVENTUAL_TIMEOUT_MS, () => writer.committed.length > 10);
 
-    const died = await primary.crash();
+    // Only WAL that no standby has received needs a rewind.
+    const died = await writer.whilePaused(async () => {
+      await primary.shell(`sql='psql -h localhost -U postgres -Atc'
+        kill -STOP $($sql 'select pid from pg_stat_replication') && $sql checkpoint`);
+      return await primary.crash();
+    });
     const left = lab.nodes.filter((node) => node !== primary);
     const second = await awaitPrimary(lab, left, TAKEOVER);
     assertEquals(second.name, successor, "the synchronous standby has all committed rows");
