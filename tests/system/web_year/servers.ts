@@ -1,4 +1,5 @@
 /** The same two sites for each server: `www` on HTTP and HTTPS, and `shop` on its own port. */
+import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { SITE_NAME } from "../hosts/sites.ts";
 import type { Service } from "../services/service.ts";
 import { APACHE, HAPROXY, NGINX } from "../services/web.ts";
@@ -18,7 +19,7 @@ export interface Server {
   readonly sites: (page: string) => string;
   /** The text of one more site. */
   readonly siteOn: (port: number, page: string) => string;
-  /** A sed script after which the file is valid, but every page has the status 503. */
+  /** A sed script after which the file is valid, but every page has the status 503, also the one that hb checks. */
   readonly breakPages: string;
 }
 
@@ -41,7 +42,7 @@ export const SERVERS = {
   return 200 "${page} page";
 }\n`,
     siteOn: (port, page) => `server { listen ${port}; return 200 "${page} page"; }\n`,
-    breakPages: "s/return 200/return 503/",
+    breakPages: `s/return 200/return 503/; s/server_name/& ${SERVICE_ADDRESS} 127.0.0.1/`,
   },
   haproxy: {
     service: HAPROXY,
@@ -79,6 +80,6 @@ ${apachePage(page)}
 </VirtualHost>\n`,
     siteOn: (port, page) =>
       `Listen ${port}\n<VirtualHost *:${port}>\n${apachePage(page)}\n</VirtualHost>\n`,
-    breakPages: "s/Redirect 200/Redirect 503/",
+    breakPages: "s/Redirect 200/Redirect 503/; s/^ServerName.*/&\\nServerAlias */",
   },
 } satisfies Record<string, Server>;
