@@ -20,16 +20,19 @@ export function warnOfForgottenSettings(
   wall: WallTime,
 ): readonly Condition[] {
   const { maintenance, nodeMaintenance, managed } = RUNTIME_SETTING_KINDS;
-  const paused = [...maintenance.entriesIn(settings), ...nodeMaintenance.entriesIn(settings)];
-  const commands = [
-    ...paused.filter(({ value }) => value).map((one) => ({ ...one, verb: "maintenance off" })),
-    ...managed.entriesIn(settings).filter(({ value }) => !value).map((one) => ({
-      ...one,
-      verb: "manage",
-    })),
-  ]
-    // A setting's version is the time of its command, unless a clock was ahead.
-    .filter(({ stamp }) => wall / 1000 - stamp.counter > HOUR_IN_SECONDS)
+  const suspensions = [
+    ...maintenance.valueIn(settings)
+      ? [{ key: maintenance.keyOf([]), names: [], verb: "maintenance off" }]
+      : [],
+    ...nodeMaintenance.entriesIn(settings).filter(({ value }) => value)
+      .map((one) => ({ ...one, verb: "maintenance off" })),
+    ...managed.entriesIn(settings).filter(({ value }) => !value)
+      .map((one) => ({ ...one, verb: "manage" })),
+  ];
+  const now = wall / 1000;
+  // A setting's version is the time of its command, unless a clock was ahead.
+  const commands = suspensions
+    .filter(({ key }) => now - (settings[key]?.stamp.counter ?? now) > HOUR_IN_SECONDS)
     .filter(({ key }) => !timeLimitedSettingsIn(settings).some((one) => one.key === key))
     .filter((one) => [...one.names].every((name) => names().has(name)))
     .map((one) => ["hb", one.verb, ...one.names].join(" "));
