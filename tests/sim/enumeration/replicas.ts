@@ -105,6 +105,8 @@ export class Replicas {
     this.#promotions.push(name);
     this.lostWrites += this.missingOn(name);
     this.#acknowledged = this.data.get(name);
+    // PostgreSQL begins its timeline with a record of its own.
+    if (this.isSynchronous) this.#append(name);
   }
 
   replicate(): void {
@@ -116,14 +118,19 @@ export class Replicas {
     }
   }
 
+  #append(primary: NodeName): Write {
+    const copy = nextCopy(this.copyOn(primary), `${this.#promotions.lastIndexOf(primary) + 1}`);
+    const write: Write = { previous: this.data.get(primary), copy, isAcknowledged: false };
+    this.data.set(primary, write);
+    return write;
+  }
+
   #write(): void {
     const { cluster } = this.site;
     cluster.at(instantAfter(cluster.now, WRITE_INTERVAL), () => this.#write());
     const { primary } = this;
     if (primary === undefined) return;
-    const copy = nextCopy(this.copyOn(primary), `${this.#promotions.lastIndexOf(primary) + 1}`);
-    const write: Write = { previous: this.data.get(primary), copy, isAcknowledged: false };
-    this.data.set(primary, write);
+    const write = this.#append(primary);
     this.replicate();
     const standby = this.agent.awaitedBy(primary);
     write.isAcknowledged = standby === undefined || this.data.get(standby) === write;

@@ -118,7 +118,7 @@ const PLANTED: readonly (SourceMutation & { readonly sequence: string; readonly 
       bug: "a standby with a backlog counts as synchronous",
       file: "src/model/databases/pgsql_database.ts",
       guards: [["synchronized.includes(node.toLowerCase())", "true"]],
-      sequence: "pgsql-three-fenced/backlog:n3,stop:n2,crash:n1",
+      sequence: "pgsql-three-fenced/backlog:n3,stop:n2,kill-data:n1",
       finds: /^stale: n3 promotes data without/m,
     },
     {
