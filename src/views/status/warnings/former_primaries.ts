@@ -34,8 +34,7 @@ export function warnOfLockedFormerPgsqlPrimaries(
         "former_primary_newer",
         `Former primary has newer data: ${node} may have the only copy of some commits of ${id}, ` +
           "because a replica without them was promoted. Copy its data directory to a safe place " +
-          "before you change anything there (see docs/operate/replicas.md). To rejoin and keep " +
-          `that directory, run on ${node}: hb rejoin ${id} --base-backup`,
+          "before you change anything there (see docs/operate/replicas.md)",
         { node, resource: id },
       );
     }

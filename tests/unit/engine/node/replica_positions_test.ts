@@ -43,7 +43,7 @@ Deno.test("a former primary that ran by hand is unlocked, and one that did not i
     if (duty === "unlock") continue;
     pair.tell(n1, { isLocked: true, startedAt: 300 });
     assertEquals(pair.duties, []);
-    assertMatch(pair.nagios(), /has newer data: n1.*hb rejoin db --base-backup/);
+    assertMatch(pair.nagios(), /has newer data: n1/);
   }
 });
 
