@@ -9,6 +9,7 @@ import {
   colocationClosureOf,
   isDraining,
   type NodeName,
+  recordSettingsAuthor,
   type ResourceId,
   type RuntimeSettingsByKey,
   statelessResourcesIn,
@@ -16,6 +17,7 @@ import {
 import { type TransitionPlan } from "../scheduler/mod.ts";
 import {
   pendingMoves,
+  restartAuthorIn,
   type RestartTurn,
   restartTurnsIn,
   setPendingMove,
@@ -30,8 +32,12 @@ export function advanceRollingRestarts(
   nodes: readonly ClusterNodeState[],
 ): RuntimeSettingsByKey {
   return Object.entries(restartTurnsIn(settings)).reduce((all, [name, turn]) => {
-    const set = (value: RestartTurn | null, base = all): RuntimeSettingsByKey =>
-      setRuntimeOverride(base, { kind: "turn", name, value }, self, 0);
+    // A change without an author counts as unplanned, and would send an incident alert.
+    const author = restartAuthorIn(all, name);
+    const set = (value: RestartTurn | null, base = all): RuntimeSettingsByKey => {
+      const next = setRuntimeOverride(base, { kind: "turn", name, value }, self, 0);
+      return author === undefined ? next : recordSettingsAuthor(next, all, author);
+    };
     const [ids, tied] = [statelessResourcesIn(config, name), colocationClosureOf(config, [name])];
     const node = nodes.find((one) => one.name === turn.node);
     if (node === undefined || ids.length === 0) return set(null);

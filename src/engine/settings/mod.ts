@@ -42,6 +42,7 @@ export {
   nodeToRestartOn,
   pendingCleanupsForNode,
   pendingMoves,
+  restartAuthorIn,
   restartTurnsIn,
   type RuntimeOverride,
   runtimeOverridesIn,

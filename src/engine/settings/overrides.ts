@@ -167,6 +167,10 @@ export const restartTurnsIn = (
   settings: RuntimeSettingsByKey,
 ): Readonly<Record<string, RestartTurn>> => RUNTIME_SETTING_KINDS.turn.valuesIn(settings);
 
+/** The administrator who requested a rolling restart. */
+export const restartAuthorIn = (settings: RuntimeSettingsByKey, name: string): string | undefined =>
+  settings[RUNTIME_SETTING_KINDS.turn.keyOf([name])]?.user;
+
 function stoppingTurnsIn(settings: RuntimeSettingsByKey): Pick<RuntimeResourceOverrides, "turns"> {
   const turns = Object.entries(restartTurnsIn(settings))
     .map(([name, { phase, node }]) => [name, phase === "stop" ? node : null]);

@@ -103,6 +103,14 @@ Deno.test("hb restart takes the instances in turn, the active one last and with 
   }
 });
 
+Deno.test("each turn of hb restart names the administrator, so that it raises no alert", () => {
+  const rig = site("60s");
+  rig.sendRequest(n2, { kind: "restart", name: "nginx" }, "ann");
+  rig.during(20_000);
+  const users = rig.reports(n1).flatMap((event) => event.kind === "setting" ? [event.user] : []);
+  assertEquals(new Set(users), new Set(["ann"]));
+});
+
 Deno.test("hb restart spares the active instance if the standby does not recover", () => {
   const rig = site("60s");
   rig.sendRequest(n1, { kind: "restart", name: "nginx" });
