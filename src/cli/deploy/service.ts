@@ -48,7 +48,7 @@ export async function runPreflight(
   const code = preflightShellCode(resource.agent, resource.preflight);
   const { status, stdout } = await host.shell.run(`${code} 2>&1`);
   if (status === 0) return null;
-  const lastLines = stdout.trim().split("\n").slice(-3).join("\n");
+  const lastLines = stdout.trim().split("\n").slice(-4).join("\n");
   const failure = `the preflight failed with status ${status}: ${lastLines}`;
   const active = snapshot.units.flatMap(({ resources }) => resources)
     .filter((one) => possiblyActiveNodesOf({ resources: [one] }, snapshot).includes(host.name));

@@ -85,6 +85,12 @@ const CASES: readonly (readonly [string, RegExp, string, ...string[]])[] = [
     LOADED,
     failing("2026/01/02 03:04:05 [emerg] 7#7: typo"),
   ],
+  [
+    "a preflight that names the file three lines before its end, as apachectl does",
+    /^failed: .*1: line 9 of www.conf:; typo; failed; end$/,
+    LOADED,
+    failing("line 9 of www.conf:\\ntypo\\nfailed"),
+  ],
   ["a bind to the virtual IP", /^inconclusive: .*ip_nonlocal_bind/, LOADED, bind("192.0.2.10")],
   ["a bind to another address", /^failed: /, LOADED, bind("192.0.2.100")],
   ["a bind that prevents overlap", /^failed: /, LOADED, bind("192.0.2.10"), "overlap = true"],

@@ -50,13 +50,13 @@ export async function runPreflightCommand(
 }
 
 /**
- * Returns the last three lines of output, because configuration tests print the cause just before a
- * final summary. It removes the timestamps and PIDs that nginx and HAProxy print. Otherwise the
- * same failure would look new each time and trigger another report.
+ * Returns the last four lines of output, because apachectl names the file three lines before its
+ * end. It removes the timestamps and PIDs that nginx and HAProxy print. Otherwise the same failure
+ * would look new each time and trigger another report.
  */
 const summarize = (output: string): string =>
   output.split("\n")
     .map((line) =>
       line.replaceAll(/^[\d/]{10} [\d:]{8} |(?<=\]) +(\d+#\d+:|\(\d+\) :)/g, "").trim()
     )
-    .filter((line) => line !== "").slice(-3).join("; ");
+    .filter((line) => line !== "").slice(-4).join("; ");
