@@ -140,7 +140,7 @@ function* ofResource(resource: ResourceConfig): Iterable<Requirement> {
   for (const [index, path] of compare.entries()) {
     const why = /[*?[]/.test(path)
       ? `cannot find ${path}; compare takes no patterns, so list the directory`
-      : absent(path);
+      : `cannot find ${path}; correct the name, or on a node that has it run: hb deploy ${id} --force`;
     yield needs("advice", ["compare", index], path, `Files of ${id} are not compared: ${why}`);
   }
   if (mayDrain(resource)) {
