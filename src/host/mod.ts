@@ -55,3 +55,4 @@ export {
   runHostUtilityLazily,
 } from "./on_demand.ts";
 export { confirmWithin } from "./process/prompt.ts";
+export { findUnloaded, readWorkers, type Workers } from "./process/workers.ts";

@@ -41,6 +41,8 @@ export interface KnownProgram {
   readonly gracefulSignal?: string;
   /** The arguments that make the program send that signal itself. */
   readonly reload?: readonly string[];
+  /** That reload replaces its pool of workers. An `elastic` pool also grows with the load. */
+  readonly pool?: "fixed" | "elastic";
   /** What that reload loses, and the remedy. */
   readonly reloadLoss?: string;
 }
@@ -89,6 +91,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
       options: ["-p"],
       files: ["/etc/nginx"],
       gracefulSignal: "HUP",
+      pool: "fixed",
       reload: ["-s", "reload"],
     }],
   },
@@ -104,6 +107,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
       options: ["-d", "-D"],
       files: ["/etc/httpd/conf", "/etc/httpd/conf.d", "/etc/httpd/conf.modules.d"],
       gracefulSignal: "USR1",
+      pool: "elastic",
     }],
   },
   {
@@ -117,6 +121,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
       options: ["-d", "-D"],
       files: ["/etc/apache2"],
       gracefulSignal: "USR1",
+      pool: "elastic",
     }],
   },
   {
@@ -156,6 +161,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
       options: ["-C"],
       files: ["/etc/haproxy"],
       gracefulSignal: "USR2",
+      pool: "fixed",
       reloadLoss: "its runtime state, such as a server in maintenance; keep such settings in its " +
         "configuration file, or remove on_drain",
     }],

@@ -102,7 +102,7 @@ export const SUITES: readonly Suite[] = [
     tier: "ci",
     files: below(
       "system/hosts",
-      `setup_stateless deploy nmcli drain package unit_kinds power unit pcs
+      `setup_stateless deploy deploy_rejection nmcli drain package unit_kinds power unit pcs
       unit_scripts preflight_unit`,
     ),
     ...HOSTS,

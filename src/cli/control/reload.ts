@@ -1,25 +1,15 @@
 /**
  * `hb reload`: makes a service reload its own configuration through its agent, without a restart.
  */
-import {
-  actionTimeoutOf,
-  createOneOffOperation,
-  interpretAgentOutcome,
-} from "../../engine/executor/mod.ts";
-import {
-  formatAgentRef,
-  isVirtualIp,
-  type NodeName,
-  type ResourceConfig,
-} from "../../model/mod.ts";
+import { isVirtualIp } from "../../model/mod.ts";
 import { joinWithAnd } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
-import type { CliIo } from "../io.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
+import { describeUnverified, reloadAndVerify } from "./verified_reload.ts";
 
 export const reloadCommand: Command = {
   name: "reload",
@@ -27,6 +17,7 @@ export const reloadCommand: Command = {
   summary: "Reload a service on this node without restarting it",
   details:
     "hb calls the agent's reload action; for systemd:nginx, that is systemctl reload nginx.\n" +
+    "For nginx, httpd and HAProxy, it fails unless the server then starts new workers.\n" +
     "The resource must be running on this node. With --if-running, the command also succeeds\n" +
     "if it is not, so that one hook works on every node.\n\n" +
     "To make hb itself reload cluster.toml, run: systemctl reload hb",
@@ -82,29 +73,15 @@ export const reloadCommand: Command = {
       );
     }
     const start = io.now();
-    const problem = await reloadThroughAgent(resource, madeBy, io);
-    if (problem !== null) return cannot(problem);
+    const reload = await reloadAndVerify(resource, madeBy, io);
+    if (reload.kind === "rejected" || reload.kind === "failed") return cannot(reload.why);
     io.print(
       `${name} was reloaded on ${madeBy} after ${formatDurationAsMsOrSeconds(io.now() - start)}`,
     );
+    if (reload.kind === "unverified") io.print(describeUnverified(name, reload.why));
     if (others.length > 0) {
       io.print(`It runs on ${joinWithAnd(others)} too; run hb reload there`);
     }
     return ExitCode.done;
   },
 };
-
-/** Returns the agent's failure, or null. */
-export async function reloadThroughAgent(
-  resource: ResourceConfig,
-  node: NodeName,
-  io: CliIo,
-): Promise<string | null> {
-  const timeout = actionTimeoutOf(resource, "reload", new Map());
-  const operation = createOneOffOperation(resource, "reload", timeout);
-  const outcome = await io.runOperation(operation, io.agentHost(node));
-  const { verdict, text, reason } = interpretAgentOutcome(resource.agent, "reload", outcome);
-  return verdict === "done"
-    ? null
-    : `${formatAgentRef(resource.agent)} reported: ${reason || text}`;
-}

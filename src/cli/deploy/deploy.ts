@@ -24,8 +24,10 @@ export const deployCommand: Command = {
     "files are those in compare, and those that the server's configuration names. On one node\n" +
     "at a time, hb replaces them, runs the preflight, reloads the service if it runs there,\n" +
     "and awaits its health check. The active node is last.\n\n" +
-    "A failure restores that node's files and ends the command. If a node is offline or has\n" +
-    "newer files, hb deploys the rest and exits with status 1.\n\n" +
+    "A failure restores that node's files and ends the command. If the server or its check\n" +
+    "rejects the files, hb restores all nodes and sets your edits aside. If a node is offline\n" +
+    "or has newer files, hb deploys the rest and exits with status 1. If two nodes have\n" +
+    "changed the same file, it deploys nothing.\n\n" +
     "hb connects to the nodes by their names. Set another user or address in ~root/.ssh/config.",
   examples: [
     { args: "nginx --dry-run", purpose: "Show how the other nodes' files differ" },

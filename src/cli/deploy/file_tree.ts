@@ -175,7 +175,7 @@ export async function withContents(host: RootShellHost, entries: Entries): Promi
 }
 
 /** Runs a script that ends each field of its output with a NUL byte. */
-async function readFields(host: RootShellHost, script: string): Promise<string[]> {
+export async function readFields(host: RootShellHost, script: string): Promise<string[]> {
   const { status, stdout, stderr } = await runDetached(host, script);
   if (status !== 0) host.fail(`cannot read the files: ${stderr.trim() || `exit status ${status}`}`);
   return stdout.split("\0").slice(0, -1);

@@ -5,13 +5,12 @@
  */
 import { dirname } from "node:path";
 import { shellCommand } from "../../base/mod.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import { DEPLOYMENT_JOURNAL as JOURNAL } from "../../model/mod.ts";
+import { type RootShellHost, sh } from "../setup/host.ts";
 import { type Change, isSame, parentsFirst } from "./changes.ts";
 import { type Entry, readEntries, withContents } from "./file_tree.ts";
 import { KEPT_REVISIONS } from "./record.ts";
 import { FILE_FUNCTIONS, runDetached } from "./script.ts";
-
-const JOURNAL = "/var/lib/hb/deploy";
 
 export const RECOVERY = `To restore the old files, run there: sh ${JOURNAL}/restore`;
 
@@ -53,15 +52,25 @@ export class Journal {
     const present = await withContents(host, await readEntries(host, paths));
     const stale = this.#files.find(({ path, old }) => !isSame(old, present.get(path) ?? null));
     if (stale !== undefined) host.fail(`${stale.path} changed during the deployment`);
-    if (changes.length === 0) return;
-    await this.#run(this.#withDirectories("wanted", [
+    if (changes.length > 0) await this.#run(this.#installation());
+  }
+
+  /** Writes a script with which the administrator can make these changes later. */
+  async writeScript(path: string): Promise<void> {
+    const lock = [["set", "-e"], ["mkdir", JOURNAL], ["trap", `rm -r ${JOURNAL}`, "EXIT"]];
+    await this.host.run(sh`umask 077; mkdir -p ${dirname(path)}`);
+    await this.host.write(path, scriptOf([...lock, ...this.#installation()]), "600");
+  }
+
+  #installation(): readonly Call[] {
+    return this.#withDirectories("wanted", [
       ...this.#files.flatMap(({ wanted }, at) =>
         wanted ? [["stage", ...attributesOf(wanted), `${at}`, wanted.type, wanted.content]] : []
       ),
-      ["save", ...paths],
+      ["save", ...this.#files.map(({ path }) => path)],
       this.#flush,
       ...this.#files.map(({ path, wanted }, at) => [wanted ? "replace" : "remove", path, `${at}`]),
-    ]));
+    ]);
   }
 
   /** Copies the replaced files to `directory`, and prunes its older siblings. */

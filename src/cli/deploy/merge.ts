@@ -1,25 +1,23 @@
 /** Derives each node's changes and its next record, for a deployment or an undo. */
 import { isAheadOf, mergeVectors, type NodeName, type VersionVector } from "../../model/mod.ts";
 import { type Change, isSame, parentsFirst } from "./changes.ts";
+import { baseOf, differsFromBase, entryOf, hasOwnEdit, type NodeFiles, originOf } from "./edits.ts";
 import { type Entry, prefixesOf } from "./file_tree.ts";
 import { type DeploymentRecord, mergeRevisions, type Revision, type Version } from "./record.ts";
 import {
-  baseOf,
-  entryOf,
   type Exception,
-  isEdited,
   isLocal,
   judge,
-  type NodeFiles,
   type Options,
   type Peer,
   type Source,
+  withPartners,
 } from "./verdict.ts";
 
 export interface NodePlan {
   readonly node: NodeFiles;
   readonly changes: readonly Change[];
-  /** The changes that are already on the node's disk, such as the administrator's. */
+  /** The changes that are already on the node's disk, and that a rejection sets aside. */
   readonly edits: readonly Change[];
   readonly kept: ReadonlyMap<string, Exception>;
   readonly record: DeploymentRecord;
@@ -70,6 +68,7 @@ export function planMerge(
 ): readonly NodePlan[] {
   const [own, others] = [new Draft(source), peers.map((peer) => new Draft(peer))];
   const before: Record<string, Entry | null> = {};
+  const adopted = new Set<string>();
   let hasNews = false;
   for (const path of new Set([...source.selected, ...peers.flatMap(({ extras }) => [...extras])])) {
     const [entry, base] = [entryOf(source, path), baseOf(source, path)];
@@ -81,28 +80,36 @@ export function planMerge(
       }
     }
     const followers = others.filter(({ kept }) => !kept.has(path));
+    // A new version here would look like a deployment that the peers have missed.
+    const isOutdated = others.length > 0 && others.every(({ kept }) => kept.get(path) === "newer");
+    if (isOutdated && base !== undefined) continue;
     const receivers = followers.filter(({ node }) => !isSame(entry, entryOf(node, path)));
     // A receiver that merely catches up has an older version, or no record at all.
     const overruled = receivers.find(({ node }) =>
-      base === undefined || isEdited(node, path) ||
+      base === undefined || hasOwnEdit(node, source, path) ||
       isAheadOf(baseOf(node, path)?.vector ?? {}, base.vector)
     );
-    const isNew = overruled !== undefined || isEdited(source, path) ||
-      isFirstVersion(path, own, others);
+    const origin = originOf(source, peers, path);
+    const isNew = overruled !== undefined || origin !== undefined ||
+      differsFromBase(source, path) || isFirstVersion(path, own, others);
     hasNews ||= isNew;
     const vectors = [own, ...followers].map((one) => one.vectorOf(path));
     const vector = mergeVectors([...vectors, isNew ? { [source.name]: stamp } : {}]);
-    const previous = isEdited(source, path)
-      ? base?.entry
-      : overruled && entryOf(overruled.node, path);
-    const isShared = !others.some(({ kept }) => kept.get(path) === "local");
-    if (previous !== undefined && isShared) before[path] = previous;
+    const previous = origin === undefined ? replacedOn(overruled?.node, source, path) : origin;
+    const isLocalFile = others.some(({ kept }) => kept.get(path) === "local");
+    if (previous !== undefined && !isLocalFile) before[path] = previous;
+    const common = origin === undefined ? entry : origin;
+    const deployed = [source, ...peers].flatMap((node) => baseOf(node, path) ?? []);
+    if (base && !deployed.some((one) => isSame(one.entry, common))) adopted.add(path);
+    // The source's clients already depend on an edit that its server has loaded.
+    const isInUse = withPartners(path, source).every((one) => source.loaded.has(one));
+    // Without a base, the origin of a local file is the peer's own version.
+    const isRevertible = origin !== undefined && !(isLocalFile && base === undefined);
     for (const one of [own, ...followers]) {
       one.versions[path] = { entry, vector };
       one.put(path, entry);
-      const old = baseOf(one.node, path) ?? { entry: previous };
-      if (!one.changes.has(path) && old.entry !== undefined && !isSame(old.entry, entry)) {
-        one.edits.push({ path, old: one.fitted(old.entry), wanted: entry });
+      if (isRevertible && !isInUse && !one.changes.has(path)) {
+        one.edits.push({ path, old: one.fitted(origin), wanted: entry });
       }
     }
     for (const one of entry === null ? [] : receivers) {
@@ -111,12 +118,32 @@ export function planMerge(
     }
   }
   const revision = { stamp, by: source.name, before, isUndone: false };
+  const earlier = [source, ...peers].flatMap(({ record }) => record.revisions);
   return finish(
     [own, ...others],
     hasNews ? { [source.name]: stamp } : {},
-    Object.keys(before).length > 0 ? [revision] : [],
+    [
+      ...earlier.map((one) => without(adopted, one)),
+      ...Object.keys(before).length > 0 ? [revision] : [],
+    ],
   );
 }
+
+/** The peer's version that this deployment overrules, unless that may be its package's default. */
+function replacedOn(
+  peer: Peer | undefined,
+  source: Source,
+  path: string,
+): Entry | null | undefined {
+  const isKnown = peer && (baseOf(peer, path) !== undefined || hasOwnEdit(peer, source, path));
+  return isKnown ? entryOf(peer, path) : undefined;
+}
+
+/** An undo of an earlier deployment must spare the files that another tool has changed since. */
+const without = (paths: ReadonlySet<string>, revision: Revision): Revision => ({
+  ...revision,
+  before: Object.fromEntries(Object.entries(revision.before).filter(([path]) => !paths.has(path))),
+});
 
 /**
  * True if no deployment has decided on the path yet, so this node's entry becomes the reference.

@@ -23,6 +23,7 @@ const AFTER_SECRET_WORD =
 const RANDOM_WORD = /\$\w{1,5}\$\S+|\{S?SHA\}\S+|(?<![\w+=])(?=[a-z_+=]*\d)[\w+=]{20,}/gi;
 
 const EXCEPTIONS: Readonly<Record<Exception, ((path: string) => string) | null>> = {
+  conflict: (path) => `conflict in ${path} (changed there and here; --force --dry-run shows how)`,
   newer: (path) => `keep ${path} (changed there; --force would replace it)`,
   unlisted: (path) => `keep ${path} (not in compare; --force would replace it)`,
   removed: (path) => `omit ${path} (removed there; --force would bring it back)`,

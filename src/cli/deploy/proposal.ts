@@ -4,18 +4,21 @@ import { formatEventTime } from "../inspect/event_file.ts";
 import type { CliIo } from "../io.ts";
 import { abortSetup, runAllAndAggregateSetupErrors } from "../setup/failure.ts";
 import type { RootShellHost } from "../setup/host.ts";
-import { prefixesOf } from "./file_tree.ts";
+import { differsFromBase } from "./edits.ts";
+import { prefixesOf, readEntries } from "./file_tree.ts";
 import { type NodePlan, planMerge, planUndo } from "./merge.ts";
 import { type DeploymentRecord, mergeRevisions, readAttempts, readRecord } from "./record.ts";
 import { runPreflight, type Service } from "./service.ts";
 import { readNodeFiles, surveyNodes } from "./survey.ts";
-import { type Exception, isEdited, type Options } from "./verdict.ts";
+import type { Exception, Options } from "./verdict.ts";
 
 export interface Proposal {
   readonly stamp: number;
   readonly plans: readonly NodePlan[];
   /** Describes the files that are left behind. hb deploys the others, but reports no success. */
   readonly problems: readonly string[];
+  /** Describes the files that two nodes have changed differently. hb then deploys nothing. */
+  readonly conflicts: readonly string[];
 }
 
 type Propose = (
@@ -35,27 +38,35 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
   await runPreflight(own, service);
   const stamp = nextStamp([source, ...peers].map(({ record }) => record), source.attempts, io);
   const plans = planMerge(source, peers, stamp, options);
-  const problems = plans.flatMap(({ node: { name }, kept }) => {
-    const keptAs = (why: Exception) => [...kept.keys()].filter((path) => kept.get(path) === why);
-    return [
-      ...problemOf(
-        `Newer files on ${name}`,
-        keptAs("newer"),
-        `To keep them, run hb deploy ${resource.id} there. To replace them, add --force`,
-      ),
-      ...problemOf(
-        `Files outside compare differ on ${name}`,
-        keptAs("unlisted"),
-        "The configuration names them. Add them to compare or compare_exclude, or add --force",
-      ),
-    ];
-  });
+  const describe = (why: Exception, title: string, remedy: string): readonly string[] =>
+    plans.flatMap(({ node: { name }, kept }) =>
+      problemOf(
+        `${title} ${name}`,
+        [...kept.keys()].filter((path) => kept.get(path) === why),
+        remedy,
+      )
+    );
+  const conflicts = describe(
+    "conflict",
+    `Conflicting changes on ${own.name} and`,
+    `Merge the two versions on one node, and run there: hb deploy ${resource.id} --force`,
+  );
+  const newer = describe(
+    "newer",
+    "Newer files on",
+    `To keep them, run hb deploy ${resource.id} there. To replace them, add --force`,
+  );
+  const unlisted = describe(
+    "unlisted",
+    "Files outside compare differ on",
+    "The configuration names them. Add them to compare or compare_exclude, or add --force",
+  );
   const untrusted = problemOf(
     "Files outside compare differ",
     survey.untrusted,
     "A file that another user can change names them. Add them to compare or compare_exclude",
   );
-  return { stamp, plans, problems: [...problems, ...untrusted] };
+  return { stamp, plans, problems: [...newer, ...unlisted, ...untrusted], conflicts };
 };
 
 export const proposeUndo: Propose = async (own, others, { resource, config }, options, io) => {
@@ -72,19 +83,20 @@ export const proposeUndo: Propose = async (own, others, { resource, config }, op
   const paths = Object.keys(revision.before).flatMap(prefixesOf);
   const nodes = await runAllAndAggregateSetupErrors(
     read,
-    ({ host, record }) => readNodeFiles(host, paths, record, config),
+    async ({ host, record }) =>
+      readNodeFiles(host, await readEntries(host, paths), record, resource, config),
   );
   const stamp = nextStamp(records, await readAttempts(own, resource.id), io);
   const plans = planUndo(revision, nodes, own.name, stamp);
   const edited = plans.flatMap(({ node, changes }) =>
     problemOf(
       `Newer files on ${node.name}`,
-      changes.map(({ path }) => path).filter((path) => isEdited(node, path)),
+      changes.map(({ path }) => path).filter((path) => differsFromBase(node, path)),
       "They were edited after the deployment. To replace them, add --force",
     )
   );
   if (edited.length > 0 && !options.isForced) abortSetup(edited.join("\n"));
-  return { stamp, plans, problems: [] };
+  return { stamp, plans, problems: [], conflicts: [] };
 };
 
 const problemOf = (title: string, paths: readonly string[], remedy: string): readonly string[] =>

@@ -84,11 +84,16 @@ export async function noteAttempt(
   await host.write(`${deploymentDirectoryOf(id)}/attempts`, stamps.join(" "), "600");
 }
 
-/** Returns the last few revisions. One that any node knows as undone stays undone. */
+const byPathCount = (one: Revision, other: Revision): number =>
+  Object.keys(one.before).length - Object.keys(other.before).length;
+
+/** Returns the last few revisions. A copy that is undone or has lost paths is the later one. */
 export function mergeRevisions(revisions: readonly Revision[]): readonly Revision[] {
   let room = MAX_REVISION_BYTES;
   return [...Map.groupBy(revisions, ({ stamp, by }) => `${stamp} ${by}`).values()]
-    .flatMap((copies) => copies.find(({ isUndone }) => isUndone) ?? copies.slice(0, 1))
+    .flatMap((copies) =>
+      copies.find(({ isUndone }) => isUndone) ?? copies.toSorted(byPathCount).slice(0, 1)
+    )
     .sort((one, other) => other.stamp - one.stamp).slice(0, KEPT_REVISIONS)
     .filter((revision, at) => (room -= JSON.stringify(revision).length) >= 0 || at === 0);
 }

@@ -8,14 +8,20 @@ import type { RootShellHost } from "../setup/host.ts";
 import type { SetupPlan, SetupStep } from "../setup/procedure.ts";
 import { fetchClusterStatusViaHost } from "../setup/verify.ts";
 import { inverseOf } from "./changes.ts";
-import { RECOVERY, refuseOpenJournal } from "./journal.ts";
+import { Journal, RECOVERY, refuseOpenJournal } from "./journal.ts";
 import type { NodePlan } from "./merge.ts";
 import { describePlan } from "./preview.ts";
 import { proposeDeployment, proposeUndo } from "./proposal.ts";
 import { noteAttempt } from "./record.ts";
 import { requestTransaction } from "./remote.ts";
 import type { Service } from "./service.ts";
-import { copiesDirectoryOf, type Reply, type Request, Transaction } from "./transaction.ts";
+import {
+  copiesDirectoryOf,
+  reapplyScriptOf,
+  type Reply,
+  type Request,
+  Transaction,
+} from "./transaction.ts";
 
 export async function planRollout(
   service: Service,
@@ -33,7 +39,7 @@ export async function planRollout(
   });
   const { flags } = given;
   const [isUndo, reloads] = [flags.has("undo"), !flags.has("no-reload")];
-  const { stamp, plans, problems } = await (isUndo ? proposeUndo : proposeDeployment)(
+  const { stamp, plans, problems, conflicts } = await (isUndo ? proposeUndo : proposeDeployment)(
     hostOf(by, hosts),
     hosts.filter(({ name }) => name !== by),
     service,
@@ -42,6 +48,10 @@ export async function planRollout(
   );
   for (const plan of plans.filter(({ node }) => isUndo || node.name !== by)) {
     io.tabulate(describePlan(plan, plans.map(({ node }) => node.present)));
+  }
+  if (conflicts.length > 0) {
+    if (!flags.has("dry-run")) abortSetup(conflicts.join("\n"));
+    io.printError(conflicts.map((one) => `Warning: ${one}`));
   }
   const rollout = new Rollout(service, hosts, { format: 1, stamp, by, isUndo, reloads }, given, io);
   const steps = plans.toSorted((one, other) => rankOf(one, service) - rankOf(other, service))
@@ -66,11 +76,14 @@ const hostOf = (node: NodeName, hosts: readonly RootShellHost[]): RootShellHost 
   hosts.find(({ name }) => name === node) as RootShellHost;
 
 type Work = Pick<Request, "changes" | "edits" | "record">;
+type State = Reply["outcome"] | "rejected" | "unknown";
 
 class Rollout {
   /** Describes the files that each node has now. */
   readonly states = new Map<NodeName, string>();
   readonly #done: NodePlan[] = [];
+  /** This node's plan, until its turn begins. */
+  #waiting: NodePlan | null = null;
 
   constructor(
     private readonly service: Service,
@@ -84,6 +97,7 @@ class Rollout {
     const { id, preflight, check } = this.service.resource;
     const count = plan.changes.length;
     this.#note(plan, "restored");
+    if (plan.node.name === this.common.by) this.#waiting = plan;
     const actions = [
       ...count === 0 ? [] : [`change ${countWithNoun(count, "file")}`],
       ...preflight === undefined ? [] : ["run the preflight"],
@@ -99,30 +113,45 @@ class Rollout {
     if (this.#done.length === 0) {
       await noteAttempt(hostOf(by, this.hosts), this.service.resource.id, stamp);
     }
-    const { outcome, failed, lines } = await this.#request(plan, plan, this.common.isUndo);
-    this.#note(plan, outcome);
-    if (failed === "health check") {
-      for (const earlier of this.#done.toReversed()) await this.#revert(earlier);
-    }
+    if (plan === this.#waiting) this.#waiting = null;
+    const { changes, edits, record } = plan;
+    const reply = await this.#request(plan, { changes, edits, record });
+    const { outcome, failed, lines, isRejected = failed === "health check" } = reply;
+    const keepsFiles = isRejected && outcome === "restored" && changes.length === 0;
+    this.#note(plan, keepsFiles ? "rejected" : outcome);
+    if (isRejected) await this.#revertAll();
     if (failed !== null) abortSetup(lines.join("\n"));
     this.#print(lines);
     this.#done.push(plan);
   }
 
-  /** A standby that could not run the check must not keep the failing files for a failover. */
-  async #revert(plan: NodePlan): Promise<void> {
-    this.io.print(`Restoring the old files on ${plan.node.name}`);
-    const changes = [...plan.changes, ...plan.edits].map(inverseOf);
-    const work = { changes, edits: [], record: plan.node.record };
-    const { outcome, failed, lines } = await this.#request(plan, work, true);
-    this.#note(plan, failed === null ? "reverted" : outcome === "damaged" ? outcome : "done");
+  /** A failover, or a reload such as logrotate's, would load the rejected files on another node. */
+  async #revertAll(): Promise<void> {
+    const own = this.#waiting;
+    if (own !== null && own.edits.length > 0) await this.#revert({ ...own, changes: [] }, false);
+    else if (own?.changes.length === 0) this.#note(own, "rejected");
+    for (const earlier of this.#done.toReversed()) await this.#revert(earlier, true);
+  }
+
+  async #revert(plan: NodePlan, reloads: boolean): Promise<void> {
+    const { node: { name, record }, edits } = plan;
+    const changes = [...plan.changes, ...edits].map(inverseOf);
+    this.io.print(`Restoring the old files on ${name}`);
+    if (edits.length > 0) {
+      const script = reapplyScriptOf(this.service, this.common.stamp);
+      await new Journal(hostOf(name, this.hosts), edits).writeScript(script);
+    }
+    const work = { changes, edits: [], record, reloads, isUndo: true };
+    const { outcome, failed, lines } = await this.#request(plan, work);
+    const isReverted = failed === null && changes.length > 0;
+    this.#note(plan, isReverted ? "reverted" : outcome === "damaged" ? outcome : "rejected");
     this.#print(lines);
   }
 
-  async #request(plan: NodePlan, work: Work, isUndo: boolean): Promise<Reply> {
+  async #request(plan: NodePlan, work: Work & Partial<Request>): Promise<Reply> {
     this.#note(plan, "unknown");
-    const [{ service, given, io }, { changes, edits, record }] = [this, work];
-    const request = { ...this.common, isUndo, changes, edits, record };
+    const { service, given, io } = this;
+    const request = { ...this.common, ...work };
     const host = hostOf(plan.node.name, this.hosts);
     const reply = await requestTransaction(host, service.resource.id, request);
     if (reply !== null) return reply;
@@ -136,17 +165,21 @@ class Rollout {
     for (const line of lines.flatMap((one) => one.split("\n"))) this.io.print(`  ${line}`);
   }
 
-  #note({ node, changes, edits, kept }: NodePlan, outcome: Reply["outcome"] | "unknown"): void {
+  #note({ node, changes, edits, kept }: NodePlan, outcome: State): void {
     const count = [...kept.values()].filter((why) => why !== "ignored").length;
     const fresh = `new files${
       count === 0 ? "" : `, but ${countWithNoun(count, "difference")} kept`
     }`;
     const copies = copiesDirectoryOf(this.service, this.common.stamp);
+    const script = reapplyScriptOf(this.service, this.common.stamp);
     const states = {
       done: fresh,
       inconclusive: `${fresh}, untested, because the preflight cannot pass on a standby`,
       restored: changes.length === 0 ? "new files, not reloaded" : "old files",
-      reverted: edits.length === 0 ? "old files" : `old files. Your edits are in ${copies}`,
+      reverted: edits.length === 0
+        ? "old files"
+        : `old files. Your edits are in ${copies}. To get them back, run: sh ${script}`,
+      rejected: "rejected files. Correct them before the next reload or restart",
       damaged: `a mixture of old and new files. ${RECOVERY}`,
       unknown: "unknown. It keeps the new files only if they pass; see hb deploy --dry-run",
     };

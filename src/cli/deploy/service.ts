@@ -16,7 +16,7 @@ import {
 } from "../../model/mod.ts";
 import { possiblyActiveNodesOf, type StatusDocument } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { reloadThroughAgent } from "../control/reload.ts";
+import { type Reload, reloadAndVerify } from "../control/verified_reload.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
 import { type RootShellHost, sh } from "../setup/host.ts";
@@ -64,31 +64,38 @@ export async function runPreflight(
   return isExpected ? failure : host.fail(failure);
 }
 
-/** Returns false if the service is stopped. One that only fails its check is reloaded too. */
+/** Returns null if the service is stopped. One that only fails its check is reloaded too. */
 export async function reloadIfRunning(
   host: RootShellHost,
   { resource }: Service,
   given: ParsedArgs,
   io: CliIo,
-): Promise<boolean> {
+): Promise<Reload | null> {
   for (const end = io.now() + TRANSITION_LIMIT;; await io.pause(POLL)) {
     const status = await fetchDaemonStatus(given, io);
     if (!status.ok) host.fail(status.problem.text);
     const reports = resolveResourceOperand(resource.id, status.value)?.resources
       .flatMap(({ on }) => on).filter(({ node }) => node === host.name) ?? [];
     const live = reports.filter(({ state, busy }) => state !== "stopped" || busy !== null);
-    if (reports.length > 0 && live.length === 0) return false;
+    if (reports.length > 0 && live.length === 0) return null;
     const isSettled = live.some(({ state, busy }) => state === "started" && busy === null);
     const isRunning = isSettled ||
       live.some(({ busy, check }) => busy !== "stop" && check !== undefined);
-    const problem = !isRunning
-      ? "it is neither running nor stopped; see hb status"
-      : host.name === status.value.madeBy
-      ? await reloadThroughAgent(resource, host.name, io)
-      : await host.run(sh`setsid -w hb reload ${resource.id} --if-running`).then(() => null);
-    if (problem === null) return true;
-    if (isSettled || io.now() >= end) host.fail(`cannot reload ${resource.id}: ${problem}`);
+    if (!isRunning) {
+      if (io.now() < end) continue;
+      host.fail(`cannot reload ${resource.id}: it is neither running nor stopped; see hb status`);
+    }
+    if (host.name !== status.value.madeBy) return await reloadRemotely(host, resource);
+    const reload = await reloadAndVerify(resource, host.name, io);
+    if (reload.kind !== "failed" || isSettled || io.now() >= end) return reload;
   }
+}
+
+async function reloadRemotely(host: RootShellHost, { id }: ResourceConfig): Promise<Reload> {
+  const { status, stderr } = await host.shell.run(sh`setsid -w hb reload ${id} --if-running`);
+  return status === 0
+    ? { kind: "unverified", why: `${host.name} has an older hb` }
+    : { kind: "failed", why: stderr.trim() };
 }
 
 /**

@@ -1,17 +1,26 @@
 /** Reads the files and the records of the nodes, without changing them. */
 import { dirname } from "node:path";
 import { clusterMountsLazily } from "../../daemon/mod.ts";
-import { type FileSelection, hashFiles } from "../../host/mod.ts";
-import type { ClusterConfig, ResourceConfig } from "../../model/mod.ts";
+import { type FileSelection, findUnloaded, hashFiles } from "../../host/mod.ts";
+import { CERTBOT_BOOKKEEPING, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
 import { runAllAndAggregateSetupErrors } from "../setup/failure.ts";
 import type { RootShellHost } from "../setup/host.ts";
 import { readAddresses } from "../setup/inventory.ts";
 import { configuredVirtualIps } from "../setup/services.ts";
 import { readServerCommand } from "../setup/server_command.ts";
-import { type Entry, prefixesOf, readEntries, readFileTree, withContents } from "./file_tree.ts";
+import type { NodeFiles } from "./edits.ts";
+import {
+  type Entries,
+  type Entry,
+  prefixesOf,
+  readEntries,
+  readFileTree,
+  withContents,
+} from "./file_tree.ts";
 import { findNamedFiles, isKnownServer, isWithin } from "./named_files.ts";
 import { type DeploymentRecord, readAttempts, readRecord } from "./record.ts";
-import type { NodeFiles, Peer, Source } from "./verdict.ts";
+import { readShared } from "./shared.ts";
+import { certbotDirectoryOf, type Peer, type Source } from "./verdict.ts";
 
 export interface Survey {
   readonly source: Source;
@@ -49,23 +58,28 @@ export async function surveyNodes(
   const record = await readRecord(own, id);
   const deployed = Object.keys(record.versions).filter((path) => record.versions[path]?.entry);
   const remaining = await readEntries(own, deployed);
-  const source: Source = {
-    name: own.name,
-    present: await withContents(own, tree.entries),
-    record,
-    addresses: await readOwnAddresses(own, config),
-    selected: new Set([...tree.selected, ...deployed.filter((path) => !remaining.has(path))]),
-    unlisted: tree.selected.difference(core.selected),
-    pairs,
-    attempts: await readAttempts(own, id),
-  };
+  const selected = new Set([...tree.selected, ...deployed.filter((path) => !remaining.has(path))]);
   const extras = await runAllAndAggregateSetupErrors(
     others,
     (host) => findExtras(own, tree.selected, host, selection),
   );
-  const paths = [...tree.entries.keys(), ...source.selected, ...extras.flat()];
+  const paths = [...tree.entries.keys(), ...selected, ...extras.flat()];
+  const source: Source = {
+    ...await readNodeFiles(own, tree.entries, record, resource, config),
+    selected,
+    unlisted: tree.selected.difference(core.selected),
+    pairs,
+    attempts: await readAttempts(own, id),
+    loaded: await findLoaded(own, resource, paths, tree.entries),
+  };
   const peers = await runAllAndAggregateSetupErrors([...others.entries()], async ([at, host]) => {
-    const peer = await readNodeFiles(host, paths, await readRecord(host, id), config);
+    const peer = await readNodeFiles(
+      host,
+      await readEntries(host, paths),
+      await readRecord(host, id),
+      resource,
+      config,
+    );
     refuseOtherTypes(host, peer, source);
     return { ...peer, extras: new Set(extras[at]) };
   });
@@ -82,17 +96,41 @@ export async function surveyNodes(
   };
 }
 
-export const readNodeFiles = async (
+export async function readNodeFiles(
   host: RootShellHost,
-  paths: readonly string[],
+  entries: Entries,
   record: DeploymentRecord,
+  { id, compare = [] }: ResourceConfig,
   config: ClusterConfig,
-): Promise<NodeFiles> => ({
-  name: host.name,
-  present: await withContents(host, await readEntries(host, paths)),
-  record,
-  addresses: await readOwnAddresses(host, config),
-});
+): Promise<NodeFiles> {
+  const peers = config.nodes.map(({ name }) => name).filter((name) => name !== host.name);
+  return {
+    name: host.name,
+    present: await withContents(host, entries),
+    record,
+    shared: await readShared(host, id, peers),
+    isCompared: (path) =>
+      compare.some((root) => isWithin(path, root)) &&
+      !CERTBOT_BOOKKEEPING.includes(certbotDirectoryOf(path)),
+    addresses: await readOwnAddresses(host, config),
+  };
+}
+
+/** A removed path has the change time of its directory. */
+async function findLoaded(
+  host: RootShellHost,
+  { agent }: ResourceConfig,
+  paths: readonly string[],
+  present: Entries,
+): Promise<ReadonlySet<string>> {
+  const unloaded = await findUnloaded(agent, [...present.keys()], "entries", host.runUtility);
+  if (unloaded === null) return new Set();
+  return new Set(
+    paths.filter((path) =>
+      !unloaded.includes(prefixesOf(path).findLast((one) => present.has(one)) ?? path)
+    ),
+  );
+}
 
 const readOwnAddresses = async (
   host: RootShellHost,

@@ -19,6 +19,7 @@ import {
 } from "../../model/mod.ts";
 import { DEPLOYMENT_URL_PATH, possiblyActiveNodesOf } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
+import { describeUnverified, type Reload } from "../control/verified_reload.ts";
 import { postToDaemon } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
 import { SetupAbortedError } from "../setup/failure.ts";
@@ -35,7 +36,7 @@ export const REQUEST_SCHEMA = v.object({
   isUndo: v.boolean(),
   reloads: v.boolean(),
   changes: v.array(CHANGE_SCHEMA),
-  /** The changes that are already on the disk. Only a failed health check reverts them. */
+  /** The changes that are already on the disk. Only a rejection reverts them. */
   edits: v.array(CHANGE_SCHEMA),
   record: RECORD_SCHEMA,
 });
@@ -45,6 +46,8 @@ export const REPLY_SCHEMA = v.object({
   /** `restored` keeps the node's own edits, and `reverted` does not. */
   outcome: v.picklist(["done", "inconclusive", "restored", "reverted", "damaged"]),
   failed: DEPLOYMENT_REPORT_SCHEMA.entries.failed,
+  /** The server or its health check has shown that the files are at fault. 0.6.0 omits it. */
+  isRejected: v.optional(v.boolean()),
   lines: v.array(v.string()),
 });
 export interface Reply extends Infer<typeof REPLY_SCHEMA> {}
@@ -55,10 +58,15 @@ const SWITCH_TIME: Millis = 2000;
 export const copiesDirectoryOf = ({ resource }: Service, stamp: number): string =>
   `${deploymentDirectoryOf(resource.id)}/replaced/${stamp}`;
 
+/** The script that brings back the edits which a rejection has set aside. */
+export const reapplyScriptOf = (service: Service, stamp: number): string =>
+  `${copiesDirectoryOf(service, stamp)}/reapply`;
+
 export class Transaction {
   readonly #lines: string[] = [];
   #step: NonNullable<DeploymentReport["failed"]> = "copy";
-  #mayHaveLoaded = false;
+  #reloaded: Reload["kind"] | null = null;
+  #isRejected = false;
 
   constructor(
     private readonly host: RootShellHost,
@@ -74,7 +82,7 @@ export class Transaction {
     const failed = success === null ? this.#step : null;
     const outcome = success ?? await this.#rollBack(journal);
     if (this.host.name === this.service.status.madeBy) await this.#report(failed);
-    return { outcome, failed, lines: this.#lines };
+    return { outcome, failed, isRejected: this.#isRejected, lines: this.#lines };
   }
 
   async #deploy(journal: Journal): Promise<Reply["outcome"]> {
@@ -99,12 +107,17 @@ export class Transaction {
 
   async #reload(): Promise<boolean> {
     const { host, service, given, io } = this;
-    [this.#step, this.#mayHaveLoaded] = ["reload", true];
-    const runs = await reloadIfRunning(host, service, given, io);
-    this.#lines.push(
-      `${service.resource.id} ${runs ? "was reloaded" : "is stopped"} on ${host.name}`,
-    );
-    return runs;
+    const { id } = service.resource;
+    this.#step = "reload";
+    const reload = await reloadIfRunning(host, service, given, io);
+    this.#reloaded = reload?.kind ?? null;
+    this.#isRejected = reload?.kind === "rejected";
+    if (reload?.kind === "rejected" || reload?.kind === "failed") {
+      host.fail(`cannot reload ${id}: ${reload.why}`);
+    }
+    this.#lines.push(`${id} ${reload ? "was reloaded" : "is stopped"} on ${host.name}`);
+    if (reload?.kind === "unverified") this.#lines.push(describeUnverified(id, reload.why));
+    return reload !== null;
   }
 
   /** A check that failed before the deployment cannot reject it, because it may be the repair. */
@@ -115,6 +128,7 @@ export class Transaction {
     if (result === null) return;
     const { verdict, detail } = result;
     if (verdict !== "passed" && hasPassed) {
+      this.#isRejected = true;
       this.host.fail(`the health check passed before the reload, but no longer does: ${detail}`);
     }
     this.#lines.push(
@@ -127,30 +141,41 @@ export class Transaction {
   }
 
   async #rollBack(journal: Journal): Promise<Reply["outcome"]> {
-    const { host, service, request: { changes, edits, stamp } } = this;
+    const { changes, edits } = this.request;
     if (!await journal.restore()) return "damaged";
-    let outcome: Reply["outcome"] = "restored";
-    if (this.#step === "health check" && edits.length > 0) {
-      const revert = new Journal(host, edits.map(inverseOf));
-      outcome = await this.#attempt(async () => {
-        await revert.install();
-        await revert.keepCopies(copiesDirectoryOf(service, stamp));
-        await revert.close();
-        return "reverted" as const;
-      }) ?? (await revert.restore() ? "restored" : "damaged");
-    }
-    if (!this.#mayHaveLoaded || outcome === "damaged") return outcome;
-    if (changes.length === 0 && outcome === "restored") {
-      this.#lines.push("hb did not restore any file on this node");
-      return outcome;
-    }
-    // Even a failed reload may have loaded some of the new files.
-    const isLoaded = await this.#attempt(async () =>
-      await runPreflight(host, service) === null &&
-      await reloadIfRunning(host, service, this.given, this.io)
+    if (this.#reloaded === null) return "restored";
+    const areFilesSuspect = this.#isRejected || this.#reloaded === "failed";
+    if (edits.length > 0 && areFilesSuspect) return await this.#setEditsAside();
+    if (changes.length > 0) await this.#reloadOldFiles();
+    else this.#lines.push("hb did not restore any file on this node");
+    return "restored";
+  }
+
+  /** The edits return if the old files show that the service cannot reload at all. */
+  async #setEditsAside(): Promise<Reply["outcome"]> {
+    const { host, service, request: { edits, stamp } } = this;
+    const revert = new Journal(host, edits.map(inverseOf));
+    const isReverted = await this.#attempt(async () => {
+      await revert.install();
+      await this.#reloadOldFiles();
+      if (!this.#isRejected) return false;
+      await new Journal(host, edits).writeScript(reapplyScriptOf(service, stamp));
+      await revert.keepCopies(copiesDirectoryOf(service, stamp));
+      await revert.close();
+      return true;
+    });
+    return isReverted ? "reverted" : await revert.restore() ? "restored" : "damaged";
+  }
+
+  /** Even a failed reload may have loaded some of the new files. */
+  async #reloadOldFiles(): Promise<void> {
+    const { host, service, given, io } = this;
+    const reload = await this.#attempt(async () =>
+      await runPreflight(host, service) === null ? reloadIfRunning(host, service, given, io) : null
     );
+    const isLoaded = reload?.kind === "loaded" || reload?.kind === "unverified";
+    if (isLoaded && this.#reloaded === "failed") this.#isRejected = true;
     this.#lines.push(`the service was ${isLoaded ? "" : "not "}reloaded with the old files`);
-    return outcome;
   }
 
   /** Returns null after a failure, and keeps its message. */

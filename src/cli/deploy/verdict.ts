@@ -1,32 +1,28 @@
 /**
- * Decides whether a file of this node replaces that of a peer.
- *
- * Two trees show that a file differs, but not which side is newer. Times do not either: the stock
- * files of a replacement host are the youngest. Each side is therefore compared with its *base*,
- * the version that was last deployed there. A peer's file is newer if it was edited since, or if its
- * base includes a deployment that this node missed.
+ * Decides whether a file of this node replaces that of a peer. A peer's file is *newer* if it is
+ * the peer's own edit, or comes from a deployment that this node missed. If this node has changed
+ * the file too, that is a *conflict*.
  */
 import { Buffer } from "node:buffer";
-import { CERTBOT_BOOKKEEPING, isAheadOf, type NodeName } from "../../model/mod.ts";
+import { CERTBOT_BOOKKEEPING, isAheadOf } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
-import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
-import type { DeploymentRecord, Version } from "./record.ts";
+import {
+  baseOf,
+  type Deployer,
+  descendsFrom,
+  entryOf,
+  hasOwnEdit,
+  type NodeFiles,
+} from "./edits.ts";
 
-export interface NodeFiles {
-  readonly name: NodeName;
-  readonly present: Entries;
-  readonly record: DeploymentRecord;
-  /** The host's own IP addresses, without virtual IPs. */
-  readonly addresses: readonly string[];
-}
-
-export interface Source extends NodeFiles {
+export interface Source extends Deployer {
   readonly selected: ReadonlySet<string>;
   /** The selected files that only the server's configuration names. They may differ on purpose. */
   readonly unlisted: ReadonlySet<string>;
   /** Each private key with its certificate. */
   readonly pairs: readonly (readonly string[])[];
-  readonly attempts: readonly number[];
+  /** The paths that have not changed since the running server loaded its files. */
+  readonly loaded: ReadonlySet<string>;
 }
 
 export interface Peer extends NodeFiles {
@@ -40,51 +36,63 @@ export interface Options {
 }
 
 /** Why a peer keeps its own version of a file. */
-export type Exception = "newer" | "unlisted" | "removed" | "extra" | "local" | "ignored";
+export type Exception =
+  | "conflict"
+  | "newer"
+  | "unlisted"
+  | "removed"
+  | "extra"
+  | "local"
+  | "ignored";
 export type Verdict = "equal" | "send" | Exception;
 
-export const entryOf = ({ present }: NodeFiles, path: string): Entry | null =>
-  present.get(path) ?? null;
+/** Returns the path, with the key or certificate that belongs to it. */
+export const withPartners = (path: string, { pairs }: Source): readonly string[] => [
+  ...new Set([path, ...pairs.filter((pair) => pair.includes(path)).flat()]),
+];
 
-/** Undefined if no deployment has covered the path on this node. */
-export const baseOf = ({ record: { versions } }: NodeFiles, path: string): Version | undefined =>
-  versions[path] ??
-    (prefixesOf(path).some((one) => one in versions) ? { entry: null, vector: {} } : undefined);
-
-export function isEdited(node: NodeFiles, path: string): boolean {
-  const base = baseOf(node, path);
-  return base !== undefined && !isSame(base.entry, entryOf(node, path));
-}
+export const certbotDirectoryOf = (path: string): string =>
+  /\/letsencrypt\/(\w+)\//.exec(path)?.[1] ?? "";
 
 /** A peer keeps a key and its certificate together, because a mixed pair can pass the preflight. */
 export function judge(path: string, source: Source, peer: Peer, options: Options): Verdict {
-  const verdict = judgeFile(path, source, peer, options);
-  if (verdict !== "send") return verdict;
-  return source.pairs.filter((pair) => pair.includes(path)).flat()
+  const own = judgeFile(path, source, peer, options);
+  const verdict = own !== "send" ? own : withPartners(path, source)
     .map((one) => judgeFile(one, source, peer, options))
-    .find((one) => one === "newer" || one === "unlisted") ?? verdict;
+    .find((one) => one === "newer" || one === "unlisted") ?? own;
+  return verdict === "newer" && hasChanged(path, source, peer) ? "conflict" : verdict;
+}
+
+/** True if the source has a version that the peer never had. */
+function hasChanged(path: string, source: Source, peer: Peer): boolean {
+  if (descendsFrom(peer, source, path)) return false;
+  const [ours, theirs] = [baseOf(source, path), baseOf(peer, path)];
+  const isAhead = ours !== undefined && theirs !== undefined &&
+    isAheadOf(ours.vector, theirs.vector) && !isSame(ours.entry, theirs.entry);
+  return isAhead || hasOwnEdit(source, peer, path);
 }
 
 function judgeFile(path: string, source: Source, peer: Peer, options: Options): Verdict {
   const [ours, theirs] = [entryOf(source, path), entryOf(peer, path)];
   if (isSame(ours, theirs)) return "equal";
   if (isLocal(path, source, peer) || isLocal(path, peer, source)) return "local";
-  const isMissed = hasMissed(path, source, peer);
   if (ours === null && !peer.extras.has(path)) return "ignored";
   if (ours === null && !options.deletes) return "extra";
   if (options.isForced) return "send";
   if (baseOf(peer, path) === undefined) {
     return theirs !== null && source.unlisted.has(path) ? "unlisted" : "send";
   }
-  if (!isMissed && !isEdited(peer, path)) return "send";
-  const isOursChanged = isEdited(source, path) || baseOf(source, path) === undefined;
+  if (descendsFrom(source, peer, path)) return "send";
+  const [isOurEdit, isTheirEdit] = [hasOwnEdit(source, peer, path), hasOwnEdit(peer, source, path)];
+  if (!isTheirEdit && !hasMissed(path, source, peer)) return "send";
+  const isOursChanged = isOurEdit || baseOf(source, path) === undefined;
   // Nobody merges certbot's files: the later renewal replaces the earlier one.
-  const [, directory = ""] = /\/letsencrypt\/(\w+)\//.exec(path) ?? [];
+  const directory = certbotDirectoryOf(path);
   const isBookkeeping = CERTBOT_BOOKKEEPING.includes(directory);
   const isLater = ours !== null && ours.modified >= (theirs?.modified ?? 0);
   if ((isBookkeeping || directory === "live") && isOursChanged && isLater) return "send";
   if (isBookkeeping) return "ignored";
-  return theirs === null && !isEdited(peer, path) && !isEdited(source, path) ? "removed" : "newer";
+  return theirs === null && !isTheirEdit && !isOurEdit ? "removed" : "newer";
 }
 
 function hasMissed(path: string, source: Source, peer: Peer): boolean {

@@ -207,6 +207,7 @@ export class Daemon {
       paths.runtime,
       paths.state,
       () => this.#driver.snapshot(),
+      (files) => this.#driver.compareFiles(files),
     );
     this.#notifier = new NotifyScriptDispatcher(
       self,
@@ -257,7 +258,12 @@ export class Daemon {
       isReleasing: () => this.#driver.snapshotOfStep().phase === "releasing",
       stateOf: (id) => serviceStateOf(id, this.#driver.snapshotOfStep()),
       dismissClients: (service, isDue) =>
-        runOnDrain(service, isDue, (level, text) => this.#logger[level](text)),
+        runOnDrain(service, {
+          isDue,
+          resources: this.#config.resources,
+          compareFiles: this.#driver.compareFiles,
+          log: (level, text) => this.#logger[level](text),
+        }),
       setAttribute: (name, value) => this.#services.setAttribute(name, value),
       report: (event) => this.#report(event),
       log: (text) => this.#logger.warning(text),

@@ -39,6 +39,7 @@ import type {
   ReceivedLinkDatagram,
   SavedState,
 } from "../../engine/node/mod.ts";
+import type { CompareFiles } from "../checks/observe/shared_files.ts";
 import { operatorReplyOf, type OperatorRequestReply } from "../../views/status/mod.ts";
 import type { EventHistoryMessage } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
@@ -59,6 +60,8 @@ export interface ClusterEngine {
    * instant.
    */
   mayClaimAddress(id: ResourceId, now: Instant): boolean;
+  /** Absent in Heartbeat 3 mode, which compares no files. */
+  readonly compareFiles?: CompareFiles;
   /** The number of received datagrams that were not rejected. */
   readonly accepted: number;
   /**
@@ -236,6 +239,8 @@ export class Driver {
     this.wakeIfDue();
     return !this.#isOver && this.engine.mayClaimAddress(id, this.handlers.now());
   }
+
+  readonly compareFiles: CompareFiles = (files) => this.engine.compareFiles?.(files) ?? new Map();
 
   snapshot(): ClusterStatusSnapshot {
     return this.engine.snapshot(this.handlers.now());

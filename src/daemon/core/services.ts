@@ -39,6 +39,7 @@ import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
 import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
+import { type CompareFiles, SharedFiles } from "../checks/observe/shared_files.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
 import { NonlocalBind } from "../vip/nonlocal_bind.ts";
@@ -59,6 +60,7 @@ export class DaemonBackgroundServices {
   readonly pings: PingNodeMonitor;
   readonly virtualIpPings: VirtualIpPinger;
   readonly readiness: StartPrerequisiteVerifier;
+  readonly #sharedFiles: SharedFiles;
   readonly #sbd: SbdMonitor;
   readonly udpFlows: UdpFlowSweeper;
   readonly nonlocalBind: NonlocalBind;
@@ -85,6 +87,7 @@ export class DaemonBackgroundServices {
     runtime: string,
     state: string,
     snapshot: () => ClusterStatusSnapshot,
+    compareFiles: CompareFiles,
   ) {
     const logProblem = (problem: string) => log("warning", problem);
     this.arbiter = new ArbiterRequestDispatcher(
@@ -107,10 +110,14 @@ export class DaemonBackgroundServices {
       (address) => turn({ kind: "virtualIpAnswered", address }),
       logProblem,
     );
+    this.#sharedFiles = new SharedFiles(state, compareFiles, logProblem);
     this.readiness = new StartPrerequisiteVerifier(
       self,
       () => collectHostFacts(this.config.keysFile),
-      turn,
+      (input) => {
+        turn(input);
+        if (input.kind === "hostObserved") this.#sharedFiles.note(input.facts.files);
+      },
       () => requirementsOf(this.config, self),
     );
     this.udpFlows = new UdpFlowSweeper(
@@ -259,6 +266,7 @@ export class DaemonBackgroundServices {
    */
   async leave(): Promise<void> {
     this.readiness.close();
+    this.#sharedFiles.close();
     this.#strays.close();
     await Promise.all([this.arbiter.close(), this.#programs.close()]);
   }

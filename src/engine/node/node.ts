@@ -25,6 +25,7 @@ import {
   PeerConfigMismatchTracker,
 } from "../reconfiguration/mod.ts";
 import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
+import type { ComparedFiles } from "./readiness/host_facts.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination, type FailoverInput } from "./coordination.ts";
@@ -179,6 +180,10 @@ export class Node {
 
   mayClaimAddress(id: ResourceId, now: Instant): boolean {
     return mayClaimAddress(this.#parts, id, this.#expected, now);
+  }
+
+  compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, boolean> {
+    return this.#parts.observations.compareFiles(files);
   }
 
   get isShutdownDelayed(): boolean {

@@ -25,14 +25,32 @@ export const mergeVectors = (vectors: readonly VersionVector[]): VersionVector =
     vectors.flatMap((vector) => Object.entries(vector)).sort(([, one], [, other]) => one - other),
   );
 
-export const deploymentDirectoryOf = (resource: ResourceId): string =>
-  `/var/lib/hb/deployments/${resource}`;
+const STATE_DIRECTORY = "/var/lib/hb";
+
+/** This directory exists while a node tries the files of a deployment. */
+export const DEPLOYMENT_JOURNAL = `${STATE_DIRECTORY}/deploy`;
+
+export const deploymentDirectoryOf = (resource: ResourceId, state = STATE_DIRECTORY): string =>
+  `${state}/deployments/${resource}`;
 
 /** The small file in that directory from which the daemon reads the node's version vector. */
 export const DEPLOYMENT_RECEIPT = {
   name: "received.json",
   schema: v.object({ format: v.literal(1), received: VERSION_VECTOR_SCHEMA }),
 } as const;
+
+/**
+ * The hashes of a node's files when they last equalled a peer's. With them, `hb deploy` can
+ * distinguish a node's own edit from one that another tool has made on both nodes.
+ */
+export const SHARED_FILES_SCHEMA = v.object({
+  format: v.literal(1),
+  received: VERSION_VECTOR_SCHEMA,
+  hashes: v.array(v.tuple([v.string(), v.string()])),
+});
+
+export const sharedFilesPathOf = (resource: ResourceId, peer: NodeName, state?: string): string =>
+  `${deploymentDirectoryOf(resource, state)}/shared/${peer}.json`;
 
 export const DEPLOYMENT_REPORT_SCHEMA = v.object({
   resource: brandedNameSchema<ResourceId>(),

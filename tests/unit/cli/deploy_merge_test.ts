@@ -3,6 +3,7 @@ import { assertEquals } from "@std/assert";
 import type { Entry } from "../../../src/cli/deploy/file_tree.ts";
 import { type NodePlan, planMerge, planUndo } from "../../../src/cli/deploy/merge.ts";
 import type { DeploymentRecord } from "../../../src/cli/deploy/record.ts";
+import { hashOf, type Shared } from "../../../src/cli/deploy/shared.ts";
 import { asNodeName, isAheadOf, type NodeName } from "../../../src/model/mod.ts";
 
 const ROOT = "/etc";
@@ -18,6 +19,11 @@ class Host {
   readonly addresses: readonly string[];
   readonly present = new Map([[ROOT, entryOf(ROOT, "d", "")]]);
   readonly attempts: number[] = [];
+  readonly shared = new Map<NodeName, Shared>();
+  readonly isCompared = (): boolean => true;
+  loaded = new Set<string>();
+  /** The files that a rejection of the last deployment would have set aside. */
+  edits: readonly string[] = [];
   record: DeploymentRecord = { format: 1, received: {}, versions: {}, revisions: [] };
 
   constructor(number: number, files: Readonly<Record<string, string>> = { a: "1", b: "1" }) {
@@ -57,9 +63,11 @@ class Host {
       ++clock,
       { deletes: flag === "delete", isForced: flag === "force" },
     );
+    const kept = plans.flatMap(({ kept }) => [...kept.values()]);
+    if (kept.includes("conflict")) return kept;
     this.attempts.push(clock);
     for (const host of flag === "halfway" ? peers : [this, ...peers]) host.apply(plans);
-    return plans.flatMap(({ kept }) => [...kept.values()]);
+    return kept;
   }
 
   undo(peers: readonly Host[]): void {
@@ -69,12 +77,24 @@ class Host {
   }
 
   apply(plans: readonly NodePlan[]): void {
-    const { changes, record } = plans.find(({ node }) => node.name === this.name)!;
+    const { changes, edits, record } = plans.find(({ node }) => node.name === this.name)!;
     for (const { path, wanted } of changes) {
       if (wanted === null) this.present.delete(path);
       else this.present.set(path, wanted);
     }
     this.record = record;
+    this.edits = edits.map(({ path }) => path.slice(ROOT.length + 1));
+  }
+}
+
+/** Another tool changes the hosts alike, and their daemons notice that the files are equal. */
+function share(hosts: readonly Host[], files: Readonly<Record<string, string | null>> = {}): void {
+  for (const host of hosts) {
+    const entries = [...host.write(files).present.values()].filter(({ type }) => type === "f");
+    const hashes = new Map(entries.map((one) => [one.path, hashOf(one)!]));
+    for (const peer of hosts.filter((one) => one !== host)) {
+      host.shared.set(peer.name, { received: host.record.received, hashes });
+    }
   }
 }
 
@@ -103,7 +123,7 @@ Deno.test("deployments of one file in each other's absence conflict until one is
   const [n1, n2] = pair();
   n1.write({ a: "2" }).deploy([]);
   n2.write({ a: "3" }).deploy([]);
-  assertEquals([n2.deploy([n1]), n1.deploy([n2])], [["newer"], ["newer"]]);
+  assertEquals([n2.deploy([n1]), n1.deploy([n2])], [["conflict"], ["conflict"]]);
   assertEquals([n1.deploy([n2], "force"), n2.files.a], [[], "2"]);
   assertEquals([n2.write({ a: "4" }).deploy([n1]), n1.files.a], [[], "4"]);
 });
@@ -186,6 +206,100 @@ Deno.test("a peer that keeps its newer certificate also keeps the key", () => {
   const [n1, n2] = pair();
   n1.write({ cert: "1", key: "1" }).deploy([n2]);
   n2.write({ cert: "2" });
-  n1.write({ cert: "3", key: "3" }).deploy([n2]);
+  assertEquals(n1.write({ key: "3" }).deploy([n2]), ["newer", "conflict"]);
+  n1.write({ cert: "3" }).deploy([n2]);
   assertEquals([n2.files.cert, n2.files.key], ["2", "1"]);
+});
+
+Deno.test("an edit that both nodes had is no conflict, and an undo returns to it", () => {
+  for (const a of ["2", null]) {
+    const [n1, n2] = pair();
+    share([n1, n2], { a });
+    assertEquals([n1.write({ a: "3" }).deploy([n2]), n2.files.a], [[], "3"]);
+    n2.undo([n1]);
+    assertEquals([n1.files.a ?? null, n2.files.a ?? null], [a, a]);
+  }
+});
+
+Deno.test("a peer's own edit after a shared one stays, also if it returns to the deployed file", () => {
+  for (const a of ["1", "3"]) {
+    const [n1, n2] = pair();
+    share([n1, n2], { a: "2" });
+    n2.write({ a });
+    assertEquals(n1.write({ cert: "1" }).deploy([n2]), ["newer"]);
+    assertEquals([n2.files, n2.isBehind(n1)], [{ a, b: "1", cert: "1" }, false]);
+    assertEquals(n1.write({ a: "4" }).deploy([n2]), ["conflict"]);
+    n1.write({ a: "2" });
+    assertEquals([n2.deploy([n1]), n1.files.a], [[], a]);
+  }
+});
+
+Deno.test("a peer's new mode is its own edit, although the content is shared", () => {
+  const [n1, n2] = pair();
+  share([n1, n2], { a: "2" });
+  n2.present.set(`${ROOT}/a`, { ...n2.present.get(`${ROOT}/a`)!, mode: 0o600 });
+  assertEquals(n1.write({ a: "3" }).deploy([n2]), ["conflict"]);
+});
+
+Deno.test("a node that is restored from a backup does not revert a shared edit", () => {
+  const [n1, n2] = pair();
+  share([n1, n2]);
+  const backup = n1.shared.get(n2.name)!;
+  share([n1, n2], { a: "2" });
+  n1.write({ a: "1" }).shared.set(n2.name, backup);
+  assertEquals([n1.deploy([n2]), n2.files.a], [["newer"], "2"]);
+});
+
+Deno.test("neither a rejection nor any undo reverts a file that is equal on all nodes", () => {
+  const [n1, n2] = pair();
+  n1.write({ a: "2", cert: "1" }).deploy([n2]);
+  for (const host of [n1, n2]) host.write({ cert: "2" });
+  n1.write({ a: "3" }).deploy([n2]);
+  assertEquals([n1.edits, n2.edits], [["a"], []]);
+  for (const a of ["2", "1"]) {
+    n1.undo([n2]);
+    for (const host of [n1, n2]) assertEquals(host.files, { a, b: "1", cert: "2" });
+  }
+});
+
+Deno.test("with no peer online, only the node's own edit can be undone", () => {
+  const [n1, n2] = pair();
+  share([n1, n2], { cert: "1" });
+  n1.write({ a: "2" }).deploy([]);
+  n1.undo([]);
+  assertEquals(n1.files, { a: "1", b: "1", cert: "1" });
+});
+
+Deno.test("a node that was offline after a shared edit catches up, and sends nothing back", () => {
+  const [n1, n2] = pair();
+  share([n1, n2], { a: "2" });
+  n1.write({ a: "3" }).deploy([]);
+  assertEquals([n2.deploy([n1]), n1.deploy([n2]), n2.files.a], [["newer"], [], "3"]);
+});
+
+Deno.test("an edit stays revertible after an interruption has made the nodes equal", () => {
+  const [n1, n2] = pair();
+  n1.write({ a: "2" }).deploy([n2], "halfway");
+  share([n1, n2]);
+  n1.deploy([n2]);
+  assertEquals([n1.edits, n2.edits], [["a"], ["a"]]);
+  n1.undo([n2]);
+  assertEquals([n1.files.a, n2.files.a], ["1", "1"]);
+});
+
+Deno.test("a first deployment returns to the peer's files only if the nodes were once equal", () => {
+  const [serving, fresh] = [new Host(1), new Host(2, { a: "stock" })];
+  serving.deploy([fresh]);
+  assertEquals([serving.edits, serving.record.revisions, fresh.files], [[], [], serving.files]);
+  const [n1, n2] = [new Host(1), new Host(2)];
+  share([n1, n2]);
+  n1.write({ a: "2", c: "1" }).deploy([n2]);
+  assertEquals(n1.edits, ["a", "c"]);
+});
+
+Deno.test("a rejection spares an edit that the server has loaded, but splits no key pair", () => {
+  const [n1, n2] = pair();
+  n1.loaded = new Set([`${ROOT}/a`, `${ROOT}/key`]);
+  n1.write({ a: "2", b: "2", cert: "2", key: "2" }).deploy([n2]);
+  assertEquals(n1.edits, ["b", "cert", "key"]);
 });

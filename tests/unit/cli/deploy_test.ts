@@ -186,15 +186,22 @@ test("restores a node whose preflight or reload fails, and stops", async (c) => 
   await c.on("n1", `${EDIT}; chmod 750 conf`);
   await c.on("n3", "mkdir -m 710 conf/gone; echo 1 >conf/gone/file; ln -s main conf/empty");
   const old = await c.files("n3");
+  const before = await c.files("n2");
   const start = "preflight n1, preflight n2, reload n2, preflight n3";
-  for (
-    const [step, more] of [["preflight", ""], ["reload", ", reload n3, preflight n3, reload n3"]]
-  ) {
-    await c.on("n3", `rm -f preflight; echo new >${step}`);
-    const { code, calls, output } = await c.deploy("nginx", "--yes", "--delete");
-    assertEquals([code, calls, await c.files("n3")], [1, start + more, old], output);
-    assertMatch(output, /n2: new files\n +n3: old files\n +n1: new files, not reloaded$/);
-  }
+
+  await c.on("n3", "echo new >reload");
+  const rejected = await c.deploy("nginx", "--yes", "--delete");
+  assertEquals(
+    [rejected.code, rejected.calls, await c.files("n2"), await c.files("n3")],
+    [1, `${start}, reload n3, preflight n3, reload n3, preflight n2, reload n2`, before, old],
+    rejected.output,
+  );
+  assertMatch(rejected.output, /n2: old files\n +n3: old files\n +n1: rejected files/);
+
+  await c.on("n3", "mv reload preflight");
+  const { code, calls, output } = await c.deploy("nginx", "--yes", "--delete");
+  assertEquals([code, calls, await c.files("n3")], [1, start, old], output);
+  assertMatch(output, /n2: new files\n +n3: old files\n +n1: new files, not reloaded$/);
 });
 
 test("deploys to an old node that cannot run this hb, and restores it", async (c) => {
@@ -358,10 +365,11 @@ test("stops at a standby whose check newly fails, but repairs a failing site", a
 
 test("restores all nodes, and saves the edit, if only the active node can run the check", async (c) => {
   [c.hasCheck, c.stopped] = [true, ["n2", "n3"]];
+  await c.deploy("nginx", "--yes", "--no-reload");
   await c.on("n1", "echo bad | tee conf/main conf/site");
   const { code, output } = await c.deploy("nginx", "--yes");
   assertEquals([code, await everywhere(c, "cat conf/*")], [1, "old, old, old"], output);
-  const saved = "cat loaded $(find state/deployments/nginx/replaced -type f)";
+  const saved = "cat loaded $(find state/deployments/nginx/replaced -type f ! -name reapply)";
   assertEquals(await c.on("n1", saved), "old\nbad\nbad\n");
 });
 
@@ -389,4 +397,42 @@ test("does not replace a file that was edited after the comparison", async (c) =
   await c.on("n1", `echo new >conf/main; echo 'echo late >${c.root}/n2/conf/main' >../preflight`);
   assertEquals((await c.deploy("nginx", "--yes")).code, 1);
   assertEquals(await c.on("n2", "cat conf/main"), "late\n");
+});
+
+test("sets a rejected edit aside without a reload, and prints how to get it back", async (c) => {
+  c.third = { witness: true };
+  await c.on("n1", "mkdir tls/live; echo 1 >conf/retired");
+  await c.deploy("nginx", "--yes");
+  const old = await c.files("n1");
+  await c.on("n1", `${EDIT}; rm conf/retired`);
+  const edited = await c.files("n1");
+  await c.on("n2", "echo new >reload");
+  const { code, calls, output } = await c.deploy("nginx", "--yes", "--delete");
+  assertEquals([code, calls.includes("reload n1")], [1, false], output);
+  assertEquals(await c.on("n1", "echo conf/* tls/live/*"), "conf/main conf/retired tls/live/*\n");
+  assertEquals([await c.on("n1", "cat conf/main"), await c.files("n2")], ["old\n", old]);
+  await c.on("n1", /get them back, run: (.*)/.exec(output)![1]!.replace("/var/lib/hb", "state"));
+  assertEquals(await c.files("n1"), edited);
+});
+
+test("keeps the edit if the service cannot reload the old files either", async (c) => {
+  c.third = { witness: true };
+  await c.deploy("nginx", "--yes");
+  await everywhere(c, "echo . >reload");
+  await c.on("n1", "echo new >conf/main");
+  for (c.stopped of [[], ["n2"]]) {
+    const { code, output } = await c.deploy("nginx", "--yes");
+    assertEquals([code, await c.on("n1", "cat conf/main")], [1, "new\n"], output);
+  }
+});
+
+test("changes no node if two nodes have changed the same file", async (c) => {
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", "echo ours >conf/main");
+  await c.on("n3", "echo theirs >conf/main");
+  const { code, calls, output } = await c.deploy("nginx", "--yes");
+  assertMatch(output, /Conflicting changes on n1 and n3: conf.main.*\nNothing was changed/);
+  const files = await everywhere(c, "cat conf/main");
+  assertEquals([code, calls, files], [1, "preflight n1", "ours, old, theirs"]);
+  assertEquals((await c.deploy("nginx", "--dry-run")).code, 0);
 });

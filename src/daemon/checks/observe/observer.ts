@@ -27,7 +27,7 @@ import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { placesOfVirtualIp } from "./vip_places.ts";
 import { DrainTrial } from "./drain_trial.ts";
-import { hashComparedFiles, hasNewDeployment } from "./files.ts";
+import { hashComparedFiles, hasNewDeployment, isTryingFiles } from "./files.ts";
 import { FirewallWatch } from "./firewall_watch.ts";
 import { ListenerScanner } from "./listeners.ts";
 import { findMissingRequirements } from "./requirements.ts";
@@ -56,6 +56,8 @@ export class HostObserver {
   #listeners: ListenerScanner | null = null;
   #scan: Promise<void> = Promise.resolve();
   #hashing: Promise<Millis> | null = null;
+  /** The earliest time of an extra pass over the files. Infinity during a pass. */
+  #restedAt = Infinity;
   #isClosed = false;
   readonly #firewall = new FirewallWatch(
     { runTool: runSlowly, readFile: readText },
@@ -98,7 +100,9 @@ export class HostObserver {
   }
 
   async #refreshFiles(): Promise<void> {
-    if (await hasNewDeployment(this.#facts.files)) this.#fileTask.runNow();
+    if (bootNow() >= this.#restedAt || await hasNewDeployment(this.#facts.files)) {
+      this.#fileTask.runNow();
+    }
     // The task reports its own exceptions.
     await Promise.allSettled([this.#hashing]);
   }
@@ -183,11 +187,14 @@ export class HostObserver {
 
   async #hashFiles(isCancelled: () => boolean): Promise<Millis> {
     const began = bootNow();
+    this.#restedAt = Infinity;
     const hashed = await hashComparedFiles(this.#resources, runSlowly);
+    if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;
     this.#update(hashed);
     if (!this.#resources.some(({ compare }) => compare !== undefined)) return Infinity;
     const pause = FILE_BACKOFF * millisBetween(began, bootNow());
+    this.#restedAt = bootNow() + pause;
     return Math.min(MAX_FILE_PAUSE, Math.max(FILE_INTERVAL, pause));
   }
 }

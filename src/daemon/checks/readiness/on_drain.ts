@@ -1,29 +1,59 @@
 /** Runs a service's `on_drain` command, which asks its clients to leave a draining node. */
 import type { Millis, ResourceConfig } from "../../../model/mod.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { findUnloaded } from "../../../host/process/workers.ts";
+import type { RunUtility } from "../../../host/system/utility.ts";
+import { hashComparedFiles } from "../observe/files.ts";
+import type { CompareFiles } from "../observe/shared_files.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { runPreflightCommand } from "./preflight.ts";
 
 const TIMEOUT: Millis = 20_000;
+
+const run: RunUtility = (argv, keptBytes) => runHostUtility(argv, TIMEOUT, keptBytes);
+
+interface Context {
+  readonly isDue: () => boolean;
+  readonly resources: readonly ResourceConfig[];
+  readonly compareFiles: CompareFiles;
+  readonly log: (level: "info" | "warning", text: string) => void;
+}
 
 /**
  * The command is usually a reload, which could end a working service if its files are broken. An
  * inconclusive preflight therefore prevents it too. Returns true if the command succeeded.
  */
 export async function runOnDrain(
-  { id, agent, onDrain, preflight }: ResourceConfig,
-  isDue: () => boolean,
-  log: (level: "info" | "warning", text: string) => void,
+  service: ResourceConfig,
+  context: Context,
 ): Promise<boolean> {
+  const [{ id, agent, onDrain, preflight }, { isDue, log }] = [service, context];
   if (onDrain === undefined || !isDue()) return false;
   const fail = (why: string): false => {
     log("warning", `Clients not asked to leave: ${why}; busy connections to ${id} may be cut`);
     return false;
   };
-  const problem = preflight && await runPreflightCommand(agent, preflight, new Set());
+  const [problem, isEdited] = await Promise.all([
+    preflight && runPreflightCommand(agent, preflight, new Set()),
+    hasPendingEdit(service, context),
+  ]);
   if (!isDue()) return false;
   if (problem) return fail(problem.reason);
+  if (isEdited) return fail("on_drain would load an edit that the other nodes lack");
   const { verdict, detail } = await runHealthCheckOnce({ command: onDrain, timeout: TIMEOUT }, {});
   if (verdict !== "passed") return fail(`on_drain failed: ${detail}`);
   log("info", `Draining: on_drain asked the clients of ${id} to leave`);
   return true;
+}
+
+/** True if the files differ from every peer's, and the server may not have loaded them yet. */
+async function hasPendingEdit(
+  { id, agent, compare = [] }: ResourceConfig,
+  { resources, compareFiles }: Context,
+): Promise<boolean> {
+  if (compare.length === 0) return false;
+  if ((await findUnloaded(agent, compare, "trees", run))?.length === 0) return false;
+  const own = (await hashComparedFiles(resources, run)).files.find((one) => one.resource === id);
+  const peers = own === undefined ? [] : [...compareFiles(own).values()];
+  return peers.length > 0 && !peers.includes(true);
 }

@@ -112,6 +112,15 @@ export class FileComparison {
     return { files, gaps };
   }
 
+  /** True if a peer has the same files. Undefined if it reports no digests that are comparable. */
+  equals(own: ComparedFiles, theirs: readonly FileDigests[]): boolean | undefined {
+    const key = this.#key;
+    if (key === null) return undefined;
+    const { basis, buckets } = getOrInsertComputed(this.#summaries, own, () => summarize(own, key));
+    const peer = theirs.find((one) => one.resource === own.resource && one.basis === basis);
+    return peer && peer.buckets.join() === buckets.join();
+  }
+
   /**
    * A node whose files equal a peer's has that peer's deployments, whichever tool copied them. It
    * keeps that credit, so that a later difference is a mere difference again.

@@ -28,7 +28,7 @@ import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import { flawsAmong } from "./differences.ts";
 import { FileComparison } from "./file_comparison.ts";
-import { NOTHING_OBSERVED, type ObservedHost } from "./host_facts.ts";
+import { type ComparedFiles, NOTHING_OBSERVED, type ObservedHost } from "./host_facts.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
 
 const MAX_PORTS = 64;
@@ -101,6 +101,19 @@ export class ObservationTracker {
       [this.#compared, this.#flaws] = [all, Map.groupBy(flaws, ({ node }) => node)];
     }
     return this.#flaws;
+  }
+
+  /** Returns each online peer that can be compared, and true if it has these files. */
+  compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, boolean> {
+    return new Map(
+      this.membership.names.filter((node) => node !== this.self).flatMap((node) => {
+        const isEqual = this.#files.equals(
+          files,
+          this.#peerReport(node)?.observations?.files ?? [],
+        );
+        return isEqual === undefined ? [] : [[node, isEqual] as const];
+      }),
+    );
   }
 
   noteHost(host: ObservedHost): void {

@@ -1,0 +1,133 @@
+/**
+ * Finds out which node has changed a file, and what the file was before.
+ *
+ * Two trees show that a file differs, but not which side is newer. Times do not either: the stock
+ * files of a replacement host are the youngest. Each side is therefore compared with its *base*, the
+ * version that was last deployed there. But Ansible or a package may since have changed the file on
+ * all nodes. A later version that two nodes have *shared* then takes the place of the base.
+ *
+ * Invariant: a shared version counts only if both nodes remember it. A node that was reinstalled or
+ * restored from a backup does not, so its old files never pass for an edit.
+ */
+import { isAheadOf, type NodeName } from "../../model/mod.ts";
+import { isSame } from "./changes.ts";
+import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
+import type { DeploymentRecord, Version } from "./record.ts";
+import { hashOf, type Shared } from "./shared.ts";
+
+export interface NodeFiles {
+  readonly name: NodeName;
+  readonly present: Entries;
+  readonly record: DeploymentRecord;
+  readonly shared: ReadonlyMap<NodeName, Shared>;
+  /** False for a path that the daemon does not hash, so that its absence in `shared` shows nothing. */
+  readonly isCompared: (path: string) => boolean;
+  /** The host's own IP addresses, without virtual IPs. */
+  readonly addresses: readonly string[];
+}
+
+export interface Deployer extends NodeFiles {
+  /** The stamps of the deployments that began on this node. */
+  readonly attempts: readonly number[];
+}
+
+export const entryOf = ({ present }: NodeFiles, path: string): Entry | null =>
+  present.get(path) ?? null;
+
+/** Undefined if no deployment has covered the path on this node. */
+export const baseOf = ({ record: { versions } }: NodeFiles, path: string): Version | undefined =>
+  versions[path] ??
+    (prefixesOf(path).some((one) => one in versions) ? { entry: null, vector: {} } : undefined);
+
+export function differsFromBase(node: NodeFiles, path: string): boolean {
+  const base = baseOf(node, path);
+  return base !== undefined && !isSame(base.entry, entryOf(node, path));
+}
+
+/** A node's file in comparison with the version that it last shared with another node. */
+type Standing = "same" | "changed" | "unknown";
+
+/** Omits the files of a deployment that was reverted after the daemon had seen them. */
+function sharedWith({ shared, record }: NodeFiles, other: NodeName): Shared | undefined {
+  const found = shared.get(other);
+  return found && !isAheadOf(found.received, record.received) ? found : undefined;
+}
+
+function compareContent(node: NodeFiles, path: string, shared: Shared | undefined): Standing {
+  if (shared === undefined) return "unknown";
+  const [entry, base, hash] = [entryOf(node, path), baseOf(node, path), shared.hashes.get(path)];
+  const isSuperseded = base !== undefined && isAheadOf(base.vector, shared.received) &&
+    hashOf(base.entry) !== hash;
+  const isFile = ((entry ?? base?.entry)?.type ?? "f") === "f";
+  if (isSuperseded || !isFile || (hash === undefined && !node.isCompared(path))) return "unknown";
+  return hashOf(entry) === hash ? "same" : "changed";
+}
+
+/** The daemon hashes only the content, so another entry must vouch for the mode and the owner. */
+const hasAttributesOf = (entry: Entry | null, others: readonly (Entry | null)[]): boolean =>
+  entry === null || others.every((one) => one === null) ||
+  others.some((one) => one?.mode === entry.mode && one.owner === entry.owner);
+
+function standingOf(node: NodeFiles, other: NodeFiles, path: string): Standing {
+  const [ours, theirs] = [sharedWith(node, other.name), sharedWith(other, node.name)];
+  if (theirs === undefined || theirs.hashes.get(path) !== ours?.hashes.get(path)) return "unknown";
+  const known = [baseOf(node, path)?.entry ?? null, entryOf(other, path)];
+  const standing = compareContent(node, path, ours);
+  return standing === "same" && !hasAttributesOf(entryOf(node, path), known) ? "unknown" : standing;
+}
+
+/** True if the node has changed the file outside of hb, and `other` never had that version. */
+export function hasOwnEdit(node: NodeFiles, other: NodeFiles, path: string): boolean {
+  const standing = standingOf(node, other, path);
+  return standing === "unknown" ? differsFromBase(node, path) : standing === "changed";
+}
+
+/** True if the node's file was made from the one that `other` has now. */
+export const descendsFrom = (node: NodeFiles, other: NodeFiles, path: string): boolean =>
+  standingOf(node, other, path) === "changed" && standingOf(other, node, path) === "same";
+
+/**
+ * Returns the entry that the source had before its own edit, to which a rollback or an undo returns.
+ * It is undefined if there is no such edit, or if no node has the earlier entry.
+ */
+export function originOf(
+  source: Deployer,
+  peers: readonly NodeFiles[],
+  path: string,
+): Entry | null | undefined {
+  const origin = findOrigin(source, peers, path);
+  return origin === undefined || isSame(origin, entryOf(source, path)) ? undefined : origin;
+}
+
+function findOrigin(
+  source: Deployer,
+  peers: readonly NodeFiles[],
+  path: string,
+): Entry | null | undefined {
+  const [entry, base] = [entryOf(source, path), baseOf(source, path)];
+  // After an interruption, the peers have the edit because hb has brought it there.
+  const unfinished = peers.flatMap(({ record }) => record.revisions).findLast((one) =>
+    one.by === source.name && source.attempts.includes(one.stamp) && path in one.before &&
+    one.stamp > (source.record.received[source.name] ?? 0)
+  );
+  if (unfinished !== undefined) return unfinished.before[path];
+  const differing = peers.filter((peer) => !isSame(entry, entryOf(peer, path)));
+  if (isShared(source, peers, path) || (peers.length > 0 && differing.length === 0)) return entry;
+  const parent = differing.find((peer) => descendsFrom(source, peer, path));
+  if (parent !== undefined) return entryOf(parent, path);
+  if (base !== undefined) return base.entry;
+  // A peer whose files have never equalled the source's may have its package's defaults.
+  const twin = differing.find(({ name, shared }) =>
+    shared.has(source.name) && source.shared.has(name)
+  );
+  return twin && entryOf(twin, path);
+}
+
+/** An offline peer cannot confirm the version, but an error only keeps a file out of an undo. */
+function isShared(source: NodeFiles, peers: readonly NodeFiles[], path: string): boolean {
+  if (peers.length > 0) return peers.some((peer) => standingOf(source, peer, path) === "same");
+  return hasAttributesOf(entryOf(source, path), [baseOf(source, path)?.entry ?? null]) &&
+    source.shared.keys().some((name) =>
+      compareContent(source, path, sharedWith(source, name)) === "same"
+    );
+}

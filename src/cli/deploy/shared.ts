@@ -1,0 +1,51 @@
+/** Reads the files that a node last had in common with each peer, as its daemon has saved them. */
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { shellCommand } from "../../base/mod.ts";
+import {
+  type NodeName,
+  parseJson,
+  type ResourceId,
+  SHARED_FILES_SCHEMA,
+  sharedFilesPathOf,
+  type VersionVector,
+} from "../../model/mod.ts";
+import type { RootShellHost } from "../setup/host.ts";
+import { type Entry, readFields } from "./file_tree.ts";
+
+export interface Shared {
+  /** The deployments that the node had received at that time. */
+  readonly received: VersionVector;
+  /** The SHA-256 of each file, under a path that passes through no link. */
+  readonly hashes: ReadonlyMap<string, string>;
+}
+
+export const hashOf = (entry: Entry | null): string | undefined =>
+  entry?.type === "f"
+    ? createHash("sha256").update(Buffer.from(entry.content, "base64")).digest("hex")
+    : undefined;
+
+/** A missing or damaged file only withholds evidence, so that a difference counts as an edit. */
+export async function readShared(
+  host: RootShellHost,
+  id: ResourceId,
+  peers: readonly NodeName[],
+): Promise<ReadonlyMap<NodeName, Shared>> {
+  const all = new Map<NodeName, Shared>();
+  for (const peer of peers) {
+    const saved = parseJson(
+      SHARED_FILES_SCHEMA,
+      await host.read(sharedFilesPathOf(id, peer)) ?? "",
+    );
+    if (saved === null || saved.hashes.length === 0) continue;
+    const hashes = new Map(saved.hashes);
+    const targets = await readFields(host, `realpath -mz -- ${shellCommand([...hashes.keys()])}`);
+    const resolved = saved.hashes.map(([path, hash], at) => {
+      const target = targets[at] ?? path;
+      // A link may lead to another file by now.
+      return [target, hashes.get(target) ?? hash] as const;
+    });
+    all.set(peer, { received: saved.received, hashes: new Map(resolved) });
+  }
+  return all;
+}
