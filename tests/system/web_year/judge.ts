@@ -27,7 +27,10 @@ export class FalseAlarm extends Error {}
 export async function checkSites(cluster: Cluster): Promise<void> {
   await cluster.awaitSites("while the status is OK");
   if (cluster.shape.mode === "single") return;
+  // With three nodes, one can be in standby while a failover works.
+  const views = (await cluster.nodes[0]!.status())?.snapshot.nodes ?? [];
   for (const node of cluster.nodes) {
+    if (views.some(({ name, standby }) => standby && name === node.name)) continue;
     await cluster.awaitSites(`on ${node.name} while the status is OK`, addressOf(node));
   }
 }

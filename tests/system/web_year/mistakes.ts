@@ -121,6 +121,11 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
     hasCorrectFiles: true,
   },
 
+  "conflicting-edits": {
+    play: inOrder(deploy, onPeer(writeWrongPage), editPage, deployInVain),
+    noticedIn: COMPARISON,
+    hasCorrectFiles: true,
+  },
   "missed-deployment": {
     async play(cluster, node) {
       const peer = cluster.peerOf(node);

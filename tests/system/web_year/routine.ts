@@ -19,6 +19,9 @@ import {
 
 const reboot: Action = (cluster, node) => cluster.reboot(node);
 
+/** The time in which hb notices a common edit, according to docs/operate/deploy.md. */
+const waitAMinute = sh("sleep 65");
+
 export const ROUTINE: Readonly<Record<string, Routine>> = {
   "move": { play: sh("hb move web $node"), appliesTo: isStandby },
   "drill": { play: sh("hb drill web --yes") },
@@ -34,8 +37,8 @@ export const ROUTINE: Readonly<Record<string, Routine>> = {
   "deploy": { play: inOrder(editPage, deploy) },
   "renew": { play: inOrder(renew, deploy) },
   "undo": { play: inOrder(writeWrongPage, deploy, onPeer(sh("hb deploy $unit --undo --yes"))) },
-  "edit-everywhere": { play: inOrder(editPage, copyFiles, onAll(reload)) },
-  "renew-everywhere": { play: inOrder(renew, copyFiles, onAll(reload)) },
+  "edit-everywhere": { play: inOrder(editPage, copyFiles, onAll(reload), waitAMinute) },
+  "renew-everywhere": { play: inOrder(renew, copyFiles, onAll(reload), waitAMinute) },
 
   "reload-service": { play: sh("hb reload $unit") },
   "restart-service": { play: sh("hb restart $unit") },

@@ -15,7 +15,7 @@ const SHAPES: readonly Shape[] = (["nginx", "haproxy", "apache"] as const).flatM
     ([2, 3] as const).map((nodes) => ({ server, mode, nodes }))
   )
 );
-const STEPS_PER_SHAPE = 8;
+const STEPS_PER_SHAPE = 25;
 
 const words: string[] = [];
 const args = parseArgs(Deno.args, {
