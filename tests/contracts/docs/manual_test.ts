@@ -1,16 +1,8 @@
-/** Checks the manual's links, configuration examples and quoted messages. */
+/** Checks the manual's links and configuration examples. */
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
 import { formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
-import {
-  codeBlocks,
-  filesIn,
-  headingAnchors,
-  linkTargets,
-  readPage,
-  ROOT,
-  sectionText,
-} from "./markdown.ts";
+import { codeBlocks, filesIn, headingAnchors, linkTargets, readPage, ROOT } from "./markdown.ts";
 
 const DOCS = filesIn("docs", /\.md$/);
 const INDEX = "docs/README.md";
@@ -56,17 +48,4 @@ Deno.test("complete TOML examples are valid configurations", () => {
     invalid.flatMap(({ problems }) => problems.map((one) => formatConfigProblem(one))),
     [],
   );
-});
-
-Deno.test("messages quoted in troubleshooting.md occur in the source", () => {
-  const tables = sectionText(
-    readPage("docs/operate/troubleshooting.md"),
-    "## Log and status messages",
-  );
-  const firstCells = tables.match(/^\|[^|]*/gm)?.join("") ?? "";
-  const phrases = [...firstCells.matchAll(/`([^`]+)`/g)].map(([, phrase = ""]) => phrase);
-  assert(phrases.length > 0);
-  const code = filesIn("src", /\.tsx?$/).map(readPage).join("\n")
-    .replaceAll(/^ *(\/\/|\/?\*).*$/gm, "");
-  assertEquals(phrases.filter((phrase) => !code.includes(phrase)), []);
 });

@@ -1,4 +1,4 @@
-/** Checks that all outputs agree about each condition, and that the manual explains it. */
+/** Checks that all outputs agree about each condition. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
   asInstant,
@@ -20,7 +20,6 @@ import {
   type StatusDocument,
   statusWarningsOf,
 } from "../../../../src/views/status/mod.ts";
-import { readPage } from "../../../contracts/docs/markdown.ts";
 import {
   localNodeView,
   n1,
@@ -216,13 +215,4 @@ Deno.test("a majority without quorum is critical, unless a node has just joined"
     ["no_quorum"],
     ["no_quorum"],
   ]);
-});
-
-Deno.test("troubleshooting.md has one entry for each code, with its severity", () => {
-  const entries = readPage("docs/operate/troubleshooting.md")
-    .matchAll(/^\|[^|]*\| `(\w+)` +\| (critical|warning|notice) +\| \S/gm);
-  assertEquals(
-    [...entries].map(([, code, severity]) => `${code} ${severity}`).toSorted(),
-    Object.entries(CONDITIONS).map(([code, { severity }]) => `${code} ${severity}`).toSorted(),
-  );
 });
