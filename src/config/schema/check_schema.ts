@@ -197,7 +197,8 @@ export const HEALTH_CHECK_SCHEMA = {
     tomlIntegerReader(1, 100),
     2,
     "The number of consecutive failed attempts after which the resource has failed. Without this " +
-      "key, hb also weighs how the check fails, and waits longer before it stops a service.",
+      "key, hb also weighs how the check fails, and waits longer before it stops a service. " +
+      "Setting the key, even to 2, removes that extra wait.",
   ),
 };
 
