@@ -11,7 +11,9 @@ const PAGES = [
   "CHANGELOG.md",
   "CONTRIBUTING.md",
   "src/README.md",
+  "tests/README.md",
   "tests/bench/README.md",
+  "tests/system/services/README.md",
   "config/README.md",
   ...DOCS,
 ];

@@ -1,6 +1,6 @@
 /**
  * `deno task services [SERVICE…]` takes real servers through `events.ts`, and prints the downtimes
- * for `docs/start/services.md`.
+ * for `tests/system/services/README.md`.
  */
 import { COMPOSE, PODMAN } from "./containers.ts";
 import { BIND, UNBOUND } from "./dns.ts";

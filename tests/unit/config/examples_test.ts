@@ -148,8 +148,8 @@ for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
   });
 }
 
-Deno.test("docs/reference/examples.md lists every example", () => {
-  const page = Deno.readTextFileSync(new URL("../docs/reference/examples.md", folder));
+Deno.test("tests/README.md lists every example", () => {
+  const page = Deno.readTextFileSync(new URL("../tests/README.md", folder));
   const listed = [...page.matchAll(/^\| `([\w-]+\.toml)`/gm)].map(([, name]) => name);
   assertEquals(listed.toSorted(), examples.toSorted());
 });
