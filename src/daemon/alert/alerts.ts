@@ -31,6 +31,7 @@ import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 
 const MAX_TRIALS = 100;
 
+/** The first retries are quick, because the recipient may be failing over too. */
 const FIRST_PAUSES: readonly Millis[] = [1000, 4000, 15_000];
 const LATER_PAUSE: Millis = 60_000;
 

@@ -4,6 +4,7 @@ import type { Alert } from "../../views/status/mod.ts";
 import type { OutboxEntry } from "./outbox.ts";
 
 export const MAX_AGE_HOURS = 24;
+/** A shorter outage, such as a reboot of the recipient, does not thin out the queue. */
 const LATE_AFTER: Millis = 300_000;
 const KEPT_PER_KIND = 5;
 
