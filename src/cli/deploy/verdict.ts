@@ -105,10 +105,11 @@ const LISTEN_DIRECTIVE = /(?:^|[\s;{<])(?:listen|bind|VirtualHost)[ \t]+([^;>\n]
 export function isLocal(path: string, node: NodeFiles, other: NodeFiles): boolean {
   const entry = entryOf(node, path);
   if (entry?.type !== "f") return false;
-  const text = Buffer.from(entry.content, "base64").toString().replaceAll(/#.*/g, "");
-  const bound = [...text.matchAll(LISTEN_DIRECTIVE)]
-    .flatMap(([, words = ""]) => words.split(/[\s,]+/))
-    .map((word) => word.replace(/:\d+$/, "").replaceAll(/[[\]]/g, ""));
-  const binds = ({ addresses }: NodeFiles): boolean => addresses.some((one) => bound.includes(one));
-  return binds(node) && !binds(other);
+  const text = Buffer.from(entry.content, "base64").toString();
+  return listensOn(text, node.addresses) && !listensOn(text, other.addresses);
 }
+
+export const listensOn = (configuration: string, addresses: readonly string[]): boolean =>
+  [...configuration.replaceAll(/#.*/g, "").matchAll(LISTEN_DIRECTIVE)]
+    .flatMap(([, words = ""]) => words.split(/[\s,]+/))
+    .some((word) => addresses.includes(word.replace(/:\d+$/, "").replaceAll(/[[\]]/g, "")));

@@ -1,11 +1,21 @@
-/** Chooses `compare` and `compare_exclude` for a known service, from its files on the nodes. */
-import { hashFiles } from "../../host/mod.ts";
+/** Chooses `compare` and `compare_exclude` for a known service, and reports the files that differ. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { type FileSelection, hashFiles } from "../../host/mod.ts";
+import type { ResourceConfig } from "../../model/mod.ts";
 import { findNamedFiles, isWithin } from "../deploy/named_files.ts";
+import { listensOn } from "../deploy/verdict.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
+import { readAddresses } from "./inventory.ts";
 
-/** With more differing files, a directory is evidently not meant to be equal, or not yet. */
-const MAX_EXCLUDED = 10;
+/** The number of files that one warning names. */
+const LISTED = 10;
+
+interface Difference {
+  readonly path: string;
+  /** True if a node lacks the file. */
+  readonly isMissing: boolean;
+}
 
 interface Configuration {
   readonly test: readonly string[];
@@ -13,7 +23,7 @@ interface Configuration {
   readonly perHost: readonly string[];
 }
 
-/** Lists the configuration and the files that it names, except those that differ between nodes. */
+/** Lists the configuration and the files that it names. */
 export async function chooseComparedPaths(
   hosts: readonly RootShellHost[],
   { test, paths: roots, perHost }: Configuration,
@@ -27,31 +37,84 @@ export async function chooseComparedPaths(
   const paths = [...new Set([...roots, ...named.flat()])].filter((path, _, all) =>
     !all.some((root) => root !== path && isWithin(path, root))
   );
-  const listings = await runAllAndAggregateSetupErrors(hosts, async (host) => {
-    const found = await hashFiles({ paths, exclude: perHost, mounts: [] }, host.runUtility);
-    if (found.ok) return found.value.hashes;
+  const found = await findDifferences(hosts, { paths, exclude: perHost, mounts: [] });
+  if (!found.ok) {
+    warn(`no compare, because ${found.problem}`);
+    return { compare: [], compareExclude: [] };
+  }
+  const local: string[] = [];
+  for (const { path, isMissing } of found.value) {
+    if (!isMissing && await isLocalEverywhere(hosts, path)) local.push(path);
+  }
+  if (local.length > 0) {
     warn(
-      `no compare, because hb cannot read ${paths.join(", ")} on ${host.name}: ${found.problem}`,
-    );
-    return null;
-  });
-  if (listings.includes(null)) return { compare: [], compareExclude: [] };
-  const files = [...new Set(listings.flatMap((one) => [...one?.keys() ?? []]))].sort();
-  const different = files.filter((file) => new Set(listings.map((one) => one?.get(file))).size > 1);
-  const compare = paths.filter((path) => {
-    const [all = 0, unequal = 0] = [files, different]
-      .map((some) => some.filter((file) => isWithin(file, path)).length);
-    return unequal < all && unequal <= MAX_EXCLUDED;
-  });
-  if (different.length > 0) {
-    const more = different.length - MAX_EXCLUDED;
-    warn(
-      `files differ between the nodes: ${different.slice(0, MAX_EXCLUDED).join(", ")}` +
-        `${more > 0 ? ` and ${more} more` : ""}. The service may behave differently after a ` +
-        "move. hb neither compares nor deploys them; see compare and compare_exclude",
+      `local files: ${local.join(", ")}. They listen on each node's own address, so hb neither ` +
+        "compares nor deploys them. Edit them on every node",
     );
   }
-  const excluded = different.filter((file) => compare.some((path) => isWithin(file, path)))
-    .map((file) => file.replaceAll(/[\\*?[]/g, "\\$&"));
-  return { compare, compareExclude: compare.length === 0 ? [] : [...perHost, ...excluded] };
+  const others = found.value.filter(({ path }) => !local.includes(path));
+  if (others.length > 0) warn(`${describe(others)}. hb deploy can copy them after the set-up`);
+  const patterns = local.map((path) => path.replaceAll(/[\\*?[]/g, "\\$&"));
+  return { compare: paths, compareExclude: [...perHost, ...patterns] };
+}
+
+/** Returns the last lines of a set-up: the files that differ, and the command that copies them. */
+export async function adviseOnDifferences(
+  hosts: readonly RootShellHost[],
+  resources: readonly ResourceConfig[],
+): Promise<readonly string[]> {
+  const lines: string[] = [];
+  for (const { id, compare: paths, compareExclude: exclude = [] } of resources) {
+    if (paths === undefined) continue;
+    const found = await findDifferences(hosts, { paths, exclude, mounts: [] });
+    if (!found.ok) lines.push(`Warning: files not compared: ${found.problem}`);
+    else if (found.value.length > 0) {
+      const removal = found.value.some(({ isMissing }) => isMissing) ? " --delete" : "";
+      lines.push(
+        `Warning: ${describe(found.value)}. ${id} may behave differently after a failover.`,
+        "If a file must differ, add it to compare_exclude first (hb config edit).",
+        `On the node with the correct files, run: hb deploy ${id} --force${removal}`,
+      );
+    }
+  }
+  return lines;
+}
+
+function describe(differences: readonly Difference[]): string {
+  const paths = differences.slice(0, LISTED).map(({ path }) => path).join(", ");
+  const more = differences.length - LISTED;
+  return `files differ between the nodes: ${paths}${more > 0 ? ` and ${more} more` : ""}`;
+}
+
+async function findDifferences(
+  hosts: readonly RootShellHost[],
+  selection: FileSelection,
+): Promise<Result<readonly Difference[], string>> {
+  const listings: ReadonlyMap<string, string>[] = [];
+  for (const { name, runUtility } of hosts) {
+    const found = await hashFiles(selection, runUtility);
+    if (!found.ok) {
+      return refuse(`hb cannot read ${selection.paths.join(", ")} on ${name}: ${found.problem}`);
+    }
+    listings.push(found.value.hashes);
+  }
+  const paths = [...new Set(listings.flatMap((one) => [...one.keys()]))].sort();
+  return ok(paths.flatMap((path) => {
+    const hashes = new Set(listings.map((one) => one.get(path)));
+    return hashes.size > 1 ? [{ path, isMissing: hashes.has(undefined) }] : [];
+  }));
+}
+
+/**
+ * True if each node's version of the file listens on that node's address, and on no other node's.
+ * If only some versions do, the others may be the packaged file, which an exclusion would hide.
+ */
+async function isLocalEverywhere(hosts: readonly RootShellHost[], path: string): Promise<boolean> {
+  const nodes = await runAllAndAggregateSetupErrors(hosts, async (host) => ({
+    text: await host.read(path) ?? "",
+    addresses: (await readAddresses(host)).map(({ address }) => address),
+  }));
+  return nodes.every((node) =>
+    nodes.every((other) => listensOn(node.text, other.addresses) === (other === node))
+  );
 }

@@ -126,6 +126,7 @@ async function planAddition(
         "",
         ...splitBrainProtectionLines(guaranteesOf(config)),
       ]);
+      service.warnOfDifferences();
     },
   };
 }

@@ -8,6 +8,7 @@ import {
 import type { CliIo } from "../io.ts";
 import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";
 import { requestedResources } from "./choose_config.ts";
+import { adviseOnDifferences } from "./compared_paths.ts";
 import { abortSetup, runAllAndAggregateSetupErrors, SetupAbortedError } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
 import { describeUnitPorts, formatPort } from "./listeners.ts";
@@ -36,6 +37,7 @@ export interface ServicePlan {
   readonly ports: readonly SetupStep[];
   /** Waits until the service responds on its virtual IP. */
   readonly verify: (timeout: Millis) => Promise<void>;
+  readonly warnOfDifferences: () => void;
 }
 
 export async function planService(
@@ -64,8 +66,10 @@ export async function planService(
   const ports = await planCurrentPorts();
   const isConfirmed = hasOtherSteps || ports.steps.length > 0;
   const finishPorts = announcePorts(ports, planCurrentPorts, isConfirmed, io);
+  const differences = await adviseOnDifferences(nodes.map(({ host }) => host), resources);
   return {
     ports: ports.steps,
+    warnOfDifferences: () => differences.forEach((line) => io.printError(line)),
     verify: async (timeout) => {
       await awaitServiceRespondingOnVip(
         { ...target, isRestricted: ports.isRestricted },
@@ -73,6 +77,7 @@ export async function planService(
         hosts,
         timeout,
         io,
+        differences.length > 0,
       ).catch(async (error) => {
         if (!(error instanceof SetupAbortedError) || !request.check || !service) throw error;
         abortSetup([
@@ -80,6 +85,7 @@ export async function planService(
           ...await describeListeners(nodes, service),
           ...[knownServiceOf(service)?.hint ?? []].flat(),
           `If the check is wrong, ${remedy}`,
+          ...differences,
         ].join("\n"));
       });
       await finishPorts();

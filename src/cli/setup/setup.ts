@@ -205,6 +205,7 @@ async function planSetup(
           ]
           : [],
       ]);
+      service.warnOfDifferences();
     },
   };
 }

@@ -1,6 +1,6 @@
 /** Verifies a cluster after its nodes have started. */
 import type { Millis, ResourceConfig } from "../../model/mod.ts";
-import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView, ResourceView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { reportsReadOnly } from "../check/mariadb_checks.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
@@ -8,6 +8,15 @@ import type { CliIo } from "../io.ts";
 import { type RequestTarget, sendFinalRequest } from "./final_request.ts";
 import type { RootShellHost } from "./host.ts";
 import { pollUntilNoProblem } from "./procedure.ts";
+
+/** How long a command waits for the health check of a node that may lack the service's files. */
+export const CHECK_GRACE: Millis = 5000;
+
+type Instance = ResourceView["on"][number];
+
+export const describeUnready = (resource: string, { node, check }: Instance): string =>
+  `Warning: ${node} cannot take over until ${resource} passes its health check there: ` +
+  (check?.detail ?? "see hb status");
 
 export const hasNodeJoinedCluster = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
@@ -61,6 +70,7 @@ export async function awaitNodesJoined(
  * made from a node that does not have the address. The administrator's workstation is not used,
  * because it may have no route to the virtual IP.
  * @param resources the virtual IP first, then the service.
+ * @param filesDiffer true if a standby may pass its health check only after a deployment.
  */
 export async function awaitServiceRespondingOnVip(
   target: RequestTarget,
@@ -68,8 +78,12 @@ export async function awaitServiceRespondingOnVip(
   hosts: readonly RootShellHost[],
   timeout: Millis,
   io: CliIo,
+  filesDiffer: boolean = false,
 ): Promise<void> {
   const [observer] = hosts as readonly [RootShellHost];
+  const graceEnd = io.now() + CHECK_GRACE;
+  const awaitsFiles = ({ busy, check }: Instance): boolean =>
+    filesDiffer && io.now() >= graceEnd && busy === "start" && check !== undefined;
   io.print("Waiting for the resources to start");
   await pollUntilNoProblem(
     async () => {
@@ -81,7 +95,8 @@ export async function awaitServiceRespondingOnVip(
       const nodesOf = (resource: ResourceConfig): readonly string[] =>
         instancesOf(resource).filter(({ state }) => state === "started").map(({ node }) => node);
       const down = resources.find((one) =>
-        nodesOf(one).length === 0 || instancesOf(one).some(({ busy }) => busy === "start")
+        nodesOf(one).length === 0 ||
+        instancesOf(one).some((instance) => instance.busy === "start" && !awaitsFiles(instance))
       );
       const awaited = down &&
         instancesOf(down).find(({ busy, check }) => busy === "start" && check);
@@ -93,7 +108,9 @@ export async function awaitServiceRespondingOnVip(
         return `${down.id} is not running. On ${observer.name}, run hb status for the cause. ` +
           "Correct the service or its health check (hb config edit), then run hb cleanup";
       }
-      const [failing] = resources.flatMap(instancesOf).flatMap(({ node, check }) =>
+      const [failing] = resources.flatMap(instancesOf).filter((one) => !awaitsFiles(one)).flatMap((
+        { node, check },
+      ) =>
         check === undefined || check.state === "passing" || check.state === "unknown" ||
           reportsReadOnly(check.detail)
           ? []
@@ -111,6 +128,10 @@ export async function awaitServiceRespondingOnVip(
       const places = [...Map.groupBy(resources, (one) => nodesOf(one).join(", "))]
         .map(([nodes, some]) => `${some.map(({ id }) => id).join(", ")} started on ${nodes}`);
       io.print(`${places.join("; ")}; ${result.value.text} from ${client.name}`);
+      for (const resource of resources) {
+        instancesOf(resource).filter(awaitsFiles)
+          .forEach((one) => io.printError(describeUnready(resource.id, one)));
+      }
       if (result.value.untested !== undefined) {
         io.printError(
           `Warning: not tested: hb sent no request to ${target.unit ?? "the service"}, because ` +

@@ -155,7 +155,7 @@ Deno.test("hb setup writes on_drain only for a stateless proxy that has a prefli
   assertEquals(await onDrain("caddy --stateless", unit("/usr/bin/caddy run")), undefined);
 });
 
-Deno.test("hb setup lists a service's files and certificates only if they agree", async () => {
+Deno.test("hb setup lists a service's files and certificates even if they differ", async () => {
   const files = (digests: Readonly<Record<string, string>>): ShellReplies => ({
     read_configuration: "/etc/nginx/nginx.conf\0ssl_certificate /etc/pki/a.crt;\0",
     "find -L": Object.keys(digests).map((file) => `f 1 1 ${file}\n`).join(""),
@@ -165,7 +165,7 @@ Deno.test("hb setup lists a service's files and certificates only if they agree"
   const usual = { "/etc/nginx/nginx.conf": "1", "/etc/pki/a.crt": "2" };
   const cases = [
     [files(usual), "/etc/nginx /etc/pki/a.crt", undefined],
-    [files({ ...usual, "/etc/pki/a.crt": "3" }), "/etc/nginx", "/etc/pki/a.crt"],
+    [files({ ...usual, "/etc/pki/a.crt": "3" }), "/etc/nginx /etc/pki/a.crt", "/etc/pki/a.crt"],
     [
       files({ ...usual, "/etc/nginx/b.conf": "3" }),
       "/etc/nginx /etc/pki/a.crt",
@@ -176,7 +176,7 @@ Deno.test("hb setup lists a service's files and certificates only if they agree"
   for (const [node2, compare, different] of cases) {
     const output = await plan("nginx", files(usual), node2);
     assertEquals(valueOf("compare", output), compare);
-    assertEquals(valueOf("compare_exclude", output), different?.match(/.*b.conf/)?.[0]);
+    assertEquals(valueOf("compare_exclude", output), undefined);
     assertEquals(/differ between the nodes: (\S+)\. /.exec(output)?.[1], different);
   }
 });
