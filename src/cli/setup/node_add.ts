@@ -8,6 +8,7 @@ import {
 } from "../../config/mod.ts";
 import {
   type ClusterConfig,
+  formatMillis,
   isAttachedToLink,
   isFencingEnabled,
   isTwoNodeCluster,
@@ -52,7 +53,7 @@ import {
   type SetupStep,
 } from "./procedure.ts";
 import { planHostProvisioning } from "./provision.ts";
-import { awaitNodesJoined, hasNodeJoinedCluster } from "./verify.ts";
+import { awaitNodesJoined, CHECK_GRACE, describeUnready, hasNodeJoinedCluster } from "./verify.ts";
 
 export const nodeAddCommand: Command = {
   name: "node add",
@@ -121,11 +122,11 @@ async function planAddition(
     : unwrapOrAbortSetup(addManualFenceDevice(fenceDevice, host.name)(added));
   const config = parseConfigOrAbort(text);
   const reset = await planReset(inventory, cluster, text);
-  const { prepare, release, start } = await planHostProvisioning(inventory, {
-    text,
-    config,
-    keys: cluster.keys,
-  });
+  const { prepare, release, start } = await planHostProvisioning(
+    inventory,
+    { text, config, keys: cluster.keys },
+    { isJoining: true },
+  );
   const ports = witness ? [] : await planPortsOfNewNode(inventory, config, cluster.snapshot, io);
   const places = ends.flatMap((end) => end ? [`${end.address} on ${end.interface}`] : []);
   const what = `add ${witness ? "witness" : "node"} ${host.name} (${places.join(", ")})`;
@@ -149,7 +150,7 @@ async function planAddition(
         timeout,
         io,
       );
-      await awaitFirstActions(host.name, timeout, given, io);
+      await awaitFirstActions(host.name, config, timeout, given, io);
       io.print([
         `${host.name} is a member of the cluster ${config.name}.`,
         "",
@@ -214,23 +215,36 @@ function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): b
   return needsNewVote || isFencingEnabled(config.fencing);
 }
 
-/** Until the node has probed its resources and started its instances, a move to it would fail. */
+/**
+ * Waits until the node has probed its resources and started its instances, because a move to it
+ * would fail before. It does not wait for a health check that may need a deployment.
+ */
 async function awaitFirstActions(
   name: string,
+  config: ClusterConfig,
   timeout: Millis,
   given: ParsedArgs,
   io: CliIo,
 ): Promise<void> {
-  const isProbing = ({ units }: ClusterStatusSnapshot): boolean =>
-    units.flatMap(({ resources }) => resources).some(({ on, maintenance }) =>
-      !maintenance && on.some(({ node, state }) => node === name && state === "unknown")
-    );
-  const end = io.now() + timeout;
-  while (io.now() < end && isProbing(await fetchSnapshotFromLocalDaemon(given, io))) {
-    await io.pause(200);
+  const deployable = config.resources.flatMap(({ id, compare }) => compare === undefined ? [] : id);
+  const start = io.now();
+  const end = start + timeout;
+  for (; io.now() < end; await io.pause(200)) {
+    const { units } = await fetchSnapshotFromLocalDaemon(given, io);
+    const instances = units.flatMap(({ resources }) => resources).flatMap((
+      { id, on, maintenance },
+    ) => on.filter(({ node }) => node === name && !maintenance).map((one) => ({ ...one, id })));
+    if (instances.some(({ state, busy }) => state === "unknown" && busy !== "start")) continue;
+    const starting = instances.filter(({ busy }) => busy === "start");
+    const mayLackFiles = starting.length > 0 &&
+      starting.every(({ id, check }) => deployable.includes(id) && check !== undefined);
+    if (mayLackFiles && io.now() >= start + CHECK_GRACE) {
+      starting.forEach((one) => io.printError(describeUnready(one.id, one)));
+      return;
+    }
+    if (await waitUntilClusterIsIdle(0, undefined, given, io) === null) return;
   }
-  const problem = await waitUntilClusterIsIdle(Math.max(0, end - io.now()), undefined, given, io);
-  if (problem !== null) io.printError(`Warning: ${problem}`);
+  io.printError(`Warning: the cluster is still busy after ${formatMillis(timeout)}; see hb status`);
 }
 
 /** The command copies no files itself, because a deployment reloads the service on every node. */

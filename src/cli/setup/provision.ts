@@ -39,13 +39,14 @@ const UPLOAD = "/usr/local/bin/hb-setup";
 export async function planHostProvisioning(
   inventory: HostInspectionResult,
   files: ClusterConfigAndKeys,
+  { isJoining = false }: { readonly isJoining?: boolean } = {},
 ): Promise<HostProvisioningSteps> {
   const { host, isRunning } = inventory;
   if (isRunning) return { prepare: [], release: [], start: [] };
   await abortIfVirtualIpsAreClaimed(host, configuredVirtualIps(files.config));
   const release = isWitnessHost(host, files.config)
     ? []
-    : await planDisablingSystemdUnits(host, files.config);
+    : await planDisablingSystemdUnits(host, files.config, isJoining);
   await requireFreePorts(host, files.config);
   const run = () => host.run("systemctl enable --now hb");
   return {

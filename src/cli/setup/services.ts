@@ -16,7 +16,7 @@ import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RequestTarget } from "./final_request.ts";
 import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
-import { describeUnitPorts } from "./listeners.ts";
+import { describeUnitPorts, formatPort, readUnitPorts, type ServicePort } from "./listeners.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { SetupStep } from "./procedure.ts";
@@ -58,10 +58,12 @@ export async function getLoadedSystemdUnitOrFail(
 /**
  * Returns the steps that stop and disable the resources' systemd units, so that only hb starts
  * them. A stateless service keeps running, and hb adopts it.
+ * @param isJoining true if the host joins a cluster, which can deploy its files afterwards.
  */
 export async function planDisablingSystemdUnits(
   host: RootShellHost,
   config: ClusterConfig,
+  isJoining: boolean = false,
 ): Promise<readonly SetupStep[]> {
   const vips = configuredVirtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
@@ -75,10 +77,12 @@ export async function planDisablingSystemdUnits(
     }
     const unit = await getLoadedSystemdUnitOrFail(host, resource.agent.type);
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
-    if (endpoint !== null) await checkPort(host, unit, endpoint);
+    const awaitsFiles = isJoining && unit.isActive && resource.compare !== undefined;
+    if (endpoint !== null) await (awaitsFiles ? checkPortOwner : checkPort)(host, unit, endpoint);
     const mustStop = !stateless.has(resource.id);
     if (unit.isActive) {
-      await checkRestart(host, resource, endpoint, mustStop && !resource.overlap ? vips : []);
+      const lateAddresses = mustStop && !resource.overlap ? vips : [];
+      await checkRestart(host, resource, awaitsFiles ? null : endpoint, lateAddresses);
     }
     return { ...unit, mustStop };
   });
@@ -181,17 +185,10 @@ async function checkPort(
   { host: vip, port, protocol: udp }: HealthCheckEndpoint,
 ): Promise<void> {
   const protocol = udp ?? "tcp";
-  const covering = ["*", vip, vip.includes(":") ? "::" : "0.0.0.0"];
   const addresses = await listeningAddressesOnPort(host, protocol, port);
-  const listens = addresses.some((one) => covering.includes(one));
+  const listens = coversAddress(addresses, vip);
   if (listens === unit.isActive || (!listens && mayBindEachAddress(unit.name, addresses))) return;
-  if (listens) {
-    host.fail(
-      `another program uses port ${port}/${protocol}, which ${unit.name} needs. If it is the service's ` +
-        "socket unit, stop and disable that unit. If the service was started outside systemd, " +
-        `stop it and run: systemctl start ${unit.name}`,
-    );
-  }
+  if (listens) refuseUsedPort(host, unit.name, { port, protocol });
   const others = await describeUnitPorts(host, unit.name);
   host.fail(
     `${unit.name} is running but would not accept connections to ${vip} port ${port}` +
@@ -199,6 +196,30 @@ async function checkPort(
       "all addresses",
   );
 }
+
+/** Aborts if another program has the port, which the running service may not use yet. */
+async function checkPortOwner(
+  host: RootShellHost,
+  { name }: SystemdUnitState,
+  { host: vip, port, protocol }: HealthCheckEndpoint,
+): Promise<void> {
+  const needed: ServicePort = { port, protocol: protocol ?? "tcp" };
+  if (!coversAddress(await listeningAddressesOnPort(host, needed.protocol, port), vip)) return;
+  const own = await readUnitPorts(host, name);
+  // A container's sockets belong to another unit, so a unit without ports proves nothing.
+  if (!own?.ok || own.value.length === 0) return;
+  if (!own.value.map(formatPort).includes(formatPort(needed))) refuseUsedPort(host, name, needed);
+}
+
+const coversAddress = (listening: readonly string[], vip: string): boolean =>
+  ["*", vip, vip.includes(":") ? "::" : "0.0.0.0"].some((one) => listening.includes(one));
+
+const refuseUsedPort = (host: RootShellHost, unit: string, port: ServicePort): never =>
+  host.fail(
+    `another program uses port ${formatPort(port)}, which ${unit} needs. If it is the service's ` +
+      "socket unit, stop and disable that unit. If the service was started outside systemd, " +
+      `stop it and run: systemctl start ${unit}`,
+  );
 
 /** The final request shows whether such a service also binds to the virtual IP. */
 function mayBindEachAddress(unit: string, addresses: readonly string[]): boolean {

@@ -71,3 +71,52 @@ bareHostScenario(
   },
   3,
 );
+
+bareHostScenario(
+  "fresh hosts join an HTTPS site without waiting for its check, and serve it after hb deploy",
+  async (lab) => {
+    const [n1, n2, n3] = lab.hosts as [BootedHost, BootedHost, BootedHost];
+    const hb = (args: string) => n1.run("/opt/hb", ...args.split(" "));
+    const page = async () =>
+      (await lab.runOnClient(`curl -sk --noproxy '*' -m 10 https://${SERVICE_ADDRESS}/`)).output;
+    await enableSsh(lab.hosts);
+    await Promise.all(
+      lab.hosts.map((host) =>
+        host.shell("update-rc.d -f nginx remove; update-rc.d nginx defaults; systemctl stop nginx")
+      ),
+    );
+    await n1.write(
+      "/etc/nginx/sites-available/default",
+      `server { listen 443 ssl; ssl_certificate /etc/site.crt; ssl_certificate_key /etc/site.key;
+        return 200 "$hostname"; }`,
+    );
+    await n1.shell(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes \\
+      -subj /CN=site -keyout /etc/site.key -out /etc/site.crt && systemctl start nginx`);
+    await n1.copy(HB[0], "/opt/hb", 0o755);
+    const deployAndMove = async ({ name }: BootedHost, options: string) => {
+      await expectExit(hb(`deploy nginx ${options} --yes`), 0);
+      await until(
+        "the status is OK",
+        EVENTUAL_TIMEOUT_MS,
+        async () => /^\S* ?OK/.test((await hb("status --nagios")).output),
+      );
+      await expectExit(hb(`move web ${name}`), 0);
+      assertEquals(await page(), name);
+    };
+    await expectExit(
+      hb(`setup n1 n2 ${WEB} --stateless --insecure --yes`),
+      0,
+      /n2 cannot take over until nginx passes/,
+      /run: hb deploy nginx --force --delete\s*$/,
+    );
+    assertEquals(await page(), "n1");
+    await deployAndMove(n2, "--force --delete");
+
+    await n3.shell("systemctl start nginx");
+    await expectExit(hb("node add n3 --yes"), 0, /^(?!.*still busy).*hb deploy nginx --delete/s);
+    await expectExit(hb("move web n3"), 1);
+    assertEquals(await page(), "n2");
+    await deployAndMove(n3, "--delete");
+  },
+  3,
+);

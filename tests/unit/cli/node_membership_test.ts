@@ -9,7 +9,7 @@ import { asNodeName, asResourceId, type NodeName } from "../../../src/model/mod.
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { wipeSavedState } from "../../sim/faults/identity_faults.ts";
-import { DNS_SERVICE, fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
+import { DNS_SERVICE, fakeShell, firewalld, listening, type ShellReplies } from "./fake_shell.ts";
 import { activeOn, engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
@@ -285,4 +285,25 @@ Deno.test("hb node add refuses a node whose name is already another node's fence
   const rig = Rig.settled({ ...WEB, nodes: 2, more });
   await expect(rig, "node add n3 --yes", /^\[1\].*Wrong fence target/s, newHost(rig, n3));
   assertEquals(members(rig), [n1, n2]);
+});
+
+Deno.test("hb node add accepts a packaged server on another port only if hb deploy can correct it", async () => {
+  const site = (...keys: readonly string[]): Rig =>
+    Rig.settled({
+      ...WEB,
+      nodes: 2,
+      resource: {
+        vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
+        nginx: ['agent = "systemd:nginx"', 'check = { tcp = "10.0.0.100:443" }', ...keys],
+      },
+    });
+  const add = (rig: Rig, pattern: RegExp, host: ShellReplies): Promise<void> =>
+    expect(rig, "node add n3 --dry-run", pattern, { ...host, ...newHost(rig, n3) });
+  const [packaged, taken] = [listening("nginx", 80), { "sport = :443": "LISTEN 0 9 *:443 *:*" }];
+  await add(site(), /^\[1\].*would not accept connections/s, packaged);
+  const rig = site('compare = ["/etc/nginx"]');
+  await add(rig, DONE, packaged);
+  await add(rig, DONE, listening("nginx", 80, 443));
+  await add(rig, /^\[1\].*another program uses port 443/s, taken);
+  await add(rig, /^\[1\].*another program uses port 443/s, { ...packaged, ...taken });
 });
