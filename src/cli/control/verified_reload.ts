@@ -32,7 +32,6 @@ const IDLE: Millis = 10_000;
 const LIMIT: Millis = 60_000;
 
 const AWAITS_CLIENTS = /ep_?poll/;
-const AWAITS_SIGNALS = /ep_?poll|sigsuspend|do_wait/;
 
 export async function reloadAndVerify(
   resource: ResourceConfig,
@@ -78,7 +77,8 @@ async function awaitNewWorker(
       if (AWAITS_CLIENTS.test(channel) || now - since >= SURVIVAL) return { kind: "loaded" };
       firstSeen.set(pid, since);
     }
-    if (fresh.length > 0 || !AWAITS_SIGNALS.test(server.master.channel)) busyAt = now;
+    // httpd blocks no signal while it reads its files, and exits if it rejects them.
+    if (fresh.length > 0 || !server.isIdle || before.pool === "elastic") busyAt = now;
     if (now - busyAt >= IDLE) return rejected("rejected the files and kept its old workers");
   }
   return { kind: "unverified", why: `it has started no new worker within ${formatMillis(limit)}` };

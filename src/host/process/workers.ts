@@ -12,6 +12,7 @@ import SCRIPT from "./workers.sh" with { type: "text" };
 
 /** USER_HZ, which is the same on all supported processors. */
 const TICKS_PER_SECOND = 100;
+const SIGUSR2_BIT = 1 << 11;
 const MAX_OUTPUT = 1024 * 1024;
 
 interface Process {
@@ -26,6 +27,8 @@ export interface Workers {
   /** Changes when systemd starts the unit again. */
   readonly invocation: string;
   readonly master: Process;
+  /** The master waits for its next signal. nginx and HAProxy block those while they read files. */
+  readonly isIdle: boolean;
   readonly workers: readonly Process[];
   /** Undefined unless hb knows that a reload replaces the workers. */
   readonly pool: KnownProgram["pool"];
@@ -39,7 +42,7 @@ export async function readWorkers(
   const { status, output } = await run(["sh", "-c", shellProgram(SCRIPT), agent.type], MAX_OUTPUT);
   if (status !== 0) return "unknown";
   const [head = [], ...rows] = output.split("\n").map((line) => line.split(" "));
-  const [invocation = "", now, uptime, executable = ""] = head;
+  const [invocation = "", now, uptime, blocked = "", executable = ""] = head;
   const [master, ...workers] = rows.map(([pid, ticks, channel = ""]): Process => ({
     pid: Number(pid),
     started: Number(now) - Number(uptime) + Number(ticks) / TICKS_PER_SECOND,
@@ -48,7 +51,8 @@ export async function readWorkers(
   if (master === undefined) return "stopped";
   // The executable decides, because a unit with the name nginx may run a container.
   const pool = workers.length === 0 ? undefined : knownProgramsOf(basename(executable))[0]?.pool;
-  return { invocation, master, workers, pool };
+  const isIdle = (parseInt(blocked.slice(-4), 16) & SIGUSR2_BIT) === 0;
+  return { invocation, master, isIdle, workers, pool };
 }
 
 /** The server has read its files at this time or later, in seconds since 1970. */
