@@ -40,7 +40,7 @@ export const ROUTINE: Readonly<Record<string, Routine>> = {
   "edit-everywhere": { play: inOrder(editPage, copyFiles, onAll(reload), waitAMinute) },
   "renew-everywhere": { play: inOrder(renew, copyFiles, onAll(reload), waitAMinute) },
 
-  "reload-service": { play: sh("hb reload $unit") },
+  "reload-service": { play: sh("hb reload $unit --if-running") },
   "restart-service": { play: sh("hb restart $unit") },
   "rotate-logs": { play: reload, appliesTo: runsServer },
   "update-server": { play: sh("systemctl daemon-reload; systemctl try-restart $unit") },
