@@ -15,6 +15,7 @@ import type {
   FileToInstall,
   FileToWrite,
   HostUtilityResult,
+  LoginOptions,
   RootShell,
 } from "../host/mod.ts";
 import {
@@ -116,7 +117,10 @@ export interface UnescapedCliIo {
     keptBytes?: number,
   ) => Promise<HostUtilityResult>;
   /** Connects by SSH, or to this host if the destination is null. May prompt for passwords. */
-  readonly openRootShell: (destination: string | null) => Promise<Result<RootShell, string>>;
+  readonly openRootShell: (
+    destination: string | null,
+    options?: LoginOptions,
+  ) => Promise<Result<RootShell, string>>;
   /**
    * Creates a private temporary file with this text, for the user to edit. On failure, the error
    * gives the reason but not the file's path.

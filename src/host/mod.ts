@@ -43,7 +43,12 @@ export { createEditableTempFile, type EditableTempFile } from "./process/editor.
 export { diagnoseExecFailure } from "./process/exec_problem.ts";
 export { ignoreHangup } from "./process/hangup.ts";
 export type { HostUtilityResult } from "./process/run_tool.ts";
-export type { RootShell, ShellScriptResult, ShellScriptStdin } from "./process/root_shell.ts";
+export type {
+  LoginOptions,
+  RootShell,
+  ShellScriptResult,
+  ShellScriptStdin,
+} from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export {
   closedLinkPorts,

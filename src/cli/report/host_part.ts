@@ -10,7 +10,7 @@ type Files = ReadonlyMap<string, string>;
 
 const PART = v.object({ hbReport: v.record(v.string(), v.string()) });
 
-const MAX_BYTES = 64 * 1024 * 1024;
+const TIMEOUT_SECONDS = 60;
 
 /** Redacts the files and serializes them as one line of JSON, the output of `hb report --here`. */
 export const serializeNodeDiagnostics = (files: Files, secrets: readonly string[]): string =>
@@ -21,28 +21,21 @@ export const serializeNodeDiagnostics = (files: Files, secrets: readonly string[
   });
 
 /**
- * Runs `hb report --here` on the node over non-interactive ssh. Returns the node's diagnostic
+ * Runs `hb report --here` as root on the node, over non-interactive ssh. Returns the node's diagnostic
  * files, or the reason for the failure.
  */
 export async function fetchNodeDiagnosticsOverSsh(
   node: NodeName,
   io: CliIo,
 ): Promise<Result<Files, string>> {
-  const { status, output } = await io.runTool([
-    "ssh",
-    "-o",
-    "BatchMode=yes",
-    "-o",
-    "ConnectTimeout=5",
-    "--",
-    node,
-    "PATH=$PATH:/usr/local/bin hb report --here",
-  ], MAX_BYTES);
-  const part = output.split("\n").map(read).find((one) => one !== null);
-  if (part === undefined || part === null) {
-    const lastLine = output.trim().split("\n").at(-1) ?? "";
-    return refuse(`ssh: ${lastLine || `exit status ${status}`}`);
-  }
+  const failure = (output: string): Result<Files, string> =>
+    refuse(`ssh: ${output.trim().split("\n").at(-1)}`);
+  const shell = await io.openRootShell(node, { isBatch: true });
+  if (!shell.ok) return failure(shell.problem);
+  const { status, stdout, stderr } = await shell.value
+    .run(`timeout ${TIMEOUT_SECONDS} hb report --here`).finally(shell.value.close);
+  const part = stdout.split("\n").map(read).find((one) => one !== null);
+  if (part === undefined) return failure(stderr.trim() || `exit status ${status}`);
   const own = Object.entries(part)
     .filter(([path]) => path !== "README.txt" && /^\w[\w.-]*(\/\w[\w.-]*)?$/.test(path));
   return ok(new Map(own.map(([path, text]) => [pathUnderNode(path, node), text])));

@@ -20,6 +20,11 @@ export interface RootShell {
   readonly close: () => Promise<void>;
 }
 
+export interface LoginOptions {
+  /** Never prompts or prints, and gives up on an unreachable host after a few seconds. */
+  readonly isBatch?: boolean;
+}
+
 interface Login {
   /** The arguments that precede a shell command. */
   readonly argv: readonly string[];
@@ -48,6 +53,14 @@ const SSH_OPTIONS: readonly string[] = [
   "ServerAliveInterval=15",
 ].flatMap((option) => ["-o", option]);
 
+/** They precede `SSH_OPTIONS`, because ssh uses the first value of an option. */
+const BATCH_OPTIONS: readonly string[] = [
+  "BatchMode=yes",
+  "ConnectTimeout=5",
+  "ServerAliveInterval=5",
+]
+  .flatMap((option) => ["-o", option]);
+
 const ASK_PASSWORD = `exec </dev/tty; trap 'stty echo; echo >/dev/tty' EXIT; trap 'exit 1' INT
 stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$password"`;
 
@@ -69,13 +82,14 @@ trap '' $signals; rm -rf "$0"; exit $status`;
  */
 export async function openRootShell(
   destination: string | null,
+  { isBatch = false }: LoginOptions = {},
 ): Promise<Result<RootShell, string>> {
   const login: Result<Login, string> = destination === null
     ? ok({ argv: ["/bin/sh", "-c"], close: () => Promise.resolve() })
-    : await connect(destination).catch((error: Error) => refuse(error.message));
+    : await connect(destination, isBatch).catch((error: Error) => refuse(error.message));
   if (!login.ok) return login;
   const { argv, close } = login.value;
-  const root = await becomeRoot(argv, destination ?? "this host");
+  const root = await becomeRoot(argv, destination ?? "this host", isBatch);
   if (!root.ok) {
     await close();
     return root;
@@ -100,17 +114,17 @@ export async function openRootShell(
  * Opens an ssh master connection, so that the user authenticates only once. The connection ends
  * when its standard input closes, so it does not outlive hb even if hb is killed.
  */
-async function connect(destination: string): Promise<Result<Login, string>> {
+async function connect(destination: string, isBatch: boolean): Promise<Result<Login, string>> {
   // Use /tmp instead of TMPDIR, which may be too long: a socket's path is limited to 107 bytes.
   const directory = await Deno.makeTempDir({ dir: "/tmp", prefix: "hb-ssh-" });
   const ssh = (...options: readonly string[]): readonly string[] => [
-    ...["ssh", ...SSH_OPTIONS, "-S", `${directory}/socket`],
+    ...["ssh", ...isBatch ? BATCH_OPTIONS : [], ...SSH_OPTIONS, "-S", `${directory}/socket`],
     ...[...options, "--", destination],
   ];
   const master = spawn([
     "/bin/sh",
     "-c",
-    RUN_AND_CLEAN_UP,
+    (isBatch ? "exec 2>&1; " : "") + RUN_AND_CLEAN_UP,
     directory,
     ...ssh("-M"),
     `echo ${MARKER}; exec cat`,
@@ -128,6 +142,7 @@ async function connect(destination: string): Promise<Result<Login, string>> {
   }
   await close();
   const { code } = await master.status;
+  if (isBatch) return refuse(output.trim() || `exit status ${code}`);
   const advice = code === SSH_FAILED && Deno.uid() === 0 ? `\n${ROOT_KEY_ADVICE}` : "";
   return refuse(`ssh exited with status ${code}. ${output}`.trim() + advice);
 }
@@ -140,6 +155,7 @@ const ROOT_KEY_ADVICE =
 async function becomeRoot(
   argv: readonly string[],
   host: string,
+  isBatch: boolean,
 ): Promise<Result<{ readonly sudo: string; readonly password: string }, string>> {
   // -k ignores cached credentials, which could expire between two scripts.
   for (const sudo of ["", "sudo -k -n"]) {
@@ -147,6 +163,7 @@ async function becomeRoot(
     if (status === 0) return ok({ sudo, password: "" });
     if (status !== 1) return refuse(`cannot become root: ${stderr.trim()}`);
   }
+  if (isBatch) return refuse("the login user is not root and has no passwordless sudo");
   const password = await findSudoPassword(argv, host);
   return password.ok ? ok({ sudo: "sudo -k -S -p ''", password: password.value }) : password;
 }

@@ -162,10 +162,10 @@ for (
 
 Deno.test("hb report fetches another node's data by SSH, even if its daemon is stopped", async () => {
   for (const documents of [[statusDocumentOf({}, { madeBy: n2 })], []]) {
-    const asked: string[] = [];
-    const runTool: CliIo["runTool"] = async ([name, ...args]) => {
-      if (name !== "ssh") return { status: 0, output: `${name} on n1` };
-      asked.push(args.join(" "));
+    const asked: unknown[] = [];
+    const runTool: CliIo["runTool"] = ([name]) =>
+      Promise.resolve({ status: 0, output: `${name} on n1` });
+    const run = async () => {
       const there = fakeIo({
         documents,
         files: { "/etc/hb/cluster.toml": TOML, "/keys": `key-1 ${SECRETS.key}\n` },
@@ -176,10 +176,14 @@ Deno.test("hb report fetches another node's data by SSH, even if its daemon is s
         },
       });
       assertEquals(await main(["report", "--here"], there), 0);
-      return { status: 0, output: `Welcome to n2!\n${there.printed.join("\n")}` };
+      return { status: 0, stderr: "", stdout: `Welcome to n2!\n${there.printed.join("\n")}` };
     };
-    const { io, files } = await report({ changes: { runTool } });
-    assertEquals(asked.map((one) => one.includes(" n2 ")), [true]);
+    const openRootShell: CliIo["openRootShell"] = (...args) => {
+      asked.push(...args);
+      return Promise.resolve(ok({ run, close: () => Promise.resolve(void asked.push("closed")) }));
+    };
+    const { io, files } = await report({ changes: { runTool, openRootShell } });
+    assertEquals(asked, ["n2", { isBatch: true }, "closed"]);
     assertStringIncludes(files.get("host/network.txt") ?? "", "ip on n1");
     assertStringIncludes(files.get("n2/host/network.txt") ?? "", "ip on n2\n\u001b[1mé ****");
     const isThere = documents.length > 0;
