@@ -27,7 +27,7 @@ import { formatFailoverTimeline } from "./failover_time.ts";
 import { formatConfigLines } from "../config/config.ts";
 import { AGAINST_ACTIVE_CONFIG_OPTION_VALUE, checkConfigChangeSafety } from "./against.ts";
 import { findFirewallProblems } from "./firewall.ts";
-import { adviseOnServices } from "./service_advice.ts";
+import { adviseOnExclusions, adviseOnServices } from "./service_advice.ts";
 import { checkWalTimeout } from "./wal_timeout.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
@@ -104,6 +104,7 @@ export const checkCommand: Command = {
       ...host.problems,
       ...running,
       ...await adviseOnServices(parsed, node, file, io),
+      ...adviseOnExclusions(parsed, text.value, file),
       ...await checkWalTimeout(parsed, node, file, {
         runTool: io.runTool,
         readEvents: () => readStoredEvents(given, io).then((read) => read.ok ? read.value : []),

@@ -38,6 +38,29 @@ export async function adviseOnServices(
   return findings;
 }
 
+/** The set-up of 0.6.0 excluded every file that differed. Its comment identifies that line. */
+export function adviseOnExclusions(
+  { config, locate }: ConfigParseResult,
+  text: string,
+  file: string,
+): readonly ConfigProblem[] {
+  return (config?.resources ?? []).flatMap(
+    ({ id, compareExclude = [] }, index): ConfigProblem[] => {
+      const paths = compareExclude.filter((pattern) => pattern.startsWith("/"));
+      if (paths.length === 0) return [];
+      const position = locate(["resource", index, "compare_exclude"]);
+      if (!text.split("\n")[position.line - 1]?.endsWith("# each host generates its own")) {
+        return [];
+      }
+      const message = `Files excluded by hb setup: it excluded ${paths.join(", ")} because the ` +
+        `nodes differed, so ${id} may behave differently after a failover. With hb config edit, ` +
+        "keep only the files that must differ, and delete the line's comment. Then run on the " +
+        `node with the correct files: hb deploy ${id}`;
+      return [{ severity: "warning", file, ...position, message, isAdvice: true }];
+    },
+  );
+}
+
 const statelessData = ({ agent, stateless }: ResourceConfig): string | null =>
   stateless && serviceKindOf(agent.type) === "data"
     ? `Stateless data service: ${agent.type} stores data, but runs on every node, and hb stops it ` +

@@ -157,10 +157,14 @@ function readinessLines(
     value.length === 0 ? [] : [`${key} = ${formatTomlValue(value)} # ${comment}`];
   // `readEarlierAttempt` must recognize the line that earlier releases wrote for nginx.
   const tested = service === "nginx" ? "nginx.conf" : "configuration";
+  // `adviseOnExclusions` recognizes the paths that 0.6.0 excluded by the second comment.
+  const reason = compareExclude.some((one) => one.startsWith("/"))
+    ? "each node has its own version"
+    : "each host generates its own";
   return [
     ...line("preflight", preflight, `finds a broken ${tested} on a standby`),
     ...line("compare", compare, "warns if these files differ between nodes"),
-    ...line("compare_exclude", compareExclude, "each host generates its own"),
+    ...line("compare_exclude", compareExclude, reason),
     ...line("on_drain", onDrain, "makes keep-alive clients leave the old node"),
   ];
 }

@@ -1,6 +1,6 @@
 /** The warnings of `hb check` about known services, and the manual's table of them. */
 import { assertEquals } from "@std/assert";
-import { adviseOnServices } from "../../../src/cli/check/service_advice.ts";
+import { adviseOnExclusions, adviseOnServices } from "../../../src/cli/check/service_advice.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { asNodeName, KNOWN_SERVICES } from "../../../src/model/mod.ts";
 import { readPage, sectionText } from "../../contracts/docs/markdown.ts";
@@ -61,4 +61,18 @@ Deno.test("the manual lists the known services with their data and usual ports",
       units.map((unit) => [unit, DATA[kind], ports.join(", ")])
     ),
   );
+});
+
+Deno.test("hb check names the files that an earlier hb setup excluded because they differed", () => {
+  const advise = (value: string): readonly string[] => {
+    const text = `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "s"\n` +
+      `agent = "systemd:named"\ncompare = ["/etc/bind"]\ncompare_exclude = ${value}\n`;
+    return adviseOnExclusions(parseConfig(text, "c.toml"), text, "c.toml")
+      .map(({ message }) => message.replace(/ because .*/, ""));
+  };
+  assertEquals(advise('["rndc.key", "/etc/bind/db"] # each host generates its own'), [
+    "Files excluded by hb setup: it excluded /etc/bind/db",
+  ]);
+  assertEquals(advise('["rndc.key"] # each host generates its own'), []);
+  assertEquals(advise('["/etc/bind/db"] # each node has its own version'), []);
 });
