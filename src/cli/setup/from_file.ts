@@ -23,6 +23,7 @@ import {
   isWitnessHost,
   planHbInstallation,
   planHostProvisioning,
+  restoreServices,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
 import {
@@ -98,6 +99,7 @@ export async function planSetupFromClusterToml(
   const finishPorts = announcePorts(ports, () => planPorts(nodes, config), isConfirmed, io);
   return {
     phases,
+    recover: () => restoreServices(all, provisions),
     finish: async (timeout) => {
       await verify(nodes, config, timeout, io);
       await finishPorts();

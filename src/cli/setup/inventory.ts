@@ -22,6 +22,8 @@ export interface HostInspectionResult {
   readonly configText: string | null;
   readonly hasState: boolean;
   readonly isRunning: boolean;
+  /** True if hb starts at boot. */
+  readonly isEnabled: boolean;
 }
 
 const REQUIREMENTS = `refuse() { echo "$*" >&2; exit 1; }
@@ -53,14 +55,19 @@ export async function inspectSetupHost(host: RootShellHost): Promise<HostInspect
 export async function collectHostInventory(host: RootShellHost): Promise<HostInspectionResult> {
   await host.run(REQUIREMENTS);
   const text = await host.read(DEFAULT_CONFIG_PATH);
+  const { isActive, isEnabled } = await host.unit("hb");
   return {
     host,
     addresses: await readAddresses(host),
     configText: text === exampleConfigFile(DEFAULT_CONFIG_PATH).text ? null : text,
-    hasState: await host.succeeds(sh`test -e ${STATE_DIRECTORY}/state.json`),
-    isRunning: (await host.unit("hb")).isActive,
+    hasState: await hasSavedState(host),
+    isRunning: isActive,
+    isEnabled,
   };
 }
+
+export const hasSavedState = (host: RootShellHost): Promise<boolean> =>
+  host.succeeds(sh`test -e ${STATE_DIRECTORY}/state.json`);
 
 export const readAddresses = async (
   host: RootShellHost,

@@ -23,6 +23,7 @@ import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { abortSetup, parseConfigOrAbort, unwrapOrAbortSetup } from "./failure.ts";
+import { undoHandovers } from "./handover.ts";
 import { RootShellHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
@@ -143,6 +144,7 @@ async function planAddition(
   const joining = startsFirst(config, cluster.snapshot) ? [start, commit] : [commit, start];
   return {
     phases: [reset, ports, prepare, release, ...joining],
+    recover: () => undoHandovers(release, () => false, "remove its resource from the cluster"),
     finish: async (timeout) => {
       await awaitNodesJoined(
         [host.name],

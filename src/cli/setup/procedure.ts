@@ -34,6 +34,8 @@ export interface SetupPlan {
   readonly phases: readonly (readonly SetupStep[])[];
   /** Runs after all steps, to verify and print the result. */
   readonly finish: (timeout: Millis) => void | Promise<void>;
+  /** Runs after a failure, once no step is in progress. Returns the lines that report its work. */
+  readonly recover?: (begun: ReadonlySet<SetupStep>) => Promise<readonly string[]>;
   /** Describes the state of the hosts after a failure, if the usual advice does not fit. */
   readonly outcome?: () => readonly string[];
 }
@@ -77,8 +79,9 @@ export async function runSetupProcedure(
   const interrupt = new AbortController();
   let restoreSignal = (): void => {};
   let outcome = (): readonly string[] => ["Nothing was changed"];
+  let undo = (): Promise<readonly string[]> => Promise.resolve([]);
   try {
-    const { phases, finish, outcome: describe } = await makePlan((defaults = []) =>
+    const { phases, finish, recover, outcome: describe } = await makePlan((defaults = []) =>
       openRootShellsOnHosts(destinations.length > 0 ? destinations : defaults, shells, io)
     );
     const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
@@ -96,8 +99,11 @@ export async function runSetupProcedure(
     // Install the Ctrl-C handler only after the confirmation prompt, because the handler would keep
     // Ctrl-C from ending the prompt.
     restoreSignal = io.onInterrupt(() => interrupt.abort());
+    const begun = new Set<SetupStep>();
+    const execution = execute(phases, begun, interrupt.signal, io);
+    if (recover) undo = () => Promise.allSettled([execution]).then(() => recover(begun));
     await Promise.race([
-      execute(phases, interrupt.signal, io).then(() => finish(timeout)),
+      execution.then(() => finish(timeout)),
       new Promise((resolve) => interrupt.signal.addEventListener("abort", resolve)),
     ]);
     if (interrupt.signal.aborted) abortSetup(INTERRUPTED);
@@ -110,6 +116,9 @@ export async function runSetupProcedure(
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
     const lines = message.split(/\r?\n/).map((line) => `  ${line}`);
     io.printError([`Cannot complete hb ${command}:`, ...lines, ...outcome()]);
+    // Another Ctrl-C must be able to end a recovery that hangs.
+    restoreSignal();
+    for (const line of await undo()) io.printError(line);
     return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.couldNot;
   } finally {
     restoreSignal();
@@ -146,18 +155,19 @@ export async function openRootShellsOnHosts(
 
 async function execute(
   phases: SetupPlan["phases"],
+  begun: Set<SetupStep>,
   signal: AbortSignal,
   io: CliIo,
 ): Promise<void> {
-  let started = 0;
   for (const phase of phases) {
     await runAllAndAggregateSetupErrors(
       [...Map.groupBy(phase, ({ where }) => where).values()],
       async (steps) => {
-        for (const { where, what, run } of steps) {
+        for (const step of steps) {
           if (signal.aborted) abortSetup(INTERRUPTED);
-          io.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
-          await run();
+          begun.add(step);
+          io.print(`[${begun.size}/${phases.flat().length}] ${step.where}: ${step.what}`);
+          await step.run();
         }
       },
     );

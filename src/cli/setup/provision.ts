@@ -10,12 +10,18 @@ import { BUILD } from "../build_info.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { DaemonStart, type Handover, undoHandovers, withdrawDaemons } from "./handover.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import type { SetupPlan, SetupStep } from "./procedure.ts";
-import { configuredVirtualIps, planDisablingSystemdUnits, planShorterStops } from "./services.ts";
+import {
+  configuredVirtualIps,
+  planDisablingSystemdUnits,
+  planRemainingHandovers,
+  planShorterStops,
+} from "./services.ts";
 
 export interface ClusterConfigAndKeys {
   readonly text: string;
@@ -26,8 +32,8 @@ export interface ClusterConfigAndKeys {
 export interface HostProvisioningSteps {
   /** The steps that install hb and its files, without interrupting any running service. */
   readonly prepare: readonly SetupStep[];
-  readonly release: readonly SetupStep[];
-  readonly start: readonly SetupStep[];
+  readonly release: readonly Handover[];
+  readonly start: readonly DaemonStart[];
 }
 
 /**
@@ -42,17 +48,18 @@ export async function planHostProvisioning(
   { isJoining = false }: { readonly isJoining?: boolean } = {},
 ): Promise<HostProvisioningSteps> {
   const { host, isRunning } = inventory;
-  if (isRunning) return { prepare: [], release: [], start: [] };
+  const isWitness = isWitnessHost(host, files.config);
+  if (isRunning) {
+    const release = isWitness ? [] : await planRemainingHandovers(host, files.config);
+    return { prepare: [], release, start: [] };
+  }
   await abortIfVirtualIpsAreClaimed(host, configuredVirtualIps(files.config));
-  const release = isWitnessHost(host, files.config)
-    ? []
-    : await planDisablingSystemdUnits(host, files.config, isJoining);
+  const release = isWitness ? [] : await planDisablingSystemdUnits(host, files.config, isJoining);
   await requireFreePorts(host, files.config);
-  const run = () => host.run("systemctl enable --now hb");
   return {
     prepare: await planHbInstallation(inventory, files),
     release,
-    start: [{ where: host.name, what: "enable and start hb", run }],
+    start: [new DaemonStart(host)],
   };
 }
 
@@ -64,7 +71,18 @@ export const groupStepsIntoPhases = (
   provisions: readonly HostProvisioningSteps[],
 ): SetupPlan["phases"] =>
   (["prepare", "release", "start"] as const).map((phase) =>
-    provisions.flatMap((one) => one[phase])
+    provisions.flatMap((one): readonly SetupStep[] => one[phase])
+  );
+
+/** Restores the services after the set-up of a new cluster has failed. */
+export const restoreServices = (
+  hosts: readonly HostInspectionResult[],
+  provisions: readonly HostProvisioningSteps[],
+): Promise<readonly string[]> =>
+  undoHandovers(
+    provisions.flatMap(({ release }) => release),
+    () => withdrawDaemons(hosts, provisions.flatMap(({ start }) => start)),
+    "run systemctl disable --now hb on every node",
   );
 
 export const isWitnessHost = (host: RootShellHost, { nodes }: ClusterConfig): boolean =>

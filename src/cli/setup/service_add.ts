@@ -14,6 +14,7 @@ import { discoverService, requestedResources } from "./choose_config.ts";
 import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { fitRequest } from "./fit_request.ts";
 import { deadtimeFor, generateServiceTables, resourceNameOf } from "./first_config.ts";
+import { undoHandovers } from "./handover.ts";
 import { collectHostInventory, type HostInspectionResult } from "./inventory.ts";
 import {
   type ClusterStatusConfigAndKeys,
@@ -32,7 +33,12 @@ import {
 } from "./procedure.ts";
 import { parseSetupRequest, SERVICE_OPTIONS, type SetupRequest } from "./request.ts";
 import { planService } from "./service_plan.ts";
-import { planDisablingSystemdUnits, planShorterStops, resourceOfVirtualIp } from "./services.ts";
+import {
+  planDisablingSystemdUnits,
+  planRemainingHandovers,
+  planShorterStops,
+  resourceOfVirtualIp,
+} from "./services.ts";
 import { hasNodeJoinedCluster } from "./verify.ts";
 
 export const serviceAddCommand: Command = {
@@ -99,10 +105,12 @@ async function planAddition(
   const text = isResumed ? cluster.text : await appendService(request, cluster, nodes, io);
   const config = parseConfigOrAbort(text);
   const own = restrictTo(requestedResources(request, config) ?? [], config);
-  const release = isResumed ? [] : await runAllAndAggregateSetupErrors(hosts, async (host) => [
-    ...await planShorterStops(host, own),
-    ...await planDisablingSystemdUnits(host, own),
-  ]);
+  const stops = isResumed
+    ? []
+    : await runAllAndAggregateSetupErrors(hosts, (host) => planShorterStops(host, own));
+  const planHandovers = isResumed ? planRemainingHandovers : planDisablingSystemdUnits;
+  const release = (await runAllAndAggregateSetupErrors(hosts, (host) => planHandovers(host, own)))
+    .flat();
   const what = `add ${request.name} with the virtual IP ${request.vip}`;
   const commit = isResumed ? [] : [prepareConfigCommitStep(what, cluster, text, given, io)];
   // A rejection after the release would leave the service stopped.
@@ -118,7 +126,14 @@ async function planAddition(
     remedy: "correct it with hb config edit. To undo the addition, run: hb config rollback",
   }, io);
   return {
-    phases: [service.ports, release.flat(), commit],
+    phases: [service.ports, stops.flat(), release, commit],
+    // A commit that reports a failure may still take effect.
+    recover: (begun) =>
+      undoHandovers(
+        release,
+        () => !commit.some((step) => begun.has(step)),
+        "make sure that hb config does not list it",
+      ),
     finish: async (timeout) => {
       await service.verify(timeout);
       io.print([

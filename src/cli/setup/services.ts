@@ -15,7 +15,8 @@ import { reportsReadOnly } from "../check/mariadb_checks.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RequestTarget } from "./final_request.ts";
-import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
+import { Handover, isEnabledAtBoot } from "./handover.ts";
+import type { RootShellHost, SystemdUnitState } from "./host.ts";
 import { describeUnitPorts, formatPort, readUnitPorts, type ServicePort } from "./listeners.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
@@ -64,11 +65,11 @@ export async function planDisablingSystemdUnits(
   host: RootShellHost,
   config: ClusterConfig,
   isJoining: boolean = false,
-): Promise<readonly SetupStep[]> {
+): Promise<readonly Handover[]> {
   const vips = configuredVirtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
   const stateless = statelessResourcesOf(config);
-  const units = await runAllAndAggregateSetupErrors(managed, async (resource) => {
+  const handovers = await runAllAndAggregateSetupErrors(managed, async (resource) => {
     if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {
       host.fail(
         `hb would stop ${resource.agent.type} on every standby node and lock you out. To cluster ` +
@@ -84,20 +85,28 @@ export async function planDisablingSystemdUnits(
       const lateAddresses = mustStop && !resource.overlap ? vips : [];
       await checkRestart(host, resource, awaitsFiles ? null : endpoint, lateAddresses);
     }
-    return { ...unit, mustStop };
+    return unit.isEnabled || (unit.isActive && mustStop)
+      ? [new Handover(host, unit, !mustStop)]
+      : [];
   });
-  return units.filter((unit) => unit.isEnabled || (unit.isActive && unit.mustStop)).map((
-    { name, isActive, mustStop },
-  ) => ({
-    where: host.name,
-    what: isActive && mustStop
-      ? `stop and disable ${name} (interrupts its clients); hb will manage it`
-      : `disable ${name} at boot; hb will manage it`,
-    run: () =>
-      host.run(
-        sh`systemctl disable -- ${name}` + (mustStop ? sh`; systemctl stop -- ${name}` : ""),
-      ),
-  }));
+  return handovers.flat();
+}
+
+/** Returns the handovers that a failed command has undone on a host whose hb manages the units. */
+export async function planRemainingHandovers(
+  host: RootShellHost,
+  config: ClusterConfig,
+): Promise<readonly Handover[]> {
+  const stateless = statelessResourcesOf(config);
+  const handovers: Handover[] = [];
+  for (const { id, agent } of config.resources) {
+    if (agent.class !== "systemd" || !stateless.has(id)) continue;
+    const unit = await host.unit(agent.type);
+    if (unit.isEnabled && await isEnabledAtBoot(host, unit.name)) {
+      handovers.push(new Handover(host, unit, true));
+    }
+  }
+  return handovers;
 }
 
 const stopDropIn = (setting: string): string =>

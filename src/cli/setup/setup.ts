@@ -17,6 +17,7 @@ import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./pr
 import {
   groupStepsIntoPhases,
   planHostProvisioning,
+  restoreServices,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
 import { parseSetupRequest, SERVICE_OPTIONS, type SetupRequest } from "./request.ts";
@@ -164,9 +165,10 @@ async function planSetup(
       : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
   );
   if (notes.length > 0) io.print([...notes, ""]);
-  const steps = origin === "live"
-    ? [[planCheckCorrection(hosts[0] as RootShellHost, text)]]
-    : groupStepsIntoPhases(provisions);
+  const steps = [
+    ...groupStepsIntoPhases(provisions),
+    origin === "live" ? [planCheckCorrection(hosts[0] as RootShellHost, text)] : [],
+  ];
   const service = await planService({
     request,
     config,
@@ -179,6 +181,7 @@ async function planSetup(
   }, io);
   return {
     phases: [service.ports, ...steps],
+    recover: () => restoreServices(all, provisions),
     finish: async (timeout) => {
       await awaitNodesJoined(
         hosts.map(({ name }) => name),

@@ -199,3 +199,33 @@ bareHostScenario(
     assertEquals([await page(443), await page(9443)], [standby.name, ""]);
   },
 );
+
+bareHostScenario(
+  "a failed hb setup restores nginx, and the repeated command takes it over",
+  async (lab) => {
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    const onAll = (script: string) => Promise.all(lab.hosts.map((host) => host.shell(script)));
+    const states = async () =>
+      (await onAll("echo $(systemctl is-enabled nginx hb; systemctl is-active nginx)")).map((one) =>
+        one.trim()
+      );
+    await enableSsh(lab.hosts);
+    await onAll(
+      `update-rc.d -f nginx remove; update-rc.d nginx defaults; systemctl disable --now nginx
+    mkdir -p /etc/systemd/system/hb.service.d
+    printf '[Unit]\\nAssertPathExists=/run/allowed\\n' >/etc/systemd/system/hb.service.d/fault.conf`,
+    );
+    await n1.shell("systemctl enable --now nginx");
+    await n1.copy(HB[0], "/opt/hb", 0o755);
+    await expectExit(hb(n1, `setup n1 n2 ${WEB} --yes`), 1, /Service restored: n1/);
+    assertEquals(await states(), ["enabled disabled active", "disabled disabled inactive"]);
+
+    await n1.shell("touch /run/allowed");
+    await expectExit(hb(n1, `setup n1 n2 ${WEB} --stateless --yes`), 1, /Service restored: n1/);
+    assertEquals((await states())[0], "enabled enabled active");
+
+    await n2.shell("touch /run/allowed");
+    await expectExit(hb(n1, `setup n1 n2 ${WEB} --stateless --yes`), 0);
+    assertEquals(await states(), ["disabled enabled active", "disabled enabled active"]);
+  },
+);

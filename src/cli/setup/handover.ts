@@ -1,0 +1,120 @@
+/**
+ * A *handover* disables a service's unit, so that only hb starts it. If the command then fails,
+ * nothing may start the service at the next boot, so the command undoes the handover.
+ *
+ * Undoing every handover is unsafe: a daemon on any host may start the service, now or after a
+ * reboot. A single-instance service is therefore restored only if no daemon can manage it.
+ */
+import { runAllAndAggregateSetupErrors, SetupAbortedError } from "./failure.ts";
+import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
+import { hasSavedState, type HostInspectionResult } from "./inventory.ts";
+import type { SetupStep } from "./procedure.ts";
+
+/** Unlike the unit's state, this also reads the runlevel links of an init script. */
+export const isEnabledAtBoot = async (host: RootShellHost, unit: string): Promise<boolean> =>
+  (await host.run(sh`systemctl is-enabled -- ${unit} || true`)).trim() === "enabled";
+
+export class Handover implements SetupStep {
+  readonly where: string;
+  readonly what: string;
+  /** The shell commands that undo the step. Empty until it has begun. */
+  undo: string = "";
+
+  constructor(
+    readonly host: RootShellHost,
+    readonly unit: SystemdUnitState,
+    readonly isStateless: boolean,
+  ) {
+    this.where = host.name;
+    this.what = unit.isActive && !isStateless
+      ? `stop and disable ${unit.name} (interrupts its clients); hb will manage it`
+      : `disable ${unit.name} at boot; hb will manage it`;
+  }
+
+  readonly run = async (): Promise<void> => {
+    const { host, unit: { name, isActive }, isStateless } = this;
+    this.undo = [
+      ...await isEnabledAtBoot(host, name) ? [sh`systemctl enable -- ${name}`] : [],
+      ...isActive && !isStateless ? [sh`systemctl start -- ${name}`] : [],
+    ].join("; ");
+    await host.run(
+      sh`systemctl disable -- ${name}` + (isStateless ? "" : sh`; systemctl stop -- ${name}`),
+    );
+  };
+}
+
+/** From this exit status on, a signal or a lost connection ended the command. */
+const ABORTED = 128;
+
+export class DaemonStart implements SetupStep {
+  readonly where: string;
+  readonly what: string = "enable and start hb";
+  /** `issued` includes a start with an unknown result. */
+  state: "planned" | "issued" | "failed" = "planned";
+
+  constructor(readonly host: RootShellHost) {
+    this.where = host.name;
+  }
+
+  readonly run = async (): Promise<void> => {
+    this.state = "issued";
+    const { status, stderr } = await this.host.shell.run("systemctl enable --now hb");
+    if (status === 0) return;
+    if (status < ABORTED) this.state = "failed";
+    this.host.fail(stderr.trim() || `cannot start hb: exit status ${status}`);
+  };
+}
+
+/** Disables the daemons of a cluster that never started. Returns false if one may run or have run. */
+export async function withdrawDaemons(
+  hosts: readonly HostInspectionResult[],
+  starts: readonly DaemonStart[],
+): Promise<boolean> {
+  if (hosts.some(({ isRunning, isEnabled, hasState }) => isRunning || isEnabled || hasState)) {
+    return false;
+  }
+  if (starts.some(({ state }) => state === "issued")) return false;
+  const failed = starts.filter(({ state }) => state === "failed").map(({ host }) => host);
+  const hasRun = async (): Promise<boolean> =>
+    (await runAllAndAggregateSetupErrors(failed, hasSavedState)).includes(true);
+  if (await hasRun()) return false;
+  await runAllAndAggregateSetupErrors(failed, (host) => host.run("systemctl disable --now hb"));
+  // systemd retries a failed start, which may have succeeded in the meantime.
+  return !await hasRun();
+}
+
+/**
+ * Returns the lines that report the result.
+ * @param withdraw returns true once no daemon can start the services.
+ * @param remedy the administrator's way to take the services from hb.
+ */
+export async function undoHandovers(
+  handovers: readonly Handover[],
+  withdraw: () => boolean | Promise<boolean>,
+  remedy: string,
+): Promise<readonly string[]> {
+  const begun = handovers.filter(({ undo }) => undo !== "");
+  const lines: string[] = [];
+  let kept = begun.filter(({ isStateless }) => !isStateless);
+  try {
+    if (kept.length > 0 && await withdraw()) kept = [];
+  } catch (error) {
+    if (!(error instanceof SetupAbortedError)) throw error;
+    lines.push(`Cannot disable hb: ${error.message}`);
+  }
+  for (const { host, undo } of begun.filter((one) => !kept.includes(one))) {
+    const { status, stderr } = await host.shell.run(undo);
+    lines.push(
+      status === 0
+        ? `Service restored: ${host.name}: ${undo}`
+        : `Service not restored: ${host.name}: ${stderr.trim()}. Run there: ${undo}`,
+    );
+  }
+  if (kept.length === 0) return lines;
+  return [
+    ...lines,
+    "Service left disabled: hb may start it, and it must not run twice. To run it without hb, " +
+    `${remedy}. Then run:`,
+    ...kept.map(({ where, undo }) => `  on ${where}: ${undo}`),
+  ];
+}

@@ -1,0 +1,82 @@
+/** Tests what a failed `hb setup` leaves of a service that ran, and started at boot, on node1. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { ok } from "../../../src/base/mod.ts";
+import { main } from "../../../src/cli/mod.ts";
+import { fakeIo } from "./fake_io.ts";
+import { fakeShell, listening, type ShellReplies } from "./fake_shell.ts";
+
+const WORKING: ShellReplies = {
+  "is-enabled": "enabled\n",
+  "systemctl enable": 0,
+  "systemctl disable": 0,
+  "mv -f": 0,
+  "hb install": 0,
+  "hb check": 0,
+  "hb status": 1,
+};
+const SERVING: ShellReplies = {
+  ...listening("app", 80),
+  "-- app": "LoadState=loaded\nActiveState=active\nUnitFileState=enabled",
+};
+const NO_START: ShellReplies = { "enable --now hb": 1 };
+const RESTORE = "1: systemctl enable -- app; systemctl start -- app";
+
+/** Returns the output, and the commands that undid a step. */
+async function fail(options: string, ...faults: readonly ShellReplies[]) {
+  const undone: string[] = [];
+  const open = (number: string) => {
+    const own = faults[Number(number) - 1];
+    const replies = { ...own, ...WORKING, ...number === "1" && SERVING, ...own };
+    const shell = fakeShell(number, replies);
+    const run = async (script: string) => {
+      const result = await shell.run(script);
+      if (result.status !== 0) return result;
+      if (/(enable|start) -- app|disable --now hb/.test(script)) {
+        undone.push(`${number}: ${script}`);
+      }
+      return result;
+    };
+    return { ...shell, run };
+  };
+  const io = fakeIo({
+    changes: { openRootShell: (name) => Promise.resolve(ok(open(name?.at(-1) ?? ""))) },
+  });
+  const line = `setup node1 node2 --vip 192.168.1.100 --service app --check none --yes ${options}`;
+  assertEquals(await main(line.trim().split(" "), io), 1);
+  return { undone, output: io.complaints.join("\n") };
+}
+
+Deno.test("a set-up that fails before the handover does not touch the service", async () => {
+  assertEquals((await fail("", {}, { "hb check": 1 })).undone, []);
+});
+
+Deno.test("a set-up that fails before it starts hb restores the service", async () => {
+  assertEquals((await fail("", { "systemctl disable": 1 })).undone, [RESTORE]);
+  const manual = await fail("", { "systemctl disable": 1, "is-enabled": "disabled\n" });
+  assertEquals(manual.undone, ["1: systemctl start -- app"]);
+});
+
+Deno.test("if hb starts nowhere, the set-up disables it before it restores the service", async () => {
+  assertEquals((await fail("", NO_START, NO_START)).undone, [
+    "1: systemctl disable --now hb",
+    "2: systemctl disable --now hb",
+    RESTORE,
+  ]);
+});
+
+Deno.test("a failed set-up restores no single instance while hb may run on any host", async () => {
+  for (const node2 of [{}, { "enable --now hb": 255 }] as readonly ShellReplies[]) {
+    const { undone, output } = await fail("", NO_START, node2);
+    assertEquals(undone, []);
+    assertMatch(output, /disable --now hb.*node1\S*: systemctl enable -- app; systemctl start/s);
+  }
+});
+
+Deno.test("a failed set-up enables a stateless service again, also beside hb", async () => {
+  assertEquals((await fail("--stateless")).undone, ["1: systemctl enable -- app"]);
+});
+
+Deno.test("a set-up that cannot restore the service prints the command", async () => {
+  const { output } = await fail("--stateless", { "enable -- app": new Error("lost") });
+  assertMatch(output, /Service not restored: node1\S*: lost\. Run there: systemctl enable -- app/);
+});
