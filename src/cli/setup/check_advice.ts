@@ -17,7 +17,7 @@ export async function findWeakCheck(
   if (check === undefined || port === undefined) return null;
   if (check.tcp !== undefined) {
     return isCheapToRestart(agent.type) && isUsualTlsPort(port)
-      ? `the TCP check of port ${port} passes even if ${agent.type} is frozen`
+      ? `the TCP check of port ${port} passes even if ${agent.type} responds with errors`
       : null;
   }
   return (await probeHttp(client, { host: address, port }, check))?.redirectsToHttps

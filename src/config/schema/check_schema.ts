@@ -117,7 +117,7 @@ export const HEALTH_CHECK_SCHEMA = {
     "0.2.0",
     statusCodes,
     null,
-    "The expected HTTP status. 429 always passes.",
+    "The expected HTTP status. 429 never fails, but warns if it lasts and is not listed.",
     "200 to 399",
   ),
   body: optionalKey(

@@ -92,11 +92,10 @@ export interface TcpSocket {
   readonly id: number;
   readonly address: () => string;
   readonly port: number;
-  readonly peerPort: number;
-  readonly isFromHost: boolean;
   /** False while it waits in the listener's queue. */
   readonly isAccepted: boolean;
   readonly isHalfClosed: boolean;
+  readonly hasInput: boolean;
   /** The bytes that the process has moved. The kernel may go on sending for a frozen one. */
   readonly read: number;
   readonly written: number;
@@ -105,13 +104,17 @@ export interface TcpSocket {
   readonly receivedAgo: Millis;
 }
 
-/** Lists the open connections of local ports. Source: struct inet_diag_msg and tcp_info. */
+/** Listing blocks the main loop, so a health check reads a sample of this many connections. */
+export const SOCKET_SAMPLE = 3000;
+
+/** Lists the open connections with these ports at that end. Source: struct inet_diag_msg and tcp_info. */
 export function listTcpSockets(
   ports: readonly number[],
   limit: number,
+  end: End = "local",
 ): Result<readonly TcpSocket[], string> {
   const states = 1 << ESTABLISHED | 1 << CLOSE_WAIT;
-  const found = list(filterFor(ports.map(withPort)), states, limit, 1 << INET_DIAG_INFO - 1);
+  const found = list(filterFor(ports.map(withPort), end), states, limit, 1 << INET_DIAG_INFO - 1);
   if (!found.ok) return found;
   return ok(found.value.flatMap((body) => {
     const info = readNetlinkAttributes(body, SIZE_OF_MESSAGE).get(INET_DIAG_INFO);
@@ -126,16 +129,29 @@ export function listTcpSockets(
       id: long(44),
       address: () => localAddressOf(body),
       port: body.getUint16(4),
-      peerPort: body.getUint16(6),
-      isFromHost: isFromHost(body),
       isAccepted: word(68) !== 0,
       isHalfClosed,
+      hasInput: long(at + 128) > 0,
       read: long(at + 128) - unread,
       written: long(at + 120) + word(60),
       sentAgo: word(at + 44),
       receivedAgo: word(at + 52),
     };
   }));
+}
+
+/** Lists the listeners of a port, with the number of connections that wait to be accepted. */
+export function listAcceptQueues(
+  port: number,
+): Result<readonly { readonly address: string; readonly length: number }[], string> {
+  const found = list(filterFor([withPort(port)]), 1 << LISTEN, Infinity);
+  if (!found.ok) return found;
+  return ok(
+    found.value.map((body) => ({
+      address: localAddressOf(body),
+      length: body.getUint32(56, true),
+    })),
+  );
 }
 
 /** Lists the inodes of the IPv6 TCP listeners that also accept IPv4, which /proc does not show. */

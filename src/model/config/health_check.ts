@@ -58,8 +58,10 @@ export type HealthCheckResult =
     readonly certificate?: CertificateValidity;
     /** Set if the service only listens on a virtual IP that is absent, so no request was sent. */
     readonly isUntested?: true;
+    /** Set if the HTTP status was 429, and the check does not expect that. */
+    readonly isLimited?: true;
   }
-  | {
+  | Life & {
     readonly verdict: "failed";
     /**
      * The cause of the failure. A timeout while connecting counts as `unreachable`. A timeout while
@@ -79,8 +81,8 @@ export type HealthCheckResult =
     readonly isTemporary?: true;
     /** Set if the server closed the connection in the TLS handshake, as a full one does. */
     readonly isHangUp?: true;
-    /** Set if the attempt got no answer, but the service shows that it is not frozen. */
-    readonly sign?: SignOfLife;
+    /** Set if a TCP check has connected, but the server accepts none of its waiting clients. */
+    readonly isQueueStalled?: true;
   }
   | {
     /** The health check itself could not run properly, so the state of the service is unknown. */
@@ -101,18 +103,27 @@ export const isWrongResponse = (result: HealthCheckResult): boolean =>
 
 /**
  * What a service does while it does not answer its check, best first:
- * - `busy`: it serves its existing clients.
- * - `waiting`: it takes requests, and its existing clients are idle.
- * - `slow`: it takes requests.
+ * - `busy`: it is full, or answers late.
+ * - `slow`: it takes requests, and leaves them unanswered.
  */
-export const SIGNS_OF_LIFE = ["busy", "waiting", "slow"] as const;
+export const SIGNS_OF_LIFE = ["busy", "slow"] as const;
 export type SignOfLife = typeof SIGNS_OF_LIFE[number];
+
+/** The evidence about a service that has not answered an attempt. A frozen one shows none. */
+export interface Life {
+  readonly sign?: SignOfLife;
+  /** It has sent data on a connection that it already had. */
+  readonly servesClients?: true;
+  /** It has sent an error after the timeout, or hb cannot read its connections. */
+  readonly mayRespond?: true;
+}
 
 /**
  * How a check fails. `frozen` is no answer and no sign of life, and `down` a refused connection or a
- * failed command. `wrong` is a wrong response to every attempt, and `flaky` to some.
+ * failed command. `wrong` is a wrong response to every attempt, and `flaky` to some. Only hb 0.6.0
+ * reports `waiting`, a kind of `slow`.
  */
-const CHECK_SYMPTOMS = [...SIGNS_OF_LIFE, "frozen", "down", "wrong", "flaky"] as const;
+const CHECK_SYMPTOMS = [...SIGNS_OF_LIFE, "waiting", "frozen", "down", "wrong", "flaky"] as const;
 export type CheckSymptom = typeof CHECK_SYMPTOMS[number];
 
 /**

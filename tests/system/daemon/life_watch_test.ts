@@ -23,7 +23,17 @@ const CASES: readonly (readonly [string, string, SignOfLife | undefined])[] = [
     "client.close()\nwhile True: threading.Thread(target=answer, args=[take()]).start()",
     "busy",
   ],
-  ["waits for a backend", "while select.select([checked], [], []): take()", "waiting"],
+  ["waits for a backend", "while select.select([checked], [], []): take()", "slow"],
+  [
+    "serves only an old connection",
+    'while True: select.select([checked], [], [], 0.05)[0] and take(); client.send(b"x")',
+    "slow",
+  ],
+  [
+    "is full of unanswered requests",
+    "take().close(); take(); take(); take(); select.select([client], [], [])",
+    "slow",
+  ],
   ["only reads requests", "client.close()\nwhile True: take()", "slow"],
   ["is deadlocked", "threading.Event().wait()", undefined],
   ["spins", "while True: pass", undefined],
@@ -50,7 +60,10 @@ for (const [name, behavior, expected] of CASES) {
         return result.verdict === "failed" ? result.sign : undefined;
       };
       if (expected !== undefined) await eventually(async () => await sign() === expected);
-      else for (let attempt = 0; attempt < 8; attempt++) assertEquals(await sign(), undefined);
+      if (expected === "busy") return;
+      const signs = [];
+      for (let attempt = 0; attempt < 8; attempt++) signs.push(await sign());
+      assertEquals(signs.filter((one) => one !== expected && one !== undefined), []);
     } finally {
       checks.forget(id);
       child.kill("SIGKILL");

@@ -98,7 +98,7 @@ Deno.test("hb setup generates resources, health checks and interface names that 
       `${WEB} --url https://shop.example/up?a=1`,
       'http = "https://[vip]/up?a=1"\n  host = "shop.example"',
     ],
-    [`${WEB} --port 443`, "passes even if nginx is frozen"],
+    [`${WEB} --port 443`, "passes even if nginx responds with errors"],
     [WEB, "port 80 only redirects to HTTPS", {
       ...RUNNING,
       "/dev/tcp": "HTTP/1.1 301 Moved\r\nLocation: https://shop.example/\r\n",
@@ -349,7 +349,7 @@ Deno.test("hb setup chooses the check from the responses of the running service"
     ],
     ["nginx", [80, 443], { "/dev/tcp": "HTTP/1.1 502" }, 1, "gets status 502"],
     ["nginx", [80], { "/dev/tcp": "exit 124" }, 1, "within 10 s"],
-    ["nginx", [80], { "/dev/tcp": "exit 1" }, 0, "passes even if nginx is frozen"],
+    ["nginx", [80], { "/dev/tcp": "exit 1" }, 0, "passes even if nginx responds with errors"],
     ["nginx", [443], { curl: 1 }, 0, "curl is missing"],
     ["haproxy --port 80", [80], {}, 0, 'tcp = "[vip]:80"'],
     ["app", [9000], firewalld("ports:"), 0, "closed port: app listens on 9000/tcp"],

@@ -46,7 +46,12 @@ export async function performHttpHealthCheck(
   const detail = `HTTP status ${head.status}`;
   // A server that limits the rate of hb's requests is working.
   if (head.status === 429) {
-    return { verdict: "passed", cause: null, detail: `${detail}: a rate limit hides the page` };
+    return {
+      verdict: "passed",
+      cause: null,
+      detail: `${detail}: a rate limit hides the page`,
+      ...!check.status?.includes(429) && { isLimited: true },
+    };
   }
   if (!(check.status?.includes(head.status) ?? head.status < 400)) {
     const accepted = check.status ?? ["200 to 399"];

@@ -6,6 +6,9 @@
  * stays open for a late answer. And silent clients cause no traffic, so the server must be waiting
  * for their input, which a deadlocked, spinning or stopped process is not.
  *
+ * A full server and one with a deadlocked pool can both serve their old connections. But the full
+ * one does not take the check's connection, and has answered most of those that fill it.
+ *
  * Nothing here runs while the check passes.
  */
 import { type IpAddress, parseIp } from "../../../base/mod.ts";
@@ -14,12 +17,11 @@ import {
   type Instant,
   isUnanswered,
   isWrongResponse,
+  type Life,
   type Millis,
   millisBetween,
-  type SignOfLife,
-  SIGNS_OF_LIFE,
 } from "../../../model/mod.ts";
-import { listTcpSockets } from "../../../host/net/connections.ts";
+import { listTcpSockets, SOCKET_SAMPLE } from "../../../host/net/connections.ts";
 import { countTranslatedConnections } from "../../../host/net/conntrack.ts";
 import { awaitsInput, findServer, type Server } from "../../../host/process/server.ts";
 import { bootNow } from "../../../host/system/clock.ts";
@@ -28,11 +30,11 @@ import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import type { OpenAttempt } from "./network_check.ts";
 import { type Progress, progressOf, type Reading } from "./progress.ts";
 
-/** A reading blocks the main loop, so it is a sample of this many connections. */
-const SAMPLE = 3000;
 const LATE_ANSWER: Millis = 30_000;
 /** How long the server's process and ports count as known. A reload replaces the process. */
 const SERVER_LIFETIME: Millis = 5000;
+
+const UNPROVEN: Life = { sign: "slow", mayRespond: true };
 
 export class LifeWatch {
   #reading: Reading | null = null;
@@ -40,7 +42,7 @@ export class LifeWatch {
   #server: Server | null = null;
   #searchedAt = -Infinity as Instant;
   #open: OpenAttempt | null = null;
-  #lateSign: SignOfLife | undefined;
+  #lateAnswer: HealthCheckResult | null = null;
 
   constructor(readonly port: number, readonly virtualIps: ReadonlySet<string>) {}
 
@@ -52,8 +54,7 @@ export class LifeWatch {
       attempt.close();
       if (this.#open !== attempt) return;
       this.#open = null;
-      if (late?.verdict === "passed") this.#lateSign = "busy";
-      else if (late !== null && isWrongResponse(late)) this.#lateSign = "waiting";
+      this.#lateAnswer = late;
     });
     return true;
   }
@@ -63,31 +64,51 @@ export class LifeWatch {
     if (result.verdict === "passed" || result.cause === "refused") this.reset();
     if (result.verdict !== "failed" || !isUnanswered(result)) return result;
     this.#failingSince ??= bootNow();
-    void guard.runAsync("the search for a checked server", () => this.#search());
-    const progress = this.#read();
-    const isUnknown = typeof progress === "string";
-    const signs = [this.#lateSign, isUnknown ? "slow" : this.#signOf(progress)];
-    this.#lateSign = undefined;
-    const detail = isUnknown ? `${result.detail}; connections unknown: ${progress}` : result.detail;
-    return { ...result, detail, sign: SIGNS_OF_LIFE.find((sign) => signs.includes(sign)) };
+    void this.search();
+    const [progress, late] = [this.#read(), this.#lateAnswer];
+    this.#lateAnswer = null;
+    if (late?.verdict === "passed") return { ...result, sign: "busy" };
+    if (typeof progress === "string") {
+      return {
+        ...result,
+        ...UNPROVEN,
+        detail: `${result.detail}; connections unknown: ${progress}`,
+      };
+    }
+    const life = this.#lifeOf(progress, result.isQueueStalled === true);
+    return { ...result, ...late !== null && isWrongResponse(late) && UNPROVEN, ...life };
   }
 
   reset(): void {
     this.#open?.close();
-    this.#open = this.#reading = this.#failingSince = null;
-    this.#lateSign = undefined;
+    this.#open =
+      this.#reading =
+      this.#failingSince =
+      this.#lateAnswer =
+        null;
   }
 
-  #signOf({ reading, serves, reads, hasIdleClients }: Progress): SignOfLife | undefined {
-    if (serves) return "busy";
-    if (hasIdleClients && this.#server !== null && awaitsInput(this.#server.pid)) {
-      // A full server does not take the check's connection.
-      const own = this.#open?.localPort;
-      const hasCheck = reading.values().some((one) => one.peerPort === own && one.isFromHost);
-      return hasCheck ? "waiting" : "busy";
-    }
-    if (reading.size === 0 && this.#hasHiddenClients()) return "waiting";
-    return reads ? "slow" : undefined;
+  /** Finds the server's process and its other ports. */
+  async search(): Promise<void> {
+    await guard.runAsync("the search for a checked server", () => this.#search());
+  }
+
+  #lifeOf({ reading, serves, reads, accepts, isAwaited }: Progress, isQueueStalled: boolean): Life {
+    if (reading.size === 0) return this.#hasHiddenClients() ? UNPROVEN : {};
+    const isAlive = serves || reads || accepts ||
+      (this.#server !== null && awaitsInput(this.#server.pid));
+    if (!isAlive) return {};
+    const isQueueMoving = accepts && this.#open !== null;
+    const isFull = isQueueStalled || ((isQueueMoving || !isAwaited) && !this.#hasAcceptedCheck());
+    return isFull ? { sign: "busy" } : { sign: "slow", ...serves && { servesClients: true } };
+  }
+
+  /** A sample may lack the open attempt, so this queries it by its own port. */
+  #hasAcceptedCheck(): boolean {
+    const own = this.#open?.localPort;
+    const found = own === undefined ? null : listTcpSockets([own], SOCKET_SAMPLE, "remote");
+    const ends = found?.ok ? found.value.filter(({ port }) => port === this.port) : [];
+    return ends.length > 0 && ends.every(({ isAccepted }) => isAccepted);
   }
 
   /** The sockets of a container are in another network namespace. */
@@ -102,14 +123,14 @@ export class LifeWatch {
 
   /** Returns the problem if the kernel refuses. */
   #read(): Progress | string {
-    const found = listTcpSockets(this.#server?.ports ?? [this.port], SAMPLE);
+    const found = listTcpSockets(this.#server?.ports ?? [this.port], SOCKET_SAMPLE);
     if (!found.ok) return found.problem;
     // On its other ports, a deadlocked server may still serve the host's monitoring.
     const clients = found.value.filter(({ port, address }) =>
       port === this.port || this.virtualIps.has(address())
     );
     const lasted = millisBetween(this.#failingSince ?? bootNow(), bootNow());
-    const progress = progressOf(this.#reading, clients, found.value.length < SAMPLE, lasted);
+    const progress = progressOf(this.#reading, clients, found.value.length < SOCKET_SAMPLE, lasted);
     this.#reading = progress.reading;
     return progress;
   }

@@ -9,8 +9,10 @@ export interface Progress {
   /** The service has sent data to an existing client, or keeps receiving an upload. */
   readonly serves: boolean;
   readonly reads: boolean;
-  /** The service has answered some open connections, and none of those is waiting for it. */
-  readonly hasIdleClients: boolean;
+  /** It has taken a request on a new connection. */
+  readonly accepts: boolean;
+  /** Most connections are waiting for a response. A single one says little about the others. */
+  readonly isAwaited: boolean;
 }
 
 /** A deadlocked server may still complete a TLS handshake, so a younger connection proves less. */
@@ -25,21 +27,25 @@ export function progressOf(
   lasted: number,
 ): Progress {
   const reading = new Map<number, TcpSocket & { age: number }>();
-  let [serves, reads, hasClients, isAwaited] = [false, false, false, false];
+  let [serves, reads, accepts, unanswered] = [false, false, false, 0];
   for (const now of sockets.filter(({ isAccepted }) => isAccepted)) {
     const old = before?.get(now.id);
     const age = old === undefined ? (before === null ? SETTLED : 0) : old.age + 1;
     reading.set(now.id, { ...now, age });
+    const hasRead = old !== undefined && now.read > old.read;
+    if (!hasRead && awaitsResponse(now, lasted)) unanswered += 1;
     if (old === undefined) {
-      reads ||= before !== null && isComplete && now.read > 0;
+      accepts ||= before !== null && isComplete && now.read > 0;
       continue;
     }
-    const hasRead = now.read > old.read;
     reads ||= hasRead;
     const isUpload = hasRead && old.receivedAgo < Math.min(old.sentAgo, lasted);
     serves ||= age >= SETTLED && (now.written > old.written || isUpload);
-    hasClients ||= now.written > 0 && !now.isHalfClosed;
-    isAwaited ||= now.written > 0 && now.receivedAgo < Math.min(now.sentAgo, lasted);
   }
-  return { reading, serves, reads, hasIdleClients: hasClients && !isAwaited };
+  return { reading, serves, reads, accepts, isAwaited: 2 * unanswered > reading.size };
 }
+
+/** True if the client has given up, was never answered, or was not answered since the failure. */
+const awaitsResponse = (socket: TcpSocket, lasted: number): boolean =>
+  socket.isHalfClosed ||
+  (socket.written === 0 ? socket.hasInput : socket.receivedAgo < lasted && lasted < socket.sentAgo);

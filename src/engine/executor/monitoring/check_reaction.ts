@@ -14,9 +14,12 @@ import {
 } from "../../../model/mod.ts";
 
 export interface CheckFacts {
-  readonly symptom: CheckSymptom;
+  readonly symptom: Exclude<CheckSymptom, "waiting">;
   /** How long the service has done no better. */
   readonly lasted: Millis;
+  /** The evidence of `Life`, from any attempt of the last minute. */
+  readonly servesClients: boolean;
+  readonly mayRespond: boolean;
   /** False if `fall` is set, or if waiting cannot help. */
   readonly isPatient: boolean;
   /** A move takes only the followers of a clone instance, and stops or demotes no instance. */
@@ -39,6 +42,8 @@ export const BRIEF: Millis = 5000;
 export const PAUSE: Millis = 10_000;
 const SLOW: Millis = 30_000;
 const LONGEST: Millis = 60_000;
+/** Few clients wait this long for a response, so a restart destroys little. */
+const HOPELESS: Millis = 120_000;
 
 /** When each reaction is due. A missing one never is. */
 type Delays = Readonly<Partial<Record<CheckReaction, Millis>>>;
@@ -58,11 +63,14 @@ function delaysFor(facts: CheckFacts): Delays {
     case "flaky":
       return hasPeer ? { move: 0 } : {};
     case "busy":
-      return isPatient ? { count, ...isCloned && { drain: BRIEF } } : { move: 0 };
-    case "waiting":
-      return { count, move: isCovered ? 0 : slow };
+      return isPatient ? { count, ...isCloned && { drain: 0 } } : { move: 0 };
     case "slow":
-      return isCovered ? { move: 0, restart: PAUSE } : { count, move: slow, restart: LONGEST };
+      return {
+        count,
+        ...isCovered && { drain: 0 },
+        move: isPatient && facts.servesClients ? HOPELESS : isCovered ? 0 : slow,
+        ...!facts.mayRespond && { restart: HOPELESS },
+      };
     case "frozen":
       return isCloned ? { move: 0, restart: PAUSE } : { count: 0, restart: wait(pause) };
   }

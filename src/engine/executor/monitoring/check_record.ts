@@ -32,6 +32,9 @@ export const ATTEMPTS_AFTER_ERROR = 4;
 const FILL_TIME: Millis = 30_000;
 const holdTime = (holds: number): Millis => Math.min(3_600_000, 60_000 * 2 ** (holds - 1));
 
+/** A WebSocket's pings, or a proxy's timeouts, are at most this far apart. */
+const LIFE_MEMORY: Millis = 60_000;
+
 const LONG_AGO = -Infinity as Instant;
 
 /** Consecutive failed attempts. */
@@ -40,6 +43,8 @@ interface Run {
   /** The node's recent failures before this run. */
   readonly failures: number;
   readonly signs: Partial<Record<SignOfLife, Instant>>;
+  servedAt?: Instant;
+  respondedAt?: Instant;
   refusals: number;
 }
 
@@ -55,13 +60,18 @@ export class CheckRecord {
   /** The number of consecutive takeovers that the fault has followed. */
   #holds = 0;
   #heldAt = LONG_AGO;
+  /** The check has passed for a while since then, so only a further wave of a rush is held. */
+  #hasRecovered = false;
 
   /** @param isLate true if a peer's failure may be older than the first attempt. */
   constructor(public isLate: boolean) {}
 
   add(result: HealthCheckResult, isHealthy: boolean, failures: number, now: Instant): void {
     this.#firstAt ??= now;
-    if (result.verdict === "passed" && isHealthy) this.#run = null;
+    if (result.verdict === "passed" && isHealthy) {
+      this.#run = null;
+      this.#hasRecovered ||= millisBetween(this.#failedAt, now) >= BRIEF;
+    }
     if (result.verdict !== "failed") return;
     this.#failedAt = now;
     if (isUnanswered(result)) this.#unansweredAt = now;
@@ -69,11 +79,15 @@ export class CheckRecord {
     const run = this.#run ??= { from: now, failures, signs: {}, refusals: 0 };
     const { sign } = result;
     if (sign !== undefined) run.signs[sign] = now;
+    if (result.servesClients) run.servedAt = now;
+    if (result.mayRespond) run.respondedAt = now;
     run.refusals = isWrongResponse(result) || isUnanswered(result) ? 0 : run.refusals + 1;
     if (isHealthy || this.#tookOverAt === null) return;
     if (millisBetween(this.#tookOverAt, run.from) > (sign === "busy" ? FILL_TIME : BRIEF)) return;
-    [this.#tookOverAt, this.#heldAt] = [null, now];
-    this.#holds += 1;
+    // In one rush, the address returns after this node's hold and the peer's longer one.
+    const isSameRush = millisBetween(this.#heldAt, now) < 4 * holdTime(this.#holds);
+    this.#holds = isSameRush ? this.#holds + 1 : 1;
+    [this.#tookOverAt, this.#heldAt, this.#hasRecovered] = [null, now, false];
   }
 
   /** A start has had its time, so the current run needs no more. */
@@ -104,12 +118,15 @@ export class CheckRecord {
     last: HealthCheckResult,
     { fall }: HealthCheck,
     now: Instant,
-  ): Pick<CheckFacts, "symptom" | "lasted" | "failures" | "followsAddress"> {
-    const { from, failures, signs, refusals }: Run = this.#run ??
+  ): Pick<
+    CheckFacts,
+    "symptom" | "lasted" | "servesClients" | "mayRespond" | "failures" | "followsAddress"
+  > {
+    const { from, failures, signs, servedAt, respondedAt, refusals }: Run = this.#run ??
       { from: now, failures: 0, signs: {}, refusals: fall };
     const ageOf = (sign: SignOfLife): Millis => millisBetween(signs[sign] ?? LONG_AGO, now);
     const best = SIGNS_OF_LIFE.find((sign) => ageOf(sign) < PAUSE);
-    const symptom: CheckSymptom = refusals >= (best === undefined ? 1 : fall)
+    const symptom = refusals >= (best === undefined ? 1 : fall)
       ? "down"
       : isWrongResponse(last) && best !== "busy"
       ? "wrong"
@@ -119,8 +136,11 @@ export class CheckRecord {
     return {
       symptom,
       lasted: Math.min(millisBetween(began as Instant, now), ...better.map(ageOf)),
+      servesClients: millisBetween(servedAt ?? LONG_AGO, now) < LIFE_MEMORY,
+      mayRespond: millisBetween(respondedAt ?? LONG_AGO, now) < LIFE_MEMORY,
       failures,
-      followsAddress: millisBetween(this.#heldAt, now) < holdTime(this.#holds),
+      followsAddress: (!this.#hasRecovered || symptom === "busy") &&
+        millisBetween(this.#heldAt, now) < holdTime(this.#holds),
     };
   }
 

@@ -24,7 +24,7 @@ export interface CheckVerdict {
   readonly failsResource: boolean;
   /** The failing peers that this instance outdoes (`check_record.ts`). */
   readonly outdoes: readonly NodeName[];
-  /** The recent wrong responses (`error_rate.ts`). */
+  /** The recent failed attempts (`error_rate.ts`). */
   readonly errors: number;
   /** The check passes without sending a request. */
   readonly isUntested: boolean;

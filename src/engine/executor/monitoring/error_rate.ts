@@ -1,5 +1,5 @@
 /**
- * Finds a service that gives some wrong responses, but too few in a row to fail its check.
+ * Finds a service that fails some attempts, but too few in a row to fail its check.
  *
  * A shared backend causes them on all nodes, and then a move does not help. With equal rates, the
  * chance that one node gets `LEAD` errors before its peer gets one is 1 in 4,096.

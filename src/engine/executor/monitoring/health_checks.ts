@@ -12,7 +12,6 @@
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   advanceRiseFallCounter,
-  type CheckSymptom,
   earliestInstant,
   type Event,
   type HealthCheck,
@@ -22,6 +21,7 @@ import {
   type Instant,
   instantAfter,
   isIpAddressAgent,
+  isUnanswered,
   isWrongResponse,
   type Millis,
   millisBetween,
@@ -78,7 +78,10 @@ interface Watch {
   check: HealthCheck;
   count: RiseFallCounter;
   readonly recent: CheckRecord;
+  /** Counts wrong responses. */
   readonly errors: ErrorRate;
+  /** Also counts the attempts without a response. */
+  readonly misses: ErrorRate;
   /** The peers that were failing when the last attempt began. */
   rivals: Rivals;
   dueAt: Instant;
@@ -116,11 +119,6 @@ const BATCH_PAUSE: Millis = 10;
 
 /** More restarts without a passed check are a crash loop, as of a unit that a socket activates. */
 const MAX_RESTARTS = 2;
-
-const REMARKS: Readonly<Partial<Record<CheckSymptom, string>>> = {
-  busy: "; the service is overloaded, but still serves its clients",
-  flaky: " for some of the requests",
-};
 
 const NO_RESULT = { cause: null, detail: "no result yet" } as const;
 
@@ -264,7 +262,7 @@ export class HealthCheckScheduler {
     return getOrInsertComputed(this.#peers, record, () => new CheckPeers());
   }
 
-  #setOutdone({ record, errors: { count: errors } }: Watch, peers: readonly NodeName[]): void {
+  #setOutdone({ record, misses: { count: errors } }: Watch, peers: readonly NodeName[]): void {
     const outdoes = peers.filter((peer) => this.#peersOf(record).rivals.has(peer));
     if (updateVerdict(record, { kind: "compared", outdoes, errors })) {
       this.owner.changed(record, []);
@@ -315,27 +313,29 @@ export class HealthCheckScheduler {
       this.#applyMonitor(watch, end, now);
       return true;
     }
-    const result = resultOf(end.outcome);
+    const result = withoutFullQueue(resultOf(end.outcome), watch);
+    const wasHealthy = watch.count.healthy;
     if (result.verdict === "passed" && !result.isUntested && prove(watch.record)) this.owner.save();
     if (watch.count.healthy && watch.recent.isUnconfirmed(result, watch.check, now)) {
       watch.count = { healthy: true, streak: 1 };
       const gain = watch.check.interval * (1 - 1 / ATTEMPTS_AFTER_ERROR);
       watch.dueAt = Math.max(now, watch.dueAt - gain) as Instant;
     } else watch.count = advanceRiseFallCounter(watch.count, result, watch.check);
-    this.#compare(watch, result, now);
+    this.#compare(watch, result, wasHealthy, now);
     if (watch.startup === null) this.#apply(watch, result, end, now);
     else this.#applyDuringStartup(watch, watch.startup, result, end, now);
     return true;
   }
 
-  #compare(watch: Watch, result: HealthCheckResult, now: Instant): void {
-    const { record, check, count: { healthy }, recent, errors, rivals, startup } = watch;
+  #compare(watch: Watch, result: HealthCheckResult, wasHealthy: boolean, now: Instant): void {
+    const { record, check, count: { healthy }, recent, errors, misses, rivals, startup } = watch;
     const [failures, peers] = [recentFailures(record.backoff, now), this.#peersOf(record)];
     // A starting service is expected to refuse connections.
     if (startup === null || result.cause !== "refused") recent.add(result, healthy, failures, now);
-    if (healthy && check.isPatient) {
-      const others = peers.compared.size > 0 ? peers.errors.values() : null;
+    if ((healthy || (wasHealthy && isUnanswered(result))) && check.isPatient) {
+      const others = peers.compared.size > 0 ? [...peers.errors.values()] : null;
       errors.add(isWrongResponse(result), others, now);
+      misses.add(isMiss(result), others, now);
     }
     const isPass = result.verdict === "passed";
     this.#setOutdone(watch, isPass ? recent.outdo(rivals, check, failures, now) : []);
@@ -386,6 +386,7 @@ export class HealthCheckScheduler {
       count,
       recent: new CheckRecord(this.#peersOf(record).failing.size > 0),
       errors: new ErrorRate(),
+      misses: new ErrorRate(),
       rivals: new Map(),
       dueAt: now,
       attempt: null,
@@ -502,10 +503,10 @@ export class HealthCheckScheduler {
     now: Instant,
     isStarting = false,
   ): void {
-    const { record, check, count, recent, errors } = watch;
+    const { record, check, count, recent, errors, misses } = watch;
     if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
-    const isFlaky = count.healthy && errors.isFlaky && !failsAsMonitor(record);
-    if (isFlaky ? !isWrongResponse(result) : count.streak > 0) return;
+    const isFlaky = count.healthy && (errors.isFlaky || misses.isFlaky) && !failsAsMonitor(record);
+    if (isFlaky ? !isMiss(result) : count.streak > 0) return;
     const isUntested = result.verdict === "passed" && result.isUntested === true;
     if (updateVerdict(record, { kind: "tested", isUntested })) this.owner.changed(record, []);
     if (count.healthy && !isFlaky) {
@@ -516,7 +517,8 @@ export class HealthCheckScheduler {
       return this.#report(watch, "failing", { ...asWarning(result), reaction: "warn" });
     }
     const facts = recent.factsAfter(result, check, now);
-    const symptom = isFlaky ? "flaky" : facts.symptom;
+    // A nearly full server leaves some requests unanswered too, and must keep its clients.
+    const symptom = !isFlaky ? facts.symptom : errors.isFlaky ? "flaky" : "busy";
     const reaction = reactionTo({
       isRestarting: now < (record.restart?.until ?? now),
       ...facts,
@@ -526,7 +528,12 @@ export class HealthCheckScheduler {
       hasPeer: this.#peersOf(record).compared.size > 0,
       startTime: record.verdict.usualStartTime ?? 0,
     });
-    const shown = { ...result, detail: result.detail + (REMARKS[symptom] ?? "") };
+    const remark = isFlaky
+      ? " for some of the requests"
+      : symptom === "busy"
+      ? "; the server is alive, and may be overloaded"
+      : "";
+    const shown = { ...result, detail: result.detail + remark };
     const failure = {
       reason: failureText(check, shown),
       detail: result.detail,
@@ -578,6 +585,17 @@ function applicableCheck({ config, promoted, running }: ExecutorResourceState): 
 const resultOf = (outcome: RawAgentRunResult): HealthCheckResult =>
   (outcome.kind === "exited" ? outcome.checkResult : undefined) ??
     { verdict: "unknown", cause: "exhausted", detail: "the check did not run" };
+
+const isMiss = (result: HealthCheckResult): boolean =>
+  isWrongResponse(result) || isUnanswered(result);
+
+/** With `fall` or `on_fail`, any failure interrupts the service. A full one passes its TCP check. */
+function withoutFullQueue(result: HealthCheckResult, { check, record }: Watch): HealthCheckResult {
+  const isFull = result.verdict === "failed" && result.isQueueStalled && result.sign !== undefined;
+  return isFull && (!check.isPatient || failsAsMonitor(record))
+    ? { verdict: "passed", cause: null, detail: `connected, but ${result.detail}` }
+    : result;
+}
 
 const failureText = (check: HealthCheck, { detail }: HealthCheckResult): string =>
   `health check ${healthCheckDisplayName(check)} failed: ${detail}`;

@@ -87,21 +87,29 @@ function warnOfCheck(
     }
     if (!isHealthCheckFailing(here) || isServed) {
       const code = check.state === "failing" ? "check_failing" : "check_cannot_run";
-      return conditionOf(code, text, { node, resource: id });
+      const isHeldBack = check.symptom === "busy" && !allowsReaction(check, "move");
+      return conditionOf(code, isHeldBack ? `${text}.${adviceOnPatience(id)}` : text, {
+        node,
+        resource: id,
+      });
     }
     return conditionOf(
       "check_failing_everywhere",
       `${text}. It passes on no node, so ${id} keeps running.` +
         (allowsReaction(check, "move")
           ? `${nextAttempt(all)} To try the other nodes now, run: hb cleanup ${id}`
-          : check.symptom === "busy"
-          ? " Check its connection limit and its backends"
+          : check.symptom === "busy" || check.symptom === "flaky"
+          ? adviceOnPatience(id)
           : " hb recovers it if this lasts"),
       { resource: id },
     );
   }
   return null;
 }
+
+const adviceOnPatience = (id: ResourceId): string =>
+  " Check its limits and its backends. hb cuts no connection for this, unless you set " +
+  `resource.${id}.check.fall`;
 
 function nextAttempt(all: readonly ResourceStatusOnNode[]): string {
   const times = all.flatMap(({ retry }) =>

@@ -19,7 +19,7 @@ import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
 const SILENT: HealthCheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
-const SLOW: HealthCheckResult = { ...SILENT, sign: "waiting" };
+const SLOW: HealthCheckResult = { ...SILENT, sign: "slow" };
 const REFUSED: HealthCheckResult = { verdict: "failed", cause: "refused", detail: "refused" };
 const ADDRESS_MOVE = ["stop vip n1", "start vip n2"];
 const FULL_MOVE = ["stop nginx n1", ...ADDRESS_MOVE, "start nginx n2"];

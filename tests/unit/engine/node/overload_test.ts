@@ -4,14 +4,14 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { asResourceId, type HealthCheckResult } from "../../../../src/model/mod.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
-const FROZEN: HealthCheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
-const BUSY: HealthCheckResult = { ...FROZEN, sign: "busy" };
-const SLOW: HealthCheckResult = { ...FROZEN, sign: "slow" };
+const FROZEN = { verdict: "failed", cause: "timeout", detail: "no response" } as const;
+const BUSY = { ...FROZEN, sign: "busy" } as const;
+const SLOW = { ...FROZEN, sign: "slow" } as const;
 const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 500" };
 const [AWAY, BACK] = [["stop vip n1", "start vip n2"], ["stop vip n2", "start vip n1"]];
 const restartOn = (node: string) => [`stop nginx ${node}`, `start nginx ${node}`];
 
-function site(drain: string, stateless = true, nodes = 2) {
+function site(drain: string, stateless = true, nodes = 2, keys = "") {
   const rig = new ServiceRig({
     nodes,
     groups: ["web: vip nginx prefer n1"],
@@ -20,7 +20,7 @@ function site(drain: string, stateless = true, nodes = 2) {
       nginx: [
         'agent = "ocf:heartbeat:Dummy"',
         `stateless = ${stateless}`,
-        'check = { http = "http://127.0.0.1/", interval = "500ms", timeout = "750ms" }',
+        `check = { http = "http://127.0.0.1/", interval = "500ms", timeout = "750ms"${keys} }`,
       ],
     },
   }).boot();
@@ -35,9 +35,9 @@ function site(drain: string, stateless = true, nodes = 2) {
 Deno.test("a busy proxy warns immediately, hands new clients over with a drain, and keeps running", () => {
   const rig = site("60s");
   rig.check = (node) => node === n1 ? BUSY : null;
-  assertEquals(rig.during(1200), []);
-  assertMatch(rig.nagios(), /^CLUSTER WARN: Health check failed: .* overloaded/);
-  assertEquals([rig.during(3000), rig.during(6 * MINUTE), rig.marks], [[], AWAY, ["unplanned"]]);
+  assertEquals(rig.during(2000), AWAY);
+  assertMatch(rig.nagios(), /^CLUSTER WARN: Health check failed: .* overloaded.*check\.fall/);
+  assertEquals([rig.during(6 * MINUTE), rig.marks], [[], ["unplanned"]]);
 });
 
 Deno.test("a busy service stays if a move would cut its clients, until it freezes", () => {
@@ -77,7 +77,7 @@ Deno.test("a stall of all nodes restarts only the standby, even if that recovers
   for (const fault of [SLOW, FROZEN]) {
     const rig = site("60s");
     rig.check = () => fault;
-    assertEquals(rig.during(2 * MINUTE), restartOn(n2));
+    assertEquals(rig.during(3 * MINUTE), restartOn(n2));
     rig.check = (node) => node === n1 ? fault : null;
     assertEquals(rig.during(3000), []);
   }
@@ -89,6 +89,66 @@ Deno.test("the last proxy is not restarted for a backend that stalls for 40 s", 
   rig.during(20_000);
   rig.check = () => SLOW;
   assertEquals(rig.during(40_000), []);
+});
+
+Deno.test("a server that answers no request loses the address, and restarts after two minutes", () => {
+  for (const fault of [SLOW, { ...SLOW, servesClients: true } as const]) {
+    const rig = site("60s");
+    rig.check = (node) => node === n1 ? fault : null;
+    assertEquals([2000, 115_000, 8000].map((time) => rig.during(time)), [AWAY, [], restartOn(n1)]);
+  }
+});
+
+Deno.test("a proxy that reports its backend's timeouts loses only the address", () => {
+  const rig = site("60s");
+  rig.check = (node) => node === n1 ? { ...SLOW, mayRespond: true } : null;
+  assertEquals(rig.during(4 * MINUTE), AWAY);
+});
+
+Deno.test("a WebSocket delays the recovery of a single instance to two minutes", () => {
+  const rig = site("off", false);
+  let attempts = 0;
+  rig.check = (node) =>
+    node !== n1 ? null : ++attempts % 40 === 0 ? { ...SLOW, servesClients: true } : SLOW;
+  assertEquals(rig.during(115_000), []);
+  assertEquals(rig.during(10_000), ["stop nginx n1", ...AWAY, "start nginx n2"]);
+});
+
+Deno.test("if a quarter of the requests hang, hb warns and drains, but cuts nothing", () => {
+  for (const [rig, actions] of [[site("60s"), AWAY], [site("off", false), []]] as const) {
+    let attempts = 0;
+    rig.check = (node) => node === n1 && ++attempts % 4 === 0 ? FROZEN : null;
+    assertEquals([rig.during(MINUTE), rig.during(10 * MINUTE)], [actions, []]);
+    assertMatch(rig.nagios(), /^CLUSTER (WARN|CRIT).*some of the requests.*check\.fall/);
+  }
+});
+
+Deno.test("an occasional slow request raises no alarm", () => {
+  const rig = site("60s");
+  let attempts = 0;
+  rig.check = (node) => node === n1 && ++attempts % 30 === 0 ? FROZEN : null;
+  assertEquals(rig.during(3 * MINUTE), []);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+});
+
+Deno.test("after a rush, a real failure moves the address immediately, but another wave does not", () => {
+  for (const [fault, actions] of [[ERROR, BACK], [BUSY, []]] as const) {
+    const rig = site("60s");
+    rig.check = (node) => rig.runsOn(node).includes("vip") ? BUSY : null;
+    assertEquals(rig.during(18_000), AWAY);
+    rig.check = () => null;
+    rig.during(10_000);
+    rig.check = (node) => node === n2 ? fault : null;
+    assertEquals(rig.during(3000), actions);
+  }
+});
+
+Deno.test("with fall, a stalled queue moves a frozen server, but not a full one", () => {
+  for (const [fault, actions] of [[FROZEN, AWAY], [BUSY, []]] as const) {
+    const rig = site("off", true, 2, ", fall = 2");
+    rig.check = (node) => node === n1 ? { ...fault, isQueueStalled: true } : null;
+    assertEquals(rig.during(5000), actions);
+  }
 });
 
 Deno.test("hb restart takes the instances in turn, the active one last and with drains", () => {

@@ -8,7 +8,6 @@ import {
   type ClusterNodeState,
   type ClusterState,
   colocationClosureOf,
-  drainOf,
   mayDrain,
   type ResourceConfig,
   type ResourceId,
@@ -73,7 +72,7 @@ function mayBeCured(id: ResourceId, report: ResourceReport | undefined, nodes: N
 
 /**
  * True if the resource should restart now. Instances that all fail take turns, in node order. One
- * with clients takes no turn while a standby can show whether a restart helps.
+ * with a virtual IP takes no turn while a standby can show whether a restart helps.
  */
 export function needsRestartForCheck(
   id: ResourceId,
@@ -89,9 +88,7 @@ export function needsRestartForCheck(
   );
   const followers = followersOf(id, all);
   const hasClients = (one: ClusterNodeState): boolean =>
-    followers.some((follower) =>
-      resourceStatusOn(one, follower).state === "on" || drainOf(follower.id, one.attributes)
-    );
+    followers.some((follower) => resourceStatusOn(one, follower).state === "on");
   const symptomOn = ({ resources }: ClusterNodeState) => resources?.[id]?.check?.symptom;
   const ready = nodes.filter((one) =>
     (one === node || rivals.includes(one)) &&
