@@ -167,6 +167,8 @@ export interface ControlRequestToAwait {
    * Other requests stay in effect even if they cannot be carried out yet.
    */
   readonly isOneShot?: boolean;
+  /** True if a drain does not count against an explicit timeout either. */
+  readonly outlastsDrain?: boolean;
   /**
    * Derives the request's progress from a cluster status. It is called for each polled status in
    * order, so it may keep state.
@@ -275,7 +277,7 @@ async function awaitEffect(
       return ExitCode.couldNot;
     }
     if (progress.isDrain) {
-      if (!isTotal) uncounted = passed;
+      if (!isTotal || order.outlastsDrain) uncounted = passed;
       if (passed >= nextLineAt) {
         io.printError(`Draining: ${progress.what}`);
         nextLineAt = passed + PROGRESS_INTERVAL;

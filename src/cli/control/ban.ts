@@ -29,6 +29,7 @@ import {
 import type { Command } from "../command.ts";
 import { fetchNodeName, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
+import { progressIfDraining } from "./drain_progress.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import { describeNewResourceLocation } from "../format.ts";
 import {
@@ -178,7 +179,8 @@ function judgeBan(
     if (unmanaged !== null) return done(`it stays on ${node} because ${unmanaged}`);
     const stuck = snapshot.fencing.enabled ? null : describeFailedStop(target, snapshot);
     return stuck === null
-      ? { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
+      ? progressIfDraining(target, [node], document) ??
+        { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
       : { kind: "failed", text: `the ban is set, but ${stuck}` };
   }
   const unknown = progressIfResourceStateUnknown(resources, document, node);

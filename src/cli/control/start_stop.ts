@@ -1,7 +1,6 @@
 /** `hb start`, `hb stop` and `hb restart` for a resource, group or clone. */
+import { getOwnProperty } from "../../base/mod.ts";
 import {
-  describeDrain,
-  drainsOf,
   isNodeUp,
   nodesWithAnyResourceActive,
   possiblyActiveNodesOf,
@@ -9,6 +8,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { describeFirstHealthCheckInState } from "./check_outcome.ts";
+import { progressIfDraining } from "./drain_progress.ts";
 import { findRestartObstacle } from "./restart_obstacle.ts";
 import type { Command } from "../command.ts";
 import {
@@ -86,7 +86,8 @@ export const restartCommand: Command = {
   summary: "Restart a resource, group or clone in place",
   details: "hb stops dependent resources first and starts them again afterwards.\n\n" +
     "The instances of a stateless service restart in turn, the active one last. Its virtual IP\n" +
-    "moves away with a drain, and returns. If an instance does not recover, the others keep running.",
+    "moves away with a drain, and returns. If an instance does not recover, the others keep running.\n" +
+    "The timeout does not include the drain, and starts again after it.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand(async (given, before, io) => {
@@ -111,8 +112,9 @@ export const restartCommand: Command = {
       asked: `restart requested for ${name}`,
       affects: [name],
       needsChecks: true,
+      outlastsDrain: true,
       judge: (document) => {
-        isRolling ||= takesTurns(name, document);
+        isRolling ||= turnOf(name, document) !== undefined;
         return judgeRestart(name, before, document, isRolling);
       },
     };
@@ -151,7 +153,8 @@ function judgeStop(
   const where = active.length > 0
     ? `it runs on ${active.join(", ")}`
     : `the resource state on ${places.join(", ")} is unknown`;
-  return { kind: "waiting", what: target.unit.blocked ?? where };
+  return progressIfDraining(target, active, document) ??
+    { kind: "waiting", what: target.unit.blocked ?? where };
 }
 
 export function startRequestProgressOf(
@@ -175,8 +178,9 @@ export function startRequestProgressOf(
   return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
 }
 
-const takesTurns = (name: string, { snapshot }: StatusDocument): boolean =>
-  Object.hasOwn(snapshot.wishes.turns ?? {}, name);
+/** The node whose turn it is: null between turns, and undefined without a rolling restart. */
+const turnOf = (name: string, { snapshot }: StatusDocument): string | null | undefined =>
+  getOwnProperty(snapshot.wishes.turns ?? {}, name);
 
 function judgeRestart(
   name: string,
@@ -194,11 +198,10 @@ function judgeRestart(
       `it runs on ${possiblyActiveNodesOf(target, document.snapshot).join(", ")}`;
     return { kind: "waiting", what };
   }
-  if (takesTurns(name, document)) {
-    const drains = drainsOf(document.snapshot).map(describeDrain);
-    return drains.length > 0
-      ? { kind: "waiting", what: drains.join(", "), isDrain: true }
-      : { kind: "waiting", what: busyText(target, document) };
+  const turn = turnOf(name, document);
+  if (turn !== undefined) {
+    return progressIfDraining(target, turn === null ? [] : [turn], document) ??
+      { kind: "waiting", what: busyText(target, document) };
   }
   const spared = old === null || !isRolling ? [] : sparedInstances(old, target, document);
   if (spared.length > 0) {

@@ -348,6 +348,16 @@ scenario("hb restart waits for the active instance's clients, and returns the ad
   assertEquals(restarted(), [true, true]);
 });
 
+scenario("a ban or stop of the service waits for its drain", { needs }, async (lab) => {
+  const client = await startCluster(lab, "5m");
+  const n1 = lab.node(1);
+  assertEquals(await client.ask("first"), "n1");
+  const ban = await n1.hb("ban", "service", "n1", "--timeout", "6s");
+  assertMatch(ban.output, /Cannot ban service from n1 within 6 s: n1 is finishing 2 connections/);
+  assertEquals(await client.ask("first"), "n1");
+  assertMatch(await hb(n1, "stop", "service"), /service is stopped/);
+});
+
 scenario("the status warns before a move if nft refuses the rules", { needs }, async (lab) => {
   await startCluster(lab, "5m");
   const n2 = lab.node(2);

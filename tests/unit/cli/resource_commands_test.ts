@@ -167,6 +167,33 @@ Deno.test("hb restart waits for the stop and the start", async () => {
   assertEquals(requests, [{ kind: "restart", name: "web" }]);
 });
 
+/** It is n1's turn in a rolling restart, and `node` is draining. */
+function restartTurn(node: typeof n1, own: ResourceStatusOnNode): StatusDocument {
+  const unit = web([own]);
+  const draining = [{ node, connections: 1 }];
+  return statusDocumentOf({
+    wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, turns: { web: n1 } },
+    units: [{ ...unit, resources: unit.resources.map((one) => ({ ...one, draining })) }],
+  });
+}
+
+Deno.test("the timeout of hb restart excludes only the drain that it waits for", async () => {
+  const history = [operationEntry({ wall: FIXTURE_TIME })];
+  const again = statusDocumentOf({ units: [web([reportOnNode(n1, "started", { history })])] });
+  const cases = [
+    [restartTurn(n1, reportOnNode(n1, "started")), 0],
+    [restartTurn(n2, reportOnNode(n1, "started")), 1],
+    [restartTurn(n1, reportOnNode(n1, "stopped", { busy: "start" })), 1],
+  ] as const;
+  for (const [turn, expected] of cases) {
+    const { code, complaints } = await order("restart web --timeout 1s", {
+      documents: [running, ...Array<StatusDocument>(60).fill(turn), again],
+    });
+    assertEquals(code, expected, complaints.join());
+    if (code !== 0) assertMatch(complaints.join(), /Cannot restart web within 1/);
+  }
+});
+
 Deno.test("hb restart fails if the resource is not running", async () => {
   const { code, complaints } = await order("restart web", { documents: [idle] });
   assertEquals([code, complaints], [1, ["Cannot restart web: it is not running"]]);
