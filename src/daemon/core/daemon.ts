@@ -254,7 +254,11 @@ export class Daemon {
     this.#drainer = new Drainer(self, () => this.#config, {
       peers: () =>
         this.#driver.snapshotOfStep().nodes.filter((node) => node.name !== self && isNodeUp(node))
-          .map(({ name, attributes }) => ({ name, attributes: attributes.transient })),
+          .map(({ name, attributes, state }) => ({
+            name,
+            attributes: attributes.transient,
+            isJoining: state === "joining",
+          })),
       isReleasing: () => this.#driver.snapshotOfStep().phase === "releasing",
       stateOf: (id) => serviceStateOf(id, this.#driver.snapshotOfStep()),
       dismissClients: (service, isDue) =>
@@ -421,7 +425,8 @@ export class Daemon {
     this.#store.saveAccepted(this.files.text);
     if (standIn !== null) this.#reloader.logActivation(standIn.ok ? null : standIn.problem);
     this.#driver.start();
-    this.#drainer.start();
+    const own = this.#driver.snapshotOfStep().nodes.find(({ name }) => name === this.#self);
+    this.#drainer.start(own?.attributes.transient ?? {});
     workQueue.beforeSlice = () => this.#driver.wakeIfDue();
     const reset = detectWatchdogResetOncePerBoot(this.paths.runtime);
     if (reset !== null) this.#report(reset);

@@ -12,6 +12,9 @@
  * `drain_course.ts` decides how long the clients stay. A drain also ends if the network drops the
  * forwarded segments.
  *
+ * A restarted daemon adopts both sides of a drain from its node's attributes, if the kernel still has
+ * the address. The drain time then starts again.
+ *
  * Invariants:
  * - A parked address has rules, unless the virtual IP is starting on this node.
  * - Addresses and rules expire unless the daemon renews them, so a crash leaves no effect.
@@ -23,6 +26,7 @@ import { addressesOfVipResources, parseDrainTime } from "../../config/mod.ts";
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import {
   type ClusterConfig,
+  type Drain,
   DRAIN_MARK,
   drainAttributeName,
   type DrainEnd,
@@ -57,6 +61,8 @@ import { readVipParams, type VipParams } from "./params.ts";
 const TICK: Millis = 500;
 /** How long the old node waits for a peer to forward, and the new node for a drain to be announced. */
 const GRACE: Millis = 8000;
+/** How long a restarted daemon waits for the draining peers. A parked address lasts twice as long. */
+const REJOIN: Millis = 4000;
 /** How often a wait for the rules or for the new node checks the cluster. */
 const POLL: Millis = 20;
 /** A fault that follows the virtual IP shows on the new node within its check's time plus this. */
@@ -116,21 +122,49 @@ export class Drainer {
     private readonly daemon: DrainerHost,
   ) {}
 
-  /** Removes what an earlier daemon has left. */
-  start(): void {
+  /** Adopts the drains in this node's saved attributes, and removes any other leftovers. */
+  start(attributes: DrainPeer["attributes"]): void {
+    const awaited: NodeName[] = [];
     for (const resource of this.config().resources.filter(mayDrain)) {
-      const parked = this.#vipsOf(resource).filter(host.isParked);
-      this.#unpark(resource.id, parked);
-      if (parked.length > 0) {
-        this.daemon.log(
-          `Draining failed: the daemon's restart cut the connections to ${resource.id}`,
-        );
-      }
-      this.daemon.setAttribute(drainAttributeName(resource.id), null);
-      this.daemon.setAttribute(forwardAttributeName(resource.id), null);
+      const [{ id }, vips] = [resource, this.#vipsOf(resource)];
+      this.#adopt(resource, drainOf(id, attributes));
+      const { nodes } = forwardingOf(id, attributes);
+      if (nodes.length > 0 && vips.every(host.isAssigned)) {
+        this.#arrived.set(id, new Forwarder(id, vips, (why) => this.#warn(why)));
+        awaited.push(...nodes);
+      } else this.daemon.setAttribute(forwardAttributeName(id), null);
       this.#hasRules = true;
     }
-    void this.#sync();
+    this.#syncAfterJoin(awaited, instantAfter(bootNow(), REJOIN));
+  }
+
+  #adopt(resource: ResourceConfig, saved: Drain | null): void {
+    const [{ id }, vips] = [resource, this.#vipsOf(resource)];
+    if (saved !== null && vips.every((vip) => host.isParked(vip) && !host.isAssigned(vip))) {
+      const { drain, obstacle } = this.#newDrain(resource, !saved.isUnlimited);
+      [drain.isOpen, drain.connections] = [saved.isOpen, saved.connections];
+      // The predecessor has reset the counters, so a zero proves no loss.
+      for (const hop of saved.hops) drain.reached.add(hop);
+      if (!saved.isOpen && !saved.isUnlimited) {
+        for (const service of drain.services) drain.dismissed.set(service.id, true);
+      }
+      this.#leaving.set(id, drain);
+      if (obstacle !== undefined) this.#end(id, { kind: "failed", why: obstacle });
+      return;
+    }
+    if ((saved !== null || vips.some(host.isParked)) && !vips.every(host.isAssigned)) {
+      this.daemon.log(`Draining failed: the daemon's restart cut the connections to ${id}`);
+    }
+    this.#unpark(id, vips);
+    this.daemon.setAttribute(drainAttributeName(id), null);
+  }
+
+  /** Leaves the predecessor's rules in place until `nodes` have reported their drains. */
+  #syncAfterJoin(nodes: readonly NodeName[], limit: Instant): void {
+    const hasJoined = (node: NodeName): boolean =>
+      this.daemon.peers().some(({ name, isJoining }) => name === node && !isJoining);
+    if (nodes.every(hasJoined) || bootNow() >= limit) return void this.#sync();
+    this.#timer = setTimeout(() => this.#syncAfterJoin(nodes, limit), POLL);
   }
 
   /** Resolves when the rules are gone. */
@@ -166,9 +200,22 @@ export class Drainer {
 
   /** Returns true if the addresses are parked. */
   async #begin(resource: ResourceConfig, isPlanned: boolean): Promise<boolean> {
+    const { id } = resource;
+    if (this.#leaving.has(id) || !this.#vipsOf(resource).every(host.isAssigned)) return false;
+    const { drain, obstacle } = this.#newDrain(resource, isPlanned);
+    this.#leaving.set(id, drain);
+    this.#count(id, drain);
+    const why = obstacle ?? (await this.#awaitRules() ? null : "this node has lost quorum");
+    if (why !== null) this.#end(id, { kind: "failed", why });
+    return this.#leaving.has(id);
+  }
+
+  #newDrain(
+    resource: ResourceConfig,
+    isPlanned: boolean,
+  ): { drain: Leaving; obstacle: string | undefined } {
     const { id, params } = resource;
     const [vips, began] = [this.#vipsOf(resource), bootNow()];
-    if (this.#leaving.has(id) || !vips.every(host.isAssigned)) return false;
     const config = this.config();
     const virtualIps = addressesOfVipResources([...config.resources, resource]);
     const found = vips.map((vip) => host.drainRuleFor(vip, virtualIps));
@@ -190,12 +237,7 @@ export class Drainer {
       forwardedAt: began,
       connections: 0,
     };
-    this.#leaving.set(id, drain);
-    this.#count(id, drain);
-    const obstacle = found.find((one) => !one.ok)?.problem;
-    const why = obstacle ?? (await this.#awaitRules() ? null : "this node has lost quorum");
-    if (why !== null) this.#end(id, { kind: "failed", why });
-    return this.#leaving.has(id);
+    return { drain, obstacle: found.find((one) => !one.ok)?.problem };
   }
 
   /** Returns false if it gave up, because no operation may delay the stop after a loss of quorum. */

@@ -1,5 +1,6 @@
 /** The new node's side of a drain: the rules that hand a virtual IP's old connections to peers. */
 import {
+  type Drain,
   drainOf,
   type Forwarding,
   type Instant,
@@ -18,6 +19,8 @@ const ENOUGH_SEGMENTS = 2;
 export interface DrainPeer {
   readonly name: NodeName;
   readonly attributes: Readonly<Record<string, string>>;
+  /** True while its daemon starts. Its attributes may then be missing. */
+  readonly isJoining: boolean;
 }
 
 export class Forwarder {
@@ -25,6 +28,8 @@ export class Forwarder {
   rules: readonly ForwardRule[] = [];
   /** The number of segments that were sent to each hop. */
   readonly #sent = new Map<string, number>();
+  /** The peers' drains at the last update. */
+  #drains: ReadonlyMap<NodeName, Drain | null> = new Map();
 
   constructor(
     private readonly id: ResourceId,
@@ -36,8 +41,11 @@ export class Forwarder {
   update(peers: readonly DrainPeer[]): Forwarding {
     const { id, vips } = this;
     this.#countSent();
-    const draining = peers.flatMap(({ name, attributes }) => {
-      const drain = drainOf(id, attributes);
+    this.#drains = new Map(peers.map(({ name, attributes, isJoining }) => [
+      name,
+      drainOf(id, attributes) ?? (isJoining ? this.#drains.get(name) ?? null : null),
+    ]));
+    const draining = [...this.#drains].flatMap(([name, drain]) => {
       if (drain === null) return [];
       const hops = vips.flatMap((vip) => host.neighbourAmong(drain.hops, vip) ?? []);
       if (hops.length === vips.length) return [{ name, hops }];

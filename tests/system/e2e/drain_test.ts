@@ -1,7 +1,12 @@
 /** Tests draining with idle connections, which only a reply proves to be alive. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
-import { type DemoLab, labClusterToml, type LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type DemoLab,
+  labClusterToml,
+  type LabNode,
+  sleepMillis,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 import { eventually, eventuallyMatches } from "../../support/eventually.ts";
 import {
@@ -393,22 +398,50 @@ scenario("a crash during a drain leaves nothing behind, and does not delay the f
   await awaitClean(n2);
   n1.start();
   await awaitClean(n1);
-});
-
-scenario("a daemon that restarts during a drain resets the connections, and logs that", {
-  needs,
-}, async (lab) => {
-  const client = await startCluster(lab, "5m");
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  assertEquals(await client.ask("first"), "n1");
-  await hb(n1, "move", GROUP_NAME, "n2");
-  await n1.killDaemon();
-  n1.start();
-  await awaitClean(n1, n2);
   await eventuallyMatches(
     () => Deno.readTextFileSync(n1.logFile),
     /Draining failed: the daemon's restart cut/,
   );
+});
+
+/** Kills the daemon, and asks over the connection "first" until the next one has rejoined. */
+async function restartDaemon(node: LabNode, client: ReturnType<typeof openClient>): Promise<void> {
+  await node.killDaemon();
+  node.start();
+  await eventually(async () => {
+    assertEquals(await client.ask("first"), "n1");
+    const nodes = (await node.status())?.snapshot.nodes;
+    return nodes?.every(({ state }) => state === "online" || state === "standby") ?? false;
+  });
+}
+
+scenario("a drain continues after a restart of either daemon", { needs }, async (lab) => {
+  const client = await startCluster(lab, "5m", "10s", REACTIONS);
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  assertEquals(await client.ask("first"), "n1");
+  const service = n1.processes("nginx");
+  await hb(n1, "standby", "--no-wait");
+  await eventuallyMatches(() => Deno.readTextFileSync(n1.logFile), /on_drain asked the clients/);
+  for (const node of [n2, n1]) await restartDaemon(node, client);
+  // The predecessors' rules expire within this time.
+  await sleepMillis(16_000);
+  assertEquals([await client.ask("first"), await client.ask("second")], ["n1", "n2"]);
+  assertEquals(await resolveAgain(lab, () => client.ask("first")), [await macOf(n2)]);
+  assertEquals(n1.processes("nginx"), service);
+  assertEquals((await n1.shell("cat /run/reloads")).trim(), "reload");
+  await client.close("first");
+  await awaitClean(n1, n2);
+  await eventually(() => n1.processes("nginx").length === 0);
+});
+
+scenario("a drain still times out after a restart of the daemon", { needs }, async (lab) => {
+  const client = await startCluster(lab, "10s", "10s");
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  assertEquals(await client.ask("first"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  await restartDaemon(n1, client);
+  await awaitClean(n1, n2);
+  await eventuallyMatches(() => Deno.readTextFileSync(n1.logFile), /Draining timed out: hb cut 2/);
   assertEquals(await client.ask("first"), "reset");
 });
 
