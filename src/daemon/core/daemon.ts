@@ -322,7 +322,7 @@ export class Daemon {
     this.#driver = new Driver(engine, {
       now: bootNow,
       wall: wallNow,
-      send: (datagram, to, messageKind) => this.#links.send(datagram, to, messageKind),
+      send: (datagram, to, kind, confirmed) => this.#links.send(datagram, to, kind, confirmed),
       waiting: () => this.#links.waiting(),
       runAgent: (operation) => {
         if (operation.action === "start") this.#services.nonlocalBind.ensure();

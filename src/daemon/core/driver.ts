@@ -75,7 +75,12 @@ export interface ClusterEngine {
 export interface EngineEffectHandlers {
   now(): Instant;
   wall(): number;
-  send(datagram: Uint8Array, to: NodeName | null, messageKind: MessageKind): void;
+  send(
+    datagram: Uint8Array,
+    to: NodeName | null,
+    messageKind: MessageKind,
+    confirmed?: readonly NodeName[],
+  ): void;
   /** Returns the received datagrams that the engine has not seen yet, in any order. */
   waiting(): readonly ReceivedLinkDatagram[];
   runAgent(operation: ResourceAgentOperation): void;
@@ -311,7 +316,7 @@ export class Driver {
   #execute(effect: Effect): void {
     switch (effect.kind) {
       case "send":
-        return this.handlers.send(effect.datagram, effect.to, effect.messageKind);
+        return this.handlers.send(effect.datagram, effect.to, effect.messageKind, effect.confirmed);
       case "runAgent":
         return this.handlers.runAgent(effect.operation);
       case "cancelAgent":

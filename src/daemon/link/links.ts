@@ -74,8 +74,13 @@ export class LinkManager {
    * Sends on all links. A ucast link sends to `to`, or to all peers if it is null. Other links
    * always reach every peer.
    */
-  send(bytes: Uint8Array, to: NodeName | null, kind: OutgoingMessageKind): void {
-    for (const link of this.#links.values()) link.send(bytes, to, kind);
+  send(
+    bytes: Uint8Array,
+    to: NodeName | null,
+    kind: OutgoingMessageKind,
+    confirmed: readonly NodeName[] = [],
+  ): void {
+    for (const link of this.#links.values()) link.send(bytes, to, kind, confirmed);
   }
 
   /** Returns the datagrams that have arrived on any link but have not been delivered yet. */

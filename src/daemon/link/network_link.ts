@@ -15,7 +15,7 @@ import {
 import { bootNow } from "../../host/system/clock.ts";
 import { LinkCounters } from "./counters.ts";
 import { FLOOD_CHECK_INTERVAL, FloodGuard } from "./flood_guard.ts";
-import type { LinkEventHandlers, LinkTransport } from "./transport.ts";
+import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { LinkSocket } from "./socket.ts";
 import { broadcastAddressOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
@@ -70,13 +70,19 @@ export class NetworkLink implements LinkTransport {
    * Sends a datagram to the node `to`, or to all peers if `to` is null. A broadcast or multicast
    * link always sends to all peers.
    */
-  send(bytes: Uint8Array, to: NodeName | null): void {
+  send(
+    bytes: Uint8Array,
+    to: NodeName | null,
+    _kind: OutgoingMessageKind,
+    confirmed: readonly NodeName[],
+  ): void {
     for (const address of this.#targets(to)) {
       if (this.#socket === null) {
         this.counters.notSent("ENODEV");
         continue;
       }
-      const refusal = this.#socket.send(bytes, address);
+      const isConfirmed = confirmed.some((name) => this.#peers.get(name) === address);
+      const refusal = this.#socket.send(bytes, address, isConfirmed);
       if (refusal === null) this.counters.sent(bytes.length);
       else this.counters.notSent(refusal.name);
     }

@@ -118,8 +118,8 @@ export class LinkSocket {
   }
 
   /** Sends one datagram synchronously. Returns null on success. */
-  send(bytes: Uint8Array, to: SocketAddress): SystemError | null {
-    return sendSocketDatagram(this.fd, bytes, to);
+  send(bytes: Uint8Array, to: SocketAddress, isConfirmed = false): SystemError | null {
+    return sendSocketDatagram(this.fd, bytes, to, isConfirmed);
   }
 
   /** Returns the number of datagrams that the kernel dropped (SK_MEMINFO_DROPS). */

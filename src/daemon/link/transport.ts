@@ -31,8 +31,14 @@ export interface LinkTransport {
    * Sends a datagram to the node `to`, or to all peers if `to` is null. A send error only
    * increments a counter.
    * @param messageKind the kind of message, which a slow link uses to prioritize datagrams.
+   * @param confirmed the peers that are known to receive this link's datagrams.
    */
-  send(datagram: Uint8Array, to: NodeName | null, messageKind: OutgoingMessageKind): void;
+  send(
+    datagram: Uint8Array,
+    to: NodeName | null,
+    messageKind: OutgoingMessageKind,
+    confirmed: readonly NodeName[],
+  ): void;
   /** Datagrams that have arrived and were not delivered yet. */
   waiting(): readonly Uint8Array[];
   /** Updates the drop counters from the kernel. */

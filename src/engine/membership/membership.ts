@@ -562,6 +562,17 @@ export class Membership {
   }
 
   /**
+   * The peers whose echoes prove that the kernel has the right MAC address for them. An echo does not
+   * name its link, so it proves that only if there is just one.
+   */
+  confirmedPeers(now: Instant): readonly NodeName[] {
+    if (this.#config.links.length > 1) return [];
+    return this.names.filter((name) =>
+      this.isReceivedDirectlyBy(name) && this.hasLeaseFrom(name, now)
+    );
+  }
+
+  /**
    * How long this node has been listening for heartbeats since its start or its last long pause.
    */
   listening(now: Instant): Millis {

@@ -20,6 +20,11 @@ export type Effect =
      * Absent if this node only forwards another node's datagram.
      */
     readonly messageKind?: WireMessage["kind"];
+    /**
+     * The peers that are known to receive this node's datagrams. Without this confirmation, the
+     * kernel probes them with ARP, and after three lost probes sends them nothing for seconds.
+     */
+    readonly confirmed?: readonly NodeName[];
   }
   | { readonly kind: "runAgent"; readonly operation: ResourceAgentOperation }
   /** Kills an operation's process group. An `agentFinished` input still follows. */

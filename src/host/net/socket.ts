@@ -6,6 +6,7 @@ import {
   type FfiByteBuffer,
   lastSystemError,
   libc,
+  MSG_CONFIRM,
   MSG_DONTWAIT,
   MSG_NOSIGNAL,
   SOCK_CLOEXEC,
@@ -26,15 +27,16 @@ export function openSocket(
 
 /**
  * Sends one datagram without blocking, and returns null on success. A null `to` uses the socket's
- * default destination.
+ * default destination. `isConfirmed` renews the neighbor entry of the next hop (arp(7)).
  */
 export function sendSocketDatagram(
   fd: number,
   bytes: Uint8Array,
   to: FfiByteBuffer | null,
+  isConfirmed = false,
 ): SystemError | null {
   const [lent, length] = [bytes as FfiByteBuffer, BigInt(bytes.length)];
-  const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
+  const flags = MSG_DONTWAIT | MSG_NOSIGNAL | (isConfirmed ? MSG_CONFIRM : 0);
   const sent = libc().sendto(fd, lent, length, flags, to, to?.length ?? 0);
   return sent < 0n ? lastSystemError() : null;
 }

@@ -47,6 +47,7 @@ export const O_PATH = 0o10000000;
 export const MFD_CLOEXEC = 1;
 
 export const MSG_DONTWAIT = 0x40;
+export const MSG_CONFIRM = 0x800;
 export const MSG_NOSIGNAL = 0x4000;
 
 export const POLLIN = 1;

@@ -119,3 +119,21 @@ scenarioServedByN1(
     assertEquals((await eventKindsOf(n2)).filter((kind) => kind === "addressHold"), []);
   },
 );
+
+scenarioServedByN1(
+  "lost ARP requests do not interrupt heartbeats that the standby acknowledges",
+  { needs: NFT, cluster: TIMES },
+  async (stage) => {
+    const { n1, n2 } = stage;
+    const [own, peer] = [n1, n2].map(({ vethLinks: [link] }) => link!.address);
+    // An entry that nothing confirms now fails within 5 s instead of 53 s.
+    await n1.shell(`set -e
+      ip ntable change name arp_cache dev eth0 base_reachable 2000 delay_probe 1000 retrans 200
+      ip neighbour flush to ${peer}
+      until ip neighbour show ${peer} | grep -q REACHABLE; do sleep 0.05; done`);
+    await n2.shell(`set -e; ip neighbour change ${own} dev eth0 nud permanent
+      nft 'add table arp test
+        add chain arp test input { type filter hook input priority 0; policy drop; }'`);
+    for (const _ of [1, 2, 3]) await n1KeepsServing(stage);
+  },
+);

@@ -329,7 +329,8 @@ export class Outbox {
     this.#nextHeartbeatAt = this.isDue(now)
       ? (beat > now ? beat : instantAfter(now, interval))
       : instantAfter(now, interval);
-    return this.send(message, null, now);
+    const confirmed = this.membership.confirmedPeers(now);
+    return this.send(message, null, now).map((effect) => ({ ...effect, confirmed }));
   }
 
   /** Broadcasts the full report and a heartbeat `times` times, in case some datagrams are lost. */

@@ -77,6 +77,24 @@ Deno.test("packet loss stops nothing", () => {
   }
 });
 
+Deno.test("a heartbeat confirms only the peers that receive it directly over the only link", () => {
+  const confirmed = (rig: Rig) =>
+    rig.effects(N1, "send").findLast(({ confirmed }) => confirmed)?.confirmed?.join();
+  const cases: [ClusterShape, (rig: Rig) => void, string][] = [
+    [PAIR, () => {}, "n2"],
+    [PAIR, (rig) => rig.crash(N2), ""],
+    [PAIR, (rig) => rig.network.cut(N1, N2), ""],
+    [WITNESS, (rig) => rig.network.cut(N1, N2), "n3"],
+    [{ ...PAIR, interfaces: ["eth0", "eth1"] }, () => {}, ""],
+  ];
+  for (const [shape, fault, expected] of cases) {
+    const rig = webOn(N1, shape);
+    fault(rig);
+    rig.run(1750);
+    assertEquals(confirmed(rig), expected);
+  }
+});
+
 Deno.test("a node requests heartbeats only from an overdue acknowledgement until deadtime", () => {
   const rig = webOn(N1, PAIR);
   rig.run(10_000);
