@@ -67,7 +67,7 @@ export const convertCommand: Command = {
       ...made.open,
       ...unwritten.map(({ path }) => `The cluster also needs ${path}; add -o DIR to generate it`),
     ];
-    const messages = [...remarks.map(formatRemark), ...open];
+    const messages = [...remarks.map(formatRemark), ...open, ...warnOfPacemakerAgents(made)];
     if (messages.length > 0) io.printError(messages);
     if (problem !== null) {
       io.printError(problem);
@@ -108,6 +108,17 @@ async function write(
   }
   return `Cannot write cluster.toml and keys to ${directory}: ${problem.why}` +
     (problem.exists ? "; choose another directory, or add --force" : "");
+}
+
+/** These agents work while they are installed, so they do not change the exit status. */
+function warnOfPacemakerAgents({ config }: ConfigConversionResult): readonly string[] {
+  const agents = new Set(config.match(/(?<=^agent = ")ocf:pacemaker:[\w.-]+/gm));
+  return [...agents].map((agent) =>
+    `Warning: ${agent} comes with Pacemaker's packages, and a failover can fail without it. Keep ` +
+    `its package, or replace the resource${
+      /:pingd?$/.test(agent) ? " and its rules with [[ping]], which also affects quorum" : ""
+    }`
+  );
 }
 
 const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);

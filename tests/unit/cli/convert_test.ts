@@ -132,3 +132,11 @@ for (const [agent, unfencing] of [["fence_scsi", true], ["fence_sbd", false]] as
     assertEquals(await main(["check", "/c.toml"], io), 0, io.printed.join("\n"));
   });
 }
+
+Deno.test("hb convert names the agents that leave with Pacemaker, and keeps its exit status", async () => {
+  const convert = (agent: string) =>
+    run("/etc/cluster.crm", { "/etc/cluster.crm": `node n1\nnode n2\nprimitive net ${agent}\n` });
+  const [ping, other] = [await convert("ocf:pacemaker:ping"), await convert("ocf:heartbeat:Dummy")];
+  assertMatch(ping.io.complaints.join("\n"), /ocf:pacemaker:ping .* package.*\[\[ping\]\]/);
+  assertEquals([ping.status, /package/.test(other.io.complaints.join())], [other.status, false]);
+});
