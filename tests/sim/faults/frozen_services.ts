@@ -68,7 +68,7 @@ export function simulateHealthCheck(
     return [{ verdict: "failed", cause: "timeout", detail: "full", sign: "busy" }, timeout];
   }
   if (host.faults.find("backendSlow", id)) {
-    return [{ verdict: "failed", cause: "timeout", detail: "slow page", sign: "waiting" }, timeout];
+    return [{ verdict: "failed", cause: "timeout", detail: "slow page", sign: "slow" }, timeout];
   }
   return host.frozenServices.has(id) || host.faults.consume("checkGlitch", id)
     ? [{ verdict: "failed", cause: "timeout", detail: "no response" }, timeout]
