@@ -93,7 +93,6 @@ export class Outbox {
     this.#writing = this.#writing.then(async () => {
       this.#isWriteQueued = false;
       await this.#write(directory);
-      this.#hasWriteFailed = false;
     }).catch(({ message }: Error) => {
       if (this.#hasWriteFailed) return;
       this.#hasWriteFailed = true;
@@ -111,6 +110,7 @@ export class Outbox {
     }
     const text = JSON.stringify({ format: FORMAT, entries, unexaminedSince });
     await writeFileDurably(directory, FILE, text);
+    this.#hasWriteFailed = false;
   }
 }
 
