@@ -12,7 +12,7 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import type { CliIo } from "../io.ts";
+import type { UnescapedCliIo } from "../io.ts";
 
 /**
  * - `unverified`: the agent has succeeded, and hb has no other evidence.
@@ -36,7 +36,7 @@ const AWAITS_CLIENTS = /ep_?poll/;
 export async function reloadAndVerify(
   resource: ResourceConfig,
   node: NodeName,
-  io: CliIo,
+  io: UnescapedCliIo,
 ): Promise<Reload> {
   const { agent } = resource;
   const before = await readWorkers(agent, io.runTool);
@@ -45,18 +45,26 @@ export async function reloadAndVerify(
   const outcome = await io.runOperation(operation, io.agentHost(node));
   const { verdict, text, reason } = interpretAgentOutcome(agent, "reload", outcome);
   if (verdict !== "done") {
-    return { kind: "failed", why: `${formatAgentRef(agent)} reported: ${reason || text}` };
+    const isGone = typeof before !== "string" &&
+      hasEnded(before, await readWorkers(agent, io.runTool));
+    return {
+      kind: isGone ? "rejected" : "failed",
+      why: `${formatAgentRef(agent)} reported: ${reason || text}`,
+    };
   }
   return typeof before === "string" || before.pool === undefined
     ? { kind: "unverified", why: "it has no workers that hb recognizes" }
     : await awaitNewWorker(resource, before, Math.max(timeout, LIMIT), io);
 }
 
+const hasEnded = (before: Workers, now: Workers | "stopped" | "unknown"): boolean =>
+  now === "stopped" || (now !== "unknown" && now.invocation !== before.invocation);
+
 async function awaitNewWorker(
   { agent }: ResourceConfig,
   before: Workers,
   limit: Millis,
-  io: CliIo,
+  io: UnescapedCliIo,
 ): Promise<Reload> {
   const rejected = (what: string): Reload => ({
     kind: "rejected",
@@ -67,10 +75,8 @@ async function awaitNewWorker(
   let busyAt = io.now();
   for (const end = io.now() + limit; io.now() < end; await io.pause(POLL)) {
     const [server, now] = [await readWorkers(agent, io.runTool), io.now()];
-    if (server === "unknown") continue;
-    if (server === "stopped" || server.invocation !== before.invocation) {
-      return rejected("ended during the reload");
-    }
+    if (hasEnded(before, server)) return rejected("ended during the reload");
+    if (typeof server === "string") continue;
     const fresh = server.workers.filter(({ pid }) => !old.has(pid));
     for (const { pid, channel } of fresh) {
       const since = firstSeen.get(pid) ?? now;

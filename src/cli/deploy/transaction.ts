@@ -174,7 +174,8 @@ export class Transaction {
       await runPreflight(host, service) === null ? reloadIfRunning(host, service, given, io) : null
     );
     const isLoaded = reload?.kind === "loaded" || reload?.kind === "unverified";
-    if (isLoaded && this.#reloaded === "failed") this.#isRejected = true;
+    // A service that merely cannot reload would still be running, and would fail again.
+    if (this.#reloaded === "failed" && reload?.kind !== "failed") this.#isRejected = true;
     this.#lines.push(`the service was ${isLoaded ? "" : "not "}reloaded with the old files`);
   }
 

@@ -8,6 +8,7 @@ import {
   type HealthCheckResult,
   type ResourceId,
 } from "../../../model/mod.ts";
+import { isTryingFiles } from "../observe/files.ts";
 import { AcceptQueue } from "./accept_queue.ts";
 import { LifeWatch } from "./life_watch.ts";
 import { isLocalAddress, runLocalHealthCheck } from "./local_check.ts";
@@ -86,6 +87,11 @@ async function runWatched(
 ): Promise<HealthCheckResult> {
   const { tcp, timeout } = attempt.check;
   const result = await runLocalHealthCheck(attempt, signal, (open) => life.keep(open));
+  // HAProxy closes its ports for 2 s before it rejects a reload. A restart would need the rejected
+  // files, so a refusal during a deployment counts as a pause.
+  if (result.cause === "refused" && await isTryingFiles()) {
+    return life.annotate({ ...result, cause: "unreachable" });
+  }
   if (result.verdict !== "passed" || tcp === undefined || queue === null) {
     return life.annotate(result);
   }
