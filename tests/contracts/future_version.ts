@@ -47,12 +47,12 @@ export const FUTURE_PATCHES: readonly SourcePatch[] = [
   },
   {
     file: "src/engine/node/messaging/outbox.ts",
-    find: "return this.send(message, null, now);",
+    find: "return this.send(message, null, now).map((effect) => ({ ...effect, confirmed }));",
     put: `const sung = this.sungAt !== undefined && millisBetween(this.sungAt, now) < 1000;
     if (!sung) this.sungAt = now;
     return [
       ...this.send({ kind: "song" }, null, now),
-      ...this.send(message, null, now),
+      ...this.send(message, null, now).map((effect) => ({ ...effect, confirmed })),
       ...(sung ? [] : [{ kind: "report", event: { kind: "sung" } }]),
     ];`,
   },

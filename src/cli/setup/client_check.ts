@@ -23,7 +23,9 @@ export async function resolveCheck(
   const { port, isDefault } = check;
   const client = check.kind === "command" ? await findClient(service, port, hosts) : null;
   const warnings = typeof client === "string"
-    ? [`Warning: weak health check: ${client}. A TCP check passes even if ${service} is frozen`]
+    ? [
+      `Warning: weak health check: ${client}. A TCP check passes even if ${service} responds with errors`,
+    ]
     : [];
   const loopback = vip.includes(":") ? "::1" : "127.0.0.1";
   const own = typeof client === "string" ? null : client;

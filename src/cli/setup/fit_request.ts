@@ -158,7 +158,7 @@ async function chooseCheck(
     check: isImplied ? implied : check,
     ...best?.outcome !== "served" && (best?.outcome !== "redirected" || fault) && {
       weakness: `${cause ?? "hb cannot send a request to the virtual IP yet"}. The check of ` +
-        `${name} passes even if ${best ? "the site fails" : `${service} is frozen`}`,
+        `${name} passes even if ${best ? "the site fails" : `${service} responds with errors`}`,
     },
   };
 }

@@ -123,7 +123,7 @@ export interface Life {
  * failed command. `wrong` is a wrong response to every attempt, and `flaky` to some. Only hb 0.6.0
  * reports `waiting`, a kind of `slow`.
  */
-const CHECK_SYMPTOMS = [...SIGNS_OF_LIFE, "waiting", "frozen", "down", "wrong", "flaky"] as const;
+const CHECK_SYMPTOMS = ["busy", "waiting", "slow", "frozen", "down", "wrong", "flaky"] as const;
 export type CheckSymptom = typeof CHECK_SYMPTOMS[number];
 
 /**
