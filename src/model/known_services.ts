@@ -337,6 +337,10 @@ export const isSyntaxTest = ([program]: readonly string[]): boolean =>
   KNOWN_SERVICES.flatMap(({ programs = [] }) => programs)
     .some(({ path, tester }) => `/${program}`.endsWith(tester ? `/${tester}` : path));
 
+/** True if a failed ping comes from a full MariaDB. A client that expects TLS fails for that too. */
+export const reportsFullServer = ([program = ""]: readonly string[], output: string): boolean =>
+  /(mariadb-|mysql)admin$/.test(program) && output.includes("1040 - ");
+
 /** The command that runs a script of the table. `name` identifies it in a process list. */
 export const scriptCommand = (
   name: string,

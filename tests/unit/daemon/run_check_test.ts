@@ -123,3 +123,16 @@ Deno.test("a TCP check tests the port, but the server sees no connection", async
       first?.remoteAddr.port === client.localAddr.port;
   });
 });
+
+Deno.test("the ping of a MariaDB without a free connection only warns", async () => {
+  const directory = await Deno.makeTempDir();
+  const program = `${directory}/mariadb-admin`;
+  await Deno.symlink("/bin/sh", program);
+  const ping = async (error: string) => {
+    const command = [program, "-c", `echo "error: ${error}"; echo Check the socket; exit 1`];
+    return (await runHealthCheckOnce({ command, timeout: 60_000 })).verdict;
+  };
+  const results = [await ping("1040 - Too many connections"), await ping("Can't connect")];
+  await Deno.remove(directory, { recursive: true });
+  assertEquals(results, ["unknown", "failed"]);
+});

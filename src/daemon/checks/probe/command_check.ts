@@ -11,6 +11,7 @@ import {
   findSecretsInParams,
   formatMillis,
   type HealthCheckResult,
+  reportsFullServer,
   type SingleHealthCheckRunSettings,
 } from "../../../model/mod.ts";
 import { CHILD_PROCESS_PATH_DIRS } from "../../../host/facts/host.ts";
@@ -50,6 +51,10 @@ export async function runCommandCheck(
   }
   const { status } = outcome;
   if (status === 0) return { verdict: "passed", cause: null, detail: "exit status 0" };
+  if (reportsFullServer(command, outcome.output)) {
+    // `hb setup` gives this check a `fall`, so any failure would cut all of those connections.
+    return { verdict: "unknown", cause: "setup", detail: "the server has no free connection" };
+  }
   const line = summarize(outcome.output);
   const wrapperFailed = user !== undefined && [EXIT_NO_SUCH_USER, 126, 127].includes(status) &&
     /^(id|setpriv|hb-check): /.test(line);
