@@ -49,7 +49,7 @@ Deno.test("hb reload runs the agent's reload action on the local node only, and 
   assertEquals([code, begun], [0, ["reload nginx"]]);
   assertMatch(
     output,
-    /^nginx was reloaded on n1 after .*\nIt runs on n2 too; run hb reload there$/,
+    /^nginx was reloaded on n1 after .*\nhb cannot verify .*\nIt runs on n2 too; run hb reload there$/,
   );
 });
 

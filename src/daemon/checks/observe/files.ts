@@ -3,11 +3,9 @@ import { getOrInsertComputed, type Result } from "../../../base/mod.ts";
 import type { ComparedFiles, ObservedHost } from "../../../engine/node/mod.ts";
 import {
   CERTBOT_BOOKKEEPING,
-  DEPLOYMENT_JOURNAL,
   DEPLOYMENT_RECEIPT,
   deploymentDirectoryOf,
   FILE_SYSTEM_AGENT,
-  type Millis,
   mountPointOf,
   parseJson,
   type ResourceConfig,
@@ -20,7 +18,6 @@ import type { RunUtility } from "../../../host/system/utility.ts";
 
 /** Each resource adds about 200 bytes to the node's report. */
 const MAX_RESOURCES = 32;
-const LONGEST_TRIAL: Millis = 120_000;
 
 export async function hashComparedFiles(
   resources: readonly ResourceConfig[],
@@ -64,12 +61,6 @@ async function readReceived(id: ResourceId): Promise<VersionVector | undefined> 
   const text = await readText(`${deploymentDirectoryOf(id)}/${name}`);
   if (!text.ok) return text.problem === NO_SUCH_FILE_MESSAGE ? {} : undefined;
   return parseJson(schema, text.value)?.received;
-}
-
-/** True while a deployment tries files that it may still take back. An old journal is a leftover. */
-export async function isTryingFiles(): Promise<boolean> {
-  const journal = await Deno.stat(DEPLOYMENT_JOURNAL).catch(() => null);
-  return Math.abs(Date.now() - (journal?.mtime?.getTime() ?? 0)) < LONGEST_TRIAL;
 }
 
 /** True if a deployment has arrived since the files were hashed. */

@@ -16,6 +16,7 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../../model/mod.ts";
+import { isTryingFiles } from "../../../host/facts/deployment.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { readRuleSetGeneration } from "../../../host/net/nftables.ts";
@@ -27,7 +28,7 @@ import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { placesOfVirtualIp } from "./vip_places.ts";
 import { DrainTrial } from "./drain_trial.ts";
-import { hashComparedFiles, hasNewDeployment, isTryingFiles } from "./files.ts";
+import { hashComparedFiles, hasNewDeployment } from "./files.ts";
 import { FirewallWatch } from "./firewall_watch.ts";
 import { ListenerScanner } from "./listeners.ts";
 import { findMissingRequirements } from "./requirements.ts";

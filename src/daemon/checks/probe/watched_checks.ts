@@ -1,6 +1,7 @@
 /** Runs the resources' recurring health checks, and adds the evidence that needs several attempts. */
 import { parseIp } from "../../../base/mod.ts";
 import type { HealthCheckAttempt } from "../../../engine/executor/mod.ts";
+import { isTryingFiles } from "../../../host/facts/deployment.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import {
   type HealthCheckEndpoint,
@@ -8,7 +9,6 @@ import {
   type HealthCheckResult,
   type ResourceId,
 } from "../../../model/mod.ts";
-import { isTryingFiles } from "../observe/files.ts";
 import { AcceptQueue } from "./accept_queue.ts";
 import { LifeWatch } from "./life_watch.ts";
 import { isLocalAddress, runLocalHealthCheck } from "./local_check.ts";
