@@ -162,7 +162,7 @@ bareHostScenario(
     const runsOnN2 = async () => (await n2.run("systemctl", "is-active", "nginx")).code === 0;
     await until("nginx runs once", EVENTUAL_TIMEOUT_MS, async () => !await runsOnN2());
     await n1.shell(renewal(4));
-    await n1.shell(`sed -i 's/443/${SERVICE_ADDRESS}:443/' /etc/nginx/sites-available/tls`);
+    await n1.shell(`sed -i 's/443/${SERVICE_ADDRESS}:8443/' /etc/nginx/sites-available/tls`);
     await runOrThrow(n2.space.enter(["sh", "-c", "echo 0 >/proc/sys/net/ipv4/ip_nonlocal_bind"]));
     await expectExit(hook(n1), 0, /n2: new files, untested/);
     await n1.write("/etc/nginx/sites-available/tls", TLS_SITE);
