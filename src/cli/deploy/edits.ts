@@ -13,7 +13,7 @@ import { isAheadOf, type NodeName } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
 import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
 import type { DeploymentRecord, Version } from "./record.ts";
-import { hashOf, type Shared } from "./shared.ts";
+import { hashOf, isDigest, type Shared } from "./shared.ts";
 
 export interface NodeFiles {
   readonly name: NodeName;
@@ -59,7 +59,8 @@ function compareContent(node: NodeFiles, path: string, shared: Shared | undefine
   const isSuperseded = base !== undefined && isAheadOf(base.vector, shared.received) &&
     hashOf(base.entry) !== hash;
   const isFile = ((entry ?? base?.entry)?.type ?? "f") === "f";
-  if (isSuperseded || !isFile || (hash === undefined && !node.isCompared(path))) return "unknown";
+  const isHashed = hash === undefined ? node.isCompared(path) : isDigest(hash);
+  if (isSuperseded || !isFile || !isHashed) return "unknown";
   return hashOf(entry) === hash ? "same" : "changed";
 }
 

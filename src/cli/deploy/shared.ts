@@ -16,9 +16,12 @@ import { type Entry, readFields } from "./file_tree.ts";
 export interface Shared {
   /** The deployments that the node had received at that time. */
   readonly received: VersionVector;
-  /** The SHA-256 of each file, under a path that passes through no link. */
+  /** The SHA-256 or the size of each file, under a path that passes through no link. */
   readonly hashes: ReadonlyMap<string, string>;
 }
+
+/** False for a large file, of which the daemon saves only the size. */
+export const isDigest = (hash: string): boolean => /^[\da-f]{64}$/.test(hash);
 
 export const hashOf = (entry: Entry | null): string | undefined =>
   entry?.type === "f"

@@ -303,3 +303,13 @@ Deno.test("a rejection spares an edit that the server has loaded, but splits no 
   n1.write({ a: "2", b: "2", cert: "2", key: "2" }).deploy([n2]);
   assertEquals(n1.edits, ["b", "cert", "key"]);
 });
+
+Deno.test("a large file, of which the daemon saves only the size, is no conflict", () => {
+  const [n1, n2] = pair();
+  const hashes = new Map([[`${ROOT}/a`, "5000000 bytes"]]);
+  n1.shared.set(n2.name, { received: n1.record.received, hashes });
+  n2.shared.set(n1.name, { received: n2.record.received, hashes });
+  assertEquals([n1.write({ a: "2" }).deploy([n2]), n2.files.a], [[], "2"]);
+  n2.write({ a: "3" });
+  assertEquals(n1.deploy([n2]), ["newer"]);
+});
