@@ -57,7 +57,9 @@ export class Journal {
 
   /** Writes a script with which the administrator can make these changes later. */
   async writeScript(path: string): Promise<void> {
-    const lock = [["set", "-e"], ["mkdir", JOURNAL], ["trap", `rm -r ${JOURNAL}`, "EXIT"]];
+    // The journal then has the only copy of any edit that was made in the meantime.
+    const keep = sh`mv -T --backup=numbered ${JOURNAL} ${`${dirname(path)}/overwritten`}`;
+    const lock = [["set", "-e"], ["mkdir", JOURNAL], ["trap", keep, "EXIT"]];
     await this.host.run(sh`umask 077; mkdir -p ${dirname(path)}`);
     await this.host.write(path, scriptOf([...lock, ...this.#installation()]), "600");
   }

@@ -411,8 +411,10 @@ test("sets a rejected edit aside without a reload, and prints how to get it back
   assertEquals([code, calls.includes("reload n1")], [1, false], output);
   assertEquals(await c.on("n1", "echo conf/* tls/live/*"), "conf/main conf/retired tls/live/*\n");
   assertEquals([await c.on("n1", "cat conf/main"), await c.files("n2")], ["old\n", old]);
+  await c.on("n1", "echo later work >conf/main");
   await c.on("n1", /get them back, run: (.*)/.exec(output)![1]!.replace("/var/lib/hb", "state"));
   assertEquals(await c.files("n1"), edited);
+  assertEquals(await c.on("n1", "grep -rhx 'later work' state || :"), "later work\n");
 });
 
 test("keeps the edit if the service cannot reload the old files either", async (c) => {
