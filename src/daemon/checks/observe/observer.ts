@@ -189,7 +189,9 @@ export class HostObserver {
   async #hashFiles(isCancelled: () => boolean): Promise<Millis> {
     const began = bootNow();
     this.#restedAt = Infinity;
+    if (await isTryingFiles()) return RECHECK;
     const hashed = await hashComparedFiles(this.#resources, runSlowly);
+    // A deployment may have begun during the pass.
     if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;
     this.#update(hashed);
