@@ -1,9 +1,8 @@
 /** Inspects a host without changing it. */
+import { STATE_DIRECTORY } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
 import { type RootShellHost, sh } from "./host.ts";
-
-const STATE_DIRECTORY = "/var/lib/hb";
 
 export const DELETE_HB_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
 

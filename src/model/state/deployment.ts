@@ -25,7 +25,7 @@ export const mergeVectors = (vectors: readonly VersionVector[]): VersionVector =
     vectors.flatMap((vector) => Object.entries(vector)).sort(([, one], [, other]) => one - other),
   );
 
-const STATE_DIRECTORY = "/var/lib/hb";
+export const STATE_DIRECTORY = "/var/lib/hb";
 
 /** This directory exists while a node tries the files of a deployment. */
 export const DEPLOYMENT_JOURNAL = `${STATE_DIRECTORY}/deploy`;

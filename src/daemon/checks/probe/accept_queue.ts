@@ -9,8 +9,7 @@
 import { type Instant, type Millis, millisBetween } from "../../../model/mod.ts";
 import { listAcceptQueues, listTcpSockets, SOCKET_SAMPLE } from "../../../host/net/connections.ts";
 import { ok, type Result } from "../../../base/mod.ts";
-
-const WILDCARDS: readonly string[] = ["0.0.0.0", "::"];
+import { isWildcard } from "../../../engine/node/mod.ts";
 
 export class AcceptQueue {
   #length = 0;
@@ -26,7 +25,7 @@ export class AcceptQueue {
     if (!queues.ok) return queues;
     const { own = [], foreign = [] } = Object.groupBy(
       queues.value,
-      ({ address }) => [...WILDCARDS, ...this.addresses].includes(address) ? "own" : "foreign",
+      ({ address }) => isWildcard(address) || this.addresses.includes(address) ? "own" : "foreign",
     );
     const before = this.#length;
     this.#length = own.reduce((sum, { length }) => sum + length, 0);
