@@ -1,11 +1,18 @@
 /** Adds a restart outside of hb to the results of a systemd unit's monitors and health checks. */
 import {
   findUnitRestart,
+  type HealthCheckAttempt,
   type RawAgentRunResult,
   type ResourceAgentOperation,
   UNIT_RESTART_SCRIPT,
 } from "../../engine/executor/mod.ts";
-import { fullSystemdUnitName, type Millis, type ResourceId } from "../../model/mod.ts";
+import {
+  fullSystemdUnitName,
+  type HealthCheckResult,
+  isRefusal,
+  type Millis,
+  type ResourceId,
+} from "../../model/mod.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 import { runProgram } from "../../host/process/program.ts";
 
@@ -19,6 +26,11 @@ export async function querySystemd(unit: string, signal: AbortSignal): Promise<s
     { timeout: QUERY_TIMEOUT, signal },
   );
   return outcome.kind === "exited" ? outcome.output : "";
+}
+
+function isSuspicious(result?: HealthCheckResult, attempt?: HealthCheckAttempt): boolean {
+  if (result?.verdict !== "failed" || attempt?.detectsRestart === undefined) return false;
+  return attempt.detectsRestart === "onFailure" || isRefusal(result);
 }
 
 export class UnitRestarts {
@@ -43,8 +55,7 @@ export class UnitRestarts {
     }
     const since = this.#since.get(id);
     if (since === undefined || outcome.kind === "notSpawned" || signal.aborted) return outcome;
-    const needsQuery = outcome.kind === "timedOut" ||
-      (attempt?.detectsRestart === true && outcome.checkResult?.verdict === "failed");
+    const needsQuery = outcome.kind === "timedOut" || isSuspicious(outcome.checkResult, attempt);
     const output = needsQuery
       ? await this.query(fullSystemdUnitName(agent.type), signal)
       : outcome.output;

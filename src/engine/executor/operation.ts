@@ -61,9 +61,11 @@ export interface HealthCheckAttempt {
   readonly check: SingleHealthCheckRunSettings;
   /** All virtual IPs of the cluster. */
   readonly virtualIps: ReadonlySet<string>;
-  /** If the check fails, the result must show whether the systemd unit was restarted. */
-  readonly detectsRestart?: true;
+  /** When the result must show whether the systemd unit was restarted. */
+  readonly detectsRestart?: RestartDetection;
 }
+
+export type RestartDetection = "onFailure" | "onRefusal";
 
 /** OCF 1.1 agents reload with `reload-agent`, and older agents with `reload`, as in Pacemaker. */
 export type OcfReloadActionName = "reload-agent" | "reload";

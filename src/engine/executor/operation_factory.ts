@@ -4,7 +4,11 @@ import { actionTimeoutOf, pidFilesOf } from "./agent/agent_traits.ts";
 import { cloneMetaVariables } from "./clone_traits.ts";
 import type { ResourceExecutorConfig } from "./executor_rules.ts";
 import { roleExpectedByMonitor } from "./monitoring/monitors.ts";
-import { createOneOffOperation, type ResourceAgentOperation } from "./operation.ts";
+import {
+  createOneOffOperation,
+  type ResourceAgentOperation,
+  type RestartDetection,
+} from "./operation.ts";
 import type { RequestedResourceAction } from "./requested_action.ts";
 import { type ExecutorResourceState, resourceConfigForAction } from "./resource_record.ts";
 
@@ -47,7 +51,7 @@ export class AgentOperationFactory {
   checkAttempt(
     record: ExecutorResourceState,
     check: HealthCheck,
-    detectsRestart: boolean,
+    detectsRestart: RestartDetection | null,
   ): ResourceAgentOperation {
     return {
       ...createOneOffOperation(

@@ -101,6 +101,10 @@ export const isUnanswered = (result: HealthCheckResult): boolean =>
 export const isWrongResponse = (result: HealthCheckResult): boolean =>
   !isUnanswered(result) && ["status", "body", "tls"].includes(result.cause ?? "");
 
+/** A refused connection, or a failed command. */
+export const isRefusal = (result: HealthCheckResult): boolean =>
+  result.verdict === "failed" && !isWrongResponse(result) && !isUnanswered(result);
+
 /**
  * What a service does while it does not answer its check, best first:
  * - `busy`: it is full, or answers late.
@@ -116,12 +120,14 @@ export interface Life {
   readonly servesClients?: true;
   /** It has sent an error after the timeout, or hb cannot read its connections. */
   readonly mayRespond?: true;
+  /** It seems to wait for a backend. This only names the symptom. */
+  readonly isWaiting?: true;
 }
 
 /**
  * How a check fails. `frozen` is no answer and no sign of life, and `down` a refused connection or a
- * failed command. `wrong` is a wrong response to every attempt, and `flaky` to some. Only hb 0.6.0
- * reports `waiting`, a kind of `slow`.
+ * failed command. `wrong` is a wrong response to every attempt, and `flaky` to some. `waiting` is a
+ * kind of `slow`, with the same reactions.
  */
 const CHECK_SYMPTOMS = ["busy", "waiting", "slow", "frozen", "down", "wrong", "flaky"] as const;
 export type CheckSymptom = typeof CHECK_SYMPTOMS[number];

@@ -15,7 +15,7 @@ def take(): held.append(checked.accept()[0]); held[-1].recv(999); return held[-1
 def answer(one): time.sleep(0.3); one.send(b"HTTP/1.1 200 OK\\r\\n\\r\\n"); one.close()
 ${behavior}`;
 
-const CASES: readonly (readonly [string, string, SignOfLife | undefined])[] = [
+const CASES: readonly (readonly [string, string, SignOfLife | "waiting" | undefined])[] = [
   ["is full and sends", 'while True: client.send(b"x"); time.sleep(0.05)', "busy"],
   ["is full of silent clients", "select.select([client], [], [])", "busy"],
   [
@@ -23,7 +23,7 @@ const CASES: readonly (readonly [string, string, SignOfLife | undefined])[] = [
     "client.close()\nwhile True: threading.Thread(target=answer, args=[take()]).start()",
     "busy",
   ],
-  ["waits for a backend", "while select.select([checked], [], []): take()", "slow"],
+  ["waits for a backend", "while select.select([checked], [], []): take()", "waiting"],
   [
     "serves only an old connection",
     'while True: select.select([checked], [], [], 0.05)[0] and take(); client.send(b"x")',
@@ -57,7 +57,8 @@ for (const [name, behavior, expected] of CASES) {
       const check = { http: `http://127.0.0.1:${checked}/`, timeout: 200 };
       const sign = async () => {
         const result = await checks.run(id, { check, virtualIps: new Set(["127.0.0.1"]) });
-        return result.verdict === "failed" ? result.sign : undefined;
+        if (result.verdict !== "failed") return undefined;
+        return result.isWaiting && expected === "waiting" ? expected : result.sign;
       };
       if (expected !== undefined) await eventually(async () => await sign() === expected);
       if (expected === "busy") return;

@@ -55,7 +55,7 @@ Deno.test("a unit that is stopping is being restarted only if its job is a resta
 
 Deno.test("only a failed health check queries systemd", async () => {
   const check = { http: "http://127.0.0.1/", timeout: 1000 };
-  const attempt = { check, virtualIps: new Set<string>(), detectsRestart: true } as const;
+  const attempt = { check, virtualIps: new Set<string>(), detectsRestart: "onFailure" } as const;
   const after = (checkResult: HealthCheckResult, response: string | null) =>
     restartIn({ ...EXITED, checkResult }, response, {
       ...operation("monitor"),
@@ -66,4 +66,20 @@ Deno.test("only a failed health check queries systemd", async () => {
     RESTART,
   );
   assertEquals(await after({ verdict: "passed", cause: null, detail: "" }, null), null);
+});
+
+Deno.test("a busy systemd delays no move for a wrong or missing response", async () => {
+  const check = { http: "http://127.0.0.1/", timeout: 1000 };
+  const attempt = { check, virtualIps: new Set<string>(), detectsRestart: "onRefusal" } as const;
+  const after = (cause: "status" | "timeout" | "refused") =>
+    restartIn(
+      { ...EXITED, checkResult: { verdict: "failed", cause, detail: "" } },
+      state("activating"),
+      { ...operation("monitor"), attempt },
+    );
+  assertEquals([await after("status"), await after("timeout"), await after("refused")], [
+    null,
+    null,
+    RESTART,
+  ]);
 });

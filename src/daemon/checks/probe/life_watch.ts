@@ -35,6 +35,7 @@ const LATE_ANSWER: Millis = 30_000;
 const SERVER_LIFETIME: Millis = 5000;
 
 const UNPROVEN: Life = { sign: "slow", mayRespond: true };
+const WAITING: Life = { ...UNPROVEN, isWaiting: true };
 
 export class LifeWatch {
   #reading: Reading | null = null;
@@ -76,7 +77,7 @@ export class LifeWatch {
       };
     }
     const life = this.#lifeOf(progress, result.isQueueStalled === true);
-    return { ...result, ...late !== null && isWrongResponse(late) && UNPROVEN, ...life };
+    return { ...result, ...late !== null && isWrongResponse(late) && WAITING, ...life };
   }
 
   reset(): void {
@@ -93,14 +94,16 @@ export class LifeWatch {
     await guard.runAsync("the search for a checked server", () => this.#search());
   }
 
-  #lifeOf({ reading, serves, reads, accepts, isAwaited }: Progress, isQueueStalled: boolean): Life {
-    if (reading.size === 0) return this.#hasHiddenClients() ? UNPROVEN : {};
-    const isAlive = serves || reads || accepts ||
-      (this.#server !== null && awaitsInput(this.#server.pid));
-    if (!isAlive) return {};
+  #lifeOf(progress: Progress, isQueueStalled: boolean): Life {
+    const { reading, serves, reads, accepts, isAwaited, hasClients } = progress;
+    if (reading.size === 0) return this.#hasHiddenClients() ? WAITING : {};
+    const isIdle = !serves && this.#server !== null && awaitsInput(this.#server.pid);
+    if (!(serves || reads || accepts || isIdle)) return {};
     const isQueueMoving = accepts && this.#open !== null;
     const isFull = isQueueStalled || ((isQueueMoving || !isAwaited) && !this.#hasAcceptedCheck());
-    return isFull ? { sign: "busy" } : { sign: "slow", ...serves && { servesClients: true } };
+    if (isFull) return { sign: "busy" };
+    if (serves) return { sign: "slow", servesClients: true };
+    return { sign: "slow", ...isIdle && hasClients && { isWaiting: true } };
   }
 
   /** A sample may lack the open attempt, so this queries it by its own port. */

@@ -13,6 +13,8 @@ export interface Progress {
   readonly accepts: boolean;
   /** Most connections are waiting for a response. A single one says little about the others. */
   readonly isAwaited: boolean;
+  /** It has answered a connection that is still open. */
+  readonly hasClients: boolean;
 }
 
 /** A deadlocked server may still complete a TLS handshake, so a younger connection proves less. */
@@ -42,7 +44,8 @@ export function progressOf(
     const isUpload = hasRead && old.receivedAgo < Math.min(old.sentAgo, lasted);
     serves ||= age >= SETTLED && (now.written > old.written || isUpload);
   }
-  return { reading, serves, reads, accepts, isAwaited: 2 * unanswered > reading.size };
+  const hasClients = reading.values().some((one) => one.written > 0 && !one.isHalfClosed);
+  return { reading, serves, reads, accepts, hasClients, isAwaited: 2 * unanswered > reading.size };
 }
 
 /** True if the client has given up, was never answered, or was not answered since the failure. */

@@ -13,6 +13,7 @@ import {
   type HealthCheck,
   type HealthCheckResult,
   type Instant,
+  isRefusal,
   isUnanswered,
   isWrongResponse,
   type Millis,
@@ -45,6 +46,7 @@ interface Run {
   readonly signs: Partial<Record<SignOfLife, Instant>>;
   servedAt?: Instant;
   respondedAt?: Instant;
+  waitedAt?: Instant;
   refusals: number;
 }
 
@@ -81,13 +83,18 @@ export class CheckRecord {
     if (sign !== undefined) run.signs[sign] = now;
     if (result.servesClients) run.servedAt = now;
     if (result.mayRespond) run.respondedAt = now;
-    run.refusals = isWrongResponse(result) || isUnanswered(result) ? 0 : run.refusals + 1;
+    if (result.isWaiting) run.waitedAt = now;
+    run.refusals = isRefusal(result) ? run.refusals + 1 : 0;
     if (isHealthy || this.#tookOverAt === null) return;
     if (millisBetween(this.#tookOverAt, run.from) > (sign === "busy" ? FILL_TIME : BRIEF)) return;
     // In one rush, the address returns after this node's hold and the peer's longer one.
     const isSameRush = millisBetween(this.#heldAt, now) < 4 * holdTime(this.#holds);
     this.#holds = isSameRush ? this.#holds + 1 : 1;
     [this.#tookOverAt, this.#heldAt, this.#hasRecovered] = [null, now, false];
+  }
+
+  get refusals(): number {
+    return this.#run?.refusals ?? 0;
   }
 
   /** A start has had its time, so the current run needs no more. */
@@ -142,6 +149,12 @@ export class CheckRecord {
       followsAddress: (!this.#hasRecovered || symptom === "busy") &&
         millisBetween(this.#heldAt, now) < holdTime(this.#holds),
     };
+  }
+
+  /** The name under which the status shows a symptom. */
+  nameOf(symptom: CheckFacts["symptom"], now: Instant): CheckSymptom {
+    const isWaiting = millisBetween(this.#run?.waitedAt ?? LONG_AGO, now) < PAUSE;
+    return symptom === "slow" && isWaiting ? "waiting" : symptom;
   }
 
   /** The peers that a passed attempt outdoes, of those that were failing when it began. */

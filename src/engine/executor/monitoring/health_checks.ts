@@ -48,7 +48,12 @@ import { recordHealthCheckStatus } from "./check_status.ts";
 import { asWarning, onlyWarns, prove } from "./unproven_check.ts";
 import { interpretAgentOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
-import type { FinishedOperation, RawAgentRunResult, ResourceAgentOperation } from "../operation.ts";
+import type {
+  FinishedOperation,
+  RawAgentRunResult,
+  ResourceAgentOperation,
+  RestartDetection,
+} from "../operation.ts";
 import {
   type ExecutorResourceState,
   pendingActionOf,
@@ -59,7 +64,11 @@ import {
 /** The executor callbacks that `HealthCheckScheduler` uses. */
 export interface HealthCheckSchedulerCallbacks {
   /** Begins one run of a health check, and returns its operation id. */
-  run(record: ExecutorResourceState, check: HealthCheck, detectsRestart: boolean): number;
+  run(
+    record: ExecutorResourceState,
+    check: HealthCheck,
+    detectsRestart: RestartDetection | null,
+  ): number;
   /**
    * Runs the agent's monitor action, and returns its operation id. This detects a service that
    * exits while its start or promotion is waiting for the health check.
@@ -122,9 +131,8 @@ const MAX_RESTARTS = 2;
 
 const NO_RESULT = { cause: null, detail: "no result yet" } as const;
 
-/** A restart does not excuse an earlier failure. */
-const mayBeRestarted = ({ config, state, verdict }: ExecutorResourceState): boolean =>
-  config?.agent.class === "systemd" && state === "started" && verdict.failure === null;
+const mayBeRestarted = ({ config, state }: ExecutorResourceState): boolean =>
+  config?.agent.class === "systemd" && state === "started";
 
 export class HealthCheckScheduler {
   #records: readonly ExecutorResourceState[] = [];
@@ -202,9 +210,25 @@ export class HealthCheckScheduler {
     startup.until = startup.restarts > MAX_RESTARTS ? now : until;
   }
 
-  /** Clients do not wait for a restart if another instance of the clone can serve them. */
+  /**
+   * A restart does not excuse an earlier failure. Nor do clients wait for it if another instance of
+   * the clone can serve them.
+   */
   #awaitsRestarts(record: ExecutorResourceState): boolean {
-    return mayBeRestarted(record) && this.#peersOf(record).compared.size === 0;
+    return mayBeRestarted(record) && record.verdict.failure === null &&
+      this.#peersOf(record).compared.size === 0;
+  }
+
+  /**
+   * The query of systemd delays the result, by up to a second on a busy host. With a peer, a restart
+   * changes only the reaction to a refusal.
+   */
+  #restartDetection({ record, check, recent, startup }: Watch): RestartDetection | null {
+    if (startup !== null || !mayBeRestarted(record)) return null;
+    if (this.#awaitsRestarts(record)) return "onFailure";
+    return this.#peersOf(record).compared.size > 0 && recent.refusals < check.fall
+      ? "onRefusal"
+      : null;
   }
 
   /**
@@ -406,7 +430,7 @@ export class HealthCheckScheduler {
     } else {
       const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
       const limited = { ...check, timeout: Math.min(check.timeout, left) };
-      const id = this.owner.run(record, limited, startup === null && mayBeRestarted(record));
+      const id = this.owner.run(record, limited, this.#restartDetection(watch));
       watch.attempt = { id, kind: "check" };
       watch.rivals = new Map(this.#peersOf(record).rivals);
       watch.dueAt = instantAfter(now, check.interval);
@@ -543,7 +567,9 @@ export class HealthCheckScheduler {
       took,
       isStarting,
     };
-    const status = failsAsMonitor(record) ? shown : { ...shown, symptom, reaction };
+    const status = failsAsMonitor(record)
+      ? shown
+      : { ...shown, symptom: recent.nameOf(symptom, now), reaction };
     this.#report(watch, "failing", status, applyHealthCheckFailure(record, failure, now));
   }
 

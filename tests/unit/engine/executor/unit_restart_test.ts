@@ -63,7 +63,9 @@ Deno.test("a restarted unit may fail its check until it has started, and is then
 
 Deno.test("a failed check reveals a restart whose stop is slow", () => {
   const rig = started().tick(1000);
-  assertEquals([...rig.running.values()].map(({ attempt }) => attempt?.detectsRestart), [true]);
+  assertEquals([...rig.running.values()].map(({ attempt }) => attempt?.detectsRestart), [
+    "onFailure",
+  ]);
   checkFor(rig, 0, { ...FAIL, ...restart() });
   assertEquals(summary(checkFor(rig, 50_000, FAIL)), WAITING);
 });
@@ -116,8 +118,23 @@ Deno.test("an instance with a peer is not stopped during its restart, but after 
   const reports = { [APP.id]: { ...rig.of("app"), outdoes: [] } };
   rig.executor.notePeerReports(asNodeName("n2"), reports, asInstant(rig.now));
   rig.tick(1000);
-  assertEquals([...rig.running.values()].map(({ attempt }) => attempt?.detectsRestart), [true]);
+  assertEquals([...rig.running.values()].map(({ attempt }) => attempt?.detectsRestart), [
+    "onRefusal",
+  ]);
   checkFor(rig, 0, { ...FAIL, ...restart() });
   assertEquals(checkFor(rig, 50_000, FAIL).of("app").checkFault === "noResponse", false);
   assertEquals(checkFor(rig, 12_000, FAIL).of("app").checkFault, "noResponse");
+});
+
+Deno.test("an instance with a peer may answer with errors before its restart closes the port", () => {
+  const rig = started();
+  const reports = { [APP.id]: { ...rig.of("app"), outdoes: [] } };
+  rig.executor.notePeerReports(asNodeName("n2"), reports, asInstant(rig.now));
+  const checkResult = { verdict: "failed", cause: "status", detail: "HTTP status 503" } as const;
+  checkFor(rig, 3000, { ...FAIL, checkResult }).tick(rig.executor.deadline());
+  assertEquals([...rig.running.values()].map(({ attempt }) => attempt?.detectsRestart), [
+    "onRefusal",
+  ]);
+  checkFor(rig, 0, { ...FAIL, ...restart() });
+  assertEquals(checkFor(rig, 50_000, FAIL).of("app").check?.reaction, "move");
 });

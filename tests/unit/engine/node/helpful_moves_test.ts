@@ -280,3 +280,15 @@ Deno.test("a move refuses a standby whose check has only just begun to fail", as
     assertMatch(await hb(rig, n1, "move web n2"), /^\[0\]/);
   }
 });
+
+Deno.test("a server that waits for its backend keeps the symptom of hb 0.6.0", () => {
+  for (
+    const [result, symptom] of [[SLOW, "slow"], [{ ...SLOW, isWaiting: true }, "waiting"]] as const
+  ) {
+    const rig = stateless().boot();
+    assertEquals(fail(rig, [n1], 3000, result), ADDRESS_MOVE);
+    const { units } = rig.daemons.get(n2)!.node.snapshot(rig.now);
+    const instances = units.flatMap(({ resources }) => resources).flatMap(({ on }) => on);
+    assertEquals(instances.flatMap(({ check }) => check?.symptom ?? []), [symptom]);
+  }
+});
