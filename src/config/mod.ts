@@ -34,6 +34,7 @@ export {
   checkConfigAgainstHost,
   explainMissingVipInterface,
   explainOnlyHostAddress,
+  hasUnicastAddressOf,
   type HostFacts,
   type InterfaceFacts,
   type KeysFileFacts,
@@ -172,11 +173,13 @@ export {
   firewallZonesForClientTraffic,
   heartbeatFirewallPorts,
 } from "./host/firewall_zones.ts";
+export { addNodeToConfig, type NodeLinkAddress, removeNodeFromConfig } from "./change/nodes.ts";
 export {
-  addManualFenceDevice,
-  addNodeToConfig,
-  nameOfNeededManualFenceDevice,
-  type NodeLinkAddress,
-  removeNodeFromConfig,
-} from "./change/nodes.ts";
+  addPlaceholder,
+  describePlaceholder,
+  leftoverPlaceholders,
+  missingPlaceholders,
+  placeholderFor,
+  placeholdersIn,
+} from "./change/fence_placeholders.ts";
 export { addressesOfVipResources, hostPart, virtualIpsOf } from "./virtual_ips.ts";

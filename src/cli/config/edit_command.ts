@@ -11,6 +11,7 @@ import { ok, parseNameValuePairs, refuse, type Result } from "../../base/mod.ts"
 import { CONFIG_CHANGE_OPTIONS, editConfigOnAllNodes } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
+import type { CliIo } from "../io.ts";
 
 /** An edit of cluster.toml that is ready to apply, or a usage error. */
 export type PreparedConfigEdit = Result<ConfigTextTransform, string>;
@@ -21,7 +22,7 @@ interface EditCommand extends Omit<Command, "run"> {
    * The remaining operands are left out because they may contain passwords.
    */
   readonly publicOperands?: number;
-  readonly prepare: (given: ParsedArgs) => PreparedConfigEdit;
+  readonly prepare: (given: ParsedArgs, io: CliIo) => PreparedConfigEdit;
 }
 
 export const EDIT_NOTE =
@@ -34,7 +35,7 @@ export const defineEditCommand = (
   details: `${command.details}\n\n${EDIT_NOTE}`,
   options: [...command.options, ...CONFIG_CHANGE_OPTIONS],
   run: (given, io) => {
-    const edit = prepare(given);
+    const edit = prepare(given, io);
     if (!edit.ok) return printUsageError(command.name, edit.problem, io);
     const [noun, verb] = command.name.split(" ");
     const what = [verb, noun, ...given.operands.slice(0, publicOperands)].join(" ");

@@ -1,12 +1,34 @@
 /** `hb fence add` and `hb fence remove`: the [[fence]] tables of cluster.toml. */
-import { removeConfigObjects } from "../../config/mod.ts";
+import {
+  addPlaceholder,
+  composeTomlEdits,
+  type ConfigTextTransform,
+  describePlaceholder,
+  leftoverPlaceholders,
+  missingPlaceholders,
+  placeholdersIn,
+  removeConfigObjects,
+} from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
+import type { CliIo } from "../io.ts";
 import {
   buildAddResourceOrFenceEdit,
   defineEditCommand,
   defineSetKeyValueCliFlag,
 } from "./edit_command.ts";
+
+/** Released scripts remove a placeholder themselves, so a real device does not replace it. */
+const addPlaceholders = (io: CliIo): ConfigTextTransform => (text) => {
+  const missing = missingPlaceholders(text);
+  for (const one of missing) {
+    io.printError(`Warning: ${describePlaceholder(one)}. Then run: hb fence remove ${one.name}`);
+  }
+  return composeTomlEdits(missing.map(addPlaceholder))(text);
+};
+
+const removeLeftovers: ConfigTextTransform = (text) =>
+  removeConfigObjects(leftoverPlaceholders(text).map(({ name }) => name), ["fence"])(text);
 
 export const fenceAddCommand: Command = defineEditCommand({
   name: "fence add",
@@ -16,7 +38,7 @@ export const fenceAddCommand: Command = defineEditCommand({
   details:
     "Each PARAM is a parameter of the fence agent in the form KEY=VALUE. The first device\n" +
     "enables fencing, so hb may then fence a node that is offline. To check the device, run\n" +
-    "hb fence test NAME.",
+    "hb fence test NAME. A node without a device gets a manual one until you replace it.",
   examples: [
     {
       args: "pdu fence_apc ip=10.0.1.9 --set nodes.node1=7 --set nodes.node2=8",
@@ -24,11 +46,14 @@ export const fenceAddCommand: Command = defineEditCommand({
     },
     {
       args: "ipmi1 fence_ipmilan ip=10.0.1.1 --set nodes=node1",
-      purpose: "Add a second device for node1",
+      purpose: "Add the device of node1",
     },
   ],
   options: [defineSetKeyValueCliFlag("fence")],
-  prepare: (given) => buildAddResourceOrFenceEdit("fence", given),
+  prepare: (given, io) => {
+    const edit = buildAddResourceOrFenceEdit("fence", given);
+    return edit.ok ? ok(composeTomlEdits([edit.value, addPlaceholders(io)])) : edit;
+  },
 });
 
 export const fenceRemoveCommand: Command = defineEditCommand({
@@ -38,5 +63,14 @@ export const fenceRemoveCommand: Command = defineEditCommand({
   details: "Removing the last device disables fencing. hb fence list shows the devices.",
   examples: [{ args: "ipmi1", purpose: "Remove the device ipmi1" }],
   options: [],
-  prepare: ({ operands }) => ok(removeConfigObjects(operands, ["fence"])),
+  prepare: ({ operands }) =>
+    ok((text) => {
+      const removesRealDevice = operands.some((name) =>
+        !placeholdersIn(text).some((one) => one.name === name)
+      );
+      return composeTomlEdits([
+        removeConfigObjects(operands, ["fence"]),
+        ...removesRealDevice ? [removeLeftovers] : [],
+      ])(text);
+    }),
 });

@@ -1,10 +1,10 @@
 /** `hb node add`: provisions a host and adds it to the running cluster. */
 import {
-  addManualFenceDevice,
   addNodeToConfig,
+  addPlaceholder,
   guaranteesOf,
-  nameOfNeededManualFenceDevice,
   parseConfig,
+  placeholderFor,
 } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -114,13 +114,13 @@ async function planAddition(
   dynamicAddressWarnings(host.name, ends).forEach((line) => io.printError(line));
   const fenceDevice = listed || witness || !isFencingEnabled(cluster.config.fencing)
     ? null
-    : nameOfNeededManualFenceDevice(host.name, cluster.text);
+    : placeholderFor(host.name, cluster.text);
   const added = listed
     ? cluster.text
     : unwrapOrAbortSetup(addNodeToConfig(host.name, witness, ends)(cluster.text));
   const text = fenceDevice === null
     ? added
-    : unwrapOrAbortSetup(addManualFenceDevice(fenceDevice, host.name)(added));
+    : unwrapOrAbortSetup(addPlaceholder(fenceDevice)(added));
   const config = parseConfigOrAbort(text);
   const reset = await planReset(inventory, cluster, text);
   const { prepare, release, start } = await planHostProvisioning(
@@ -137,7 +137,7 @@ async function planAddition(
     io.printError(
       `Warning: manual fencing for ${host.name}: no other device targets it, so a failover from ` +
         "it waits for hb fence confirm. After it has joined, add its device with hb fence add, " +
-        `then run: hb fence remove ${fenceDevice}`,
+        `then run: hb fence remove ${fenceDevice.name}`,
     );
   };
   warnOfManualFencing();

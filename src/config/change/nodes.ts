@@ -81,28 +81,8 @@ export const addNodeToConfig = (
     }),
   ])(text);
 
-/**
- * Returns an unused name for the manual fence device of a new node. Returns null if the node needs
- * no such device, because an existing device can fence all nodes.
- */
-export function nameOfNeededManualFenceDevice(node: string, text: string): string | null {
-  const devices = readTomlTables(text, ["fence"]);
-  if (devices.some(({ nodes }) => nodes === undefined)) return null;
-  let name = `manual-${node}`;
-  for (let number = 2; devices.some((device) => device.name === name); number++) {
-    name = `manual-${node}-${number}`;
-  }
-  return name;
-}
-
-/**
- * Adds a manual fence device for the node, at the last fencing level (9). All devices in one level
- * must succeed, so this device must not share a level with devices that are added later.
- */
-export const addManualFenceDevice = (name: string, node: string): ConfigTextTransform =>
-  insertTomlItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
-
-const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
+/** The nodes in a list, or in a table by node. */
+export const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
   isTable(value) ? Object.keys(value) : arrayItemsOf(value);
 
 export function removeNodeFromConfig(name: string): ConfigTextTransform {

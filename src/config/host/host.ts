@@ -1,6 +1,7 @@
 /** Checks a configuration against the local host. */
 import { formatSpellingSuggestion, haveSameNetworkPrefix } from "../../base/mod.ts";
 import {
+  type ClusterConfig,
   isAttachedToLink,
   isVirtualIp,
   type LinkConfig,
@@ -169,6 +170,16 @@ function checkLink(
         : ""),
   );
 }
+
+export const hasUnicastAddressOf = (
+  node: NodeName,
+  { links }: ClusterConfig,
+  { interfaces }: HostFacts,
+): boolean =>
+  links.some((link) => {
+    const own = link.kind === "ucast" ? link.addresses[node] : undefined;
+    return own !== undefined && interfaces.some((found) => hasAddress(found, own));
+  });
 
 const hasAddress = ({ addresses }: InterfaceFacts, address: string): boolean =>
   addresses.some((held) =>

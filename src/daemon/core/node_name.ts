@@ -4,7 +4,7 @@
  * its node in cluster.toml.
  *
  * The saved name does not survive a reboot. A renamed copy of the host therefore cannot join the
- * cluster as the original node.
+ * cluster as the original node; `renamed_host.ts` needs better evidence.
  */
 import { hostname } from "../../host/facts/host.ts";
 import { readTextSync } from "../../host/file/text_file.ts";

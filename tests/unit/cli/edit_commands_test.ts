@@ -249,3 +249,20 @@ promotable = true
     { name: "monitor", interval: "11s" },
   ]);
 });
+
+const addIpmi = (node: number): string =>
+  `fence add ipmi${node} fence_ipmilan ip=10.0.1.${node} --set nodes=n${node}`;
+
+Deno.test("hb fence add adds the devices one node at a time", async () => {
+  const { sent = "", output } = await hb(EMPTY, `${addIpmi(1)} --timeout=1ms`.split(" "));
+  assertEquals(namesIn(sent), "ipmi1 manual-n2");
+  assertMatch(output, /n2 has no fence device yet.*hb fence remove manual-n2/s);
+  assertEquals(namesIn(await after(sent, addIpmi(2), "fence remove manual-n2")), "ipmi1 ipmi2");
+  assertEquals(await after(sent, "fence remove ipmi1"), EMPTY);
+});
+
+Deno.test("hb fence remove leaves no node without a device while another has one", async () => {
+  const text = await after(EMPTY, addIpmi(1));
+  const { code, sent } = await hb(text, ["fence", "remove", "manual-n2"]);
+  assertEquals([code, sent], [78, undefined]);
+});
