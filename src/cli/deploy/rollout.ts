@@ -3,7 +3,7 @@ import { companionsOf, type NodeName } from "../../model/mod.ts";
 import { countWithNoun, joinWithAnd } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, runAllAndAggregateSetupErrors } from "../setup/failure.ts";
+import { abortSetup, runAllAndAggregateSetupErrors, SetupAbortedError } from "../setup/failure.ts";
 import type { RootShellHost } from "../setup/host.ts";
 import type { SetupPlan, SetupStep } from "../setup/procedure.ts";
 import { fetchClusterStatusViaHost } from "../setup/verify.ts";
@@ -128,9 +128,20 @@ class Rollout {
   /** A failover, or a reload such as logrotate's, would load the rejected files on another node. */
   async #revertAll(): Promise<void> {
     const own = this.#waiting;
-    if (own !== null && own.edits.length > 0) await this.#revert({ ...own, changes: [] }, false);
+    if (own !== null && own.edits.length > 0) await this.#tryRevert({ ...own, changes: [] }, false);
     else if (own?.changes.length === 0) this.#note(own, "rejected");
-    for (const earlier of this.#done.toReversed()) await this.#revert(earlier, true);
+    for (const earlier of this.#done.toReversed()) await this.#tryRevert(earlier, true);
+  }
+
+  /** A full disk or a lost connection on one node must not leave the files on the others. */
+  async #tryRevert(plan: NodePlan, reloads: boolean): Promise<void> {
+    this.#note(plan, "rejected");
+    try {
+      await this.#revert(plan, reloads);
+    } catch (error) {
+      if (!(error instanceof SetupAbortedError)) throw error;
+      this.io.printError(`Cannot restore the old files on ${plan.node.name}: ${error.message}`);
+    }
   }
 
   async #revert(plan: NodePlan, reloads: boolean): Promise<void> {

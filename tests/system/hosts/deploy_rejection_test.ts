@@ -67,6 +67,12 @@ bareHostScenario("a deployment is loaded on every node, and undoes only itself",
   await n2.shell(/get them back, run: (.*)/.exec(output)![1]!);
   await expectExit(n2.hb("reload", "nginx"), 1, /kept its old workers/);
 
+  console.log("an edit that cannot be set aside stays, and the rejection is still reported");
+  const copies = "/var/lib/hb/deployments/nginx/replaced";
+  await n2.shell(`mount --bind -o ro ${copies} ${copies}`);
+  await expectExit(deployFrom(n2), 1, /kept its old workers/, /Cannot restore the old files on n2/);
+  assertEquals(await n2.shell(`umount ${copies}; cat ${SITE}`), siteOf("occupied", SSH_PORT));
+
   console.log("a master that needs longer than a rejection is awaited");
   await n2.write(SITE, siteOf("slow"));
   await n2.shell(`master=$(cat /run/nginx.pid); kill -STOP $master
