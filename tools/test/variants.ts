@@ -1,5 +1,7 @@
 /** A variant runs the same tests on another runtime or operating system. */
 import { prepareDebian13 } from "../../tests/support/lab/debian_13.ts";
+import { HOST_ROOT } from "../../tests/support/lab/host_root.ts";
+import { prepareRhelLayout } from "../../tests/support/lab/rhel_layout.ts";
 import { FALLBACK_DENO_VERSION } from "../denort.ts";
 import { prepareUncompiled } from "../uncompiled.ts";
 
@@ -9,10 +11,11 @@ interface Setup {
   readonly env: Readonly<Record<string, string>>;
 }
 
-export type Variant = "debian-13" | "uncompiled" | "fallback";
+export type Variant = "debian-13" | "rhel-layout" | "uncompiled" | "fallback";
 
 export const VARIANTS: Readonly<Record<Variant, () => Promise<Setup> | Setup>> = {
   "debian-13": async () => ({ env: await prepareDebian13() }),
+  "rhel-layout": async () => ({ env: { [HOST_ROOT]: await prepareRhelLayout() } }),
   uncompiled: async () => ({ env: await prepareUncompiled() }),
   fallback: () => ({
     command: [

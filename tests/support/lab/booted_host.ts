@@ -17,7 +17,7 @@ import {
 import type { DemoLabHost, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
 import { quoteShellArgument } from "../../../src/base/mod.ts";
-import { HOST_ROOT } from "./debian_13.ts";
+import { HOST_ROOT } from "./host_root.ts";
 import { enterContainer } from "./enter_container.ts";
 import { PRODUCTION_HOST_SCRIPT } from "./real_host.ts";
 

@@ -9,8 +9,8 @@ import { enableSsh } from "./ssh_access.ts";
 
 export const WITHIN = 240_000;
 
-/** Provides SSH, a fence device and the executable on the first host. Returns the fence command. */
-export async function prepareHosts(lab: BootedLab): Promise<string> {
+/** Returns the fence command. */
+export async function installPowerSwitch(lab: BootedLab): Promise<string> {
   const power = await lab.powerSwitch(lab.hosts.map((host) => ({
     name: host.name,
     get isOff() {
@@ -19,9 +19,14 @@ export async function prepareHosts(lab: BootedLab): Promise<string> {
     crash: () => host.powerOff(),
     powerOn: () => Promise.resolve(host.switchOn()),
   })));
+  return power.command;
+}
+
+/** Provides SSH, a fence device and the executable on the first host. Returns the fence command. */
+export async function prepareHosts(lab: BootedLab): Promise<string> {
   await enableSsh(lab.hosts);
   await lab.hosts[0]!.copy(HB[0], "/root/hb", 0o755);
-  return power.command;
+  return await installPowerSwitch(lab);
 }
 
 /** Answers the question of `hb setup`. */

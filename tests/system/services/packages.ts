@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { SHARED_MOUNT } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
-import { HOST_ROOT } from "../../support/lab/debian_13.ts";
+import { HOST_ROOT } from "../../support/lab/host_root.ts";
 
 export const CACHE = fileURLToPath(new URL("../../../.cache/services", import.meta.url));
 
