@@ -2,7 +2,7 @@
 import { parseArgs } from "@std/cli";
 import { buildBinary, ROOT } from "./checkout.ts";
 import { exitWithError, runCommand } from "./command.ts";
-import { forwardSignals, type Job, type JobResult, runJob } from "./test/job.ts";
+import { forwardSignals, type Job, type JobResult, partsOf, runJob } from "./test/job.ts";
 import { Ledger } from "./test/ledger.ts";
 import { installPackages, missingPackages, unmetNeeds } from "./test/needs.ts";
 import { runPool } from "./test/pool.ts";
@@ -24,8 +24,9 @@ const options = parseArgs(Deno.args, {
   alias: {},
   unknown: (word) => !word.startsWith("-") || exitWithError(USAGE),
 });
-const all = selectJobs(["release"]);
-const chosen = options._.length > 0 ? selectJobs(options._) : all;
+const jobsNamed = (words: readonly string[]): readonly Job[] => selectJobs(words).flatMap(partsOf);
+const all = jobsNamed(["release"]);
+const chosen = options._.length > 0 ? jobsNamed(options._) : all;
 if (options.install) await installPackages(suitesOf(chosen));
 
 const lacks = new Map<Suite, string>();
@@ -56,7 +57,7 @@ async function runMissing(candidates: readonly Job[]): Promise<void> {
 if (!options.list) await runMissing(chosen);
 
 const ledger = new Ledger(ROOT);
-const missing = selectJobs(["release"]).filter((job) => !ledger.hasPassed(job));
+const missing = jobsNamed(["release"]).filter((job) => !ledger.hasPassed(job));
 for (const [suite, jobs] of Map.groupBy(missing, ({ suite }) => suite)) {
   const names = jobs.length > 5
     ? [`${suite.name}: ${jobs.length} jobs`]

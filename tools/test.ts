@@ -2,7 +2,7 @@
 import { parseArgs } from "@std/cli";
 import { requireBinary } from "./checkout.ts";
 import { exitWithError } from "./command.ts";
-import { forwardSignals, hasFailed, type JobResult, LOGS, runJob } from "./test/job.ts";
+import { forwardSignals, hasFailed, type JobResult, LOGS, partsOf, runJob } from "./test/job.ts";
 import type { TestCase } from "./test/junit.ts";
 import { installPackages, unmetNeeds } from "./test/needs.ts";
 import { runPool } from "./test/pool.ts";
@@ -21,6 +21,7 @@ The tiers are quick (the default), ci and release. Each includes those before it
   --install      First install the Debian packages that the suites need
   --fail-fast    Start nothing more after a failure
   --debian-13    Boot the hosts from Debian 13
+  --rhel-layout  Boot the hosts from a Debian 11 that resembles RHEL 8
   --uncompiled   Run hb's bundle on this Deno instead of dist/hb
   --fallback     Run the tests on the Deno of the fallback runtime`;
 
@@ -38,6 +39,8 @@ const args = [...options.rewrite ? ["--rewrite"] : [], ...Deno.args.slice(end + 
 
 const words = options._.length > 0 ? options._ : [options.list ? "release" : "quick"];
 let jobs = selectJobs(words, valuesOf("except"), variants.find((one) => options[one]));
+// Arguments and filters choose the tests themselves.
+if (args.length === 0 && valuesOf("filter").length === 0) jobs = jobs.flatMap(partsOf);
 if (options.install) await installPackages(suitesOf(jobs));
 if (options.list) {
   for (const { tier, name, needs = [], packages } of suitesOf(jobs)) {

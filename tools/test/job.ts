@@ -16,6 +16,7 @@ export interface Job {
   readonly name: string;
   readonly suite: Suite;
   readonly files: readonly string[];
+  readonly part?: string;
 }
 
 export interface JobResult {
@@ -52,6 +53,10 @@ export function jobsOf(suite: Suite, files: readonly string[]): readonly Job[] {
     }));
 }
 
+/** Each part is a job of its own, so the parts run side by side, and the gate keeps their passes. */
+export const partsOf = (job: Job): readonly Job[] =>
+  job.suite.parts?.map((part) => ({ ...job, name: `${job.name}, ${part}`, part })) ?? [job];
+
 /**
  * Linux shares the processor between sessions before it applies `nice`, and every agent has its own
  * session. So does every job, and its priority is set for the session too; see "autogroup" in sched(7).
@@ -82,7 +87,7 @@ export async function runJob(job: Job, options: JobOptions): Promise<JobResult> 
   const [log, report] = [`${stem}.log`, `${stem}.xml`];
   await Deno.mkdir(LOGS, { recursive: true });
   for (const path of [log, report]) await Deno.writeTextFile(path, "");
-  const { filter = patternOf(job.suite.only) } = options;
+  const { filter = job.part ?? patternOf(job.suite.only) } = options;
   const problem = await execute(job, stem, { ...options, filter }).catch(String);
   const cases = parseJunit(await Deno.readTextFile(report))
     // The report also lists the tests that the filter omits as skipped.

@@ -43,12 +43,12 @@ export class Ledger {
     );
   }
 
-  #recordOf({ suite, files }: Job): string {
+  #recordOf({ suite, files, part }: Job): string {
     const isInput = inputFilterOf(files, (path) => this.#named.get(path) ?? []);
     const source = this.#digests.filter(([path]) => isInput(path));
     const settings = Object.entries(Deno.env.toObject()).filter(([name]) => SETTINGS.test(name))
       .sort();
-    const key = JSON.stringify([suite, files, Deno.version.deno, settings, source]);
+    const key = JSON.stringify([suite, files, part, Deno.version.deno, settings, source]);
     return `${this.root}/.cache/passes/${digestOf(key)}`;
   }
 }

@@ -5,6 +5,8 @@
  * Jobs start in the order of the suites and their entries, so slow ones are listed first.
  */
 import { REGRESSIONS } from "../../tests/sim/regressions/all.ts";
+import { ALL_RELEASES } from "../../tests/system/upgrade/release.ts";
+import { SHAPES, titleOf } from "../../tests/system/web_year/shapes.ts";
 import type { Variant } from "./variants.ts";
 
 export const TIERS = ["quick", "ci", "release"] as const;
@@ -25,6 +27,8 @@ export interface Suite {
   readonly batch?: number;
   /** The tests' own arguments, which set their depth. */
   readonly args?: readonly string[];
+  /** Divides the tests of a long file into jobs, by a text in their names. */
+  readonly parts?: readonly string[];
   /** The suite owns no file, but runs files of these suites again. */
   readonly repeats?: readonly string[];
   /** Limits the suite to the tests whose names contain one of these texts. */
@@ -155,7 +159,15 @@ export const SUITES: readonly Suite[] = [
     cores: "spare",
     needs: ["git history"],
   },
-  { name: "web-year", tier: "release", files: ["system/web_year/year"], ...HOSTS },
+  {
+    name: "web-year",
+    tier: "release",
+    files: ["system/web_year/year"],
+    parts: SHAPES.map(titleOf),
+    ...HOSTS,
+    // Most of its time passes until hb notices a mistake.
+    cores: 0.5,
+  },
   { name: "database-year", tier: "release", files: ["system/databases/year"], ...DATABASES },
   {
     name: "database-clusters",
@@ -197,6 +209,22 @@ export const SUITES: readonly Suite[] = [
     ],
     ...HOSTS,
     packages: `${PACKAGES} ansible-core`,
+  },
+  {
+    name: "hardened",
+    tier: "release",
+    files: ["system/hosts/hardened_guide"],
+    variant: "rhel-layout",
+    ...HOSTS,
+    needs: [...HOSTS.needs, "micromamba"],
+    packages: `${PACKAGES} mmdebstrap`,
+  },
+  {
+    name: "direct-upgrades",
+    tier: "release",
+    files: below("system/upgrade", "direct database"),
+    parts: ALL_RELEASES,
+    ...UPGRADES,
   },
   {
     name: "all-upgrades",

@@ -13,8 +13,8 @@ export interface VersionConflict {
   readonly text: string;
 }
 
-/** An upgrade skips no release, so a node of unknown version runs at least this one. */
-const PREVIOUS_RELEASE = RELEASES.at(-2) ?? RELEASES[0];
+/** An upgrade may skip releases, so a node of unknown version can run any. */
+const OLDEST_RELEASE = RELEASES[0];
 
 export function findVersionConflicts(
   before: ConfigParseResult,
@@ -26,7 +26,7 @@ export function findVersionConflicts(
   );
   return nodes.flatMap(({ name, hb, lastVersion }) => {
     if (hb?.understood || !after.config?.nodes.some((node) => node.name === name)) return [];
-    const unknown = unknownTo(lastVersion ?? PREVIOUS_RELEASE, added);
+    const unknown = unknownTo(lastVersion ?? OLDEST_RELEASE, added);
     if (unknown.length === 0) return [];
     const version = lastVersion === undefined
       ? "its version is unknown"

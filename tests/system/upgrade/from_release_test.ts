@@ -3,7 +3,7 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { GROUP_NAME } from "../e2e/scenario.ts";
 import { NEW } from "./options.ts";
-import { eventually, fileOf, fromRelease, install, OLD, RELEASE } from "./released_cluster.ts";
+import { eventually, fileOf, fromRelease, install, OLD } from "./released_cluster.ts";
 
 async function showMixedVersions(hosts: readonly BootedHost[], expected: boolean): Promise<void> {
   for (const host of hosts) {
@@ -54,7 +54,7 @@ fromRelease(
     await n1.shell(`hb ban ${GROUP_NAME} n2`);
     assertStringIncludes(await n3.shell("hb status"), `hb clear ${GROUP_NAME}`);
   },
-  RELEASE === "0.1.0",
+  "0.1.0",
 );
 
 const JOB = `[[resource]]
@@ -94,7 +94,6 @@ fromRelease(
       return code === 0 ? null : output;
     });
   },
-  RELEASE !== "0.1.0",
 );
 
 fromRelease(
@@ -126,5 +125,4 @@ fromRelease(
       await assertKept();
     }
   },
-  RELEASE !== "0.1.0",
 );

@@ -19,6 +19,9 @@ export const buildLastRelease = (): Promise<string> => buildRelease(ALL_RELEASES
 export const buildRelease = (release: Release): Promise<string> =>
   buildCommit(RELEASE_COMMITS[release]);
 
+export const readReleasedFile = (release: Release, path: string): Promise<string> =>
+  runOrThrow(["git", "-C", ROOT, "show", `${RELEASE_COMMITS[release]}:${path}`]);
+
 /** Builds a commit of the repository's history, once, with its own build script. */
 export async function buildCommit(commit: string): Promise<string> {
   const directory = `${ROOT}/.cache/release-${commit}`;

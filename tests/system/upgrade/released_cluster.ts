@@ -1,7 +1,7 @@
-/** A cluster of booted hosts that runs the last release, and the steps that upgrade it. */
+/** A cluster of booted hosts that runs a release, and the steps that upgrade it. */
 import { assert, assertEquals } from "@std/assert";
 import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";
-import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabHttpPoller, until } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";
 import { watchService } from "../e2e/continuity.ts";
@@ -16,11 +16,12 @@ import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
 import { executableOf, NEW, RELEASES, upgradeTest } from "./options.ts";
+import type { Release } from "./release.ts";
 
 const problem = await bootProblem();
 if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
-export const RELEASE = RELEASES.at(-1)!;
-export const OLD = await executableOf(RELEASE);
+const LAST = RELEASES.at(-1)!;
+export const OLD = await executableOf(LAST);
 
 export const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
 
@@ -106,17 +107,18 @@ class Administrator {
 }
 
 type Hosts = readonly [BootedHost, BootedHost, BootedHost];
+type Sequel = (client: LabHttpPoller) => Promise<void>;
 
 /**
- * Defines a test that begins with the last release on three hosts. The test body, `play`, must not
- * interrupt the service on n1.
+ * Defines a test that begins with a release on three hosts. The test body, `play`, must not
+ * interrupt the service on n1, but can return further steps that do.
  */
 export function fromRelease(
   name: string,
-  play: (admin: Administrator, hosts: Hosts) => Promise<void>,
-  applies = true,
+  play: (admin: Administrator, hosts: Hosts) => Promise<void | Sequel>,
+  release: Release = LAST,
 ): void {
-  if (!applies) return;
+  if (!RELEASES.includes(release)) return;
   upgradeTest(name, async () => {
     const lab = await BootedLab.open([NEW], 3);
     const hosts = lab.hosts as Hosts;
@@ -126,19 +128,18 @@ export function fromRelease(
       await setUpWebCluster(
         hosts,
         { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' },
-        OLD,
+        await executableOf(release),
       );
       await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
       await n1.shell("hb attribute n2 site north && hb standby n3");
       const admin = new Administrator(hosts);
       await admin.verify();
-      const assertUndisturbed = await watchService(n1, {
-        probe: lab.probe(SERVICE_ADDRESS),
-        addressMonitor,
-      });
-      await play(admin, hosts);
+      const probe = lab.probe(SERVICE_ADDRESS);
+      const assertUndisturbed = await watchService(n1, { probe, addressMonitor });
+      const sequel = await play(admin, hosts);
       await assertUndisturbed();
       await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
+      await sequel?.(probe);
       assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
     } catch (cause) {
       for (const host of hosts) console.error(await host.diagnostics());

@@ -11,12 +11,7 @@ import { enableSsh } from "../hosts/ssh_access.ts";
 import { Client } from "../services/client.ts";
 import { unpack } from "../services/packages.ts";
 import { CERTIFICATE, KEY, type Server, SERVERS, SHOP_PORT } from "./servers.ts";
-
-export interface Shape {
-  readonly server: keyof typeof SERVERS;
-  readonly mode: "stateless" | "single";
-  readonly nodes: 2 | 3;
-}
+import type { Shape } from "./shapes.ts";
 
 /** Long enough for a busy machine. */
 export const DEADTIME_SECONDS = 6;

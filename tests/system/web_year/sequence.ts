@@ -2,7 +2,8 @@
 import { assert } from "@std/assert";
 import { Random } from "../../../src/base/random.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import type { Cluster, Shape } from "./cluster.ts";
+import type { Cluster } from "./cluster.ts";
+import type { Shape } from "./shapes.ts";
 import { FAULTS } from "./faults.ts";
 import { judgeFault, judgeMistake, judgeRoutine } from "./judge.ts";
 import { MISTAKES, SLOW, UNOBSERVABLE } from "./mistakes.ts";

@@ -1,6 +1,7 @@
 /** The kinds of steps. `judge.ts` has the rules for each kind. */
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import type { Cluster, Shape } from "./cluster.ts";
+import type { Cluster } from "./cluster.ts";
+import type { Shape } from "./shapes.ts";
 
 export const ROLES = ["active", "standby"] as const;
 export type Role = typeof ROLES[number];

@@ -6,15 +6,14 @@ import { bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { HB } from "../e2e/scenario.ts";
 import { awaitOk } from "./administrator.ts";
-import { Cluster, type Shape } from "./cluster.ts";
+import { Cluster } from "./cluster.ts";
 import { checkSites, FalseAlarm } from "./judge.ts";
 import { expand, type Turn } from "./sequence.ts";
+import { type Shape, titleOf } from "./shapes.ts";
 
 const JOURNALS = fileURLToPath(new URL("../../../.cache/web-year", import.meta.url));
 
 const problem = await bootProblem();
-
-const titleOf = ({ server, mode, nodes }: Shape): string => `${server} ${mode} ${nodes}`;
 
 /** After a step that leaves the cluster broken, the remaining steps get new hosts. */
 export function year(shape: Shape, words: readonly string[], executable: string = HB[0]): void {

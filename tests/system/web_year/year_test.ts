@@ -7,14 +7,9 @@
 import { parseArgs } from "@std/cli";
 import { resolve } from "node:path";
 import { SEED } from "../../support/seed.ts";
-import type { Shape } from "./cluster.ts";
+import { type Shape, SHAPES } from "./shapes.ts";
 import { year } from "./year.ts";
 
-const SHAPES: readonly Shape[] = (["nginx", "haproxy", "apache"] as const).flatMap((server) =>
-  (["stateless", "single"] as const).flatMap((mode) =>
-    ([2, 3] as const).map((nodes) => ({ server, mode, nodes }))
-  )
-);
 const STEPS_PER_SHAPE = 25;
 
 const words: string[] = [];

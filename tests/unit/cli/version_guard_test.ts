@@ -70,8 +70,7 @@ Deno.test("a change needs no --force if the offline node knows the keys that it 
 });
 
 Deno.test("a new key causes a warning if the version of an offline node is unknown", async () => {
-  // The key must be newer than the previous release.
-  const output = await hb(afterCrashOf(null), n1, APOSTROPHE);
+  const output = await hb(afterCrashOf(null), n1, SET);
   assertMatch(output, /^\[0\].*Warning: n2 .* version is unknown/s);
 });
 
