@@ -1,4 +1,7 @@
-/** Samples the daemons' memory during continuous moves, status requests and health checks. */
+/**
+ * Samples the daemons' memory during continuous moves, status requests and health checks,
+ * and then while they are idle.
+ */
 import { sendControlRequest } from "../../src/daemon/mod.ts";
 import {
   DemoLab,
@@ -11,6 +14,7 @@ import {
 import { BENCHMARK_VIRTUAL_IP } from "./contenders.ts";
 
 const SAMPLES = 10;
+const IDLE_SAMPLES = 2;
 const DEADLINE = 30_000;
 const BETWEEN_MOVES = 400;
 const LISTEN = "127.0.0.1:7694";
@@ -26,8 +30,10 @@ export async function measureMemory(hb: HbExecutableArgv, minutes: number): Prom
     printRow(Array(2 + 2 * lab.nodes.length).fill("---"));
     const began = labNow();
     let moves = 0;
-    for (let sample = 0; sample <= SAMPLES; sample += 1) {
-      while (labNow() - began < minutes * 60_000 * sample / SAMPLES) {
+    for (let sample = 0; sample <= SAMPLES + IDLE_SAMPLES; sample += 1) {
+      const due = began + minutes * 60_000 * sample / SAMPLES;
+      if (sample > SAMPLES) await sleepMillis(due - labNow());
+      while (sample <= SAMPLES && labNow() < due) {
         for (const node of lab.nodes.toReversed()) {
           await moveTo(node);
           moves += 1;

@@ -2,6 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const quorumChanges = (rig: Rig, name: NodeName): readonly boolean[] =>
@@ -59,4 +60,16 @@ Deno.test("if the DC restarts and then receives nothing, its peer logs a loss of
   rig.start(dc);
   rig.run(rig.config.deadtime + 300);
   assertEquals(quorumChanges(rig, peer), [false]);
+});
+
+Deno.test("if all nodes start together, none logs a loss of quorum", () => {
+  for (let seed = 15; seed < 20; seed++) {
+    const rig = new Rig(clusterConfig({ nodes: 2 + seed % 4, ...WEB }), seed);
+    for (const name of rig.names.toReversed()) {
+      rig.start(name);
+      rig.run([0, 1, 3, 20, 150][seed % 5]!);
+    }
+    rig.run(1500);
+    for (const name of rig.names) assertEquals(quorumChanges(rig, name), [true], `seed ${seed}`);
+  }
 });
