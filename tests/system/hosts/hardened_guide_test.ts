@@ -12,11 +12,11 @@ import { GuideReader, type Terminal } from "./guide_reader.ts";
 import { bareHostScenario } from "./host_scenario.ts";
 import HARDEN from "./harden.sh" with { type: "text" };
 
+/** Root cannot log in, and its umask makes a new file private. */
 const PAGE = readPage("docs/guide.md")
-  .replaceAll("ssh root@node1", "ssh -q node1 sudo").replaceAll("root@", "deploy@").replace(
-    "(mode 644",
-    "(mode 600",
-  );
+  .replaceAll("ssh root@node1", "ssh -q node1 sudo")
+  .replaceAll("root@", "deploy@")
+  .replace(/\(mode 644.*\n.*\n.*/, "(mode 600, owner root:root, content not shown)");
 
 const NETWORK = ["ip_forward=0", "conf.all.rp_filter=1", "conf.eth0.rp_filter=1"].map((one) =>
   `net.ipv4.${one}`
@@ -39,7 +39,16 @@ bareHostScenario(
     }
     const sudo = (name: string): Terminal => ({
       name,
-      run: (...argv) => admin.run("ssh", "-nq", name, shellCommand(["sudo", ...argv])),
+      async run(...argv) {
+        const { code, output } = await admin.run(
+          "ssh",
+          "-nq",
+          name,
+          shellCommand(["sudo", ...argv]),
+        );
+        // ssh shows the banner of each host to which hb connects.
+        return { code, output: output.replaceAll("Authorized use only.", "") };
+      },
     });
     await followGuide(site, new GuideReader({ n1: sudo("n1"), n2: sudo("n2"), admin }, PAGE));
 
