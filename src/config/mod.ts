@@ -34,7 +34,7 @@ export {
   checkConfigAgainstHost,
   explainMissingVipInterface,
   explainOnlyHostAddress,
-  hasUnicastAddressOf,
+  hasUnicastAddressesOf,
   type HostFacts,
   type InterfaceFacts,
   type KeysFileFacts,

@@ -171,15 +171,15 @@ function checkLink(
   );
 }
 
-export const hasUnicastAddressOf = (
+/** Requires all of them, because a copy of a host may keep the address of a private link. */
+export function hasUnicastAddressesOf(
   node: NodeName,
   { links }: ClusterConfig,
-  { interfaces }: HostFacts,
-): boolean =>
-  links.some((link) => {
-    const own = link.kind === "ucast" ? link.addresses[node] : undefined;
-    return own !== undefined && interfaces.some((found) => hasAddress(found, own));
-  });
+  { interfaces }: Pick<HostFacts, "interfaces">,
+): boolean {
+  const own = links.flatMap((link) => link.kind === "ucast" ? link.addresses[node] ?? [] : []);
+  return own.length > 0 && own.every((one) => interfaces.some((found) => hasAddress(found, one)));
+}
 
 const hasAddress = ({ addresses }: InterfaceFacts, address: string): boolean =>
   addresses.some((held) =>

@@ -4,7 +4,7 @@
  * A wrong answer would make hb fence another machine, so it takes two proofs. A copy of the host has
  * the node's event history, and a replacement may have its address. Only the node has both.
  */
-import { hasUnicastAddressOf, parseConfig } from "../../config/mod.ts";
+import { hasUnicastAddressesOf, parseConfig } from "../../config/mod.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
 import { readText } from "../../host/file/text_file.ts";
 import type { NodeName } from "../../model/mod.ts";
@@ -22,5 +22,5 @@ export async function formerNodeName(
   if (config === null || config.nodes.some(({ name }) => name === options.node)) return null;
   const node = await readLastRecorder(state);
   const facts = collectHostFacts(config.keysFile);
-  return node !== null && hasUnicastAddressOf(node, config, facts) ? node : null;
+  return node !== null && hasUnicastAddressesOf(node, config, facts) ? node : null;
 }
