@@ -3,8 +3,8 @@ import { type Condition, conditionOf } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
 
 export const describeChangedHostName = (node: string, hostName: string): string =>
-  `Host name changed: ${node} is now called ${hostName}, so commands such as hb deploy fail, and hb ` +
-  `may not start there again. Run on that host: hostnamectl set-hostname ${node}`;
+  `Host name changed: ${node} is now called ${hostName}, so hb may not start there after a stop ` +
+  `or a reboot. Run on that host: hostnamectl set-hostname ${node}`;
 
 export const warnOfChangedHostName = (
   { changedHostName, madeBy }: StatusDocument,

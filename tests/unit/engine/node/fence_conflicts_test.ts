@@ -50,6 +50,7 @@ Deno.test("if only some nodes have a fence device, the status warns about each n
   ];
   const rig = Rig.settled({ nodes: 2, ...WEB, more });
   const { line } = nagiosResultOf(statusDocumentOf(rig.daemons.get(n1)?.node.snapshot(rig.now)));
+  assertMatch(line, /^CLUSTER WARN/);
   assertEquals(line.match(/Manual fencing only: a failover from \w+/g), [
     "Manual fencing only: a failover from n2",
   ]);
