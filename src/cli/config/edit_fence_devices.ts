@@ -30,6 +30,14 @@ const addPlaceholders = (io: CliIo): ConfigTextTransform => (text) => {
 const removeLeftovers: ConfigTextTransform = (text) =>
   removeConfigObjects(leftoverPlaceholders(text).map(({ name }) => name), ["fence"])(text);
 
+/** The placeholders go with the last real device. Removing one of them must not disable fencing. */
+const removeDevices = (names: readonly string[]): ConfigTextTransform => (text) => {
+  const placeholders = placeholdersIn(text).map(({ name }) => name);
+  const removesRealDevice = names.some((name) => !placeholders.includes(name));
+  const removed = removeConfigObjects(names, ["fence"])(text);
+  return removed.ok && removesRealDevice ? removeLeftovers(removed.value) : removed;
+};
+
 export const fenceAddCommand: Command = defineEditCommand({
   name: "fence add",
   operands: "NAME AGENT [PARAM…]",
@@ -63,14 +71,5 @@ export const fenceRemoveCommand: Command = defineEditCommand({
   details: "Removing the last device disables fencing. hb fence list shows the devices.",
   examples: [{ args: "ipmi1", purpose: "Remove the device ipmi1" }],
   options: [],
-  prepare: ({ operands }) =>
-    ok((text) => {
-      const removesRealDevice = operands.some((name) =>
-        !placeholdersIn(text).some((one) => one.name === name)
-      );
-      return composeTomlEdits([
-        removeConfigObjects(operands, ["fence"]),
-        ...removesRealDevice ? [removeLeftovers] : [],
-      ])(text);
-    }),
+  prepare: ({ operands }) => ok(removeDevices(operands)),
 });
