@@ -58,7 +58,8 @@ for (const [name, behavior, expected] of CASES) {
       const sign = async () => {
         const result = await checks.run(id, { check, virtualIps: new Set(["127.0.0.1"]) });
         if (result.verdict !== "failed") return undefined;
-        return result.isWaiting && expected === "waiting" ? expected : result.sign;
+        const isWaiting = result.sign === "slow" && result.isWaiting;
+        return isWaiting && expected === "waiting" ? expected : result.sign;
       };
       if (expected !== undefined) await eventually(async () => await sign() === expected);
       if (expected === "busy") return;

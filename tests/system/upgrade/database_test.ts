@@ -35,9 +35,9 @@ async function upgrade(node: LabNode, pair: Pair): Promise<void> {
   await eventually("the client writes", () => pair.writer.committed.length >= wanted);
 }
 
-/** A restart, a promotion or fencing changes this. */
+/** A restart, a promotion or fencing changes this. It throws if no server listens. */
 const instanceOn = async (node: LabNode, { port }: Pair) => [
-  await node.shell(`ss -Hltne 'sport = ${port}' | grep -o 'ino:[0-9]*' | sort`),
+  await node.shell(`ss -Hltne 'sport = ${port}' | grep -o 'ino:[0-9]*' | sort | grep .`),
   await addressStamp(node.space, SERVICE_ADDRESS),
 ];
 
