@@ -2,7 +2,8 @@
  * Recognizes a node whose host name has changed since hb last ran.
  *
  * A wrong answer would make hb fence another machine, so it takes two proofs. A copy of the host has
- * the node's event history, and a replacement may have its address. Only the node has both.
+ * the node's event history, and a replacement may have its address. A copy that keeps all
+ * addresses has both, and passes for the node, as one that keeps the name does.
  */
 import { hasUnicastAddressesOf, parseConfig } from "../../config/mod.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
