@@ -4,9 +4,7 @@ import {
   composeTomlEdits,
   type ConfigTextTransform,
   describePlaceholder,
-  leftoverPlaceholders,
   missingPlaceholders,
-  placeholdersIn,
   removeConfigObjects,
 } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
@@ -25,17 +23,6 @@ const addPlaceholders = (io: CliIo): ConfigTextTransform => (text) => {
     io.printError(`Warning: ${describePlaceholder(one)}. Then run: hb fence remove ${one.name}`);
   }
   return composeTomlEdits(missing.map(addPlaceholder))(text);
-};
-
-const removeLeftovers: ConfigTextTransform = (text) =>
-  removeConfigObjects(leftoverPlaceholders(text).map(({ name }) => name), ["fence"])(text);
-
-/** The placeholders go with the last real device. Removing one of them must not disable fencing. */
-const removeDevices = (names: readonly string[]): ConfigTextTransform => (text) => {
-  const placeholders = placeholdersIn(text).map(({ name }) => name);
-  const removesRealDevice = names.some((name) => !placeholders.includes(name));
-  const removed = removeConfigObjects(names, ["fence"])(text);
-  return removed.ok && removesRealDevice ? removeLeftovers(removed.value) : removed;
 };
 
 export const fenceAddCommand: Command = defineEditCommand({
@@ -71,5 +58,5 @@ export const fenceRemoveCommand: Command = defineEditCommand({
   details: "Removing the last device disables fencing. hb fence list shows the devices.",
   examples: [{ args: "ipmi1", purpose: "Remove the device ipmi1" }],
   options: [],
-  prepare: ({ operands }) => ok(removeDevices(operands)),
+  prepare: ({ operands }) => ok(removeConfigObjects(operands, ["fence"])),
 });

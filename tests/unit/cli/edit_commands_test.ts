@@ -258,11 +258,13 @@ Deno.test("hb fence add adds the devices one node at a time", async () => {
   assertEquals(namesIn(sent), "ipmi1 manual-n2");
   assertMatch(output, /n2 has no fence device yet.*hb fence remove manual-n2/s);
   assertEquals(namesIn(await after(sent, addIpmi(2), "fence remove manual-n2")), "ipmi1 ipmi2");
-  assertEquals(await after(sent, "fence remove ipmi1"), EMPTY);
+  assertEquals(await after(sent, "fence remove ipmi1 manual-n2"), EMPTY);
 });
 
 Deno.test("hb fence remove leaves no node without a device while another has one", async () => {
   const text = await after(EMPTY, addIpmi(1));
-  const { code, sent } = await hb(text, ["fence", "remove", "manual-n2"]);
-  assertEquals([code, sent], [78, undefined]);
+  for (const device of ["manual-n2", "ipmi1"]) {
+    const { code, sent } = await hb(text, ["fence", "remove", device]);
+    assertEquals([code, sent], [78, undefined], device);
+  }
 });
