@@ -34,7 +34,6 @@ export {
   checkConfigAgainstHost,
   explainMissingVipInterface,
   explainOnlyHostAddress,
-  hasUnicastAddressesOf,
   type HostFacts,
   type InterfaceFacts,
   type KeysFileFacts,

@@ -1,7 +1,6 @@
 /** Checks a configuration against the local host. */
 import { formatSpellingSuggestion, haveSameNetworkPrefix } from "../../base/mod.ts";
 import {
-  type ClusterConfig,
   isAttachedToLink,
   isVirtualIp,
   type LinkConfig,
@@ -169,16 +168,6 @@ function checkLink(
         ? '; to follow the routing table, set interface = "lo"'
         : ""),
   );
-}
-
-/** Requires all of them, because a copy of a host may keep the address of a private link. */
-export function hasUnicastAddressesOf(
-  node: NodeName,
-  { links }: ClusterConfig,
-  { interfaces }: Pick<HostFacts, "interfaces">,
-): boolean {
-  const own = links.flatMap((link) => link.kind === "ucast" ? link.addresses[node] ?? [] : []);
-  return own.length > 0 && own.every((one) => interfaces.some((found) => hasAddress(found, one)));
 }
 
 const hasAddress = ({ addresses }: InterfaceFacts, address: string): boolean =>

@@ -12,7 +12,6 @@ import { Daemon, EXIT_INTERNAL_ERROR, type StandIn } from "./daemon.ts";
 import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
 import type { DaemonStateAfterEarlyHeartbeat } from "./early_heartbeat.ts";
 import { saveNodeName } from "./node_name.ts";
-import { formerNodeName } from "./renamed_host.ts";
 import { reapInheritedChildren } from "../../host/process/child.ts";
 import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
 import type { CrashLoopBackoff, CrashLoopDelay } from "../state/crash_loop.ts";
@@ -68,16 +67,10 @@ export async function delayStartAfterCrashes(
 
 /** Runs the daemon. @returns its exit status. */
 export async function startDaemon(context: DaemonStartContext): Promise<number> {
-  reapInheritedChildren();
-  return await loadAndRun(context);
-}
-
-async function loadAndRun(context: DaemonStartContext): Promise<number> {
   const { options, paths, earlyHeartbeat } = context;
+  reapInheritedChildren();
   const files = await readConfigAndKeysAtStartup(options);
   if (!files.ok) {
-    const node = await formerNodeName(options, paths);
-    if (node !== null) return await loadAndRun({ ...context, options: { ...options, node } });
     earlyHeartbeat?.unlock();
     return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, context);
   }

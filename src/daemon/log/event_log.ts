@@ -11,7 +11,6 @@ import {
   describeEvent,
   type EventHistoryTail,
   mergeRecentHistoryLines,
-  parseEventHistoryLines,
   type RecordedEvent,
 } from "../../views/status/mod.ts";
 import { statOrNull } from "../../host/file/stat.ts";
@@ -31,14 +30,6 @@ const MAX_TAIL = 512 * 1024;
 
 /** After this time the disk counts as hung, and `tail` uses only the lines in memory. */
 const READ_TIMEOUT: Millis = 1000;
-
-const pathIn = (directory: string): string => `${directory}/history.jsonl`;
-
-/** Returns the node that wrote the last event in a state directory. */
-export async function readLastRecorder(directory: string): Promise<NodeName | null> {
-  const { lines } = await readEventHistoryTail(pathIn(directory), MAX_TAIL);
-  return parseEventHistoryLines(lines).at(-1)?.node ?? null;
-}
 
 export class EventLog {
   readonly #events: RecordedEvent[] = [];
@@ -62,7 +53,7 @@ export class EventLog {
     private readonly self: NodeName,
     warn: (text: string) => void,
   ) {
-    this.#path = pathIn(directory);
+    this.#path = `${directory}/history.jsonl`;
     this.#file = openLineAppender(this.#path, "history", warn);
     this.#size = statOrNull(this.#path)?.size ?? 0;
     globalThis.addEventListener("unload", () => this.#file.flushAtExit());

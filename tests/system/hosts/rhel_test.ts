@@ -3,8 +3,6 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { eventuallyMatches } from "../../support/eventually.ts";
-import { labAddress } from "./ssh_access.ts";
 import { expectExit } from "./expect_exit.ts";
 import { awaitBothReportActive, bareHostScenario, setUpWebCluster } from "./host_scenario.ts";
 
@@ -110,8 +108,6 @@ bareHostScenario("hb works with RHEL's file paths, systemd units and host names"
     /\d:\d+: warning: Slow stop: nginx.service waits up to (90s|1m ?30s)/,
   );
 
-  await n2.shell("rm /etc/systemd/system/nginx.service.d/httpd.conf; systemctl daemon-reload");
-
   console.log("a crashed daemon does not wait for sbd, also after an upgrade from 0.2.0");
   await n1.write("/usr/sbin/sbd", SBD, 0o755);
   await n1.shell(`set -e; cd /etc/systemd/system; mkdir hb.service.requires
@@ -129,24 +125,9 @@ bareHostScenario("hb works with RHEL's file paths, systemd units and host names"
   assertMatch((await n1.hb("status", "--nagios")).output, warning);
   assertEquals(await n2.shell(`ip address show to ${SERVICE_ADDRESS}`), "");
 
-  console.log("it rejoins after a stop, but a replacement or a copy with another name does not");
+  console.log("it does not start again, because it could be a copy of the node");
   await n1.shell("systemctl stop hb; rm -rf /run/hb");
-  const own = `${labAddress(1)}/24 dev eth0`;
-  for (
-    const [change, undo] of [
-      ["mv /var/lib/hb /var/lib/kept", "rm -rf /var/lib/hb; mv /var/lib/kept /var/lib/hb"],
-      [`ip address del ${own}`, `ip address add ${own} brd +`],
-    ]
-  ) {
-    await n1.shell(change!);
-    await expectExit(n1.run("timeout", "30", "hb", "run"), 78, /n1\.example\.com/);
-    await n1.shell(undo!);
-  }
-  await n1.shell("systemctl start hb");
-  await eventuallyMatches(() => n2.shell("hb status"), /Online: \[ n1 n2 \]/);
-  await n2.shell("hb standby n2");
-  await awaitBothReportActive({ n1, n2 }, "n1");
-  assertMatch((await n1.hb("status")).output, warning);
+  await expectExit(n1.run("timeout", "30", "hb", "run"), 78, /n1\.example\.com/);
 
   console.log("haclient gets RHEL's group ID");
   await n2.shell("sed -i /^haclient:/d /etc/group /etc/gshadow; hb install");

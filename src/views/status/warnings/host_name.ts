@@ -3,7 +3,7 @@ import { type Condition, conditionOf } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
 
 export const describeChangedHostName = (node: string, hostName: string): string =>
-  `Host name changed: ${node} is now called ${hostName}, so hb may not start there after a stop ` +
+  `Host name changed: ${node} is now called ${hostName}, so hb will not start there after a stop ` +
   `or a reboot. Run on that host: hostnamectl set-hostname ${node}`;
 
 export const warnOfChangedHostName = (
