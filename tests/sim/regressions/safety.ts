@@ -124,7 +124,7 @@ export const RULE_BUGS: readonly RuleBug[] = [
     "Replica records",
     "a primary without a lease writes the record",
     "node/replicas/recorder",
-    ["membership.hasQuorumLease(now) ||", "true ||"],
+    ["this.parts.membership.hasQuorumLease(now) ||", "true ||"],
     ["node/replicas", "without a lease marks no"],
   ),
   planted("Replica records", "the term ignores the clock", "node/replicas/next_record", [
