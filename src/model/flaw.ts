@@ -86,7 +86,7 @@ const TABLE = {
     refuses: true,
     text: (id, node, { detail, better }) =>
       `port ${detail} of ${id} is open on ${better} but closed on ${node}`,
-    remedy: (_, node) => `open the port on ${node}`,
+    remedy: (_, node) => `open the port on ${node} and wait until hb status no longer warns`,
   },
   // A service whose check fails moves only to a node above this row, so it tries each node once.
   checkFailing: { health: 5, warns: true, ...FAILING },

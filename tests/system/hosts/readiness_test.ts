@@ -39,7 +39,7 @@ hostScenario(
     assertEquals(found.value.map(({ port }) => port).toSorted(), [80, 8443, 8444, 9005]);
     const closed = await n1.hb("move", GROUP_NAME, "n2");
     assert(closed.code !== 0, closed.output);
-    assertMatch(closed.output, /8443\/tcp .* closed on n2.* To continue, open the port on n2/s);
+    assertMatch(closed.output, /8443\/tcp .* closed on n2.* wait until hb status no longer warns/s);
     await n2.shell(remedy);
     await status(/^CLUSTER OK/);
 
