@@ -135,6 +135,16 @@ export const EVENTS: Record<string, Event> = {
   "a reboot": { run: detached("systemctl reboot"), expects: "moved", reboots: true },
   "a forced reboot": { run: detached("systemctl reboot --force"), expects: "moved", reboots: true },
   "rescue mode": { run: detached("systemctl --no-block isolate rescue.target"), expects: "moved" },
+  // hb then stops the socket too, whose stop job waits for hb's exit.
+  "a start on the way to rescue mode": {
+    run: (host) =>
+      host.shell(`set -e; touch /run/hold-socket; systemctl --no-block isolate rescue.target
+until pgrep -f '^systemctl --no-ask-password stop -- lazy.service' &&
+  [ $(systemctl is-active lazy.service) = deactivating ]; do sleep 0.05; done
+sleep 1; systemctl --no-block --job-mode=ignore-dependencies start lazy.service
+sleep 1; rm /run/hold-socket`),
+    expects: "moved",
+  },
 };
 
 /** Runs the events one after another, each on the host that is active then. */

@@ -31,10 +31,11 @@ stop_unit() {
         ;;
     esac
     printf '%s\n' "$unit has not stayed stopped${said:+: $said}"
-    # A socket starts its service for as long as clients connect.
+    # A socket starts its service for as long as clients connect. A queued stop job prevents that
+    # too. At a shutdown that job waits for hb, so hb must not wait for it.
     for name in $TriggeredBy; do
       unquote
-      case $name in *.socket) systemctl --no-ask-password stop -- "$name" ;; esac
+      case $name in *.socket) systemctl --no-ask-password --no-block stop -- "$name" ;; esac
     done
     sleep 0.2
   done
