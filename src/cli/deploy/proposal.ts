@@ -1,4 +1,5 @@
 /** Works out what a deployment or an undo would change on each node. */
+import { deploymentDirectoryOf } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { formatEventTime } from "../inspect/event_file.ts";
 import type { CliIo } from "../io.ts";
@@ -77,7 +78,11 @@ export const proposeUndo: Propose = async (own, others, { resource, config }, op
   const records = read.map(({ record }) => record);
   const revision = mergeRevisions(records.flatMap(({ revisions }) => revisions))
     .find(({ isUndone }) => !isUndone) ??
-    abortSetup(`There is no recorded deployment of ${resource.id} to undo`);
+    abortSetup(
+      `There is no recorded deployment of ${resource.id} to undo. A first deployment to a node whose ` +
+        "files have always differed cannot be undone. That node keeps its replaced files in " +
+        `${deploymentDirectoryOf(resource.id)}/replaced`,
+    );
   const time = formatEventTime(revision.stamp * 1000).slice(0, 19);
   io.print(`Undoing the deployment from ${revision.by} at ${time}`);
   const paths = Object.keys(revision.before).flatMap(prefixesOf);

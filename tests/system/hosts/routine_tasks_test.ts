@@ -8,7 +8,7 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expectExit } from "./expect_exit.ts";
 import { withLabNamesAndAddresses } from "./readme_steps.ts";
 import { runOnTerminal, SUDO_PASSWORD } from "./ssh_access.ts";
-import { bareHostScenario, serveHostName } from "./host_scenario.ts";
+import { bareHostScenario } from "./host_scenario.ts";
 import { GuideReader } from "./guide_reader.ts";
 import { followGuide, prepareSite, sh, type Site } from "./guide_journey.ts";
 
@@ -93,12 +93,15 @@ async function deployExample({ n1, n2, n3, admin }: Site): Promise<void> {
   );
 }
 
+const SITE = 'server { listen 80; keepalive_timeout 0; return 200 "$hostname\\n"; }\n';
+
 bareHostScenario(
   "the guide's commands work as shown, and its cluster survives key rotations and a restore",
   async (lab) => {
     const site = await prepareSite(lab, HB[0]);
     const { n1, n2, n3, admin, addressMonitor } = site;
-    await Promise.all([n1, n2].map(serveHostName));
+    // The guide's reader has the same site on both nodes.
+    for (const host of [n1, n2]) await host.write("/etc/nginx/sites-available/default", SITE);
     await followGuide(site, new GuideReader({ n1, n2, admin }));
     const savedKeys = await sharedKeys([n1, n2, n3]);
     await rotateKeys(site);
