@@ -5,7 +5,7 @@ import type { ResourceConfig } from "../../model/mod.ts";
 import { findNamedFiles, isWithin } from "../deploy/named_files.ts";
 import { listensOn } from "../deploy/verdict.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 import { readAddresses } from "./inventory.ts";
 
 /** The number of files that one warning names. */
@@ -29,11 +29,10 @@ export async function chooseComparedPaths(
   { test, paths: roots, perHost }: Configuration,
   warn: (text: string) => void,
 ): Promise<Record<"compare" | "compareExclude", readonly string[]>> {
-  const named = await runAllAndAggregateSetupErrors(hosts, async (host) => {
-    const all = await findNamedFiles(host, test, roots);
-    const outside = all.filter(({ path }) => !roots.some((root) => isWithin(path, root)));
-    return outside.filter(({ isTrusted }) => isTrusted).map(({ path }) => path);
-  });
+  const named = await runAllAndAggregateSetupErrors(
+    hosts,
+    (host) => findOutsideFiles(host, test, roots),
+  );
   const paths = [...new Set([...roots, ...named.flat()])].filter((path, _, all) =>
     !all.some((root) => root !== path && isWithin(path, root))
   );
@@ -56,6 +55,20 @@ export async function chooseComparedPaths(
   if (others.length > 0) warn(`${describe(others)}. hb deploy can copy them after the set-up`);
   const patterns = local.map((path) => path.replaceAll(/[\\*?[]/g, "\\$&"));
   return { compare: paths, compareExclude: [...perHost, ...patterns] };
+}
+
+/** Omits absent files, such as HAProxy's optional key, of which the status would warn permanently. */
+async function findOutsideFiles(
+  host: RootShellHost,
+  test: readonly string[],
+  roots: readonly string[],
+): Promise<readonly string[]> {
+  const paths: string[] = [];
+  for (const { path, isTrusted } of await findNamedFiles(host, test, roots)) {
+    const isOutside = !roots.some((root) => isWithin(path, root));
+    if (isTrusted && isOutside && await host.succeeds(sh`test -e ${path}`)) paths.push(path);
+  }
+  return paths;
 }
 
 /** Returns the last lines of a set-up: the files that differ, and the command that copies them. */
