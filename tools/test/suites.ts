@@ -226,6 +226,14 @@ export const SUITES: readonly Suite[] = [
     parts: ALL_RELEASES,
     ...UPGRADES,
   },
+  // It boots two clusters of four hosts.
+  {
+    name: "guide-upgrade",
+    tier: "release",
+    files: ["system/upgrade/guide"],
+    ...UPGRADES,
+    cores: 2,
+  },
   {
     name: "all-upgrades",
     tier: "release",
