@@ -155,9 +155,12 @@ Deno.test("hb setup writes on_drain only for a stateless proxy that has a prefli
   assertEquals(await onDrain("caddy --stateless", unit("/usr/bin/caddy run")), undefined);
 });
 
-Deno.test("hb setup lists a service's files and certificates even if they differ", async () => {
+Deno.test("hb setup lists a service's files and certificates that exist, even if they differ", async () => {
   const files = (digests: Readonly<Record<string, string>>): ShellReplies => ({
-    read_configuration: "/etc/nginx/nginx.conf\0ssl_certificate /etc/pki/a.crt;\0",
+    read_configuration:
+      "/etc/nginx/nginx.conf\0ssl_certificate /etc/pki/a.crt; ssl_crl /etc/pki/absent;\0",
+    "test -e /etc/pki/a.crt": 0,
+    "test -e /etc/pki/absent": 1,
     "find -L": Object.keys(digests).map((file) => `f 1 1 ${file}\n`).join(""),
     sha256sum: Object.entries(digests).map(([file, digit]) => `${digit.repeat(64)}  ${file}\n`)
       .join(""),
