@@ -1,5 +1,4 @@
 /** Works out what a deployment or an undo would change on each node. */
-import { deploymentDirectoryOf } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { formatEventTime } from "../inspect/event_file.ts";
 import type { CliIo } from "../io.ts";
@@ -8,7 +7,13 @@ import type { RootShellHost } from "../setup/host.ts";
 import { differsFromBase } from "./edits.ts";
 import { prefixesOf, readEntries } from "./file_tree.ts";
 import { type NodePlan, planMerge, planUndo } from "./merge.ts";
-import { type DeploymentRecord, mergeRevisions, readAttempts, readRecord } from "./record.ts";
+import {
+  copiesRootOf,
+  type DeploymentRecord,
+  mergeRevisions,
+  readAttempts,
+  readRecord,
+} from "./record.ts";
 import { runPreflight, type Service } from "./service.ts";
 import { readNodeFiles, surveyNodes } from "./survey.ts";
 import type { Exception, Options } from "./verdict.ts";
@@ -81,7 +86,7 @@ export const proposeUndo: Propose = async (own, others, { resource, config }, op
     abortSetup(
       `There is no recorded deployment of ${resource.id} to undo. A first deployment to a node whose ` +
         "files have always differed cannot be undone. That node keeps its replaced files in " +
-        `${deploymentDirectoryOf(resource.id)}/replaced`,
+        copiesRootOf(resource.id),
     );
   const time = formatEventTime(revision.stamp * 1000).slice(0, 19);
   io.print(`Undoing the deployment from ${revision.by} at ${time}`);

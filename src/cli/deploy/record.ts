@@ -42,6 +42,9 @@ export const RECORD_SCHEMA = v.object({
 });
 export interface DeploymentRecord extends Infer<typeof RECORD_SCHEMA> {}
 
+/** Holds the files that the last deployments replaced, in one directory for each stamp. */
+export const copiesRootOf = (id: ResourceId): string => `${deploymentDirectoryOf(id)}/replaced`;
+
 export async function readRecord(host: RootShellHost, id: ResourceId): Promise<DeploymentRecord> {
   const path = `${deploymentDirectoryOf(id)}/record.json`;
   const text = await host.read(path);

@@ -10,7 +10,6 @@ import * as v from "valibot";
 import {
   brandedNameSchema,
   DEPLOYMENT_REPORT_SCHEMA,
-  deploymentDirectoryOf,
   type DeploymentReport,
   type Infer,
   type Millis,
@@ -26,7 +25,7 @@ import { SetupAbortedError } from "../setup/failure.ts";
 import type { RootShellHost } from "../setup/host.ts";
 import { CHANGE_SCHEMA, inverseOf } from "./changes.ts";
 import { Journal } from "./journal.ts";
-import { RECORD_SCHEMA, writeRecord } from "./record.ts";
+import { copiesRootOf, RECORD_SCHEMA, writeRecord } from "./record.ts";
 import { reloadIfRunning, runPreflight, type Service, watchCheck } from "./service.ts";
 
 export const REQUEST_SCHEMA = v.object({
@@ -56,7 +55,7 @@ export interface Reply extends Infer<typeof REPLY_SCHEMA> {}
 const SWITCH_TIME: Millis = 2000;
 
 export const copiesDirectoryOf = ({ resource }: Service, stamp: number): string =>
-  `${deploymentDirectoryOf(resource.id)}/replaced/${stamp}`;
+  `${copiesRootOf(resource.id)}/${stamp}`;
 
 /** The script that brings back the edits which a rejection has set aside. */
 export const reapplyScriptOf = (service: Service, stamp: number): string =>
