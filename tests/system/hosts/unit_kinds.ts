@@ -140,7 +140,10 @@ export const EVENTS: Record<string, Event> = {
     run: (host) =>
       host.shell(`set -e; touch /run/hold-socket; systemctl --no-block isolate rescue.target
 until pgrep -f '^systemctl --no-ask-password stop -- lazy.service' &&
-  [ $(systemctl is-active lazy.service) = deactivating ]; do sleep 0.05; done
+  [ $(systemctl is-active lazy.service) = deactivating ]; do
+  [ $((tries += 1)) -lt 1200 ] || { echo "hb is not stopping lazy.service"; exit 1; }
+  sleep 0.05
+done
 sleep 1; systemctl --no-block --job-mode=ignore-dependencies start lazy.service
 sleep 1; rm /run/hold-socket`),
     expects: "moved",
