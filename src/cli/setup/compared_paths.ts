@@ -1,11 +1,11 @@
 /** Chooses `compare` and `compare_exclude` for a known service, and reports the files that differ. */
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import { type FileSelection, hashFiles } from "../../host/mod.ts";
 import type { ResourceConfig } from "../../model/mod.ts";
 import { findNamedFiles, isWithin } from "../deploy/named_files.ts";
 import { listensOn } from "../deploy/verdict.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import type { RootShellHost } from "./host.ts";
 import { readAddresses } from "./inventory.ts";
 
 /** The number of files that one warning names. */
@@ -31,12 +31,17 @@ export async function chooseComparedPaths(
 ): Promise<Record<"compare" | "compareExclude", readonly string[]>> {
   const named = await runAllAndAggregateSetupErrors(
     hosts,
-    (host) => findOutsideFiles(host, test, roots),
+    (host) => findNamedFiles(host, test, roots),
   );
-  const paths = [...new Set([...roots, ...named.flat()])].filter((path, _, all) =>
+  const outside = named.flat().filter(({ isTrusted }) => isTrusted).map(({ path }) => path)
+    .filter((path) => !roots.some((root) => isWithin(path, root)));
+  const candidates = [...new Set([...roots, ...outside])].filter((path, _, all) =>
     !all.some((root) => root !== path && isWithin(path, root))
   );
-  const found = await findDifferences(hosts, { paths, exclude: perHost, mounts: [] });
+  const paths = await existingOf(hosts, candidates);
+  const found = paths.length === 0
+    ? refuse(`no node has ${candidates.join(" or ")}`)
+    : await findDifferences(hosts, { paths, exclude: perHost, mounts: [] });
   if (!found.ok) {
     warn(`no compare, because ${found.problem}`);
     return { compare: [], compareExclude: [] };
@@ -57,18 +62,22 @@ export async function chooseComparedPaths(
   return { compare: paths, compareExclude: [...perHost, ...patterns] };
 }
 
-/** Omits absent files, such as HAProxy's optional key, of which the status would warn permanently. */
-async function findOutsideFiles(
-  host: RootShellHost,
-  test: readonly string[],
-  roots: readonly string[],
+/**
+ * Omits the paths that no node has, such as another distribution's directory or HAProxy's optional
+ * key. The status would warn of those permanently.
+ */
+async function existingOf(
+  hosts: readonly RootShellHost[],
+  paths: readonly string[],
 ): Promise<readonly string[]> {
-  const paths: string[] = [];
-  for (const { path, isTrusted } of await findNamedFiles(host, test, roots)) {
-    const isOutside = !roots.some((root) => isWithin(path, root));
-    if (isTrusted && isOutside && await host.succeeds(sh`test -e ${path}`)) paths.push(path);
-  }
-  return paths;
+  const script = `for compared in ${paths.map(quoteShellArgument).join(" ")}; do
+  [ -e "$compared" ] || printf '%s\\0' "$compared"
+done`;
+  const absent = await runAllAndAggregateSetupErrors(
+    hosts,
+    async (host) => (await host.run(script)).split("\0"),
+  );
+  return paths.filter((path) => !absent.every((some) => some.includes(path)));
 }
 
 /** Returns the last lines of a set-up: the files that differ, and the command that copies them. */

@@ -32,6 +32,7 @@ const bareHost = (number: string): ShellReplies => ({
   "hb-preflight": 0,
   "is_trusted /": 0,
   read_configuration: "",
+  "for compared in": "",
   "find -L": "",
   "server_?name": "",
   "ip_local_port_range": "32768 60999",

@@ -159,8 +159,7 @@ Deno.test("hb setup lists a service's files and certificates that exist, even if
   const files = (digests: Readonly<Record<string, string>>): ShellReplies => ({
     read_configuration:
       "/etc/nginx/nginx.conf\0ssl_certificate /etc/pki/a.crt; ssl_crl /etc/pki/absent;\0",
-    "test -e /etc/pki/a.crt": 0,
-    "test -e /etc/pki/absent": 1,
+    "for compared in": "/etc/pki/absent\0",
     "find -L": Object.keys(digests).map((file) => `f 1 1 ${file}\n`).join(""),
     sha256sum: Object.entries(digests).map(([file, digit]) => `${digit.repeat(64)}  ${file}\n`)
       .join(""),
@@ -182,6 +181,19 @@ Deno.test("hb setup lists a service's files and certificates that exist, even if
     assertEquals(valueOf("compare_exclude", output), undefined);
     assertEquals(/differ between the nodes: (\S+)\. /.exec(output)?.[1], different);
   }
+});
+
+Deno.test("hb setup compares a service's usual paths only if a node has them", async () => {
+  const lacking = (...paths: string[]): ShellReplies => ({
+    ...unit("/usr/sbin/named"),
+    "for compared in": paths.map((path) => `${path}\0`).join(""),
+  });
+  const rhel = await plan("named", lacking("/etc/named", "/etc/bind"), lacking("/etc/bind"));
+  assertEquals(valueOf("compare", rhel), "/etc/named.conf /etc/named");
+  const none = await plan("named", lacking("/etc/named.conf", "/etc/named", "/etc/bind"));
+  assertEquals(valueOf("compare", none), undefined);
+  assertEquals(valueOf("compare_exclude", none), undefined);
+  assertStringIncludes(none, "no compare, because no node has /etc/named.conf");
 });
 
 const running = (service: string, listening = "*"): ShellReplies => ({
