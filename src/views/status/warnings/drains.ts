@@ -29,8 +29,11 @@ const countOf = (connections: number): string =>
   (connections < MAX_COUNTED_CONNECTIONS ? "" : "at least ") +
   countWithNoun(connections, "connection");
 
+/** A drain reports 0 until it has counted. */
 export const describeDrain = ({ node, resource, connections }: DrainInProgress): string =>
-  `${node} is finishing ${countOf(connections)} to ${resource}`;
+  `${node} is finishing ${
+    connections === 0 ? "its connections" : countOf(connections)
+  } to ${resource}`;
 
 export const warnOfDrains = (snapshot: ClusterStatusSnapshot): readonly Condition[] =>
   drainsOf(snapshot).map((drain) =>
