@@ -56,7 +56,7 @@ for (const [name, setup, behavior, expected] of CASES) {
     } finally {
       checks.forget(id);
       child.kill("SIGKILL");
-      await child.status;
+      await Promise.all([input.close(), output.cancel(), child.status]);
     }
   });
 }

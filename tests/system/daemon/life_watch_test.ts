@@ -48,9 +48,10 @@ for (const [name, behavior, expected] of CASES) {
   }, async () => {
     const child = new Deno.Command("python3", { args: ["-c", server(behavior)], stdout: "piped" })
       .spawn();
+    const output = child.stdout.getReader();
     const [id, checks] = [asResourceId("web"), new WatchedChecks()];
     try {
-      const ports = new TextDecoder().decode((await child.stdout.getReader().read()).value);
+      const ports = new TextDecoder().decode((await output.read()).value);
       const [checked, port = 0] = ports.split(" ").map(Number);
       using client = await Deno.connect({ hostname: "127.0.0.1", port });
       await client.read(new Uint8Array(5));
@@ -69,7 +70,7 @@ for (const [name, behavior, expected] of CASES) {
     } finally {
       checks.forget(id);
       child.kill("SIGKILL");
-      await child.status;
+      await Promise.all([output.cancel(), child.status]);
     }
   });
 }

@@ -5,7 +5,7 @@ import { PgsqlProbe } from "../../../src/daemon/databases/pgsql/pgsql_probe.ts";
 import { isServerAbsent } from "../../../src/daemon/databases/pgsql/pgsql_processes.ts";
 import { compareCopies, lineageOf } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { POSTGRES_BIN_DIRECTORY } from "../e2e/postgres.ts";
+import { POSTGRES_BIN_DIRECTORY } from "../postgresql/bin_directory.ts";
 
 /** The variable selects another version, from 12 on. */
 const BIN = Deno.env.get("POSTGRES_BIN") ?? POSTGRES_BIN_DIRECTORY;

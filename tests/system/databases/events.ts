@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { POSTGRES_BIN_DIRECTORY } from "../e2e/postgres.ts";
+import { POSTGRES_BIN_DIRECTORY } from "../postgresql/bin_directory.ts";
 import { STEPS } from "../postgresql/guide_steps.ts";
 import { follow } from "../postgresql/pair.ts";
 import { followAdvice } from "./operator.ts";

@@ -3,12 +3,10 @@
  */
 import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Writer } from "../databases/writer.ts";
+import { POSTGRES_BIN_DIRECTORY } from "../postgresql/bin_directory.ts";
 import { SERVICE_ADDRESS } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
-const VERSIONS = "/usr/lib/postgresql";
-/** The program directory of the newest installed PostgreSQL version. */
-export const POSTGRES_BIN_DIRECTORY = `${VERSIONS}/${newestVersion()}/bin`;
 
 /** The programs that the PostgreSQL tests need, with their packages. */
 export const POSTGRES_REQUIRED_PROGRAMS = {
@@ -201,13 +199,4 @@ export class RowWriter extends Writer {
 function psql(statement: string): readonly string[] {
   const server = `host=${SERVICE_ADDRESS} user=postgres sslmode=disable`;
   return [`${POSTGRES_BIN_DIRECTORY}/psql`, server, "-qAtc", statement];
-}
-
-function newestVersion(): number {
-  try {
-    const versions = [...Deno.readDirSync(VERSIONS)].map(({ name }) => Number(name));
-    return Math.max(...versions.filter((version) => version > 0));
-  } catch {
-    return 15;
-  }
 }

@@ -9,7 +9,6 @@ import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod
 import {
   awaitSyncStandby,
   createDatabases,
-  POSTGRES_BIN_DIRECTORY,
   POSTGRES_DATA_DIRECTORY,
   POSTGRES_HOME,
   POSTGRES_REQUIRED_PROGRAMS,
@@ -17,6 +16,7 @@ import {
   promotedNodeSeenBy,
   RowWriter,
 } from "./postgres.ts";
+import { POSTGRES_BIN_DIRECTORY } from "../postgresql/bin_directory.ts";
 import { scenario, type ScenarioOptions, SERVICE_ADDRESS } from "./scenario.ts";
 
 const NEEDS: ScenarioOptions = { nodes: 3, needs: POSTGRES_REQUIRED_PROGRAMS, rootOnly: true };

@@ -12,12 +12,12 @@ import { type DemoLab, type LabNode, labNow, until } from "../../../src/cli/demo
 import {
   awaitSyncStandby,
   createDatabases,
-  POSTGRES_BIN_DIRECTORY,
   POSTGRES_REQUIRED_PROGRAMS,
   postgresClusterToml,
   promotedNodeSeenBy,
   RowWriter,
 } from "./postgres.ts";
+import { POSTGRES_BIN_DIRECTORY } from "../postgresql/bin_directory.ts";
 import {
   awaitSoleActiveNode,
   DEADTIME,

@@ -3,11 +3,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { DataDirectory } from "../../../src/cli/rejoin/data_directory.ts";
 import type { RootShell } from "../../../src/host/mod.ts";
-import {
-  POSTGRES_BIN_DIRECTORY as BIN,
-  POSTGRES_HOME as HOME,
-  POSTGRES_REQUIRED_PROGRAMS,
-} from "../e2e/postgres.ts";
+import { POSTGRES_HOME as HOME, POSTGRES_REQUIRED_PROGRAMS } from "../e2e/postgres.ts";
+import { POSTGRES_BIN_DIRECTORY as BIN } from "./bin_directory.ts";
 import { scenario } from "../e2e/scenario.ts";
 
 /** Leaves the stopped former primary in `former`, and its running successor in `primary`. */

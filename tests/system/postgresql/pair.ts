@@ -4,7 +4,8 @@ import { dirname } from "node:path";
 import type { DemoLab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { type Layout, LAYOUTS } from "../databases/layouts.ts";
 import { type Action, eventually, numbersIn, Pair, warns } from "../databases/pair.ts";
-import { POSTGRES_BIN_DIRECTORY, RowWriter } from "../e2e/postgres.ts";
+import { RowWriter } from "../e2e/postgres.ts";
+import { POSTGRES_BIN_DIRECTORY } from "./bin_directory.ts";
 import { HB } from "../e2e/scenario.ts";
 import { ADMIT_CLIENT, CREATE_TABLE, guideConfig, STEPS } from "./guide_steps.ts";
 

@@ -10,7 +10,7 @@ import { describeProgramFailure, runProgram } from "../../../src/host/process/pr
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../../unit/engine/executor/agents.ts";
 import { statusDocumentOf } from "../../unit/views/status/documents.ts";
-import { POSTGRES_BIN_DIRECTORY as BIN } from "../e2e/postgres.ts";
+import { POSTGRES_BIN_DIRECTORY as BIN } from "./bin_directory.ts";
 
 const TIMEOUT = 15_000;
 
