@@ -1,5 +1,5 @@
 /** Chooses `compare` and `compare_exclude` for a known service, and reports the files that differ. */
-import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
+import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
 import { type FileSelection, hashFiles } from "../../host/mod.ts";
 import type { ResourceConfig } from "../../model/mod.ts";
 import { findNamedFiles, isWithin } from "../deploy/named_files.ts";
@@ -70,7 +70,7 @@ async function existingOf(
   hosts: readonly RootShellHost[],
   paths: readonly string[],
 ): Promise<readonly string[]> {
-  const script = `for compared in ${paths.map(quoteShellArgument).join(" ")}; do
+  const script = `for compared in ${shellCommand(paths)}; do
   [ -e "$compared" ] || printf '%s\\0' "$compared"
 done`;
   const absent = await runAllAndAggregateSetupErrors(
