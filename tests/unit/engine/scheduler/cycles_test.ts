@@ -106,3 +106,16 @@ Deno.test("a scheduling loop is detected even if the restarting agent sets its p
   };
   assertEquals([isDetectedWith("master-nginx"), isDetectedWith("site")], [true, false]);
 });
+
+Deno.test("a promotion score that changes and returns is no scheduling loop, and hides none", () => {
+  const scored = (score: string, state = stateOf("n1: vip nginx=busy notify", "n2:")) => ({
+    ...state,
+    nodes: state.nodes.with(0, { ...state.nodes[0]!, attributes: { "master-nginx": score } }),
+  });
+  const flap = [scored("100"), scored("-INFINITY"), scored("100", WHOLE)];
+  assertEquals(
+    [flap, [HALF, ...flap], [...flap, HALF, ...flap]]
+      .map((states) => isPausedByPlanLoop(planThrough(states))),
+    [false, false, true],
+  );
+});

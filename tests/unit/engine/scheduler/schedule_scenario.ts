@@ -332,14 +332,15 @@ function readNode(
 }
 
 /** Splits `vip nginx=failed 1 db` into `vip`, `nginx=failed 1` and `db`. */
-const REPORT = /\w+(=\w+( (\d+|INFINITY|old|start|stop|probe)\b)?)?/g;
+const REPORT = /\w+(=\w+( (\d+|INFINITY|old|start|stop|notify|probe)\b)?)?/g;
 
 function readReport(text: string): readonly [ResourceId, ResourceReport] {
   const [name = "", how = "started"] = text.split("=");
   const [state = "", more = ""] = how.split(" ");
   const failcount = more === "INFINITY" ? INFINITY : Number(/^\d+$/.exec(more) ?? 0);
   const busy = state === "busy";
-  const known = (busy ? (more === "stop" ? "started" : "stopped") : state) as ResourceState;
+  const known =
+    (busy ? (["stop", "notify"].includes(more) ? "started" : "stopped") : state) as ResourceState;
   const active = known !== "stopped" && known !== "unknown";
   const lastFailure = failcount === 0 ? null : {
     action: failcount === INFINITY ? "start" as const : "monitor" as const,
@@ -354,7 +355,7 @@ function readReport(text: string): readonly [ResourceId, ResourceReport] {
   return [asResourceId(name), {
     ...STOPPED,
     state: known,
-    busy: busy ? more as "start" | "stop" : null,
+    busy: busy ? more as "start" | "stop" | "notify" : null,
     failcount,
     lastFailure,
     definition: active ? (more === "old" ? "old" : "new") : null,

@@ -23,6 +23,8 @@ export interface ScheduleInput extends ClusterState {
 export interface AllResourceStatesFingerprint {
   /** A hash of the state. Collisions are very unlikely. */
   readonly hash: number;
+  /** The same without the node attributes, which agents also change in probes and monitors. */
+  readonly resourceHash: number;
   /** The number of running resources. A promoted instance counts twice. */
   readonly services: number;
 }

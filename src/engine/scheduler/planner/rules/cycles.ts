@@ -129,9 +129,9 @@ function mayBeRunning(
 export function isAtBestStateOfPlanLoop({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);
   if (now === undefined) return false;
-  const before = states.findLastIndex(({ hash }, at) =>
-    at < states.length - 1 && hash === now.hash
-  );
+  // If only attributes have changed and returned, no action was undone.
+  const changed = states.findLastIndex(({ resourceHash }) => resourceHash !== now.resourceHash);
+  const before = states.findLastIndex(({ hash }, at) => at < changed && hash === now.hash);
   return before >= 0 && states.slice(before).every(({ services }) => services <= now.services);
 }
 
@@ -176,6 +176,7 @@ function withState(history: PlanLoopDetectionState, input: ScheduleInput): PlanL
   const all = [...nodes.values()];
   const now: AllResourceStatesFingerprint = {
     hash: hashOf(all.map(({ hash }) => String(hash))),
+    resourceHash: hashOf(all.map(({ resourceHash }) => String(resourceHash))),
     services: all.reduce((sum, { services }) => sum + services, 0),
   };
   const { states } = history;
@@ -192,9 +193,11 @@ function summaryOf(
     const { state, promoted, migration, definition, checkFault } = report ?? {};
     return `${state} ${promoted} ${migration?.kind} ${definition} ${checkFault}`;
   });
+  const resourceHash = hashOf(descriptions);
   return {
     resources: node.resources,
-    hash: hashOf([...descriptions, JSON.stringify(node.attributes)]),
+    hash: hashOf([String(resourceHash), JSON.stringify(node.attributes)]),
+    resourceHash,
     services: runningResourceCountOn(node, instances),
   };
 }
