@@ -62,6 +62,8 @@ interface OperationContext {
   readonly took: Millis;
   readonly now: Instant;
   readonly startFailureIsFatal: boolean;
+  /** True if the resource's monitors are paused until its next probe. */
+  readonly isPaused: boolean;
 }
 
 interface Result {
@@ -126,6 +128,10 @@ export function applyOperationResult(
     checkRole(record, operation, proven),
     ended,
   );
+  // A monitor that began before maintenance may have seen manual work. The next probe decides.
+  if (action === "monitor" && ended.isPaused && meaning.verdict !== "running") {
+    return { events: [], changesReport: false };
+  }
   const { status, text } = meaning;
   const reason = truncateWithEllipsis(meaning.reason, MAX_SENT_EXPLANATION_LENGTH);
   const { wall, took } = ended;

@@ -520,10 +520,11 @@ export class Executor {
     assert(record.running !== null, "only a running operation can finish");
     const { operation: done, cancelled, needsRecheck } = record.running;
     const { startFailureIsFatal } = this.#rules;
+    const ended = { wall, took, now, startFailureIsFatal, isPaused: this.#paused.isPaused(record) };
     const isAdoption = done.action === "probe" && record.runningAs === null;
     const conclusion = cancelled
       ? applyCancelledOperation(record, done.action)
-      : applyOperationResult(record, done, outcome, { wall, took, now, startFailureIsFatal });
+      : applyOperationResult(record, done, outcome, ended);
     this.#end(record, done.action, conclusion);
     if (needsRecheck) scheduleImmediateMonitor(record, now);
     if (isAdoption && record.state === "started") this.#adoptOrphans(record, done.resource);

@@ -81,3 +81,29 @@ Deno.test("stopLocally stops a running resource unless the caller asks to keep t
   assertEquals(rig.executor.stopLocally(reverseOrderStopSteps([A.id, B.id]), only(B.id)), true);
   assertEquals(rig.executor.active(), [B.id]);
 });
+
+Deno.test("a monitor that overlaps maintenance does not count a manual restart as a failure", () => {
+  for (const outcome of [NOT_RUNNING, ERROR]) {
+    for (const outlastsMaintenance of [false, true]) {
+      const rig = ExecutorRig.busy(A).tick(10_000);
+      rig.executor.pauseMonitors(all);
+      if (outlastsMaintenance) rig.executor.pauseMonitors(none);
+      rig.end(outcome);
+      assertEquals([rig.state("a"), rig.of("a").failcount], ["started", 0]);
+      rig.executor.pauseMonitors(none);
+      rig.tick(11_000).end(OK).tick(21_000).end(outcome);
+      assertEquals(rig.begun, ["monitor a", "probe a", "monitor a"]);
+      assertEquals([rig.state("a"), rig.of("a").failcount], ["failed", 1]);
+    }
+  }
+});
+
+Deno.test("a failure that began with maintenance and still lasts counts when maintenance ends", () => {
+  const rig = ExecutorRig.busy(A).tick(10_000);
+  rig.executor.pauseMonitors(all);
+  rig.end(ERROR).tick(60_000);
+  assertEquals(rig.of("a").failcount, 0);
+  rig.executor.pauseMonitors(none);
+  rig.tick().end(ERROR);
+  assertEquals([rig.state("a"), rig.of("a").failcount], ["failed", 1]);
+});
