@@ -73,6 +73,14 @@ async function setUp(lab: BootedLab, flags: string, more: string): Promise<void>
     /opt/hb apply /root/new.toml`);
 }
 
+/** A node that was cut off delivers its alerts at its next retry, which can follow the repair. */
+async function areOutboxesEmpty({ hosts }: BootedLab): Promise<boolean> {
+  const results = await Promise.all(
+    hosts.map((host) => host.run("test", "!", "-e", "/var/lib/hb/outbox.json")),
+  );
+  return results.every(({ code }) => code === 0);
+}
+
 function alertScenario(name: string, flags: string, links: 1 | 2, cases: readonly Case[]): void {
   const play = async (lab: BootedLab): Promise<void> => {
     const [n1] = lab.hosts as [BootedHost];
@@ -81,10 +89,11 @@ function alertScenario(name: string, flags: string, links: 1 | 2, cases: readonl
       received().filter((one) => one.state === state).length;
     const awaitQuiet = () =>
       until(
-        "all conditions have ended",
+        "all conditions have ended, and all alerts have arrived",
         2 * EVENTUAL_TIMEOUT_MS,
         async () =>
-          (await n1.hb("status", "--nagios")).code === 0 && countOf("ended") >= countOf("began"),
+          (await n1.hb("status", "--nagios")).code === 0 && await areOutboxesEmpty(lab) &&
+          countOf("ended") >= countOf("began"),
         undefined,
         1000,
       );
