@@ -6,15 +6,17 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
-import {
-  formatIpv6,
-  ipv4SocketAddress,
-  ipv6SocketAddress,
-  type SocketAddress,
-} from "../../host/net/ip.ts";
+import { ipv4SocketAddress, ipv6SocketAddress, type SocketAddress } from "../../host/net/ip.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { LinkCounters } from "./counters.ts";
 import { FLOOD_CHECK_INTERVAL, FloodGuard } from "./flood_guard.ts";
+import {
+  interfaceOf,
+  interfaceProblem,
+  isIpv6Link,
+  ownAddressOf,
+  whyNotOwn,
+} from "./link_interface.ts";
 import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { LinkSocket } from "./socket.ts";
 import { broadcastAddressOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
@@ -34,7 +36,6 @@ const LIMITED_BROADCAST = 0xffffffff;
 export class NetworkLink implements LinkTransport {
   readonly counters = new LinkCounters();
   #socket: LinkSocket | null = null;
-  readonly #isIpv6: boolean;
   /** The broadcast address or the multicast group. */
   #everyone: SocketAddress | null = null;
   #peers: ReadonlyMap<NodeName, SocketAddress> = new Map();
@@ -53,14 +54,12 @@ export class NetworkLink implements LinkTransport {
   ) {
     const { [self]: _, ...peers } = config.kind === "ucast" ? config.addresses : {};
     this.#guard = new FloodGuard(Object.values(peers));
-    this.#isIpv6 = config.kind === "mcast"
-      ? config.group.includes(":")
-      : config.kind === "ucast" && Object.values(config.addresses).some((one) => one.includes(":"));
   }
 
   review(interfaces: NetworkInterfaces): void {
-    const at = this.#interfaceIn(interfaces);
-    const why = this.#open(at) ?? this.#interfaceProblem(at);
+    const at = interfaceOf(this.config, this.self, interfaces);
+    const why = this.#open(at) ?? interfaceProblem(this.config, this.self, interfaces) ?? "";
+    if (why === "" && at !== undefined) this.#updateBroadcast(at);
     if (why === this.#why) return;
     this.#why = why;
     this.events.onState(this.config.name, why === "" ? "up" : "down", why);
@@ -147,22 +146,6 @@ export class NetworkLink implements LinkTransport {
     scheduleCheck();
   }
 
-  /**
-   * Returns the network interface that this link uses, which is normally the configured one. If
-   * this node's IP address for the link is on `lo`, returns `lo`. A socket bound to another
-   * interface could not use that address.
-   */
-  #interfaceIn(interfaces: NetworkInterfaces): NetworkInterface | undefined {
-    const loopback = interfaces.get(LOOPBACK_INTERFACE);
-    const own = this.#ownAddress;
-    const isRouted = own !== undefined && loopback !== undefined && whyNotOwn(own, loopback) === "";
-    return isRouted ? loopback : interfaces.get(linkInterfaceOnNode(this.config, this.self));
-  }
-
-  get #ownAddress(): string | undefined {
-    return this.config.kind === "ucast" ? this.config.addresses[this.self] : undefined;
-  }
-
   /** Opens the socket if necessary. Returns null on success, or the error. */
   #open(at: NetworkInterface | undefined): string | null {
     if (this.#socket !== null && this.#socket.index === at?.index) return null;
@@ -171,13 +154,15 @@ export class NetworkLink implements LinkTransport {
     if (at === undefined) {
       return `interface ${linkInterfaceOnNode(config, this.self)} does not exist`;
     }
-    const routedFrom = at.name === LOOPBACK_INTERFACE ? this.#ownAddress ?? null : null;
+    const routedFrom = at.name === LOOPBACK_INTERFACE
+      ? ownAddressOf(config, this.self) ?? null
+      : null;
     const opened = LinkSocket.open(
       at,
-      { port: config.port, isIpv6: this.#isIpv6, routedFrom },
+      { port: config.port, isIpv6: isIpv6Link(config), routedFrom },
       (bytes, sender) => this.#receive(bytes, sender),
     );
-    if (!opened.ok) return whyNotOwn(routedFrom ?? undefined, at) || opened.problem;
+    if (!opened.ok) return whyNotOwn(routedFrom ?? undefined, at) ?? opened.problem;
     this.#socket = opened.value;
     // A link-local peer address needs the interface's index as its scope.
     this.#peers = peerAddresses(config, this.self, at);
@@ -186,22 +171,12 @@ export class NetworkLink implements LinkTransport {
     return opened.value.join(config.group, config.ttl, at);
   }
 
-  /**
-   * Returns why this interface cannot send heartbeats to the peers, or an empty string if it can.
-   */
-  #interfaceProblem(at: NetworkInterface | undefined): string {
-    if (!at?.up) return `interface ${linkInterfaceOnNode(this.config, this.self)} is down`;
-    if (!at.carrier) return `no carrier on ${at.name}`;
-    const [first] = at.addresses;
-    if (this.#isIpv6 && at.ipv6Addresses.length === 0) return `${at.name} has no IPv6 address`;
-    if (!this.#isIpv6 && first === undefined) return `${at.name} has no IPv4 address`;
-    if (this.config.kind === "ucast") return whyNotOwn(this.#ownAddress, at);
-    if (this.config.kind === "mcast" || first === undefined) return "";
+  #updateBroadcast({ addresses: [first] }: NetworkInterface): void {
+    if (this.config.kind !== "bcast" || first === undefined) return;
     const broadcast = first.prefix <= 30
       ? broadcastAddressOf(first.address, first.prefix)
       : LIMITED_BROADCAST;
     this.#everyone = ipv4SocketAddress(first.broadcast ?? broadcast, this.config.port);
-    return "";
   }
 
   #targets(to: NodeName | null): Iterable<SocketAddress> {
@@ -235,13 +210,4 @@ function socketAddress(text: string, port: number, at: NetworkInterface): Socket
   if (ipv4 !== null) return ipv4SocketAddress(ipv4, port);
   const ipv6 = parseIpv6(text);
   return ipv6 === null ? null : ipv6SocketAddress(ipv6, at.index, port);
-}
-
-function whyNotOwn(own: string | undefined, at: NetworkInterface): string {
-  const [ipv4, ipv6] = own === undefined ? [null, null] : [parseIpv4(own), parseIpv6(own)];
-  const has = ipv4 !== null
-    ? at.addresses.some(({ address }) => address === ipv4)
-    : ipv6 === null ||
-      at.ipv6Addresses.some(({ address }) => formatIpv6(address) === formatIpv6(ipv6));
-  return has ? "" : `${at.name} does not have this node's address ${own}`;
 }

@@ -26,6 +26,7 @@ import {
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
+import { interfaceProblem } from "../link/link_interface.ts";
 import { DefaultRouteMonitor } from "./default_routes.ts";
 import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
 import { matchingInterfaceAddresses, readVipParams, type VipParams } from "./params.ts";
@@ -118,7 +119,7 @@ export class VipInterfaceMonitor {
       // immediately if it is up for the first time.
       watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
       watched.wasEverOn ||= isOn;
-      this.#updateConnectivity(id, watched, isOn ? placed : [], config);
+      this.#updateConnectivity(id, watched, isOn ? placed : [], interfaces, config);
     }
     const isUnplugged = isFencingEnabled(config.fencing) && resources.some(({ id }) => {
       const { isOn, connectivity } = this.#watched.get(id) as Watched;
@@ -137,6 +138,7 @@ export class VipInterfaceMonitor {
     id: ResourceId,
     watched: Watched,
     placed: readonly Placed[],
+    interfaces: NetworkInterfaces,
     config: ClusterConfig,
   ): void {
     const { deadtime } = config;
@@ -154,15 +156,15 @@ export class VipInterfaceMonitor {
       millisBetween(previous, last) < FLAP_WINDOW;
     const recovery = flaps ? deadtime : Math.min(STANDBY_DELAY, deadtime);
     const onActive = (): Millis =>
-      ACTIVE_NODE_DELAY + (this.#awaitsDeadtime(id, placed, config) ? deadtime : 0);
+      ACTIVE_NODE_DELAY + (this.#awaitsDeadtime(id, placed, interfaces, config) ? deadtime : 0);
     const delay = isLoss ? (isActive ? onActive() : 0) : (isActive ? 0 : recovery);
     watched.connectivity.update(current, delay);
   }
 
   /**
    * Whether this node must wait for `deadtime` before it reports that a virtual IP has lost
-   * connectivity. It must wait if all its heartbeat links have lost their carrier too, for two
-   * reasons:
+   * connectivity. It must wait if all its heartbeat links are down too, for example while
+   * NetworkManager reactivates a profile, for two reasons:
    * - An earlier report would not reach any peer.
    * - If this node is the DC, it would stop the resource in order to move it to an unreachable
    *   node.
@@ -170,11 +172,19 @@ export class VipInterfaceMonitor {
    * The node does not wait if a location rule depends on the carrier state, because that rule may
    * require the resource to stop.
    */
-  #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
+  #awaitsDeadtime(
+    id: ResourceId,
+    placed: readonly Placed[],
+    interfaces: NetworkInterfaces,
+    config: ClusterConfig,
+  ): boolean {
+    // A link whose address is on `lo` stays up without a carrier.
     const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);
     const isCutOff = config.links.filter((link) => isAttachedToLink(link, this.self))
       .every((link) =>
-        link.kind !== "serial" && dead.includes(linkInterfaceOnNode(link, this.self))
+        link.kind !== "serial" &&
+        (dead.includes(linkInterfaceOnNode(link, this.self)) ||
+          interfaceProblem(link, this.self, interfaces) !== null)
       );
     return isCutOff &&
       !config.locations.some((location) =>

@@ -86,11 +86,30 @@ bareHostScenario(
       more: PING,
     });
 
+    // Only a DC can act on its own loss while no link works.
+    await n2.shell("systemctl stop hb");
+    const isDc = async () => (await n1.status())?.snapshot.coordinator === "n1";
+    await until("n1 is the DC", EVENTUAL_TIMEOUT_MS, isDc);
+    await n2.shell("systemctl start hb");
+    await awaitBothReportActive({ n1, n2 }, "n1");
+    await recovered();
+    assertEquals(await isDc(), true);
+
     console.log("a reactivated profile moves nothing");
     await n1.shell(`nmcli connection up ${NM_PROFILE}`);
     await serves(n1);
     await sleepMillis(1500);
     assertEquals(probe.firstFrom("n2", 0), null);
+
+    console.log("a slow reactivation within deadtime moves nothing");
+    const nginx = () => n1.shell("systemctl show --property=MainPID nginx");
+    const before = await nginx();
+    await n1.shell(
+      `nmcli connection down ${NM_PROFILE} && sleep 2 && nmcli connection up ${NM_PROFILE}`,
+    );
+    await serves(n1, n2);
+    await recovered();
+    assertEquals([probe.firstFrom("n2", 0), await nginx()], [null, before]);
 
     console.log("the profile is deactivated");
     await n1.shell(`nmcli connection down ${NM_PROFILE}`);
