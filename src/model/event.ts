@@ -24,6 +24,7 @@ export type FailureClearReason =
   | "cleanup"
   | "expired"
   | "interfaceUp"
+  | "maintenance"
   | "recovered"
   | "redefined"
   | "retry"

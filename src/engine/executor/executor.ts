@@ -398,6 +398,9 @@ export class Executor {
    */
   pauseMonitors(which: ResourceIdPredicate): void {
     const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
+    for (const record of this.#records.values()) {
+      this.#failures.noteMaintenance(record, which(record.id));
+    }
     this.reprobe((id) => resumed.has(id));
   }
 
@@ -578,6 +581,7 @@ export class Executor {
       this.#saved += 1;
     }
     this.#runNextOrFinish(record, done);
+    this.#failures.noteMaintenance(record, this.#paused.isInMaintenance(record));
     this.#dropRemoved([record]);
   }
 

@@ -68,6 +68,8 @@ export interface ExecutorResourceState {
   lastFailure: FinishedOperationReport | null;
   /** A hash of the configuration that the resource had when it last failed. */
   failedAs: string | null;
+  /** The failures from before maintenance, while it lasts; see `failure/provisional.ts`. */
+  baseline: FailureBaseline | null;
   backoff: RetryBackoff | null;
   interrupted?: ResourceReport["interrupted"];
   lockedOut?: ResourceReport["lockedOut"];
@@ -112,6 +114,10 @@ export interface ExecutorResourceState {
   changedIn: number;
 }
 
+type FailureBaseline = Readonly<
+  Pick<ExecutorResourceState, "failures" | "failedAt" | "lastFailure" | "failedAs">
+>;
+
 interface RunningOperation {
   readonly operation: ResourceAgentOperation;
   cancelled: boolean;
@@ -155,6 +161,7 @@ export function newExecutorResourceState(
     failedAt: null,
     lastFailure: null,
     failedAs: null,
+    baseline: null,
     backoff: null,
     promotableAt: null,
     verdict: next(NO_VERDICT, { kind: "proven", check: config.check ?? null }),

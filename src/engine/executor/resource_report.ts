@@ -30,6 +30,7 @@ import {
 import { type AgentTraitsMap, canReloadDefinition } from "./agent/agent_traits.ts";
 import { backoffAfterFailure } from "./failure/backoff.ts";
 import { digestOfFailingDefinition, failcountOf } from "./failure/failures.ts";
+import { hasProvisionalFailure } from "./failure/provisional.ts";
 import { type ExecutorResourceState, pendingActionOf, updateVerdict } from "./resource_record.ts";
 
 /**
@@ -69,6 +70,7 @@ export function resourceReportOf(
     ...record.retry === null ? {} : { retry: record.retry },
     ...manualControl !== undefined &&
       (state === "stopped" || manualControl === MANUAL_CONTROL_UNMANAGED) && { manualControl },
+    ...hasProvisionalFailure(record) && { provisional: true },
     ...record.lockedOut && { lockedOut: true },
     ...record.interrupted && { interrupted: record.interrupted },
     ...record.isUnmonitored ? { manualControl: MANUAL_CONTROL_UNMONITORED } : {},
@@ -80,12 +82,17 @@ export function resourceReportOf(
 
 const moment = castSchemaType<Instant>(SAVED_STATE_FIELD_SCHEMAS.number);
 
-/** The state of one resource that survives a daemon restart. */
-const SAVED_RESOURCE = v.object({
+const SAVED_FAILURES = {
   failures: v.optional(v.array(operationFailCountSchema(SAVED_STATE_FIELD_SCHEMAS)), []),
   failedAt: v.nullable(moment),
   lastFailure: v.nullable(operationHistoryEntrySchema(SAVED_STATE_FIELD_SCHEMAS)),
+};
+
+/** The state of one resource that survives a daemon restart. */
+const SAVED_RESOURCE = v.object({
+  ...SAVED_FAILURES,
   failedAs: v.optional(v.string()),
+  baseline: v.optional(v.object({ ...SAVED_FAILURES, failedAs: v.nullable(v.string()) })),
   backoff: v.optional(
     v.object({
       failures: SAVED_STATE_FIELD_SCHEMAS.number,
@@ -131,11 +138,12 @@ export const resourceStatesToSave = (
 
 const savedRecord = (record: ExecutorResourceState): SavedResourceState => {
   const { failures, failedAt, lastFailure, runningAs, startedAt, promoted } = record;
-  const { migration, meta, failedAs, backoff, verdict } = record;
+  const { migration, meta, failedAs, baseline, backoff, verdict } = record;
   return {
     ...{ failures, failedAt, lastFailure, running: runningAs },
     ...{ startedAt, promoted, migration, meta },
     ...failedAs && { failedAs },
+    ...baseline && hasProvisionalFailure(record) && { baseline },
     ...backoff && { backoff },
     ...verdict.failure && { hasFailedCheck: true },
     ...mustSaveProvenCheck(record) && { provenCheck: verdict.proven },

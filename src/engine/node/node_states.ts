@@ -215,18 +215,24 @@ function hasOtherConfig(name: NodeName, { membership, reports, configDigest }: S
 
 /**
  * Returns the resource states from a node's report. A resource's state is changed to "unknown" if
- * an administrator may have started it manually after it was last probed.
+ * an administrator may have started or repaired it after it was last probed.
  */
 function withoutOutdatedProbes(
   report: NodeReport,
   { manualControl }: Sources,
 ): NodeReport["resources"] {
   const outdated = manualControl.outdatedIn(report)
-    .map((id) => [id, { ...report.resources[id], state: "unknown" }]);
+    .map((id) => {
+      const resource = report.resources[id];
+      return [id, { ...resource, ...resource?.provisional && NO_FAILURES, state: "unknown" }];
+    });
   return outdated.length === 0
     ? report.resources
     : { ...report.resources, ...Object.fromEntries(outdated) };
 }
+
+/** A fail count bans the node even while the state is unknown, and would stop dependent resources. */
+const NO_FAILURES = { failcount: 0, failures: [], lastFailure: null, retry: undefined } as const;
 
 function stateForPhase(
   phase: SenderLifecyclePhase,

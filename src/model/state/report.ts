@@ -193,6 +193,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   lockedOut: v.optional(v.boolean()),
   /** True from a failed promotion until its back-off ends. */
   promotionBackoff: v.optional(v.boolean()),
+  /** The resource failed during maintenance; see `engine/executor/failure/provisional.ts`. */
+  provisional: v.optional(v.boolean()),
   /**
    * The state of the back-off before hb retries the failed resource. Absent if the resource has no
    * failure to retry.

@@ -207,4 +207,10 @@ export const NODE_REGRESSIONS: readonly Regression[] = [
       "flags a peer's datagrams as possible replays",
     ],
   },
+  {
+    bug: "the DC moved a service that had been repaired during maintenance",
+    file: "src/engine/node/resources/manual_control.ts",
+    guards: [["resources[id]?.provisional && !isPaused(id)", "false"]],
+    test: ["tests/unit/engine/node/maintenance_failures_test.ts", "a start that fails after"],
+  },
 ];

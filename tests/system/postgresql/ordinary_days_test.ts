@@ -123,3 +123,32 @@ onPair("the first promotion keeps the commits since the base backup", "automatic
   assertEquals(await follow(primary, query), "late\n");
   assertEquals((await pair.ready())[0].name, primary.name);
 }, LATE_ORIGINAL);
+
+onPair("a primary that is repaired during maintenance keeps serving", "automatic", async (pair) => {
+  const [primary, standby] = await pair.ready();
+  // The agent's monitor connects to this database, and the client does not.
+  const admitMonitor = (admits: boolean) =>
+    follow(primary, `as_postgres psql -c 'alter database template1 allow_connections ${admits}'`);
+  const servers = () =>
+    Promise.all([primary, standby].map((node) => follow(node, `echo ${POSTMASTER}`)));
+  const before = await servers();
+
+  await follow(standby, "hb maintenance on");
+  await admitMonitor(false);
+  await primary.stop();
+  primary.start();
+  await eventually("the probe fails", async () => await failureOn(primary) === "probe");
+  await admitMonitor(true);
+  await eventually(
+    "the node has joined",
+    async () => Boolean((await primary.status())?.snapshot.coordinator),
+  );
+  const log = tail(primary);
+  await follow(standby, "hb maintenance off");
+
+  const rows = pair.writer.committed.length;
+  await eventually("the client goes on writing", () => pair.writer.committed.length > rows + 50);
+  assertEquals((await pair.ready())[0].name, primary.name);
+  assertEquals([await servers(), await failureOn(primary)], [before, undefined]);
+  assertNotMatch(log(), /Result of (demote|stop)/);
+});

@@ -34,6 +34,7 @@ import {
   resourceRetryStatusOf,
   retryStageEndsAt,
 } from "./retry_schedule.ts";
+import { keepBaseline, restoreBaseline } from "./provisional.ts";
 import { cleanupConfirmsStop } from "../stop_evidence.ts";
 
 /** The executor callbacks that `ResourceFailureClearer` uses. */
@@ -87,6 +88,21 @@ export class ResourceFailureClearer {
     const action = record.lastFailure?.action;
     const isExplained = action === "probe" || action === "start" || record.verdict.failure !== null;
     if (isExplained && mayRetryStoppedResource(record)) this.cleanUp(record, "verified");
+  }
+
+  /** Withdraws provisional failures after maintenance. Call it after each operation too. */
+  noteMaintenance(record: ExecutorResourceState, isOn: boolean): void {
+    if (isOn) return keepBaseline(record);
+    if (record.baseline === null) return;
+    if (restoreBaseline(record)) {
+      this.owner.changed(record, [{
+        kind: "failuresForgotten",
+        resource: record.id,
+        why: "maintenance",
+      }]);
+    }
+    // An operation that outlasts maintenance may have seen the manual work too.
+    if (pendingActionOf(record) !== null) keepBaseline(record);
   }
 
   notePeerReport(record: ExecutorResourceState, report: ResourceReport): void {

@@ -158,6 +158,7 @@ export function clearFailures(record: ExecutorResourceState): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
+  record.baseline &&= { failures: [], failedAt: null, lastFailure: null, failedAs: null };
   record.promotableAt = null;
   updateVerdict(record, { kind: "cleared" });
   if (record.verdict.failure === null) record.failedAs = null;

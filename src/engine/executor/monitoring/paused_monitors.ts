@@ -26,6 +26,10 @@ export class PausedMonitors {
     return resumed;
   }
 
+  isInMaintenance({ id }: ExecutorResourceState): boolean {
+    return this.#isPausedNow(id);
+  }
+
   requireProbe(record: ExecutorResourceState): void {
     this.#toProbe.add(record);
   }

@@ -18,6 +18,9 @@
  * counts as started until another node reports it as running too. Its state is then unknown until a
  * probe shows whether this is a manual move or a split brain. Probing any earlier would make hb
  * start a service that an administrator has stopped.
+ *
+ * A provisional failure (`executor/failure/provisional.ts`) is outdated once maintenance ends,
+ * because the administrator may have repaired the resource.
  */
 import { createHash } from "node:crypto";
 import {
@@ -93,7 +96,7 @@ export class ManualControl {
         ),
     );
     return [
-      ...this.#outdatedStopsIn(report),
+      ...this.#outdatedBySettings(report),
       ...unmonitored.filter((id) => this.#hasRival(report.node, id)),
     ];
   }
@@ -126,10 +129,14 @@ export class ManualControl {
     executor.tagManualControl((id) => this.#tagOf(self, id));
   }
 
-  #outdatedStopsIn(report: NodeReport): readonly ResourceId[] {
+  #outdatedBySettings(report: NodeReport): readonly ResourceId[] {
     return getOrInsertComputed(this.#outdated, report, ({ node, resources }) => {
-      const isExempt = exemptIn(this.runtimeSettings.settings, report);
+      const { settings, unmanaged } = this.runtimeSettings;
+      const isExempt = exemptIn(settings, report);
+      const isPaused = (id: ResourceId): boolean =>
+        isInMaintenance(settings, node) || unmanaged.isInMaintenance(id);
       return (Object.keys(resources) as ResourceId[]).filter((id) => {
+        if (resources[id]?.provisional && !isPaused(id)) return true;
         if (resources[id]?.state !== "stopped") return false;
         const tag = resources[id].manualControl ?? (isExempt(id) ? UNMANAGED : undefined);
         return this.#isOutdated(tag, node, id);

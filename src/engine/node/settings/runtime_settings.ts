@@ -157,8 +157,13 @@ class Unmanaged {
    * stop it.
    */
   readonly onAllNodes = (id: ResourceId): boolean =>
-    this.#isClusterInMaintenance || this.#inMaintenance.has(resourceIdWithoutInstanceNumber(id)) ||
-    this.#unmanaged.has(resourceIdWithoutInstanceNumber(id));
+    this.isInMaintenance(id) || this.#unmanaged.has(resourceIdWithoutInstanceNumber(id));
+
+  /** True if the resource's monitors are paused on all nodes. */
+  isInMaintenance(id: ResourceId): boolean {
+    return this.#isClusterInMaintenance ||
+      this.#inMaintenance.has(resourceIdWithoutInstanceNumber(id));
+  }
 
   /**
    * True if this node must neither start nor stop the resource. Unlike `onAllNodes`, this is also

@@ -298,6 +298,7 @@ const SENTENCES: Sentences = {
           cleanup: "cleanup requested",
           expired: "failure-timeout expired",
           interfaceUp: "its interface is up again",
+          maintenance: "failures during maintenance no longer count",
           recovered: "its health check failed on another node too, and passes there again",
           redefined: "its agent, parameters or check have changed",
           retry: "retrying after the back-off",

@@ -64,6 +64,7 @@ const RESOURCE = {
   outdoes: "internal",
   checkErrors: "internal",
   lockedOut: "internal",
+  provisional: "internal",
   promotionBackoff: "internal",
   interrupted: "internal",
   retry: "public",

@@ -107,3 +107,61 @@ Deno.test("a failure that began with maintenance and still lasts counts when mai
   rig.tick().end(ERROR);
   assertEquals([rig.state("a"), rig.of("a").failcount], ["failed", 1]);
 });
+
+/** Restarts the daemon during maintenance. Its first probe is then running. */
+function restartedInMaintenance({ executor, now }: ExecutorRig): ExecutorRig {
+  const rig = new ExecutorRig([A], executor.saved());
+  rig.executor.pauseMonitors(all);
+  return rig.tick(now + 1000);
+}
+
+Deno.test("the end of maintenance withdraws its own failures, and keeps earlier ones", () => {
+  const earlier = ExecutorRig.busy(A).tick(10_000).end(ERROR);
+  earlier.order("a", "stop").end(OK).order("a", "start").end(OK);
+  const rig = restartedInMaintenance(restartedInMaintenance(earlier).end(ERROR)).end(ERROR);
+  assertEquals(rig.of("a").failcount, 3);
+  rig.executor.pauseMonitors(none);
+  assertEquals(rig.state("a"), "unknown");
+  rig.tick().end(OK);
+  assertEquals([rig.of("a").failcount, rig.of("a").lastFailure], [1, earlier.of("a").lastFailure]);
+});
+
+Deno.test("the end of maintenance does not bring back failures that were cleaned up", () => {
+  const rig = restartedInMaintenance(ExecutorRig.busy(A).tick(10_000).end(ERROR)).end(ERROR);
+  rig.executor.cleanUp(null);
+  rig.tick(20_000).end(ERROR);
+  rig.executor.pauseMonitors(none);
+  rig.tick().end(OK);
+  assertEquals([rig.state("a"), rig.of("a").failcount], ["started", 0]);
+});
+
+Deno.test("a probe that outlasts maintenance is repeated before its failure counts", () => {
+  const rig = restartedInMaintenance(restartedInMaintenance(ExecutorRig.busy(A)).end(ERROR));
+  rig.executor.pauseMonitors(none);
+  assertEquals(rig.of("a").failcount, 0);
+  rig.end(ERROR);
+  assertEquals([rig.state("a"), rig.of("a").failcount], ["unknown", 0]);
+  rig.tick().end(ERROR).tick(60_000);
+  assertEquals([rig.state("a"), rig.of("a").failcount], ["failed", 1]);
+});
+
+Deno.test("failures are withdrawn if maintenance ended while the daemon was stopped", () => {
+  const { executor } = restartedInMaintenance(ExecutorRig.busy(A)).end(ERROR);
+  const rig = new ExecutorRig([A], executor.saved());
+  rig.executor.pauseMonitors(none);
+  rig.tick(5000).end(OK);
+  assertEquals([rig.state("a"), rig.of("a").failcount], ["started", 0]);
+});
+
+Deno.test("a failed stop, role change or lasting on_fail outlasts maintenance", () => {
+  const blocking = dummyResource("a", { onFail: { start: "block" } });
+  for (const action of ["start", "stop", "promote", "demote"] as const) {
+    const rig = action === "start" ? ExecutorRig.idle(blocking) : ExecutorRig.busy(A);
+    rig.order("a", action);
+    rig.executor.pauseMonitors(all);
+    const { state, failures } = rig.end(ERROR).of("a");
+    assertEquals(failures.length, 1);
+    rig.executor.pauseMonitors(none);
+    assertEquals([rig.state("a"), rig.of("a").failures], [state, failures], action);
+  }
+});

@@ -61,6 +61,7 @@ const REPORT: Readonly<Record<keyof ResourceReport, "plan" | "progress" | "displ
   checkFault: "plan",
   outdoes: "plan",
   lockedOut: "plan",
+  provisional: "plan",
   promotionBackoff: "plan",
   retry: "plan",
   manualControl: "plan",
