@@ -52,6 +52,20 @@ Deno.test("the probe reads a dump's position, also of a stopped or restarted Red
     await demote();
     const { isRestored, saved } = await facts();
     assertEquals([isRestored, saved], [true, position]);
+
+    const probe = new RedisProbe({ primary: () => undefined, warn: console.log });
+    using session = await Deno.connect({ transport: "unix", path: `${rundir}/redis.sock` });
+    for (const limit of [1, 100]) {
+      await session.write(
+        new TextEncoder().encode(`AUTH "a b"\r\nCONFIG SET maxclients ${limit}\r\n`),
+      );
+      await eventually(async () => {
+        const { facts } = await probe.sample(params);
+        return limit === 1 ? facts.isFull === true : facts.isPrimary === false;
+      });
+      assertEquals(probe.rejections > 0, limit > 1, "the next answer counts the refusals");
+    }
+
     if (Deno.uid() !== 0) return;
     await Deno.chown(`${rundir}/redis.sock`, 65534, null);
     assertMatch(

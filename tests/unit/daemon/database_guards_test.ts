@@ -73,7 +73,18 @@ async function runRedis(
   facts: RedisReport,
   operation: Partial<ResourceAgentOperation>,
   statuses = [0],
+  later: (readonly [facts: RedisReport, rejections: number])[] = [],
 ) {
+  let hasRun = false;
+  const probe = {
+    sample() {
+      if (hasRun && later.length > 0) [facts, this.rejections] = later.shift()!;
+      return Promise.resolve({ facts, pause: Infinity });
+    },
+    noteStart: () => ({}),
+    hasIgnoredDump: false,
+    rejections: 5,
+  };
   const warnings: string[] = [];
   const redis = new LocalRedis("db" as ResourceId, {
     config: () => pair.config,
@@ -83,18 +94,16 @@ async function runRedis(
     params: () => ({}),
     onChange: () => {},
     warn: (text) => warnings.push(text.split(":")[0]!),
-  }, {
-    sample: () => Promise.resolve({ facts, pause: Infinity }),
-    noteStart: () => ({}),
-    hasIgnoredDump: false,
-  });
+  }, probe);
   await redis.watch.refresh();
+  hasRun = true;
   const outcome = await redis.around(
     operation as ResourceAgentOperation,
     () => Promise.resolve(exited(statuses.shift()!)),
   );
+  const isFull = await redis.isFull();
   redis.watch.close();
-  return { outcome, warnings };
+  return { outcome, warnings, isFull };
 }
 
 Deno.test("a Redis demotion awaits the replicas, except after a lost lease", async () => {
@@ -115,5 +124,22 @@ Deno.test("a failed Redis monitor is repeated once, and only if the server answe
   ) {
     const { outcome } = await runRedis(pair, { isPrimary }, { action: "monitor" }, [1, second]);
     assertEquals(outcome, exited(expected));
+  }
+});
+
+Deno.test("a Redis that was full during a failed monitor is excused, unless it has died", async () => {
+  const pair = new Pair(REDIS);
+  const [full, answers, dead] = [{ isFull: true }, { isPrimary: true }, {}];
+  for (
+    const [samples, expected] of [
+      [[[full, 5], [full, 5]], true],
+      [[[full, 5], [answers, 7]], true],
+      [[[answers, 6], [answers, 7]], true],
+      [[[answers, 5], [answers, 5]], false],
+      [[[answers, 6], [dead, 6]], false],
+    ] as const
+  ) {
+    const { isFull } = await runRedis(pair, answers, { action: "monitor" }, [1, 1], [...samples]);
+    assertEquals(isFull, expected, JSON.stringify(samples));
   }
 });

@@ -17,11 +17,13 @@ import { RedisProbe } from "./redis_probe.ts";
 export class LocalRedis implements LocalDatabase {
   readonly watch: DatabaseWatch;
   readonly #lostWrites: LostWrites;
+  #rejectionsBeforeMonitor = 0;
 
   constructor(
     private readonly id: ResourceId,
     private readonly host: LocalHost,
-    private readonly probe: Probe & Pick<RedisProbe, "hasIgnoredDump"> = new RedisProbe(host),
+    private readonly probe: Probe & Pick<RedisProbe, "hasIgnoredDump" | "rejections"> =
+      new RedisProbe(host),
   ) {
     this.watch = new DatabaseWatch(probe, host);
     this.#lostWrites = new LostWrites(id, () => keepRedisFiles(host.params()), host.warn);
@@ -39,6 +41,7 @@ export class LocalRedis implements LocalDatabase {
     if (action === "demote" && !isLocal && watch.facts.isPrimary) {
       await awaitReplicas(this.id, await watch.refresh(), this.host);
     }
+    if (action === "monitor") this.#rejectionsBeforeMonitor = this.probe.rejections;
     const outcome = await watch.during(action, run);
     const hasFailed = outcome.kind === "exited" && outcome.status === OCF.error;
     if (action === "monitor" && !hasFailed) return outcome;
@@ -51,7 +54,10 @@ export class LocalRedis implements LocalDatabase {
   }
 
   async isFull(): Promise<boolean> {
-    return (await this.watch.refresh()).isFull === true;
+    const { isFull, isPrimary } = await this.watch.refresh();
+    // A slot may have become free since the agent was refused. Only the counter still shows that.
+    const hasRejected = this.probe.rejections > this.#rejectionsBeforeMonitor;
+    return isFull === true || (isPrimary !== undefined && hasRejected);
   }
 
   async #keepFiles(): Promise<string | null> {

@@ -18,6 +18,8 @@ export interface RedisInfo {
   /** A replica that loads a dump has already dropped its data. */
   readonly isLoading: boolean;
   readonly savedAt: number | undefined;
+  /** The connections that the server has refused because of `maxclients`. */
+  readonly rejections: number;
   /** The append-only file. After a resynchronization, it has the old data until it is rewritten. */
   readonly log:
     | { readonly state: "off" | "rewriting" }
@@ -51,6 +53,7 @@ export function parseInfo(answer: string): RedisInfo | null {
       next === (position > 0 ? position + 1 : undefined),
     isLoading: text("loading") === "1",
     savedAt: number("rdb_last_save_time"),
+    rejections: number("rejected_connections") ?? 0,
     log: text("aof_enabled") === "1" ? log : { state: "off" },
   };
 }
@@ -76,7 +79,8 @@ export async function requestInfo(
   const path = `${runDirectoryOf(params)}/${params["socket_name"] || "redis.sock"}`;
   const connection = await connect(path, uid);
   const login = password ? `AUTH ${JSON.stringify(password)}\r\n` : "";
-  const request = `${login}INFO server\r\nINFO persistence\r\nINFO replication\r\nQUIT\r\n`;
+  const request =
+    `${login}INFO server\r\nINFO persistence\r\nINFO stats\r\nINFO replication\r\nQUIT\r\n`;
   // A full server closes the connection at once, and its answer says so.
   await connection.write(new TextEncoder().encode(request)).catch(() => {});
   let answer = "";

@@ -21,6 +21,8 @@ import { parseStamp } from "./redis_stamp.ts";
 const INTERVAL: Millis = 1000;
 
 export class RedisProbe implements Probe {
+  /** `RedisInfo.rejections` of the last answer. */
+  rejections = 0;
   readonly #positions = new RedisPositions();
   readonly #copies = new RedisCopies();
   #config: RedisConfig | undefined;
@@ -57,6 +59,7 @@ export class RedisProbe implements Probe {
     const isSettled = info !== null && config.value.isAppendOnly === (info.log.state !== "off");
     this.#config = isSettled ? config.value : undefined;
     if (info !== null) {
+      this.rejections = info.rejections;
       return { facts: await this.#withServer(params, config.value, info), pause: INTERVAL };
     }
     this.#version = undefined;
