@@ -101,7 +101,7 @@ async function runRedis(
     operation as ResourceAgentOperation,
     () => Promise.resolve(exited(statuses.shift()!)),
   );
-  const isFull = await redis.isFull();
+  const isFull = operation.action === "monitor" && await redis.isFull();
   redis.watch.close();
   return { outcome, warnings, isFull };
 }
@@ -131,15 +131,15 @@ Deno.test("a Redis that was full during a failed monitor is excused, unless it h
   const pair = new Pair(REDIS);
   const [full, answers, dead] = [{ isFull: true }, { isPrimary: true }, {}];
   for (
-    const [samples, expected] of [
-      [[[full, 5], [full, 5]], true],
-      [[[full, 5], [answers, 7]], true],
-      [[[answers, 6], [answers, 7]], true],
-      [[[answers, 5], [answers, 5]], false],
-      [[[answers, 6], [dead, 6]], false],
+    const [samples, ...expected] of [
+      [[[full, 5], [full, 5]], true, []],
+      [[[full, 5], [answers, 7]], true, ["Database full"]],
+      [[[answers, 6], [answers, 7]], true, ["Database full"]],
+      [[[answers, 5], [answers, 5]], false, []],
+      [[[answers, 6], [dead, 6]], false, []],
     ] as const
   ) {
-    const { isFull } = await runRedis(pair, answers, { action: "monitor" }, [1, 1], [...samples]);
-    assertEquals(isFull, expected, JSON.stringify(samples));
+    const result = await runRedis(pair, answers, { action: "monitor" }, [1, 1], [...samples]);
+    assertEquals<unknown>([result.isFull, result.warnings], expected, JSON.stringify(samples));
   }
 });

@@ -55,9 +55,15 @@ export class LocalRedis implements LocalDatabase {
 
   async isFull(): Promise<boolean> {
     const { isFull, isPrimary } = await this.watch.refresh();
+    if (isFull) return true;
     // A slot may have become free since the agent was refused. Only the counter still shows that.
     const hasRejected = this.probe.rejections > this.#rejectionsBeforeMonitor;
-    return isFull === true || (isPrimary !== undefined && hasRejected);
+    if (isPrimary === undefined || !hasRejected) return false;
+    this.host.warn(
+      `Database full: ${this.id} answers, but refused connections during a monitor, ` +
+        "so hb ignores that monitor's failure. Check maxclients",
+    );
+    return true;
   }
 
   async #keepFiles(): Promise<string | null> {

@@ -18,7 +18,7 @@ export interface RedisInfo {
   /** A replica that loads a dump has already dropped its data. */
   readonly isLoading: boolean;
   readonly savedAt: number | undefined;
-  /** The connections that the server has refused because of `maxclients`. */
+  /** The connections that the server has refused because of `maxclients` or protected mode. */
   readonly rejections: number;
   /** The append-only file. After a resynchronization, it has the old data until it is rewritten. */
   readonly log:
