@@ -1,7 +1,7 @@
 /** Finds the network interface of a UDP link, and decides if it can carry heartbeats. */
 import { parseIpv4, parseIpv6 } from "../../base/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
-import { formatIpv6 } from "../../host/net/ip.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import {
   linkInterfaceOnNode,
   LOOPBACK_INTERFACE,
@@ -55,8 +55,6 @@ export function whyNotOwn(own: string | undefined, at: NetworkInterface): string
 }
 
 function hasAddress(at: NetworkInterface, text: string): boolean {
-  const [ipv4, ipv6] = [parseIpv4(text), parseIpv6(text)];
-  if (ipv4 !== null) return at.addresses.some(({ address }) => address === ipv4);
-  return ipv6 === null ||
-    at.ipv6Addresses.some(({ address }) => formatIpv6(address) === formatIpv6(ipv6));
+  const address = parseIpv4(text) ?? parseIpv6(text);
+  return address === null || matchingInterfaceAddresses(at, address).length > 0;
 }

@@ -6,10 +6,10 @@ import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import { asPingNodeName, type NodeName, type ResourceConfig } from "../../model/mod.ts";
 import { VIRTUAL_IP_PING_INTERVAL } from "../../engine/node/mod.ts";
 import { type NetworkInterfaces, readNetworkInterfaces } from "../../host/net/interfaces.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import {
   findVipInterface,
   formatVipAddress,
-  matchingInterfaceAddresses,
   readVipParams,
   type VipParams,
 } from "../vip/params.ts";

@@ -15,6 +15,7 @@ import {
   removeAddressFromInterface,
 } from "../../host/net/interfaces.ts";
 import { formatIpv4 } from "../../host/net/ip.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import type { FfiByteBuffer, SystemError } from "../../host/system/libc.ts";
 import { buildArpProbe, buildGratuitousArpFrames, ETH_P_ARP } from "./arp.ts";
 import {
@@ -28,12 +29,7 @@ import {
   probeForDuplicateAddress,
   sendEthernetFrames,
 } from "./packet_socket.ts";
-import {
-  buildVipInterfaceAddress,
-  formatVipAddress,
-  matchingInterfaceAddresses,
-  type VipParams,
-} from "./params.ts";
+import { buildVipInterfaceAddress, formatVipAddress, type VipParams } from "./params.ts";
 
 export interface VipOnInterface {
   /** The address as text, such as `10.0.0.5`. */

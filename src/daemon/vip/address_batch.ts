@@ -26,13 +26,9 @@ import {
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
 import { NLM_F_CREATE, NLM_F_EXCL, sendNetlinkChangesWithoutAck } from "../../host/net/netlink.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
-import {
-  buildVipInterfaceAddress,
-  findVipInterface,
-  matchingInterfaceAddresses,
-  type VipParams,
-} from "./params.ts";
+import { buildVipInterfaceAddress, findVipInterface, type VipParams } from "./params.ts";
 import type { MissingVipRestorer } from "./repairs.ts";
 import { removeVipRoutes } from "./vip_routes.ts";
 

@@ -26,10 +26,11 @@ import {
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import { interfaceProblem } from "../link/link_interface.ts";
 import { DefaultRouteMonitor } from "./default_routes.ts";
 import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
-import { matchingInterfaceAddresses, readVipParams, type VipParams } from "./params.ts";
+import { readVipParams, type VipParams } from "./params.ts";
 import type { MissingVipRestorer } from "./repairs.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 

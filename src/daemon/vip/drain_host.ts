@@ -23,17 +23,13 @@ import {
 import { countTranslatedConnections } from "../../host/net/conntrack.ts";
 import { readRuleSetGeneration, takeCounter } from "../../host/net/nftables.ts";
 import { formatIp } from "../../host/net/ip.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { setTimeout } from "../../host/system/timers.ts";
 import { counterName, type DrainRule, drainScript, TABLE } from "./drain_rules.ts";
-import {
-  findVipInterface,
-  matchingInterfaceAddresses,
-  sameFamily,
-  type VipParams,
-} from "./params.ts";
+import { findVipInterface, sameFamily, type VipParams } from "./params.ts";
 
 /** The kernel removes a parked address after this time, unless the daemon renews it. */
 const LIFETIME_SECONDS = 8;

@@ -25,7 +25,8 @@ import type {
   NetworkInterfaces,
 } from "../../host/net/interfaces.ts";
 import { isSameIpAddress } from "../../host/net/ip.ts";
-import { findVipInterface, matchingInterfaceAddresses, type VipParams } from "./params.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
+import { findVipInterface, type VipParams } from "./params.ts";
 import { haveSameNetworkPrefix, type IpAddress, parseIp } from "../../base/mod.ts";
 
 /**

@@ -8,8 +8,9 @@ import {
   removeAddressFromInterface,
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
-import { buildVipInterfaceAddress, matchingInterfaceAddresses, type VipParams } from "./params.ts";
+import { buildVipInterfaceAddress, type VipParams } from "./params.ts";
 
 /**
  * True if the host's address was added after the virtual IP. The virtual IP is then the primary

@@ -22,6 +22,7 @@ import type {
   NetworkInterfaces,
 } from "../../host/net/interfaces.ts";
 import { formatIp, isSameIpAddress } from "../../host/net/ip.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import type { FfiByteBuffer } from "../../host/system/libc.ts";
 
 export type VipParams = Ipv4Vip | Ipv6Vip;
@@ -200,24 +201,6 @@ function networkPrefix({ address: wanted }: VipParams, place: NetworkInterface):
     if (haveSameNetworkPrefix(wanted, address, prefix)) longest = prefix;
   }
   return longest < 0 ? null : longest;
-}
-
-/** The kernel's entries for an address, one for each prefix length. */
-export function matchingInterfaceAddresses(
-  place: NetworkInterface,
-  address: IpAddress,
-): readonly InterfaceAddress<IpAddress>[] {
-  if (typeof address !== "number") {
-    return place.ipv6Addresses.filter((each) => isSameIpAddress(each.address, address));
-  }
-  // An indexed loop is faster than `filter`, which matters because the total cost is quadratic in
-  // the number of virtual IPs.
-  const held: InterfaceAddress[] = [];
-  for (let at = 0, { addresses } = place; at < addresses.length; at++) {
-    const each = addresses[at];
-    if (each?.address === address) held.push(each);
-  }
-  return held;
 }
 
 export const sameFamily = (

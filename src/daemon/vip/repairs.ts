@@ -19,6 +19,7 @@ import {
   type NetworkInterfaces,
   readNetworkInterfaces,
 } from "../../host/net/interfaces.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import { createVipOnInterface, type VipOnInterface } from "./address.ts";
 import {
   INTERFACE_NOT_READY_TEXTS,
@@ -31,12 +32,7 @@ import {
   reAddVipAsSecondaryAddress,
   removeVipFromInterface,
 } from "./host_precedence.ts";
-import {
-  buildVipInterfaceAddress,
-  formatVipAddress,
-  matchingInterfaceAddresses,
-  type VipParams,
-} from "./params.ts";
+import { buildVipInterfaceAddress, formatVipAddress, type VipParams } from "./params.ts";
 
 /**
  * The callbacks that are needed to restore a removed virtual IP. Only the daemon provides them, so

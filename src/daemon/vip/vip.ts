@@ -32,6 +32,7 @@ import {
   readNetworkInterfaces,
 } from "../../host/net/interfaces.ts";
 import { setDefaultRouteSource } from "../../host/net/routes.ts";
+import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { isOutOfOsResourcesErrno, type SystemError } from "../../host/system/libc.ts";
 import type { DuplicateAddressProbeTiming } from "./packet_socket.ts";
@@ -45,7 +46,6 @@ import {
   explainMissingInterface,
   findVipInterface,
   formatVipAddress,
-  matchingInterfaceAddresses,
   readVipParams,
   type VipParams,
 } from "./params.ts";
