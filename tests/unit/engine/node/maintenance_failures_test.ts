@@ -118,8 +118,8 @@ for (const [title, { shape, id }] of Object.entries(CLUSTERS)) {
   });
 }
 
-Deno.test("a start that fails after maintenance began does not move the repaired service", () => {
-  const rig = Rig.settled({ nodes: 2, ...WEB });
+function failStartInMaintenance(defaults: string[]) {
+  const rig = Rig.settled({ nodes: 2, ...WEB, defaults: [...WEB.defaults!, ...defaults] });
   const host = rig.host(n1);
   const repair = sabotage(rig, n1, "start nginx", 1);
   host.duration = ({ action }) => action === "start" ? 3000 : 10;
@@ -127,11 +127,52 @@ Deno.test("a start that fails after maintenance began does not move the repaired
   rig.run(1000);
   maintain(rig, true, null);
   assert(failCount(rig) > 0);
-  repair();
-  host.running.add(asResourceId("nginx"));
+  rig.run(30_000);
   rig.steps.length = 0;
-  maintain(rig, false, null);
-  assertEquals([interruptions(rig), failCount(rig)], [[], 0]);
+  return { rig, repair };
+}
+
+for (const defaults of [[], ['failure_timeout = "20s"']]) {
+  const title = `a start that fails after maintenance began${defaults[0] ? ", and expires," : ""}`;
+
+  Deno.test(`${title} does not move the repaired service`, () => {
+    const { rig, repair } = failStartInMaintenance(defaults);
+    assertEquals(failCount(rig) === 0, defaults.length > 0);
+    repair();
+    rig.host(n1).running.add(asResourceId("nginx"));
+    maintain(rig, false, null);
+    assertEquals([interruptions(rig), failCount(rig)], [[], 0]);
+  });
+
+  Deno.test(`${title} fails over after one more attempt without a repair`, () => {
+    const { rig } = failStartInMaintenance(defaults);
+    maintain(rig, false, null);
+    assertEquals(interruptions(rig), ["stop nginx on n1", "stop vip on n1"]);
+    assertEquals([rig.runsOn(n1), rig.runsOn(n2).toSorted()], [[], ["nginx", "vip"]]);
+  });
+}
+
+Deno.test("a demotion that fails and expires during maintenance leaves one primary", () => {
+  const defaults = [...WEB.defaults!, 'failure_timeout = "20s"'];
+  const rig = Rig.settled({ nodes: 2, ...CLUSTERS["a primary"].shape, defaults });
+  for (const name of rig.names) score(rig, name);
+  rig.run(3000);
+  sabotage(rig, n1, "demote db", 1);
+  rig.host(n1).duration = ({ action }) => action === "demote" ? 3000 : 10;
+  rig.sendRequest(n2, { kind: "standby", node: n1, on: true });
+  rig.run(1000);
+  maintain(rig, true, null);
+  assert(failCount(rig) > 0);
+  rig.run(30_000);
+  assertEquals(failCount(rig), 0);
+  rig.sendRequest(n2, { kind: "maintenance", on: false, node: null });
+  const primaries = () => rig.names.filter((name) => rig.host(name).promoted.size > 0);
+  assertEquals(primaries(), [n1]);
+  for (let elapsed = 0; elapsed < 10_000; elapsed += 10) {
+    rig.run(10);
+    assert(primaries().length <= 1);
+  }
+  assertEquals(primaries(), [n2]);
 });
 
 Deno.test("a preferred node that is still broken after maintenance attracts nothing", () => {
