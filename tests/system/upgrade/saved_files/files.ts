@@ -1,0 +1,19 @@
+/** Copies saved files from a node of a lab. */
+import { sh } from "../../../../src/cli/setup/host.ts";
+
+/** The text of each file, by its relative path. */
+export type Files = Map<string, string>;
+
+interface Node {
+  shell(script: string): Promise<string>;
+}
+
+/** Reads all files under `root/path`, except the space that hb reserves for its next write. */
+export async function readFiles(node: Node, root: string, path: string = "."): Promise<Files> {
+  const names = await node.shell(sh`cd ${root} && find ${path} -type f ! -name '*.new' | sort`);
+  const files: Files = new Map();
+  for (const name of names.match(/.+/g) ?? []) {
+    files.set(name.replace(/^\.\//, ""), await node.shell(sh`cat ${root}/${name}`));
+  }
+  return files;
+}
