@@ -2,7 +2,6 @@ import { until } from "../../src/cli/demo/lab/until.ts";
 
 /** The timeout is long because the machine may be busy. Only a failing test waits for all of it. */
 const TIMEOUT = 30_000;
-const POLL_INTERVAL = 10;
 
 /**
  * Polls until the condition is true. The timeout error quotes `what`, which defaults to the
@@ -13,7 +12,7 @@ export async function eventually(
   what: string = String(condition),
   diagnose?: () => string | Promise<string>,
 ): Promise<void> {
-  await until(what, TIMEOUT, condition, diagnose, POLL_INTERVAL);
+  await until(what, TIMEOUT, condition, diagnose);
 }
 
 /** Polls a log or a command's output until it matches. */

@@ -166,7 +166,6 @@ export class BootedHost extends LabClusterNode {
         return state === "running" || state === "degraded";
       },
       () => state,
-      100,
     );
   }
 

@@ -7,11 +7,20 @@ export const labNow = (): number => performance.timeOrigin + performance.now();
 export const sleepMillis = (millis: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, millis));
 
+const [SHORTEST_PAUSE, LONGEST_PAUSE] = [10, 1000];
+
 /**
- * Calls `check` every `every` ms until it returns a value other than null or false, and returns
- * that value.
+ * Returns the pause after a check that took `cost` ms. A check may start a process, so a long wait
+ * checks for only a tenth of its time. A check of memory stays frequent, and a short wait short.
+ */
+export const pauseAfter = (cost: number, waited: number): number =>
+  Math.max(SHORTEST_PAUSE, Math.min(9 * cost, waited / 2, LONGEST_PAUSE));
+
+/**
+ * Calls `check` until it returns a value other than null or false, and returns that value.
  * @param what describes the awaited condition in the timeout error.
  * @param found returns diagnostic text for the timeout error.
+ * @param every a fixed pause in ms, for a wait that measures time or must see a brief state.
  * @throws {DemoLabError} after `bound` ms.
  */
 export async function until<Answer>(
@@ -19,10 +28,11 @@ export async function until<Answer>(
   bound: number,
   check: () => Promise<Answer | null | false> | Answer | null | false,
   found: () => Promise<string> | string = () => "",
-  every = 20,
+  every?: number,
 ): Promise<Answer> {
   const began = labNow();
   while (true) {
+    const asked = labNow();
     const answer = await check();
     if (answer !== null && answer !== false) return answer;
     if (labNow() - began > bound) {
@@ -30,6 +40,6 @@ export async function until<Answer>(
         `Timed out after ${bound} ms waiting until ${what}. ${await found()}`.trim(),
       );
     }
-    await sleepMillis(every);
+    await sleepMillis(every ?? pauseAfter(labNow() - asked, labNow() - began));
   }
 }
