@@ -1,45 +1,24 @@
 /**
- * Records which node has which IP address over time. It polls each node's kernel, so it does not
- * rely on hb.
+ * Records which node has which IP address over time, from the kernel's notifications and without hb.
+ * One socket receives those of all nodes, so their order is exact even on a busy machine.
  */
 import type { LabNode } from "../../../src/cli/demo/lab/lab_node.ts";
 import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
 import {
   HelperProcess,
-  printJsonLineForParent,
-  withRealTimePriority,
+  withInheritableRealTimePriority,
 } from "../../../src/cli/demo/lab/child_process.ts";
-import { labNow, sleepMillis } from "../../../src/cli/demo/lab/until.ts";
+import { labNow } from "../../../src/cli/demo/lab/until.ts";
 import type { DemoLab } from "../../../src/cli/demo/lab/lab.ts";
-import { scriptCommand } from "./script_command.ts";
 
-const INTERVAL = 10;
+const SCRIPT = Deno.readTextFileSync(new URL("address_events.sh", import.meta.url));
+const EVENT = /^\[(\S+)\] \[nsid (\d+)\] ?(Deleted )?(\d+): (\S+) +inet ([\d.]+)(\S*)/;
 
-/**
- * A change of a node's IP addresses. It happened between two polls, at the times `previousPollAt` and
- * `at`.
- */
-interface Addresses {
+/** A node has gained or lost an address. */
+interface Change {
   readonly at: number;
-  readonly previousPollAt: number;
-  readonly addresses: readonly string[];
-}
-
-/** The helper process that reports a node's addresses whenever they change. */
-async function reportAddressChanges(): Promise<void> {
-  let before = "none yet";
-  let previousPollAt = labNow();
-  while (true) {
-    const pollAt = labNow();
-    const addresses = Deno.networkInterfaces()
-      .filter(({ family, name }) => family === "IPv4" && name !== "lo")
-      .map(({ address }) => address);
-    const now = addresses.join(" ");
-    if (now !== before) printJsonLineForParent({ addresses, previousPollAt });
-    before = now;
-    previousPollAt = pollAt;
-    await sleepMillis(INTERVAL);
-  }
+  readonly node: string;
+  readonly has: boolean;
 }
 
 /** A period in which several nodes had the same address. */
@@ -54,56 +33,36 @@ interface MonitoredNode extends Partial<Pick<LabNode, "powerLosses">> {
   readonly space: LinuxNamespaceSet;
 }
 
-/** Monitors the IP addresses of all nodes of a lab. */
+/** Monitors the IPv4 addresses of all nodes of a lab, except those on loopback. */
 export class AddressMonitor {
-  readonly #parts: ReadonlyMap<string, HelperProcess<Addresses>>;
+  readonly #helper: HelperProcess<string>;
 
   constructor(private readonly nodes: readonly MonitoredNode[]) {
-    this.#parts = new Map(
-      nodes.map(({ name, space }) => [
-        name,
-        new HelperProcess<Addresses>(
-          space.enter(withRealTimePriority(scriptCommand(import.meta.url))),
-        ),
-      ]),
-    );
-  }
-
-  get pids(): readonly number[] {
-    return [...this.#parts.values()].map(({ pid }) => pid);
+    this.#helper = new HelperProcess(nodes[0]!.space.enter([
+      ...["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child"],
+      ...withInheritableRealTimePriority(["sh", "-c", SCRIPT, "sh"]),
+      ...nodes.map(({ space }) => `${space.pid}`),
+    ]));
   }
 
   /** Returns the nodes that currently have `address`. */
   nodesWith(address: string): readonly string[] {
-    return [...this.#parts]
-      .filter(([, { messages }]) => messages.at(-1)?.addresses.includes(address))
-      .map(([name]) => name);
+    const changes = this.#changesOf(address);
+    return this.nodes.map(({ name }) => name)
+      .filter((name) => changes.findLast(({ node }) => node === name)?.has);
   }
 
-  /**
-   * Returns the periods in which more than one node had `address`. Polling can miss a very short
-   * overlap. The last period may still be in progress.
-   */
+  /** Returns the periods in which several nodes had `address`. The last may not have ended. */
   overlaps(address: string): readonly AddressOverlap[] {
+    if (this.#helper.messages.length === 0) throw new Error("The address monitor has not started");
+    const changes = this.#changesOf(address).toSorted((one, other) => one.at - other.at);
     const now = labNow();
-    const changes = [...this.#parts].flatMap(([node, { messages }]) =>
-      messages.map(({ at, previousPollAt, addresses }, index) => {
-        const has = addresses.includes(address);
-        // If the address has disappeared, date its removal to the last poll that still saw it. An
-        // address that only one poll saw thus counts as present for zero time.
-        const seenUntil = Math.max(
-          this.#lastAlive(node, previousPollAt),
-          messages[index - 1]?.at ?? 0,
-        );
-        return { at: has ? at : seenUntil, node, has };
-      })
-    ).sort((one, other) => one.at - other.at);
     const activeNodes = new Set<string>();
     const overlaps: AddressOverlap[] = [];
     changes.forEach(({ at, node, has }, index) => {
       if (has) activeNodes.add(node);
       else activeNodes.delete(node);
-      const to = changes[index + 1]?.at ?? now;
+      const to = changes[index + 1]?.at ?? Math.max(now, at + 1);
       if (activeNodes.size > 1 && to > at) {
         overlaps.push({ from: at, to, nodes: [...activeNodes].sort() });
       }
@@ -111,22 +70,36 @@ export class AddressMonitor {
     return overlaps;
   }
 
-  /** A power loss ends a node's addresses, however long the lab then takes to remove them. */
-  #lastAlive(node: string, at: number): number {
-    const losses = this.nodes.find(({ name }) => name === node)?.powerLosses;
-    return losses?.find(({ from, to }) => from <= at && at <= to)?.from ?? at;
+  #changesOf(address: string): readonly Change[] {
+    // A node can have the address on several interfaces, or with several prefixes.
+    const copies = this.nodes.map(() => new Set<string>());
+    return this.#helper.messages.flatMap((line) => {
+      const match = EVENT.exec(line);
+      if (match === null) throw new Error(`Cannot read the output of ip monitor: ${line}`);
+      const [, time, id, isDeleted, index, device, found, prefix] = match;
+      if (found !== address || device === "lo") return [];
+      const [node, own] = [this.nodes[Number(id)]!, copies[Number(id)]!];
+      const had = own.size > 0;
+      own[isDeleted ? "delete" : "add"](`${index}${prefix}`);
+      if (had === own.size > 0) return [];
+      const at = millisOf(time!);
+      return { at: had ? lastAlive(node, at) : at, node: node.name, has: !had };
+    });
   }
 
-  async end(): Promise<void> {
-    await Promise.all([...this.#parts.values()].map((part) => part.end()));
+  end(): Promise<void> {
+    return this.#helper.end();
   }
 }
+
+/** `Date` would drop the microseconds. */
+const millisOf = (time: string): number =>
+  Date.parse(`${time.slice(0, 19)}Z`) + 1000 * Number(time.slice(19));
+
+/** A power loss ends a node's addresses, however long the lab then takes to remove them. */
+const lastAlive = ({ powerLosses }: MonitoredNode, at: number): number =>
+  powerLosses?.find(({ from, to }) => from <= at && at <= to)?.from ?? at;
 
 /** Records the addresses in each node's kernel until the lab is closed. */
-export function monitorAddresses(lab: DemoLab): AddressMonitor {
-  const addressMonitor = lab.attach(new AddressMonitor(lab.nodes));
-  for (const { spared } of lab.nodes) addressMonitor.pids.forEach((pid) => spared.add(pid));
-  return addressMonitor;
-}
-
-if (import.meta.main) await reportAddressChanges();
+export const monitorAddresses = (lab: DemoLab): AddressMonitor =>
+  lab.attach(new AddressMonitor(lab.nodes));

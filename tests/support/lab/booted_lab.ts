@@ -46,9 +46,9 @@ export class BootedLab {
     return this.site.shared;
   }
 
-  /** Starts a client that polls `address` every 10 ms until the lab is closed. */
-  probe(address: string): LabHttpPoller {
-    const probe = new LabHttpPoller(this.client, this.hb, address);
+  /** Starts a client that polls `address`, by default every 10 ms, until the lab is closed. */
+  probe(address: string, interval?: number): LabHttpPoller {
+    const probe = new LabHttpPoller(this.client, this.hb, address, 80, interval);
     this.#parts.push(probe);
     return probe;
   }

@@ -9,7 +9,13 @@ import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts"
 import { labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "../../../tools/executable.ts";
 import { ROOT } from "../../../tools/checkout.ts";
-import { awaitAllReportActive, GROUP_NAME, scenario, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import {
+  awaitAllReportActive,
+  GROUP_NAME,
+  RELAXED,
+  scenario,
+  SERVICE_ADDRESS,
+} from "../e2e/scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const SYSROOT = "/usr/aarch64-linux-gnu";
@@ -60,7 +66,7 @@ scenario(
         prefer: ["n1"],
       }],
     }));
-    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), monitorAddresses(lab)];
     const serves = (name: string, since = labNow()) =>
       until(`${name} serves`, SLOWLY, () => probe.firstFrom(name, since), () => arm.diagnostics());
     for (const node of lab.nodes) node.start({ DENO_NO_UPDATE_CHECK: "1" });

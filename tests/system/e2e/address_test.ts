@@ -134,6 +134,7 @@ for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
     {
       networks: links.length,
       cluster: { links },
+      measuresGaps: true,
     },
     async ({ n1, n2, probe }) => {
       const off = labNow();
@@ -158,7 +159,7 @@ const BOTH = { networks: 2, cluster: { links: ["ucast", "ucast"] as const } };
 
 scenarioServedByN1(
   "a virtual IP moves if its interface loses the carrier, although a second link still works",
-  BOTH,
+  { ...BOTH, measuresGaps: true },
   async (stage) => {
     const { n1, probe, addressMonitor } = stage;
     const pulled = labNow();

@@ -16,7 +16,7 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { watchService } from "./continuity.ts";
-import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, RELAXED, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const WAITS = 1000;
@@ -40,7 +40,7 @@ class Service {
   }
 
   static async up(lab: DemoLab): Promise<Service> {
-    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), monitorAddresses(lab)];
     const both = [lab.node(1), lab.node(2)];
     both.forEach((node) => node.start());
     await Promise.all(both.map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));

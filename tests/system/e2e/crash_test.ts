@@ -17,7 +17,7 @@ import {
 
 scenarioServedByN1(
   "the standby takes over after deadtime if the active node crashes",
-  {},
+  { measuresGaps: true },
   async (stage) => {
     const { lab, n1, n2, probe, addressMonitor } = stage;
     await pinClientArpCache(lab);

@@ -9,6 +9,7 @@ import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  RELAXED,
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
@@ -18,7 +19,7 @@ scenario(
   "hb resource commands can add a service with a virtual IP to an empty cluster and remove it again",
   { cluster: { groups: [], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
-    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), monitorAddresses(lab)];
     const hb = async (command: string): Promise<void> => {
       const { code, output } = await lab.node(2).hb(...command.split(" "));
       assertEquals(code, 0, `hb ${command}: ${output}`);

@@ -8,7 +8,13 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { type DemoLab, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { watchService } from "./continuity.ts";
-import { awaitSoleActiveNode, EVENTUAL_TIMEOUT_MS, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import {
+  awaitSoleActiveNode,
+  EVENTUAL_TIMEOUT_MS,
+  RELAXED,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 /**
@@ -78,7 +84,7 @@ scenario(
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
     await convertPair(lab);
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
     const addressMonitor = monitorAddresses(lab);
     for (const node of lab.nodes) {
       await node.shell(`/etc/init.d/${lab.service} start`);
@@ -115,7 +121,7 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   await convertPair(lab, "maintenance_mode = true\n");
   const n1 = lab.node(1);
   const addressMonitor = monitorAddresses(lab);
-  const probe = lab.probe(SERVICE_ADDRESS);
+  const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
   for (const node of lab.nodes) {
     await node.shell(`/etc/init.d/${lab.service} start`);
     await node.shell(`keepalived --use-file=${node.directory}/keepalived.conf`);

@@ -12,6 +12,7 @@ import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  RELAXED,
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
@@ -83,7 +84,7 @@ for (const medium of [...NETWORKS, LINE]) {
       const modem = await SerialCable.connect(38400);
       try {
         await start(lab, [medium], modem);
-        const [n1, probe] = [lab.node(1), lab.probe(SERVICE_ADDRESS)];
+        const [n1, probe] = [lab.node(1), lab.probe(SERVICE_ADDRESS, RELAXED)];
         await until("the client is served", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
         const crashed = labNow();
         await n1.crash();
@@ -111,7 +112,7 @@ scenario("if all links but one fail, both nodes stay online and a resource can s
   try {
     await start(lab, media, modem);
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), monitorAddresses(lab)];
     await until("the client is served", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
     const linksUp = async () =>

@@ -9,7 +9,7 @@ const OUTAGE = 700;
 
 scenarioServedByN1(
   "the downtime measurement counts a paused service, but not a paused test client",
-  PATIENT,
+  { ...PATIENT, measuresGaps: true },
   async ({
     lab,
     n1,

@@ -23,6 +23,7 @@ import {
   eventKindsOf,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  RELAXED,
   scenario,
   SERVICE_ADDRESS,
 } from "./scenario.ts";
@@ -62,7 +63,7 @@ scenario(
   },
   async (lab) => {
     await buildRoutedNetwork(lab);
-    const probe = lab.probe(ROUTED_ADDRESS);
+    const probe = lab.probe(ROUTED_ADDRESS, RELAXED);
     const [n1, n2] = await startPair(lab, probe);
     assertNotMatch(await nagios(n2), /Link down/);
 
@@ -83,7 +84,7 @@ scenario(
   { ...ROUTED_LAB, needs: { ...NGINX, bird: "bird2" } },
   async (lab) => {
     await buildRoutedNetwork(lab, { routerHasBfd: false });
-    const probe = lab.probe(ROUTED_ADDRESS);
+    const probe = lab.probe(ROUTED_ADDRESS, RELAXED);
     const [n1, n2] = await startPair(lab, probe);
     assertNotMatch(await n1.shell("birdc show bfd sessions"), /\bUp\b/);
     // The kernel of a powered-off host would not close the BGP connection.
@@ -114,7 +115,7 @@ scenario(
     }));
     await route(1);
     const addressMonitor = monitorAddresses(lab);
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
     const [n1, n2] = await startPair(lab, probe);
     await route(0);
     await n1.vethLinks[1]?.unplug();
@@ -144,7 +145,7 @@ scenario(
     await Deno.writeTextFile(path, replaceEach(config, { "192.168.1.": "10.77.0." }));
     await balancer.shell(`haproxy -D -n 100 -f ${path} >/dev/null 2>&1`);
     await configureExample(lab, "load-balancer", LAB_ADDRESSES);
-    const probe = lab.probe("10.77.0.3");
+    const probe = lab.probe("10.77.0.3", RELAXED);
     const [n1, n2] = await startPair(lab, probe);
     assertEquals((await n1.hb("move", GROUP_NAME, "n2")).code, 0);
     await servedBy(probe, n2);
@@ -187,7 +188,7 @@ scenario(
       "/usr/local/sbin/claim-address": claim!,
       'monitor = "5s"': 'monitor = "500ms"',
     });
-    const probe = lab.probe(FLOATING);
+    const probe = lab.probe(FLOATING, RELAXED);
     const [n1, n2] = await startPair(lab, probe);
     const warnsOf = (node: LabNode) => {
       const warns = async () => new RegExp(`${node.name}.*503 Service Unav`).test(await nagios(n2));

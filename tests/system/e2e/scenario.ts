@@ -29,6 +29,9 @@ export const HB: HbExecutableArgv = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] :
 export const SERVICE_ADDRESS = "10.77.0.200";
 export const GROUP_NAME = "web";
 
+/** The interval of a client that measures no gap. The default is ten times as expensive. */
+export const RELAXED = 100;
+
 /** The default deadtime of the lab's clusters, in milliseconds. */
 export const DEADTIME = 1000;
 /**
@@ -68,6 +71,8 @@ export interface ScenarioOptions {
   readonly rootOnly?: true;
   /** Overrides for the lab's default cluster.toml. */
   readonly cluster?: Partial<LabClusterOptions>;
+  /** Gives the client the resolution that `longestGap` requires. */
+  readonly measuresGaps?: true;
   /** Runs before any daemon starts. */
   readonly prepare?: (lab: DemoLab) => void;
 }
@@ -137,7 +142,7 @@ export function scenarioServedByN1(
   play: (stage: ServingCluster) => Promise<void>,
 ): void {
   scenario(name, wanted, async (lab) => {
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, wanted.measuresGaps ? undefined : RELAXED);
     const addressMonitor = monitorAddresses(lab);
     lab.nodes.forEach((node) => node.start());
     await until(

@@ -40,6 +40,7 @@ scenarioServedByN1("a killed nginx is restarted on the same node", {
 });
 
 scenarioServedByN1("with migration_threshold = 1, nginx moves after its first failure", {
+  measuresGaps: true,
   needs: NGINX,
   cluster: { ...LONG_TIMERS, defaults: `${MONITOR_SETTING}\nmigration_threshold = 1` },
 }, async (stage) => {

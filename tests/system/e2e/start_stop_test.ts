@@ -10,6 +10,7 @@ import {
   GROUP_NAME,
   LONG_TIMERS,
   PATIENT,
+  RELAXED,
   scenario,
   scenarioServedByN1,
   SERVICE_ADDRESS,
@@ -22,7 +23,7 @@ scenario(
   "if both nodes start together, the service starts on the preferred node without split brain",
   PATIENT,
   async (lab) => {
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
     const addressMonitor = monitorAddresses(lab);
     const began = labNow();
     lab.nodes.forEach((node) => node.start());
@@ -43,7 +44,7 @@ scenario(
   "if a node starts without its peer, it starts the service after initdead",
   {},
   async (lab) => {
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
     const began = labNow();
     lab.node(2).start();
     await until("an answer", EVENTUAL_TIMEOUT_MS, () => probe.last !== null);

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, ROOT } from "../../contracts/docs/markdown.ts";
-import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { replaceEach } from "../../support/lab/examples.ts";
 import { manualSetupSteps, withLabNamesAndAddresses } from "./readme_steps.ts";
@@ -67,7 +67,7 @@ bareHostScenario(
 
     await play(deploy);
     await awaitBothReportActive({ n1, n2 }, "n1");
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
     await until("n1 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     const processes = () => onBoth("systemctl show -p MainPID hb nginx");
     const before = await processes();

@@ -1,7 +1,7 @@
 /** Converts a Heartbeat cluster with nginx, and tunes its failover with crm's commands. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 
@@ -29,7 +29,7 @@ bareHostScenario(
     for (const path of ["/etc/hb/keys", "/etc/hb/cluster.toml"]) {
       await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
     }
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
     await Promise.all(lab.hosts.map((host) => host.shell("systemctl enable --now hb")));
     await until("n1 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
 

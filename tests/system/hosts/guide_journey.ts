@@ -4,7 +4,12 @@ import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { awaitServedBy, watchService } from "../e2e/continuity.ts";
-import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS, type ServingCluster } from "../e2e/scenario.ts";
+import {
+  EVENTUAL_TIMEOUT_MS,
+  RELAXED,
+  SERVICE_ADDRESS,
+  type ServingCluster,
+} from "../e2e/scenario.ts";
 import { type GuideReader, WEBHOOK_ADDRESS, WORKING_DIRECTORY } from "./guide_reader.ts";
 import { killNginx } from "./host_scenario.ts";
 import { enableSsh } from "./ssh_access.ts";
@@ -37,7 +42,7 @@ export async function prepareSite(lab: BootedLab, executable: string): Promise<S
   await admin.write("/run/webhook.pl", WEBHOOK);
   await admin.shell(`ln -s /usr/local/bin ${WORKING_DIRECTORY}/dist && systemctl stop firewalld &&
     systemd-run perl /run/webhook.pl ${WEBHOOK_ADDRESS} /run/alerts`);
-  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
+  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), lab.monitorAddresses()];
   return { n1, n2, n3, admin, executable, probe, addressMonitor };
 }
 

@@ -9,7 +9,14 @@ import {
   type LabHttpPoller,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import {
+  EVENTUAL_TIMEOUT_MS,
+  GROUP_NAME,
+  HB,
+  RELAXED,
+  type ScenarioOptions,
+  SERVICE_ADDRESS,
+} from "../e2e/scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { installCluster } from "./install_cluster.ts";
@@ -22,6 +29,8 @@ export interface BootedCluster {
   readonly addressMonitor: AddressMonitor;
 }
 
+type HostOptions = Partial<LabClusterOptions> & Pick<ScenarioOptions, "measuresGaps">;
+
 const problem = await bootProblem();
 
 /**
@@ -30,12 +39,13 @@ const problem = await bootProblem();
  */
 export function hostScenario(
   name: string,
-  cluster: Partial<LabClusterOptions>,
+  { measuresGaps, ...cluster }: HostOptions,
   play: (hosts: BootedCluster, context: Deno.TestContext) => Promise<void>,
 ): void {
   bareHostScenario(name, async (lab, context) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
+    const probe = lab.probe(SERVICE_ADDRESS, measuresGaps ? undefined : RELAXED);
+    const addressMonitor = lab.monitorAddresses();
     await setUpWebCluster([n1, n2], cluster);
     await until(
       "n1 serves",
@@ -56,7 +66,7 @@ type Leg = (hosts: BootedCluster) => Promise<void>;
  */
 export function hostJourney(
   name: string,
-  cluster: Partial<LabClusterOptions>,
+  cluster: HostOptions,
 ): (name: string, play: Leg) => void {
   const legs: (readonly [string, Leg])[] = [];
   hostScenario(name, cluster, async (hosts, context) => {

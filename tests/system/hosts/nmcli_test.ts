@@ -9,7 +9,7 @@ import {
   sleepMillis,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import {
@@ -36,7 +36,7 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>)
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await enableNetworkManager(lab.hosts);
   await moveClientBehindRouter(lab, SERVICE_ADDRESS);
-  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
+  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), lab.monitorAddresses()];
   await setUpWebCluster(lab.hosts, {
     keepalive: "250ms",
     deadtime: "2s",

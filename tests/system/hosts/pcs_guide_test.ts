@@ -3,7 +3,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { prepareHostsForPcs, runPcs } from "./pcs_hosts.ts";
 import { bareHostScenario } from "./host_scenario.ts";
@@ -12,7 +12,7 @@ bareHostScenario(
   "the pcs commands in Red Hat's guide set up a web cluster from scratch, and that cluster fails over",
   async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
+    const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), lab.monitorAddresses()];
     const serves = ({ name }: BootedHost): Promise<unknown> => {
       const since = labNow();
       return until(

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { labNetworkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
-import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { installCluster } from "./install_cluster.ts";
 import { awaitBothReportActive, bareHostScenario, serveHostName } from "./host_scenario.ts";
@@ -11,7 +11,7 @@ const script = (commands: string): string => `set -e; cd /root\n${commands}`;
 
 bareHostScenario("pcs commands build a web cluster that survives a power loss", async (lab) => {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS), lab.monitorAddresses()];
+  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), lab.monitorAddresses()];
   const serves = (host: BootedHost): Promise<unknown> => {
     const since = labNow();
     return until(

@@ -18,7 +18,11 @@ RemainAfterExit=yes
 ExecStop=systemctl --job-mode=ignore-dependencies stop nginx
 `;
 
-const leg = hostJourney("reboots and a power loss", { deadtime: "3s", initdead: "30s" });
+const leg = hostJourney("reboots and a power loss", {
+  deadtime: "3s",
+  initdead: "30s",
+  measuresGaps: true,
+});
 
 leg(
   "systemctl reboot hands the resources over first, and the host rejoins",

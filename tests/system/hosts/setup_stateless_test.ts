@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { expectExit } from "./expect_exit.ts";
 import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 import { enableSsh, labAddress } from "./ssh_access.ts";
@@ -59,7 +59,7 @@ bareHostScenario(
     await n3.shell("! systemctl is-enabled nginx && ! test -e /etc/systemd/system/nginx.service.d");
 
     console.log("the active node loses power");
-    const probe = lab.probe(SERVICE_ADDRESS);
+    const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
     await until("n1 serves", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n1");
     await n1.powerOff();
     await until(

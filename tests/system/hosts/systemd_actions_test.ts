@@ -18,7 +18,7 @@ import {
 
 hostScenario(
   "hb recovers a systemd service that is killed or masked, but does not treat systemctl daemon-reexec as a failure",
-  LONG_TIMERS,
+  { ...LONG_TIMERS, measuresGaps: true },
   async (hosts) => {
     const { n1, n2, probe, addressMonitor } = hosts;
     const assertUninterrupted = await watchService(n1, hosts);

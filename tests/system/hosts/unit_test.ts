@@ -16,7 +16,11 @@ import {
 /** A monitor interval so long that no test can depend on the next monitor. */
 const SELDOM = { defaults: 'monitor = "1h"' };
 
-const leg = hostJourney("exits of a systemd service", { ...SELDOM, ...LONG_TIMERS });
+const leg = hostJourney("exits of a systemd service", {
+  ...SELDOM,
+  ...LONG_TIMERS,
+  measuresGaps: true,
+});
 
 leg(
   "a killed systemd service is restarted, and systemctl restart does not count as a failure",

@@ -9,6 +9,7 @@ import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
+  RELAXED,
   SERVICE_ADDRESS,
 } from "../e2e/scenario.ts";
 import { setUpWebCluster } from "../hosts/host_scenario.ts";
@@ -134,7 +135,7 @@ export function fromRelease(
       await n1.shell("hb attribute n2 site north && hb standby n3");
       const admin = new Administrator(hosts);
       await admin.verify();
-      const probe = lab.probe(SERVICE_ADDRESS);
+      const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
       const assertUndisturbed = await watchService(n1, { probe, addressMonitor });
       const sequel = await play(admin, hosts);
       await assertUndisturbed();

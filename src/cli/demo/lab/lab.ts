@@ -82,9 +82,9 @@ export class DemoLab {
     }
   }
 
-  /** Starts a client that polls `address` every 10 ms until the lab is closed. */
-  probe(address: string): LabHttpPoller {
-    return this.attach(new LabHttpPoller(this.client, this.hb, address));
+  /** Starts a client that polls `address`, by default every 10 ms, until the lab is closed. */
+  probe(address: string, interval?: number): LabHttpPoller {
+    return this.attach(new LabHttpPoller(this.client, this.hb, address, 80, interval));
   }
 
   /**

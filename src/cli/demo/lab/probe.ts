@@ -1,4 +1,4 @@
-/** An HTTP client that polls an address every 10 ms, and records which node responded and when. */
+/** An HTTP client that polls an address, and records which node responded and when. */
 import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
   type HbExecutableArgv,
@@ -7,8 +7,10 @@ import {
   readChildProcessArguments,
   realTimeHelperCommandLine,
 } from "./child_process.ts";
+import { DemoLabError } from "./command.ts";
 import { labNow, sleepMillis } from "./until.ts";
 
+/** The default interval, and the resolution of a measured gap. It takes a tenth of a core. */
 const INTERVAL = 10;
 /** The timeout of one request. */
 const REQUEST_TIMEOUT = 250;
@@ -34,7 +36,7 @@ export interface HttpPollSample {
 
 /** The helper process that polls the address until it is killed. */
 export async function runHttpPollerProcess(): Promise<void> {
-  const [address = "", port = "80"] = readChildProcessArguments();
+  const [address = "", port = "80", interval = INTERVAL] = readChildProcessArguments();
   let next = labNow();
   let before = 0;
   const stalledFor = () => {
@@ -47,7 +49,7 @@ export async function runHttpPollerProcess(): Promise<void> {
       // A failed request needs no report, because it shows as a gap between responses.
       () => {},
     );
-    next += INTERVAL;
+    next += Number(interval);
     await sleepMillis(Math.max(0, next - labNow()));
     const all = stalledFor();
     if (all > before) [before, next] = [all, labNow()];
@@ -85,9 +87,15 @@ function quietly(close: () => void): void {
 export class LabHttpPoller {
   readonly #part: HelperProcess<HttpPollSample>;
 
-  constructor(client: LinuxNamespaceSet, hb: HbExecutableArgv, address: string, port = 80) {
+  constructor(
+    client: LinuxNamespaceSet,
+    hb: HbExecutableArgv,
+    address: string,
+    port = 80,
+    private readonly interval = INTERVAL,
+  ) {
     this.#part = new HelperProcess(
-      client.enter(realTimeHelperCommandLine(hb, "probe", [address, String(port)])),
+      client.enter(realTimeHelperCommandLine(hb, "probe", [address, `${port}`, `${interval}`])),
     );
   }
 
@@ -105,6 +113,7 @@ export class LabHttpPoller {
    * after the last response. Time in which the client itself was stalled does not count.
    */
   longestGap(since: number): number {
+    if (this.interval > INTERVAL) throw new DemoLabError("This client polls too rarely for a gap");
     const now = labNow();
     const { answers } = this;
     const from = answers.findIndex(({ at }) => at >= since);
