@@ -1,116 +1,42 @@
-/** Failures that hb finds during maintenance, in a cluster with `migration_threshold = 1`. */
+/** Failures that hb finds during maintenance. `maintenance_repairs_test.ts` has more combinations. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { asResourceId, type NodeName } from "../../../../src/model/mod.ts";
-import { nodes } from "../../../support/cluster_config.ts";
-import { exitOutcome } from "../../../sim/cluster/host.ts";
+import { asResourceId } from "../../../../src/model/mod.ts";
+import {
+  broken,
+  CLUSTERS,
+  failCount,
+  interruptions,
+  maintain,
+  n1,
+  n2,
+  restart,
+  sabotage,
+  score,
+} from "./maintenance_rig.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const [n1, n2] = nodes(2) as [NodeName, NodeName];
-
-const CLUSTERS = {
-  "a group": { shape: WEB, id: "nginx" },
-  "a primary": {
-    id: "db",
-    shape: {
-      alone: ["db", "vip"],
-      defaults: WEB.defaults!,
-      more: [
-        '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true',
-        '[[colocation]]\nresource = "vip"\nwith = "dbs"\nwith_role = "promoted"',
-        '[[order]]\nfirst = "dbs:promote"\nthen = "vip:start"',
-      ],
-    },
-  },
-};
-
-function score(rig: Rig, node: NodeName) {
-  const value = node === n1 ? "10" : "5";
-  rig.sendRequest(node, { kind: "attribute", node, name: "master-db", value, scope: "reboot" });
-}
-
-function restart(rig: Rig, name: NodeName) {
-  rig.kill(name);
-  rig.start(name);
-  rig.run(8000);
-}
-
-function maintain(rig: Rig, on: boolean, node: NodeName | null, via = n2) {
-  assertEquals(rig.sendRequest(via, { kind: "maintenance", on, node }), null);
-  rig.run(8000);
-}
-
-/** Makes an action fail, and returns the repair. */
-function sabotage(rig: Rig, name: NodeName, what: string, status: number) {
-  const host = rig.host(name);
-  const perform = host.perform.bind(host);
-  host.perform = (operation, ...more) =>
-    `${operation.action} ${operation.resource.id}` === what
-      ? exitOutcome(status)
-      : perform(operation, ...more);
-  return () => void (host.perform = perform);
-}
-
-const snapshotOf = (rig: Rig) => rig.daemons.get(n2)!.node.snapshot(rig.now);
-
-const failCount = (rig: Rig) =>
-  snapshotOf(rig).units.flatMap(({ resources }) => resources).flatMap(({ on }) => on)
-    .reduce((sum, { failcount }) => sum + failcount, 0);
-
-const interruptions = (rig: Rig) =>
-  rig.steps.flatMap(({ name, effects }) =>
-    effects.flatMap((effect) =>
-      effect.kind === "runAgent" && ["stop", "demote"].includes(effect.operation.action)
-        ? `${effect.operation.action} ${effect.operation.resource.id} on ${name}`
-        : []
-    )
-  );
-
-for (const [title, { shape, id }] of Object.entries(CLUSTERS)) {
-  const broken = (scope: NodeName | null, status: number, where = n1) => {
-    const rig = Rig.settled({ nodes: 2, ...shape });
-    for (const name of rig.names) score(rig, name);
-    rig.run(3000);
-    assert(rig.runsOn(n1).includes("vip"));
-    rig.steps.length = 0;
-    maintain(rig, true, scope);
-    const repair = sabotage(rig, where, `probe ${id}`, status);
-    restart(rig, where);
-    assert(failCount(rig) > 0, "the status shows the failure");
-    return { rig, repair };
-  };
-
+for (const [title, cluster] of Object.entries(CLUSTERS)) {
   Deno.test(`${title} that was repaired during maintenance stays on its node`, () => {
-    for (const scope of [null, n1]) {
-      // A generic error, missing software, and a configuration error.
-      for (const status of [1, 5, 6]) {
-        // Restarts change the DC, and test the saved state.
-        for (const restarted of [[], [n1], [n2]]) {
-          for (const via of [n1, n2]) {
-            const { rig, repair } = broken(scope, status);
-            repair();
-            for (const name of restarted) restart(rig, name);
-            maintain(rig, false, scope, via);
-            const label = JSON.stringify({ scope, status, restarted, via });
-            assertEquals([interruptions(rig), failCount(rig)], [[], 0], label);
-          }
-        }
-      }
-    }
+    const { rig, repair } = broken(cluster, null, 1);
+    repair();
+    restart(rig, n1);
+    maintain(rig, false, null);
+    assertEquals([interruptions(rig), failCount(rig)], [[], 0]);
   });
 
   Deno.test(`${title} that is still broken after maintenance fails over`, () => {
     for (const scope of [null, n1]) {
-      const { rig } = broken(scope, 1);
+      const { rig } = broken(cluster, scope, 1);
       maintain(rig, false, scope);
-      assertEquals(rig.runsOn(n2).toSorted(), [id, "vip"]);
+      assertEquals(rig.runsOn(n2).toSorted(), [cluster.id, "vip"]);
       assert(!rig.runsOn(n1).includes("vip"));
     }
   });
 
   Deno.test(`${title} ignores a standby that was repaired during maintenance`, () => {
     for (const status of [1, 5, 6]) {
-      const { rig, repair } = broken(null, status, n2);
+      const { rig, repair } = broken(cluster, null, status, n2);
       repair();
       maintain(rig, false, null);
       assertEquals([interruptions(rig), failCount(rig)], [[], 0]);
@@ -149,6 +75,47 @@ for (const defaults of [[], ['failure_timeout = "20s"']]) {
     maintain(rig, false, null);
     assertEquals(interruptions(rig), ["stop nginx on n1", "stop vip on n1"]);
     assertEquals([rig.runsOn(n1), rig.runsOn(n2).toSorted()], [[], ["nginx", "vip"]]);
+  });
+}
+
+const MIGRATING = {
+  alone: ["vm"],
+  defaults: WEB.defaults!,
+  resource: { vm: ['agent = "ocf:heartbeat:Dummy"', "allow_migrate = true", 'prefer = ["n1"]'] },
+};
+
+for (
+  const [action, id, where, shape, isWithdrawn] of [
+    ["start", "nginx", n2, WEB, true],
+    ["stop", "nginx", n1, WEB, false],
+    ["demote", "db", n1, CLUSTERS["a primary"].shape, false],
+    ["promote", "db", n2, CLUSTERS["a primary"].shape, false],
+    ["migrate_to", "vm", n1, MIGRATING, false],
+    ["migrate_from", "vm", n2, MIGRATING, false],
+  ] as const
+) {
+  Deno.test(`the end of maintenance ${isWithdrawn ? "withdraws" : "keeps"} a failed ${action}`, () => {
+    const rig = Rig.settled({ nodes: 2, ...shape });
+    for (const name of rig.names) score(rig, name);
+    rig.run(500);
+    const repair = sabotage(rig, where, `${action} ${id}`, 1);
+    let hasBegun = false;
+    rig.host(where).duration = (operation) => {
+      if (operation.action !== action || operation.resource.id !== id) return 10;
+      hasBegun = true;
+      return 1000;
+    };
+    rig.sendRequest(n2, { kind: "standby", node: n1, on: true });
+    rig.until(() => hasBegun, 5000);
+    const failures = () =>
+      rig.reports(where).flatMap((one) => one.kind === "operation" && !one.good ? one.action : []);
+    assertEquals(failures(), []);
+    maintain(rig, true, null, n2, 2000);
+    assertEquals(failures(), [action]);
+    repair();
+    maintain(rig, false, null, n2, 1000);
+    const reasons = rig.reports(where).map((one) => one.kind === "failuresForgotten" && one.why);
+    assertEquals(reasons.includes("maintenance"), isWithdrawn);
   });
 }
 

@@ -89,6 +89,20 @@ function synchronousPair(keys?: string): Pair {
   return pair;
 }
 
+Deno.test("a standby that is restored beside its primary does not lower the floor", () => {
+  for (const [files, primaries] of [["a30", []], ["a60", [n2]]] as const) {
+    const pair = synchronousPair();
+    pair.tell(n2, { ...live("a60"), startedAt: 7 });
+    pair.tell(n1, { ...live("a60"), isPrimary: true, synchronized: ["n2"], startedAt: 5 });
+    pair.run(61_000);
+    // The agent's mark still calls the standby current.
+    pair.tell(n2, { copy: copy(files) });
+    pair.crash(n1);
+    pair.run(10_000);
+    assertEquals(pair.primaries, primaries, files);
+  }
+});
+
 Deno.test("a locked primary with more data is unlocked, also without auto_rejoin", async () => {
   for (
     const [standby, duties, primaries] of [["a30", ["unlock"], []], ["a50", [], [n2]]] as const
