@@ -6,7 +6,7 @@ import { parseArgs } from "@std/cli";
 import type { BuildInfo } from "../src/cli/build_info.ts";
 import { exitWithError, runCommand } from "./command.ts";
 import { makeExecutable, runtimeNamed } from "./executable.ts";
-import { ROOT } from "./checkout.ts";
+import { recordBuild, ROOT, sourceDigest } from "./checkout.ts";
 import { crossBuildSuffixOf, isNative, targetNamed } from "./target.ts";
 
 if (Deno.build.os === "windows") exitWithError("Cannot build on Windows; use WSL or a Linux host");
@@ -21,7 +21,9 @@ const runtime = runtimeNamed(options.runtime);
 const name = `hb${crossBuildSuffixOf(target)}`;
 const binary = `${ROOT}/dist/${name}`;
 
+const source = sourceDigest();
 const way = await makeExecutable({ name, sources: ROOT, info: await buildInfo(), target, runtime });
+recordBuild(name, source);
 
 const megabytes = ((await Deno.stat(binary)).size / 1e6).toFixed(1);
 const { code, output } = isNative(target)
@@ -32,9 +34,9 @@ console.log(`Built dist/${name} (${megabytes} MB)\nRuntime: ${way}\n${output.tri
 
 async function buildInfo(): Promise<BuildInfo> {
   const { version } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
-  const head = await runCommand(["git", "-C", ROOT, "rev-parse", "--short=10", "HEAD"]);
+  const head = await runCommand(["git", "-C", ROOT, "rev-parse", "HEAD"]);
   const changes = await runCommand(["git", "-C", ROOT, "status", "--porcelain", "src", "main.ts"]);
-  const commit = head.code === 0 ? head.output.trim() : "unknown";
+  const commit = head.code === 0 ? head.output.slice(0, 10) : "unknown";
   return {
     version,
     commit: changes.code === 0 && changes.output !== "" ? `${commit}+changes` : commit,

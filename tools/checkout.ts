@@ -1,4 +1,6 @@
 /** The checkout: its root, its files and its build. */
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { exitWithError, runCommand } from "./command.ts";
 
@@ -23,24 +25,34 @@ export async function buildBinary(): Promise<void> {
   if (code !== 0) exitWithError("The build of dist/hb failed");
 }
 
-/** Builds `dist/hb` if it is outdated. */
+/** Builds `dist/hb` unless it has the present sources. */
 export async function requireBinary(): Promise<void> {
-  if (!await isNewerThanSources(`${ROOT}/dist/hb`)) await buildBinary();
+  if (!isBuiltFrom("hb", sourceDigest())) await buildBinary();
 }
 
-/** Returns true if an executable is newer than the sources and the files in `besides`. */
-export async function isNewerThanSources(
-  path: string,
-  besides: readonly string[] = [],
-): Promise<boolean> {
-  const sources = listFiles().filter((one) =>
-    /^(src\/|tools\/|config\/|main\.ts|deno\.)/.test(one)
-  );
-  const times = await Promise.all(
-    [...sources.map((one) => `${ROOT}/${one}`), ...besides].map(modified),
-  );
-  return await modified(path) > Math.max(...times);
+export const digestOf = (data: string | Uint8Array): string =>
+  createHash("sha256").update(data).digest("hex");
+
+/** Returns the SHA-256 of `dist/NAME`, or null if it is missing. */
+export function buildDigest(name: string, root: string = ROOT): string | null {
+  const path = `${root}/dist/${name}`;
+  return existsSync(path) ? digestOf(Deno.readFileSync(path)) : null;
 }
 
-const modified = (path: string): Promise<number> =>
-  Deno.stat(path).then(({ mtime }) => mtime?.getTime() ?? 0, () => 0);
+const SOURCES = /^(src\/|tools\/(?!test)|config\/|main\.ts|deno\.)/;
+
+/** Identifies the inputs of a build. Modification times could not prove a pass for the gate. */
+export function sourceDigest(besides: readonly string[] = []): string {
+  const files = [...listFiles().filter((path) => SOURCES.test(path)), ...besides]
+    .map((path) => [path, digestOf(Deno.readFileSync(`${ROOT}/${path}`))]);
+  return digestOf(JSON.stringify([files, Deno.version.deno, Deno.env.get("DENORT_BIN")]));
+}
+
+const stampOf = (name: string): string => `${ROOT}/.cache/${name}.built`;
+
+export const recordBuild = (name: string, source: string): void =>
+  Deno.writeTextFileSync(stampOf(name), `${source} ${buildDigest(name)}`);
+
+export const isBuiltFrom = (name: string, source: string): boolean =>
+  existsSync(stampOf(name)) &&
+  Deno.readTextFileSync(stampOf(name)) === `${source} ${buildDigest(name)}`;

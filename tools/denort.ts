@@ -6,6 +6,7 @@
  * section header table, that file is identical to Deno's own `denort`. The build extracts that
  * part, and refuses it unless it has the pinned SHA-256.
  */
+import { ROOT } from "./checkout.ts";
 import { exitWithError, runCommand } from "./command.ts";
 
 /**
@@ -53,6 +54,13 @@ export async function denortFromNpm(cache: string): Promise<string> {
   await Deno.writeFile(`${path}.new`, denort, { mode: 0o755 });
   await Deno.rename(`${path}.new`, path);
   return path;
+}
+
+/** Lets a new copy of the sources use this checkout's download, if it has one. */
+export async function shareRuntime(copy: string): Promise<void> {
+  const path = `.cache/denort-${FALLBACK_DENO_VERSION}`;
+  await Deno.mkdir(`${copy}/.cache`);
+  await Deno.symlink(`${ROOT}/${path}`, `${copy}/${path}`);
 }
 
 /**

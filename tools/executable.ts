@@ -7,9 +7,12 @@
  *    task downloads its own denort, or uses $DENORT_BIN. If the download fails, the build uses the
  *    fallback runtime from npm, with the Deno of the same version.
  * 3. The source maps and the third-party licenses are written beside the executable.
+ *
+ * The same sources and runtime give the same bytes, at any time and in any directory.
  */
 import { pathToFileURL } from "node:url";
 import type { BuildInfo } from "../src/cli/build_info.ts";
+import { renameByContent } from "./bundle_names.ts";
 import { exitWithError, runCommand } from "./command.ts";
 import {
   denortFromNpm,
@@ -160,6 +163,9 @@ async function bundle({ name, sources, info }: ExecutableOptions): Promise<strin
     `${sources}/main.ts`,
   ], { cwd: sources, timeoutMs: DOWNLOAD_TIMEOUT_MS });
   if (code !== 0) exitWithError(`Cannot bundle main.ts:\n${output}`);
+  renameByContent(own, "main.js");
+  // `deno compile` stores the modification times.
+  for (const { name } of Deno.readDirSync(own)) Deno.utimeSync(`${own}/${name}`, 1, 1);
   return `${own}/main.js`;
 }
 

@@ -8,9 +8,11 @@ import { FALLBACK_DENO_VERSION, fallbackWarning } from "./denort.ts";
 import { runtimeNamed } from "./executable.ts";
 import { buildDeb } from "./package/deb.ts";
 import { buildRpm } from "./package/rpm.ts";
+import { sourceDate } from "./package/source_date.ts";
 import { mapsPathOf, readMaps } from "./source_maps.ts";
-import { ROOT } from "./checkout.ts";
+import { buildDigest, ROOT } from "./checkout.ts";
 import { crossBuildSuffixOf, targetNamed } from "./target.ts";
+import { TESTED, testedDigest } from "./tested.ts";
 
 const FORMATS = [
   { name: "rpm", build: buildRpm, tool: "rpmbuild", from: "rpm-build (RHEL) or rpm (Debian)" },
@@ -82,6 +84,7 @@ const options = {
   executable: `${directory}/${executable}`,
   version,
   release,
+  sourceDate: await sourceDate(),
   gzipLevel: 6,
   directory,
   key,
@@ -109,6 +112,9 @@ if (key !== undefined) {
   names.push(`${checksums}.asc`);
 }
 for (const name of names) console.log(`Built dist/${name}`);
+const tested = testedDigest();
+if (tested === buildDigest(executable)) console.log("The release gate passed with this executable");
+else if (tested !== null) console.error(`Warning: dist/${executable} differs from ${TESTED}`);
 if (
   runtime === undefined && readMaps(mapsPathOf(options.executable)).deno === FALLBACK_DENO_VERSION
 ) {

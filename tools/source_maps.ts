@@ -41,7 +41,7 @@ export function takeMaps(
       : relative(project, path);
   };
   const maps: Record<string, SourceMapPayload> = {};
-  for (const { name } of [...Deno.readDirSync(bundle)]) {
+  for (const name of [...Deno.readDirSync(bundle)].map(({ name }) => name).sort()) {
     if (!name.endsWith(".map")) continue;
     const map: SourceMapPayload = JSON.parse(Deno.readTextFileSync(`${bundle}/${name}`));
     Deno.removeSync(`${bundle}/${name}`);

@@ -6,14 +6,12 @@
  * - support for one more protocol level.
  */
 import { makeExecutable } from "../../tools/executable.ts";
-import { isNewerThanSources, ROOT } from "../../tools/checkout.ts";
+import { isBuiltFrom, recordBuild, ROOT, sourceDigest } from "../../tools/checkout.ts";
 
 export const FUTURE_VERSION = "9.9.9-tomorrow";
 const NAME = "hb-tomorrow";
 const COPY = `${ROOT}/.cache/tomorrow`;
-const OWN = ["tests/contracts/future_version.ts", "tests/support/unknown_fields.ts"].map((file) =>
-  `${ROOT}/${file}`
-);
+const OWN = ["tests/contracts/future_version.ts", "tests/support/unknown_fields.ts"];
 
 export interface SourcePatch {
   readonly file: string;
@@ -85,10 +83,11 @@ export function applyPatch({ find, put }: SourcePatch, text: string): string | n
   return after === undefined || more.length > 0 ? null : `${before}${put}${after}`;
 }
 
-/** Builds dist/hb-tomorrow, unless it is newer than all its sources. @returns its path. */
+/** Builds dist/hb-tomorrow, unless it has the present sources. @returns its path. */
 export async function buildFutureVersion(): Promise<string> {
   const path = `${ROOT}/dist/${NAME}`;
-  if (await isNewerThanSources(path, OWN)) return path;
+  const source = sourceDigest(OWN);
+  if (isBuiltFrom(NAME, source)) return path;
   console.log(`Building dist/${NAME} …`);
   await Deno.remove(COPY, { recursive: true }).catch(() => {});
   await copy("src");
@@ -108,6 +107,7 @@ export async function buildFutureVersion(): Promise<string> {
   }
   const info = { version: FUTURE_VERSION, commit: "tomorrow" };
   await makeExecutable({ name: NAME, sources: COPY, info });
+  recordBuild(NAME, source);
   return path;
 }
 

@@ -23,6 +23,8 @@ export interface PackageOptions {
   readonly version: string;
   /** The package release number, which orders packages of the same version. */
   readonly release: number;
+  /** The time of the build and of its files, in seconds since 1970. */
+  readonly sourceDate: number;
   /**
    * The compression level, from 0 to 9. Both formats use gzip, which every supported rpm and dpkg
    * can read.
@@ -98,7 +100,8 @@ const filesBelow = (directory: string): readonly string[] =>
   ).sort();
 
 /** Returns the facts that both formats state about the package. */
-export function describePackage({ executable, version, release }: PackageOptions): PackageFacts {
+export function describePackage(options: PackageOptions): PackageFacts {
+  const { executable, version, release, sourceDate } = options;
   const { deno } = readMaps(mapsPathOf(executable));
   const thirdParty = Deno.readTextFileSync(licensesPathOf(executable));
   const others = licensesIn(thirdParty).map((name) => / OR /.test(name) ? `(${name})` : name);
@@ -115,7 +118,11 @@ export function describePackage({ executable, version, release }: PackageOptions
       NOTICE: readProjectFile("NOTICE"),
       "THIRD-PARTY-LICENSES": thirdParty,
     },
-    changelog: parseChangelog(readProjectFile("CHANGELOG.md"), current, new Date()),
+    changelog: parseChangelog(
+      readProjectFile("CHANGELOG.md"),
+      current,
+      new Date(sourceDate * 1000),
+    ),
   };
 }
 
@@ -168,6 +175,16 @@ export async function stageFiles(
   await runOrThrow(["find", root, "-type", "d", "-exec", "chmod", "00755", "{}", "+"]);
   for (const [path, mode] of Object.entries(DIRECTORY_MODES)) await Deno.chmod(root + path, mode);
   return files.map(([path]) => path);
+}
+
+/** Gives every file below `root` the source date, and runs a packaging tool with it. */
+export async function runDated(
+  argv: readonly string[],
+  root: string,
+  { sourceDate }: PackageOptions,
+): Promise<void> {
+  await runOrThrow(["find", root, "-exec", "touch", `--date=@${sourceDate}`, "{}", "+"]);
+  await runOrThrow(["env", `SOURCE_DATE_EPOCH=${sourceDate}`, "TZ=UTC", ...argv]);
 }
 
 export async function inTemporaryDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {

@@ -13,6 +13,7 @@ import {
   packageTarget,
   packageVersion,
   readProjectFile,
+  runDated,
   stageFiles,
   writeFile,
 } from "./contents.ts";
@@ -28,6 +29,10 @@ const SCRIPTS: Readonly<Record<string, string>> = {
 
 /** One program of each package that replaces hb's links, which return after its removal. */
 const TRIGGERS: readonly string[] = ["crm_mon", "crm_node", "crm", "pcs"];
+
+/** Omits the directories, whose sizes depend on the build host's file system. */
+const kibibytesOf = (files: readonly string[]): number =>
+  files.reduce((sum, path) => sum + Math.ceil(Deno.statSync(path).size / 1024), 0);
 
 /** Builds the Debian package, and returns its path. */
 export function buildDeb(options: PackageOptions): Promise<string> {
@@ -55,7 +60,7 @@ export function buildDeb(options: PackageOptions): Promise<string> {
       Maintainer: maintainer,
       Origin: vendor,
       Homepage: url,
-      "Installed-Size": (await runOrThrow(["du", "-sk", "--apparent-size", root])).split("\t")[0],
+      "Installed-Size": `${kibibytesOf(paths.map((path) => root + path))}`,
       Depends: REQUIRED.flatMap(([, name]) => name ?? []).join(", "),
       Recommends: RECOMMENDED.flatMap(([, name]) => name ?? []).join(", "),
       Suggests: "fence-agents, resource-agents",
@@ -78,7 +83,8 @@ export function buildDeb(options: PackageOptions): Promise<string> {
     }
     await runOrThrow(["chmod", "00755", `${root}/DEBIAN`]);
     const compression = ["-Zgzip", `-z${options.gzipLevel}`];
-    await runOrThrow(["dpkg-deb", "--root-owner-group", ...compression, "--build", root, output]);
+    const argv = ["dpkg-deb", "--root-owner-group", ...compression, "--build", root, output];
+    await runDated(argv, root, options);
     return output;
   });
 }

@@ -15,6 +15,7 @@ import {
   packageTarget,
   packageVersion,
   readProjectFile,
+  runDated,
   stageFiles,
 } from "./contents.ts";
 import { RECOMMENDED, REQUIRED } from "./dependencies.ts";
@@ -42,7 +43,8 @@ export function buildRpm(options: PackageOptions): Promise<string> {
       `_rpmfilename ${name}`,
     ];
     const target = `--target=${architecture}-linux`;
-    await runOrThrow(["rpmbuild", "-bb", target, ...macros.map(define), `${top}/hb.spec`]);
+    const argv = ["rpmbuild", "-bb", target, ...macros.map(define), `${top}/hb.spec`];
+    await runDated(argv, `${top}/files`, options);
     if (key !== undefined) {
       // RHEL 9 rejects SHA-1 signatures. Debian's rpm looks for a gpg2 that may not exist.
       const macros = [
@@ -95,6 +97,9 @@ const spec = (
 %global _rpmformat 4
 %global _binary_payload w${gzipLevel}.gzdio
 %global _binary_filedigest_algorithm 8
+# Two builds must be identical.
+%global _buildhost reproducible
+%global use_source_date_epoch_as_buildtime 1
 
 Name: hb
 Version: ${packageVersion(version)}

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type ProgramResult, runCommand } from "../../../tools/command.ts";
-import { FALLBACK_DENO_VERSION, FALLBACK_NPM_PACKAGE } from "../../../tools/denort.ts";
+import { FALLBACK_NPM_PACKAGE, shareRuntime } from "../../../tools/denort.ts";
 import { mapsPathOf } from "../../../tools/source_maps.ts";
 import { ROOT } from "../../../tools/checkout.ts";
 import { withCheckout } from "./checkout.ts";
@@ -24,9 +24,7 @@ function plantBug(file: string): number {
 
 Deno.test("a build on macOS cross-compiles, also in a path that a URL must escape, and its bugs can be traced", () =>
   withCheckout(async (home) => {
-    const runtime = `.cache/denort-${FALLBACK_DENO_VERSION}`;
-    await Deno.mkdir(`${home}/hb/.cache`);
-    await Deno.symlink(`${ROOT}/${runtime}`, `${home}/hb/${runtime}`);
+    await shareRuntime(`${home}/hb`);
     const line = plantBug(`${home}/hb/src/cli/config/keygen.ts`);
     const { code, output } = await runOn("darwin", `${home}/hb`, "tools/build.ts");
     assertEquals(code, 0, output);
@@ -48,6 +46,23 @@ Deno.test("a build on macOS cross-compiles, also in a path that a URL must escap
     const foreign = await trace(log.replaceAll(/-[A-Z\d]{8}\.js/g, "-AAAAAAAA.js"));
     assertEquals(foreign.code, 1);
     assertStringIncludes(foreign.output, "another build");
+  }));
+
+async function sumsOfBuild(checkout: string, umask: string): Promise<string> {
+  await shareRuntime(checkout);
+  const build = ["sh", "-c", `umask ${umask}; "$0" task build`, Deno.execPath()];
+  await runOrThrow(["env", "-C", checkout, ...build]);
+  return await runOrThrow(["env", "-C", checkout, "sh", "-c", "sha256sum dist/*"]);
+}
+
+// The depth changes the relative path to Deno's cache.
+Deno.test("a later build in a deeper directory has the same bytes", () =>
+  withCheckout(async (home) => {
+    await Deno.mkdir(`${home}/a/deeper`, { recursive: true });
+    await runOrThrow(["cp", "-r", `${home}/hb`, `${home}/a/deeper/copy`]);
+    const sums = await sumsOfBuild(`${home}/hb`, "022");
+    assertMatch(sums, / dist\/hb$/m);
+    assertEquals(await sumsOfBuild(`${home}/a/deeper/copy`, "077"), sums);
   }));
 
 Deno.test("a task that cannot run on an operating system names the alternative", async () => {

@@ -7,6 +7,7 @@ import {
   assertStringIncludes,
 } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { sleepMillis } from "../../../src/cli/demo/lab/until.ts";
 import { runCommand } from "../../../tools/command.ts";
 import { licensesPathOf } from "../../../tools/licenses/notices.ts";
 import { inTemporaryDirectory, type PackageOptions } from "../../../tools/package/contents.ts";
@@ -18,6 +19,7 @@ import { ROOT } from "../../../tools/checkout.ts";
 const HB = `${ROOT}/dist/hb`;
 const LICENSES =
   /^MIT AND Apache-2\.0 AND .*BSD-3-Clause AND .*ISC AND LGPL-2\.1-or-later AND .*MPL-2\.0/;
+const OPTIONS = { version: "1.0.0", release: 1, sourceDate: 1_790_000_000, gzipLevel: 0 };
 const NAMES = {
   maintainer: "Ops <ops@example.org>",
   vendor: "100%{name}",
@@ -44,8 +46,13 @@ async function packageTest(
         for (const pathOf of [licensesPathOf, mapsPathOf]) {
           await Deno.symlink(pathOf(HB), pathOf(executable));
         }
-        const options = { executable, version: "1.0.0", release: 1, gzipLevel: 0, directory };
-        await check(await build({ ...options, ...NAMES }), directory);
+        const options = { executable, directory, ...OPTIONS, ...NAMES };
+        const path = await build(options);
+        await check(path, directory);
+        const first = await runOrThrow(["sha256sum", path]);
+        // Both formats store whole seconds.
+        await sleepMillis(1000);
+        assertEquals(await runOrThrow(["sha256sum", await build(options)]), first);
       }),
   );
 }
@@ -79,7 +86,7 @@ Deno.test("the build lists the license of each bundled library, and of no other"
 });
 
 await packageTest(
-  "the RPM has its licenses, documents, dependencies and directories",
+  "the RPM is reproducible, and has its licenses, documents, dependencies and directories",
   "rpmbuild",
   buildRpm,
   async (path, directory) => {
@@ -139,7 +146,7 @@ await packageTest(
 );
 
 await packageTest(
-  "the deb has its licenses, documents, dependencies and directories",
+  "the deb is reproducible, and has its licenses, documents, dependencies and directories",
   "dpkg-deb",
   buildDeb,
   async (path, directory) => {

@@ -5,6 +5,7 @@ import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { inTemporaryDirectory, type PackageOptions } from "../../../tools/package/contents.ts";
 import { buildDeb } from "../../../tools/package/deb.ts";
 import { buildRpm } from "../../../tools/package/rpm.ts";
+import { sourceDate } from "../../../tools/package/source_date.ts";
 import { ROOT } from "../../../tools/checkout.ts";
 import { HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -76,6 +77,7 @@ export function uploadPackage(
       executable: HB[0],
       version: project.version,
       release,
+      sourceDate: await sourceDate(),
       gzipLevel: 0,
       directory,
     };
@@ -93,7 +95,8 @@ export function uploadReleasedPackage(
     const [version, commit] = Object.entries(RELEASE_COMMITS).at(-1)!;
     await runOrThrow(["git", "-C", ROOT, "archive", `--output=${directory}/tar`, commit]);
     await runOrThrow(["tar", "-C", directory, "-xf", `${directory}/tar`]);
-    const options = JSON.stringify({ executable, version, release: 1, gzipLevel: 0, directory });
+    const common = { release: 1, sourceDate: await sourceDate(), gzipLevel: 0 };
+    const options = JSON.stringify({ executable, version, directory, ...common });
     const code = `import { ${build.name} as build } from "./tools/package/${name}.ts";
       await Deno.rename(await build(${options}), "package");`;
     await runOrThrow(["env", "-C", directory, Deno.execPath(), "eval", code]);
