@@ -1,31 +1,13 @@
 /**
- * Runs administrators' scripts on each release and on the new executable. The public surface lists
- * only names, so it misses a command that still exists but behaves differently.
+ * Runs scripts that were written for earlier releases. The public surface lists only names, so it
+ * misses a command that still exists but behaves differently. Never adapt a script to a new version;
+ * add another.
  */
 import { assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { DemoLab, labClusterToml, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS } from "../e2e/scenario.ts";
-import { executableOf, NEW, RELEASES, upgradeTest } from "./options.ts";
-import type { Release } from "./release.ts";
-
-/**
- * The releases on which each script fails, because they lack a command or have a regression. A
- * script must pass on all others. Never adapt a script to a new version; add another.
- */
-const FAILS_ON: Readonly<Record<string, readonly Release[]>> = {
-  monitor: [],
-  monitor_crm_mon: ["0.3.0"],
-  monitor_pacemaker_text: ["0.1.0", "0.2.0"],
-  restore_file: [],
-  restore_cib: ["0.1.0", "0.3.0"],
-  edit_cib: ["0.1.0"],
-  edit_cib_toml: ["0.1.0", "0.3.0"],
-  edit_cib_xml: ["0.1.0", "0.2.0"],
-  edit_batch: ["0.1.0"],
-  edit_crm: ["0.1.0", "0.3.0"],
-  edit_crm_secrets: ["0.1.0", "0.2.0"],
-};
+import { NEW, upgradeTest } from "./options.ts";
 
 const SCRIPTS = fileURLToPath(new URL("scripts", import.meta.url));
 
@@ -50,7 +32,7 @@ esac
 `;
 
 /** Runs a script on the active node of a new cluster. */
-async function checkScript(script: string, executable: string, passes: boolean): Promise<void> {
+async function checkScript(script: string, executable: string): Promise<void> {
   const lab = await DemoLab.open({ hb: [executable], nodes: 2 });
   try {
     const { directory, names: nodes } = lab;
@@ -73,22 +55,17 @@ async function checkScript(script: string, executable: string, passes: boolean):
     const { code, output } = await runLabCommand(n1.space.enter([
       ...["env", "-C", n1.directory, `BASH_ENV=${SCRIPTS}/lib.sh`, `BROKEN=${broken}`],
       `PATH=${directory}/tools:/usr/sbin:/usr/bin`,
-      ...["bash", "-euxo", "pipefail", `${SCRIPTS}/${script}.sh`],
+      ...["bash", "-euxo", "pipefail", `${SCRIPTS}/${script}`],
     ]));
     const trace = output.trimEnd().split("\n").slice(-20).join("\n");
-    assertEquals(code === 0, passes, `${script}.sh exited with status ${code}:\n${trace}`);
+    assertEquals(code, 0, `${script} exited with status ${code}:\n${trace}`);
   } finally {
     await lab.close();
   }
 }
 
-for (const [script, failsOn] of Object.entries(FAILS_ON)) {
-  for (const release of RELEASES) {
-    const passes = !failsOn.includes(release);
-    upgradeTest(
-      `script ${script} ${passes ? "passes" : "fails"} on ${release}`,
-      async () => await checkScript(script, await executableOf(release), passes),
-    );
+for (const script of [...Deno.readDirSync(SCRIPTS)].map(({ name }) => name).toSorted()) {
+  if (script !== "lib.sh") {
+    upgradeTest(`the script ${script} passes`, () => checkScript(script, NEW));
   }
-  upgradeTest(`script ${script} passes on the new version`, () => checkScript(script, NEW, true));
 }

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { runCommand } from "../../../tools/command.ts";
 
-Deno.test("every plan settles, and differs from that of 0.4.0 only in a known way", async () => {
+Deno.test("every plan settles, and differs from the last release's only as intended", async () => {
   const { code, output } = await runCommand([
     Deno.execPath(),
     "run",

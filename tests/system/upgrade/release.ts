@@ -1,6 +1,7 @@
 /** Provides the executables of the releases. */
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { ROOT } from "../../../tools/checkout.ts";
+import { shareRuntime } from "../../../tools/denort.ts";
 
 /** The commit of each release, oldest first. */
 export const RELEASE_COMMITS = {
@@ -15,16 +16,24 @@ export const RELEASE_COMMITS = {
 export type Release = keyof typeof RELEASE_COMMITS;
 export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
 
-export const buildLastRelease = (): Promise<string> => buildRelease(ALL_RELEASES.at(-1)!);
+const [OLDEST, LAST] = [ALL_RELEASES[0]!, ALL_RELEASES.at(-1)!];
+const BETWEEN = ALL_RELEASES.slice(1, -1);
 
-export const buildRelease = (release: Release): Promise<string> =>
-  buildCommit(RELEASE_COMMITS[release]);
+/** The gate upgrades from these. The last release's commit draws the one in between. */
+export const GATE_RELEASES: readonly Release[] = [
+  OLDEST,
+  BETWEEN[parseInt(RELEASE_COMMITS[LAST], 16) % BETWEEN.length]!,
+  LAST,
+];
+
+export const buildLastRelease = (): Promise<string> => buildRelease(LAST);
 
 export const readReleasedFile = (release: Release, path: string): Promise<string> =>
   runOrThrow(["git", "-C", ROOT, "show", `${RELEASE_COMMITS[release]}:${path}`]);
 
-/** Builds a commit of the repository's history, once, with its own build script. */
-export async function buildCommit(commit: string): Promise<string> {
+/** Builds a release from the repository's history, once, with its own build script. */
+export async function buildRelease(release: Release): Promise<string> {
+  const commit = RELEASE_COMMITS[release];
   const directory = `${ROOT}/.cache/release-${commit}`;
   const executable = `${directory}/dist/hb`;
   await Deno.mkdir(`${ROOT}/.cache`, { recursive: true });
@@ -35,6 +44,7 @@ export async function buildCommit(commit: string): Promise<string> {
   await runOrThrow(["rm", "-rf", directory]);
   await runOrThrow(["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, directory]);
   await runOrThrow(["git", "-C", directory, "checkout", "--quiet", commit]);
+  await shareRuntime(directory);
   await runOrThrow([Deno.execPath(), "task", "--config", `${directory}/deno.json`, "build"]);
   return executable;
 }

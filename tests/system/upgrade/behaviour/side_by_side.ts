@@ -23,8 +23,6 @@ export interface Comparison {
   readonly accepted: readonly AcceptedDifference[];
   /** The time for which each step repeats its probes. */
   readonly patienceMs: number;
-  /** Runs on the old version's cluster before the script. */
-  readonly prepare?: (lab: DemoLab) => Promise<void>;
 }
 
 /** Returns all differences, including the accepted ones. */
@@ -33,7 +31,6 @@ export async function runSideBySide(comparison: Comparison): Promise<readonly Di
   try {
     for (const hb of comparison.executables) labs.push(await DemoLab.open({ hb: [hb], nodes: 2 }));
     await Promise.all(labs.map(startCluster));
-    await comparison.prepare?.(labs[0]!);
     const found = [];
     for (const step of SCRIPT) found.push(...await compareStep(labs, step, comparison));
     return found;

@@ -133,9 +133,8 @@ const isBusy = ({ nodes }: ScheduleInput): boolean =>
   );
 
 /**
- * A sample of the states for which a DC has planned during one run of the simulator. While an
- * operation is running, `hb simulate` of 0.4.0 does not show the daemon's plan, so such states are
- * left out.
+ * A sample of the states for which a DC has planned during one run of the simulator. It omits
+ * states with a running operation, whose end `executionFindings` cannot play.
  */
 function recorded(seed: number): readonly Case[] {
   const inputs = new Set<ScheduleInput>();

@@ -2,15 +2,8 @@
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { onFailOf, type ResourceId, stripInstanceSuffix } from "../../../../src/model/mod.ts";
 import { executeUntilIdle } from "../../../unit/engine/scheduler/execute_plans.ts";
-import { ACTION_CLASSES, NOTICE_CLASSES } from "./action_classes.ts";
-import {
-  type Class,
-  type Comparison,
-  lostOrders,
-  otherActions,
-  otherNotices,
-} from "./differences.ts";
-import { ORDER_CLASSES } from "./order_classes.ts";
+import { ACCEPTED_IN_PLANS } from "../behaviour/accepted.ts";
+import { type Comparison, differencesOf } from "./differences.ts";
 import { type Action, isInterruption, type Plan } from "./plan.ts";
 
 export interface Finding {
@@ -22,38 +15,13 @@ export interface Finding {
 const ids = (actions: Iterable<Action>): string => [...actions].map(({ id }) => id).join(", ");
 const interruptions = (plan: Plan): string => ids(plan.values().filter(isInterruption));
 
-function classify<Difference>(
-  what: string,
-  differences: readonly Difference[],
-  classes: readonly Class<Difference>[],
-  describe: (difference: Difference) => string,
-): readonly Finding[] {
-  return differences.map((difference) => {
-    const found = classes.find(({ matches }) => matches(difference));
-    const detail = describe(difference);
-    return found === undefined ? { heading: `Unexplained ${what}`, verdict: "failed", detail } : {
-      heading: `${found.name}: ${found.reason}`,
-      verdict: found.isListed ? "listed" : "explained",
-      detail,
-    };
+export const differenceFindings = (comparison: Comparison): readonly Finding[] =>
+  differencesOf(comparison).map((detail) => {
+    const intended = ACCEPTED_IN_PLANS.find(({ matches }) => matches(detail, comparison));
+    return intended === undefined
+      ? { heading: "Unexplained difference", verdict: "failed", detail }
+      : { heading: intended.reason, verdict: "explained", detail };
   });
-}
-
-export const differenceFindings = (comparison: Comparison): readonly Finding[] => [
-  ...classify(
-    "actions",
-    otherActions(comparison),
-    ACTION_CLASSES,
-    ({ dropped, added }) => `only 0.4.0: [${ids(dropped)}]; only now: [${ids(added)}]`,
-  ),
-  ...classify(
-    "loss of an order",
-    lostOrders(comparison),
-    ORDER_CLASSES,
-    ({ first, then }) => `${first.id} before ${then.id}`,
-  ),
-  ...classify("notification", otherNotices(comparison), NOTICE_CLASSES, ({ notice }) => notice.id),
-];
 
 export function upgradeFindings({ old, now }: Comparison): readonly Finding[] {
   const detail = old.size === 0 ? interruptions(now) : "";
@@ -61,7 +29,7 @@ export function upgradeFindings({ old, now }: Comparison): readonly Finding[] {
   return detail === "" ? [] : [{ heading, verdict: "failed", detail }];
 }
 
-/** For a cluster that this checkout has settled. 0.4.0 cannot be changed, so this is no failure. */
+/** For a cluster that this checkout has settled. A release cannot be changed, so this is no failure. */
 export function downgradeFindings({ old }: Comparison): readonly Finding[] {
   const detail = interruptions(old);
   const heading = "A downgrade interrupts a settled cluster";

@@ -1,13 +1,13 @@
 /**
  * `deno task sim plans [--random N] [--filter REGEXP] [--verbose] [EXECUTABLE]`
  *
- * Compares the plans of this checkout with those of 0.4.0, the last release with another scheduler.
- * Without an executable, it builds 0.4.0 from the git history.
+ * Compares the plans of this checkout with those of a release. Without an executable, it builds the
+ * last release from the git history.
  */
 import { parseArgs } from "@std/cli";
 import { resolve } from "node:path";
 import { exitWithError } from "../../../../tools/command.ts";
-import { buildCommit } from "../release.ts";
+import { buildLastRelease } from "../release.ts";
 import { CORPORA } from "./corpora.ts";
 import {
   differenceFindings,
@@ -18,8 +18,6 @@ import {
 } from "./findings.ts";
 import type { Plan } from "./plan.ts";
 import { currentPlanner, plannerOf } from "./planners.ts";
-
-const RELEASE_COMMIT = "1a0f4fff";
 
 const args = parseArgs(Deno.args, {
   string: ["random", "filter"],
@@ -32,7 +30,7 @@ const count = Number(args.random ?? 100);
 if (!Number.isInteger(count) || count < 0) exitWithError(`Invalid number: ${args.random}`);
 const filter = new RegExp(`^(${args.filter ?? ".*"})( |$)`);
 const [given] = args._;
-const released = plannerOf(given ? resolve(`${given}`) : await buildCommit(RELEASE_COMMIT));
+const released = plannerOf(given ? resolve(`${given}`) : await buildLastRelease());
 
 const planLines = (plan: Plan): string =>
   [...plan.values()].map(({ id, next }) => `\n    ${id} after [${[...next].join(", ")}]`).join("");
@@ -54,7 +52,7 @@ for (const [corpus, sourcesOf] of Object.entries(CORPORA)) {
         found.push({ ...first as Finding, name });
       }
       if (args.verbose && findings.some(({ verdict }) => verdict !== "explained")) {
-        console.log(`${name}\n  0.4.0:${planLines(plans.old)}\n  now:${planLines(plans.now)}`);
+        console.log(`${name}\n  released:${planLines(plans.old)}\n  now:${planLines(plans.now)}`);
       }
       total += 1;
     }

@@ -23,7 +23,6 @@ export type Planner = (state: ScheduleInput) => Promise<Plan>;
 
 const TASKS = /^(start|stop|promote|demote|migrate_to|migrate_from|reload.*|announce|notify)$/;
 
-export const isNotice = ({ task }: Action): boolean => task === "notify";
 export const isInterruption = ({ task }: Action): boolean =>
   ["stop", "demote", "migrate_to"].includes(task);
 
