@@ -4,15 +4,16 @@ import { buildBinary, ROOT } from "./checkout.ts";
 import { exitWithError, runCommand } from "./command.ts";
 import { forwardSignals, type Job, type JobResult, partsOf, runJob } from "./test/job.ts";
 import { Ledger } from "./test/ledger.ts";
-import { installPackages, missingPackages, unmetNeeds } from "./test/needs.ts";
+import { installPackages, lacksOf } from "./test/needs.ts";
 import { runPool } from "./test/pool.ts";
-import { progressOf, summaryOf } from "./test/report.ts";
+import { progressOf, saveTimes, summaryOf } from "./test/report.ts";
 import { selectJobs, suitesOf } from "./test/selection.ts";
 import { type Suite, TIERS } from "./test/suites.ts";
+import { recordTested, TESTED } from "./tested.ts";
 
 const USAGE = `Usage: deno task release [TIER | SUITE]… [OPTION]…
 
-Runs the jobs that have not passed on this source, or only those of the named suites.
+Runs the jobs that have not passed on this source, here or in CI, or only those of the named suites.
 
   --list     Print the missing jobs, and run nothing
   --install  First install the Debian packages that the suites need`;
@@ -30,16 +31,14 @@ const chosen = options._.length > 0 ? jobsNamed(options._) : all;
 if (options.install) await installPackages(suitesOf(chosen));
 
 const lacks = new Map<Suite, string>();
-for (const suite of suitesOf(all)) {
-  lacks.set(suite, [...await unmetNeeds(suite), ...await missingPackages([suite])].join(", "));
-}
+for (const suite of suitesOf(all)) lacks.set(suite, await lacksOf(suite));
 
 async function runMissing(candidates: readonly Job[]): Promise<void> {
-  const ledger = new Ledger(ROOT);
   const check = [Deno.execPath(), "run", "-A", "tools/check.ts"] as const;
   if ((await runCommand(check, { cwd: ROOT, inheritOutput: true })).code !== 0) Deno.exit(1);
-  // Modification times cannot prove that dist/hb has this source.
+  // An earlier build of this source can name another commit.
   await buildBinary();
+  const ledger = new Ledger(ROOT);
   const jobs = candidates.filter((job) => !ledger.hasPassed(job) && !lacks.get(job.suite));
   const results: JobResult[] = [];
   forwardSignals();
@@ -51,6 +50,7 @@ async function runMissing(candidates: readonly Job[]): Promise<void> {
       return true;
     });
   }
+  await saveTimes(results);
   console.log(`\n${summaryOf(results.flatMap(({ cases }) => cases))}\n`);
 }
 
@@ -66,4 +66,6 @@ for (const [suite, jobs] of Map.groupBy(missing, ({ suite }) => suite)) {
   for (const name of names) console.log(`missing: ${name}${why}`);
 }
 console.log(`${all.length - missing.length} of ${all.length} jobs have passed on this source`);
-Deno.exit(missing.length === 0 ? 0 : 1);
+if (missing.length > 0 || ledger.executable === null) Deno.exit(1);
+recordTested(ledger.executable);
+console.log(`The tested dist/hb has the SHA-256 ${ledger.executable}; see ${TESTED}`);

@@ -1,18 +1,20 @@
 /** `deno task test`: runs tests of the table in `test/suites.ts`. */
 import { parseArgs } from "@std/cli";
-import { requireBinary } from "./checkout.ts";
+import { requireBinary, ROOT } from "./checkout.ts";
 import { exitWithError } from "./command.ts";
 import { forwardSignals, hasFailed, type JobResult, LOGS, partsOf, runJob } from "./test/job.ts";
 import type { TestCase } from "./test/junit.ts";
+import { Ledger } from "./test/ledger.ts";
 import { installPackages, unmetNeeds } from "./test/needs.ts";
 import { runPool } from "./test/pool.ts";
-import { progressOf, summaryOf, timesOf } from "./test/report.ts";
+import { progressOf, saveTimes, summaryOf } from "./test/report.ts";
 import { selectJobs, suitesOf } from "./test/selection.ts";
 import { type Variant, VARIANTS } from "./test/variants.ts";
 
 const USAGE = `Usage: deno task test [TIER | SUITE | PATH]… [OPTION]… [-- ARGUMENT…]
 
-The tiers are quick (the default), ci and release. Each includes those before it.
+The tiers are quick (the default), ci and release. Each includes those before it. The tier soak
+stands alone; see deno task soak.
 
   --list         Print the suites and their needs, and run nothing
   --except NAME  Omit a tier or suite
@@ -37,10 +39,11 @@ const options = parseArgs(Deno.args.slice(0, end), {
 const valuesOf = (name: string): readonly string[] => (options[name] ?? []) as readonly string[];
 const args = [...options.rewrite ? ["--rewrite"] : [], ...Deno.args.slice(end + 1)];
 
-const words = options._.length > 0 ? options._ : [options.list ? "release" : "quick"];
+const words = options._.length > 0 ? options._ : options.list ? ["release", "soak"] : ["quick"];
 let jobs = selectJobs(words, valuesOf("except"), variants.find((one) => options[one]));
 // Arguments and filters choose the tests themselves.
-if (args.length === 0 && valuesOf("filter").length === 0) jobs = jobs.flatMap(partsOf);
+const isWhole = args.length === 0 && valuesOf("filter").length === 0;
+if (isWhole) jobs = jobs.flatMap(partsOf);
 if (options.install) await installPackages(suitesOf(jobs));
 if (options.list) {
   for (const { tier, name, needs = [], packages } of suitesOf(jobs)) {
@@ -61,6 +64,7 @@ for (const suite of suitesOf(jobs)) {
 if (jobs.some(({ suite }) => suite.needs?.includes("dist/hb"))) await requireBinary();
 
 console.log(`Test files: ${jobs.flatMap(({ files }) => files).length}`);
+const ledger = isWhole ? new Ledger(ROOT) : null;
 const results: JobResult[] = [];
 forwardSignals();
 await runPool(jobs, async (job) => {
@@ -69,12 +73,13 @@ await runPool(jobs, async (job) => {
     args: args.length > 0 ? args : undefined,
     showsOutput: jobs.length === 1 && job.files.length === 1,
   });
+  ledger?.record(result);
   console.log(progressOf(result, results.push(result), jobs.length));
   cases.push(...result.cases);
   return !(options["fail-fast"] && hasFailed(result));
 });
 if (cases.length === 0) exitWithError("No test matches the selection");
-if (results.length > 0) await Deno.writeTextFile(`${LOGS}/times.tsv`, timesOf(results));
+await saveTimes(results);
 console.log(`\nFinished in ${(performance.now() / 1000).toFixed(0)} s. Logs and times: ${LOGS}`);
 console.log(summaryOf(cases));
 Deno.exit(results.length === 0 || results.some(hasFailed) ? 1 : 0);

@@ -1,8 +1,11 @@
 /** A runner that hides a failure, or a gate that accepts an old pass, would void every other test. */
-import { assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { inTemporaryDirectory } from "../../tools/package/contents.ts";
 import { type Job, jobsOf, runJob } from "../../tools/test/job.ts";
 import { inputFilterOf, pathsNamedBy } from "../../tools/test/inputs.ts";
+import { Random } from "../../src/base/random.ts";
+import { mapsPathOf, writeMaps } from "../../tools/source_maps.ts";
+import { drawRounds, selectJobs, suitesOf } from "../../tools/test/selection.ts";
 import { Ledger } from "../../tools/test/ledger.ts";
 import { runPool } from "../../tools/test/pool.ts";
 import { summaryOf } from "../../tools/test/report.ts";
@@ -64,7 +67,7 @@ Deno.test("the gate accepts only a whole pass on the present source", () =>
     const write = (path: string, text: string) => Deno.writeTextFile(`${root}/${path}`, text);
     const hasPassed = (one = job) => new Ledger(root).hasPassed(one);
     const resultOf = (...outcomes: ("passed" | "failed" | "skipped")[]) => ({
-      ...{ job, seconds: 1, log: "" },
+      ...{ job, seconds: 1, processorSeconds: 1, log: "" },
       cases: outcomes.map((outcome) => ({ file: "", name: "", seconds: 1, error: "", outcome })),
     });
     for (const path of ["main.ts", a, b]) await write(path, "old");
@@ -88,7 +91,47 @@ Deno.test("the gate accepts only a whole pass on the present source", () =>
       assertEquals(hasPassed(), path === b, path);
       await write(path, "old");
     }
+    ledger.record(resultOf("failed"));
+    assertEquals(hasPassed(), false);
   }));
+
+Deno.test("a pass counts only for the executable's runtime, and in one suite only for its bytes", () =>
+  inTemporaryDirectory(async (root) => {
+    await Deno.mkdir(`${root}/dist`);
+    const build = (commit: string, deno: string): Ledger => {
+      Deno.writeTextFileSync(`${root}/dist/hb`, `${commit} ${deno}`);
+      writeMaps(mapsPathOf(`${root}/dist/hb`), { version: "1", commit, deno, maps: {} });
+      return new Ledger(root);
+    };
+    const jobs = [{}, { needs: ["dist/hb"] }, { needs: ["dist/hb"], testsBytes: true }]
+      .map((more) => ({ name: "a", suite: { ...SUITE, ...more } as Suite, files: [] }));
+    const cases = [{ file: "", name: "", seconds: 1, error: "", outcome: "passed" } as const];
+    const ledger = build("a", "2.4.2");
+    for (const job of jobs) ledger.record({ job, cases, seconds: 1, processorSeconds: 1, log: "" });
+    const passesWith = (commit: string, deno: string) =>
+      jobs.map((job) => build(commit, deno).hasPassed(job));
+    assertEquals(passesWith("a", "2.4.2"), [true, true, true]);
+    assertEquals(passesWith("b", "2.4.2"), [true, true, false]);
+    assertEquals(passesWith("a", "2.9.6"), [true, false, false]);
+  }));
+
+Deno.test("the gate has CI's jobs, tests the executable's bytes, and omits the soak", () => {
+  const [ci, gate, soak] = ["ci", "release", "soak"].map((tier) => selectJobs([tier]));
+  assertEquals(gate!.slice(0, ci!.length), ci);
+  assert(suitesOf(gate!).some(({ testsBytes }) => testsBytes));
+  assertEquals(suitesOf(gate!).filter(({ tier }) => tier === "soak"), []);
+  assertEquals([...new Set(soak!.map(({ suite }) => suite.tier))], ["soak"]);
+});
+
+Deno.test("a seed orders the soak, whose first round samples every suite", () => {
+  const jobs = selectJobs(["soak"]);
+  const namesWith = (seed: number) =>
+    drawRounds(jobs, new Random(seed)).flat().map(({ name }) => name);
+  assertEquals(namesWith(1), namesWith(1));
+  assertNotEquals(namesWith(1), namesWith(2));
+  assertEquals(namesWith(1).toSorted(), jobs.map(({ name }) => name).toSorted());
+  assertEquals(suitesOf(drawRounds(jobs, new Random(1))[0]!), suitesOf(jobs));
+});
 
 Deno.test("a job depends on the product, and on the test code and pages that it reaches", () => {
   const texts: Readonly<Record<string, string>> = {

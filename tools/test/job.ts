@@ -6,6 +6,7 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ROOT } from "../checkout.ts";
 import { parseJunit, type TestCase } from "./junit.ts";
+import { abandonMeters, Meter } from "./meter.ts";
 import type { Suite } from "./suites.ts";
 import { setupOf } from "./variants.ts";
 
@@ -23,6 +24,8 @@ export interface JobResult {
   readonly job: Job;
   readonly cases: readonly TestCase[];
   readonly seconds: number;
+  /** Null if this user cannot measure it. */
+  readonly processorSeconds: number | null;
   /** The file with the job's output. */
   readonly log: string;
 }
@@ -63,7 +66,8 @@ export const partsOf = (job: Job): readonly Job[] =>
  */
 const LAUNCH = `{ echo "$0" >/proc/self/autogroup; } 2>/dev/null
 [ -z "$1" ] || exec >"$1" 2>&1
-shift; exec nice -n "$0" "$@"`;
+[ -z "$2" ] || echo $$ >"$2"
+shift 2; exec nice -n "$0" "$@"`;
 
 const running = new Set<number>();
 
@@ -76,6 +80,7 @@ export function forwardSignals(): void {
           Deno.kill(-pid, signal);
         } catch { /* The job has just ended. */ }
       }
+      abandonMeters();
       Deno.exit(128 + number);
     });
   }
@@ -88,12 +93,14 @@ export async function runJob(job: Job, options: JobOptions): Promise<JobResult> 
   await Deno.mkdir(LOGS, { recursive: true });
   for (const path of [log, report]) await Deno.writeTextFile(path, "");
   const { filter = job.part ?? patternOf(job.suite.only) } = options;
-  const problem = await execute(job, stem, { ...options, filter }).catch(String);
+  const meter = Meter.open();
+  const problem = await execute(job, stem, meter, { ...options, filter }).catch(String);
+  const processorSeconds = await meter?.close() ?? null;
   const cases = parseJunit(await Deno.readTextFile(report))
     // The report also lists the tests that the filter omits as skipped.
     .filter(({ name, outcome }) => outcome !== "skipped" || isSelected(name, filter))
     .map((test) => ({ ...test, file: job.files.length === 1 ? job.files.join() : test.file }));
-  const result = { job, cases, seconds: (performance.now() - start) / 1000, log };
+  const result = { job, cases, seconds: (performance.now() - start) / 1000, processorSeconds, log };
   if (problem === null || hasFailed(result)) return result;
   const failure: TestCase = {
     file: job.name,
@@ -116,6 +123,7 @@ const isSelected = (name: string, filter: string = ""): boolean =>
 async function execute(
   { suite, files }: Job,
   stem: string,
+  meter: Meter | null,
   { filter, args = suite.args ?? [], showsOutput }: JobOptions,
 ): Promise<string | null> {
   const { command = [Deno.execPath(), "test"], env } = await setupOf(suite.variant);
@@ -126,6 +134,7 @@ async function execute(
   const child = new Deno.Command("sh", {
     args: [
       ...["-c", LAUNCH, suite.cores === "spare" ? "19" : "0", showsOutput ? "" : `${stem}.log`],
+      meter?.entrance ?? "",
       ...[...command, "-A", "--no-check", "--config=deno.json", `--junit-path=${stem}.xml`],
       ...filter === undefined ? [] : [`--filter=${filter}`],
       ...[...files.length === 1 ? files : [batch], "--", ...args],

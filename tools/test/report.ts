@@ -1,5 +1,5 @@
 /** The progress and the summary of a run. */
-import { hasFailed, type JobResult } from "./job.ts";
+import { hasFailed, type JobResult, LOGS } from "./job.ts";
 import type { TestCase } from "./junit.ts";
 
 /** An error or a log can contain whole journals. */
@@ -11,16 +11,18 @@ const withOutcome = (
   wanted: TestCase["outcome"],
 ): readonly TestCase[] => cases.filter(({ outcome }) => outcome === wanted);
 
+const column = (seconds: number | null): string => `${seconds?.toFixed(0) ?? "?"} s`.padStart(7);
+
 /** Returns one line for a finished job, and after a failure the end of its output. */
 export function progressOf(result: JobResult, done: number, total: number): string {
-  const { job, cases, seconds, log } = result;
+  const { job, cases, seconds, processorSeconds, log } = result;
   const word = hasFailed(result)
     ? "FAILED"
     : withOutcome(cases, "skipped").length > 0
     ? "skips"
     : "ok";
   const line = `[${`${done}`.padStart(`${total}`.length)}/${total}] ${word.padEnd(6)}` +
-    `${seconds.toFixed(0).padStart(5)} s  ${job.name}`;
+    `${column(seconds)} wall${column(processorSeconds)} CPU  ${job.name}`;
   if (!hasFailed(result)) return line;
   const output = Deno.readTextFileSync(log).replaceAll(/^.* \.\.\. \S*ok\b.*\n/gm, "");
   return output === "" ? line : `${line}\n${output.slice(-LOG_CHARACTERS)}\nFull output: ${log}`;
@@ -40,8 +42,18 @@ export function summaryOf(cases: readonly TestCase[]): string {
   ].join("\n");
 }
 
-/** Returns the seconds of each file, slowest first, as tab-separated values. */
-export function timesOf(results: readonly JobResult[]): string {
+/** Writes the wall time of each file, and both times of each job, as tab-separated values. */
+export async function saveTimes(results: readonly JobResult[]): Promise<void> {
+  if (results.length === 0) return;
+  const jobs = results.toSorted((a, b) => b.seconds - a.seconds).map((one) =>
+    `${one.seconds.toFixed(1)}\t${one.processorSeconds?.toFixed(1) ?? ""}\t${one.job.name}\n`
+  );
+  await Deno.writeTextFile(`${LOGS}/jobs.tsv`, jobs.join(""));
+  await Deno.writeTextFile(`${LOGS}/times.tsv`, timesOf(results));
+}
+
+/** Returns the seconds of each file, slowest first. */
+function timesOf(results: readonly JobResult[]): string {
   return results.flatMap(({ job, cases, seconds }) =>
     [...Map.groupBy(cases, ({ file }) => file)].map(([file, tests]) => ({
       file,

@@ -1,6 +1,7 @@
 /** Turns the names of tiers, suites, directories and files into jobs. */
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
+import type { Random } from "../../src/base/random.ts";
 import { listFiles, ROOT } from "../checkout.ts";
 import { exitWithError } from "../command.ts";
 import { type Job, jobsOf } from "./job.ts";
@@ -24,10 +25,10 @@ function suiteOf(path: string): Suite {
   return best?.suite ?? exitWithError(`No suite has ${path}; add it to tools/test/suites.ts`);
 }
 
-/** A tier includes the lower ones. */
+/** A tier of the gate includes the lower ones. */
 function suitesNamed(word: string): readonly Suite[] {
-  const level = TIERS.findIndex((tier) => tier === word);
-  const found = SUITES.filter(({ name, tier }) => name === word || TIERS.indexOf(tier) <= level);
+  const words = [word, ...TIERS.slice(0, TIERS.findIndex((tier) => tier === word) + 1)];
+  const found = SUITES.filter(({ name, tier }) => name === word || words.includes(tier));
   return found.length > 0 ? found : exitWithError(
     `Unknown tier, suite or path: ${word}; see deno task test --list`,
   );
@@ -69,3 +70,17 @@ export function selectJobs(
 export const suitesOf = (
   jobs: readonly Job[],
 ): readonly Suite[] => [...new Set(jobs.map(({ suite }) => suite))];
+
+/** Each round has a random job of every suite that has one left, so a short run samples all suites. */
+export function drawRounds(jobs: readonly Job[], random: Random): readonly (readonly Job[])[] {
+  const left = [...Map.groupBy(jobs, ({ suite }) => suite).values()];
+  const rounds: Job[][] = [];
+  while (left.some(({ length }) => length > 0)) {
+    rounds.push(
+      left.flatMap((own) =>
+        own.length === 0 ? [] : own.splice(random.between(0, own.length - 1), 1)
+      ),
+    );
+  }
+  return rounds;
+}

@@ -5,17 +5,18 @@
  * Jobs start in the order of the suites and their entries, so slow ones are listed first.
  */
 import { REGRESSIONS } from "../../tests/sim/regressions/all.ts";
-import { ALL_RELEASES } from "../../tests/system/upgrade/release.ts";
-import { SHAPES, titleOf } from "../../tests/system/web_year/shapes.ts";
+import { ALL_RELEASES, GATE_RELEASES } from "../../tests/system/upgrade/release.ts";
+import { GATE_SHAPES, SHAPES, titleOf } from "../../tests/system/web_year/shapes.ts";
 import type { Variant } from "./variants.ts";
 
+/** The tiers of the release gate. The tier `soak` blocks no release. */
 export const TIERS = ["quick", "ci", "release"] as const;
 
-export type Need = "dist/hb" | "root" | "git history" | "micromamba";
+export type Need = "dist/hb" | "root" | "git history" | "micromamba" | "promtool";
 
 export interface Suite {
   readonly name: string;
-  readonly tier: typeof TIERS[number];
+  readonly tier: typeof TIERS[number] | "soak";
   /** Directories and files below `tests`, without `_test.ts`. */
   readonly files: readonly string[];
   /** The cores that a job takes. `spare` is the lowest priority, so it must not depend on time. */
@@ -34,22 +35,51 @@ export interface Suite {
   /** Limits the suite to the tests whose names contain one of these texts. */
   readonly only?: readonly string[];
   readonly variant?: Variant;
+  /** A pass counts only for the same dist/hb, so the gate has run the file that it records. */
+  readonly testsBytes?: true;
 }
 
 const below = (directory: string, names: string): readonly string[] =>
   names.split(/\s+/).map((name) => `${directory}/${name}`);
 
-const PACKAGES = `bird2 chromium cluster-glue curl dbus drbd-utils etcd-client etcd-server faketime
-  fence-agents firewalld fonts-dejavu-core git haproxy heartbeat iproute2 iputils-ping keepalived
-  kmod man-db net-tools network-manager nftables nginx-light openssh-server openssl
-  pacemaker-cli-utils pacemaker-resource-agents pcs postgresql procps prometheus-hacluster-exporter
-  psmisc redis-tools resource-agents rpm sudo systemd-container util-linux`;
+const PACKAGES = `bird2 cluster-glue curl dbus drbd-utils etcd-client etcd-server faketime
+  fence-agents firewalld git haproxy heartbeat iproute2 iputils-ping keepalived kmod man-db
+  net-tools network-manager nftables nginx-light openssh-server openssl pacemaker-cli-utils
+  pacemaker-resource-agents pcs postgresql procps prometheus-hacluster-exporter psmisc redis-tools
+  resource-agents rpm sudo systemd-container util-linux`;
 
-const NAMESPACES = { cores: 0.5, needs: ["dist/hb"], packages: PACKAGES } as const;
+/** A weight is about a job's processor time divided by its wall time when it runs alone. */
+const NAMESPACES = { cores: 0.4, needs: ["dist/hb"], packages: PACKAGES } as const;
 const DATABASES = { ...NAMESPACES, needs: ["dist/hb", "root"] } as const;
-/** firewalld and its command take about half of the time. */
-const HOSTS = { ...DATABASES, cores: 1 } as const;
+const HOSTS = { ...DATABASES, cores: 0.6 } as const;
+/** Most of its time passes until hb notices a mistake. */
+const WEB_YEAR = { ...HOSTS, cores: 0.3 } as const;
 const UPGRADES = { ...HOSTS, needs: [...HOSTS.needs, "git history"] } as const;
+const DEBIAN_13 = {
+  ...HOSTS,
+  variant: "debian-13",
+  repeats: ["journeys", "hosts"],
+  packages: `${PACKAGES} mmdebstrap`,
+} as const;
+const VMS = {
+  ...HOSTS,
+  cores: "all",
+  packages: `qemu-system-x86 qemu-utils mmdebstrap e2fsprogs socat openssh-client iproute2 openipmi
+    curl openssl etcd-server mariadb-client postgresql-client`,
+} as const;
+
+export const SERVICE_TITLES: readonly string[] = [
+  "MariaDB pair",
+  "Docker Compose",
+  "Podman",
+  "Samba",
+  "Postfix",
+  "BIND",
+  "Unbound",
+  "nginx",
+  "HAProxy",
+  "Apache",
+];
 
 export const SUITES: readonly Suite[] = [
   {
@@ -60,8 +90,9 @@ export const SUITES: readonly Suite[] = [
       "sim",
       "contracts",
       "support",
-      "system/upgrade/behaviour/differences",
-      ...below("unit/engine/node", "failover guard"),
+      ...below("system/upgrade", "behaviour/differences saved_files/readers"),
+      "system/web_year/sequence",
+      ...below("unit/engine/node", "failover guard maintenance_failures replica_election"),
     ],
     cores: 1,
     batch: 35,
@@ -82,10 +113,10 @@ export const SUITES: readonly Suite[] = [
     files: [
       "sim/long",
       "sim/operations_sample",
-      ...below("unit/engine", "node membership/forgetful_member"),
+      "unit/engine/node",
       "unit/daemon/condition_watcher",
       "unit/views/status/nagios_plugin",
-      ...below("unit/cli", "deploy foreign_text reimport node_membership partition"),
+      ...below("unit/cli", "deploy node_membership partition"),
     ],
     cores: "spare",
     batch: 12,
@@ -100,56 +131,45 @@ export const SUITES: readonly Suite[] = [
     cores: "spare",
     batch: 50,
   },
-  { name: "upgrade", tier: "ci", files: below("system/upgrade", "rolling behaviour"), ...UPGRADES },
   {
     name: "journeys",
     tier: "ci",
-    files: below(
-      "system/hosts",
-      `setup_stateless deploy deploy_rejection nmcli drain package unit_kinds power unit pcs
-      unit_scripts preflight_unit`,
-    ),
+    files: below("system/hosts", "setup_stateless deploy nmcli power"),
     ...HOSTS,
+    testsBytes: true,
   },
+  { name: "upgrade", tier: "ci", files: below("system/upgrade", "rolling behaviour"), ...UPGRADES },
   { name: "web-week", tier: "ci", files: ["system/web_year/week"], ...HOSTS },
   {
     name: "e2e",
     tier: "ci",
-    files: [
-      ...below("system/e2e", "postgresql drain arbiter redis"),
-      "system/e2e",
-    ],
+    files: [...below("system/e2e", "redis fencing"), "system/e2e"],
     ...NAMESPACES,
   },
   {
     name: "integration",
     tier: "ci",
-    files: below("system", "conformance daemon blackbox"),
+    files: [...below("system/daemon", "vip unclean_exit"), ...below("system", "daemon blackbox")],
     ...NAMESPACES,
     needs: [],
-  },
-  // Five real-time daemons would starve another test, and Heartbeat 3 can lose a message under load.
-  {
-    name: "e2e-exclusive",
-    tier: "ci",
-    files: below("system/e2e", "many heartbeat"),
-    ...NAMESPACES,
-    cores: "all",
   },
 
   {
     name: "long-simulations",
     tier: "release",
     files: [
-      ...below("sim/long", "enumeration fault_pairs spread seeds node lease_arithmetic busy"),
-      ...below("unit/engine/node", "unfencing attributes cold_start standstill outbox scale"),
+      ...below(
+        "sim/long",
+        "enumeration fault_pairs spread seeds node lease_arithmetic busy disturbances",
+      ),
+      "unit/engine/membership/forgetful_member",
+      ...below(
+        "unit/engine/node",
+        `planned_command maintenance_repairs runtime_settings unfencing attributes cold_start standstill outbox scale
+        disturbances helpful_moves overload`,
+      ),
+      ...below("unit/cli", "foreign_text reimport"),
     ],
-    cores: "spare",
-  },
-  {
-    name: "planted",
-    tier: "release",
-    files: below("sim/long", "planted node_regressions planner_regressions safety_rules"),
     cores: "spare",
   },
   {
@@ -163,10 +183,8 @@ export const SUITES: readonly Suite[] = [
     name: "web-year",
     tier: "release",
     files: ["system/web_year/year"],
-    parts: SHAPES.map(titleOf),
-    ...HOSTS,
-    // Most of its time passes until hb notices a mistake.
-    cores: 0.5,
+    parts: GATE_SHAPES.map(titleOf),
+    ...WEB_YEAR,
   },
   { name: "database-year", tier: "release", files: ["system/databases/year"], ...DATABASES },
   {
@@ -194,8 +212,13 @@ export const SUITES: readonly Suite[] = [
     files: below("system/postgresql", "data_directory rejoin"),
     ...DATABASES,
   },
-  { name: "hosts", tier: "release", files: ["system/hosts"], ...HOSTS },
-  { name: "services", tier: "release", files: ["system/services"], ...HOSTS },
+  {
+    name: "services",
+    tier: "release",
+    files: ["system/services"],
+    parts: SERVICE_TITLES.map((title) => `${title}: set-up`),
+    ...HOSTS,
+  },
   {
     name: "long-hosts",
     tier: "release",
@@ -210,6 +233,7 @@ export const SUITES: readonly Suite[] = [
     ...HOSTS,
     packages: `${PACKAGES} ansible-core`,
   },
+  { name: "hosts", tier: "release", files: ["system/hosts"], ...HOSTS },
   {
     name: "hardened",
     tier: "release",
@@ -223,7 +247,7 @@ export const SUITES: readonly Suite[] = [
     name: "direct-upgrades",
     tier: "release",
     files: below("system/upgrade", "direct database"),
-    parts: ALL_RELEASES,
+    parts: GATE_RELEASES,
     ...UPGRADES,
   },
   // It boots two clusters of four hosts.
@@ -232,7 +256,7 @@ export const SUITES: readonly Suite[] = [
     tier: "release",
     files: ["system/upgrade/guide"],
     ...UPGRADES,
-    cores: 2,
+    cores: 1.4,
   },
   {
     name: "all-upgrades",
@@ -244,7 +268,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "postgresql-managers",
     tier: "release",
-    files: below("system", "e2e/postgres_agents postgresql/patroni"),
+    files: below("system", "e2e/postgresql e2e/postgres_agents postgresql/patroni"),
     ...DATABASES,
     packages: `${PACKAGES} patroni python3-etcd`,
   },
@@ -252,10 +276,29 @@ export const SUITES: readonly Suite[] = [
     name: "long-e2e",
     tier: "release",
     files: [
-      ...below("system/e2e", "upgrade demo chaos keepalived_differential concurrent_changes build"),
+      ...below(
+        "system/e2e",
+        `drain upgrade demo chaos keepalived_differential concurrent_changes build drbd_handlers
+        status_commands media arbiter drill_and_why routed_networks drbd`,
+      ),
       "system/browser",
     ],
     ...NAMESPACES,
+    packages: `${PACKAGES} chromium fonts-dejavu-core`,
+  },
+  // The simulations cover these decisions in CI.
+  {
+    name: "engine-e2e",
+    tier: "release",
+    files: below("system/e2e", "constraints promotable partition deaf_node operators start_stop"),
+    ...NAMESPACES,
+  },
+  {
+    name: "conformance",
+    tier: "release",
+    files: ["system/conformance"],
+    ...NAMESPACES,
+    needs: ["promtool"],
   },
   {
     name: "keepalived",
@@ -280,19 +323,17 @@ export const SUITES: readonly Suite[] = [
     cores: 1,
     packages: `${PACKAGES} qemu-user libgcc-s1-arm64-cross`,
   },
+  // firewalld, NetworkManager and systemd differ most.
   {
     name: "debian-13",
     tier: "release",
-    repeats: ["journeys"],
-    files: ["system/hosts"],
-    variant: "debian-13",
-    ...HOSTS,
-    packages: `${PACKAGES} mmdebstrap`,
+    files: below("system/hosts", "setup_stateless nmcli unit_scripts"),
+    ...DEBIAN_13,
   },
   {
     name: "uncompiled",
     tier: "release",
-    repeats: ["e2e"],
+    repeats: ["e2e", "long-e2e"],
     files: below(
       "system/e2e",
       "media address daemon hostile crash legacy_commands outside agent_tools watchdog",
@@ -317,14 +358,61 @@ export const SUITES: readonly Suite[] = [
     batch: 25,
     packages: PACKAGES,
   },
+  // Five real-time daemons would starve another test, and Heartbeat 3 can lose a message under load.
+  {
+    name: "e2e-exclusive",
+    tier: "release",
+    files: below("system/e2e", "many heartbeat"),
+    ...NAMESPACES,
+    cores: "all",
+  },
+  // Each needs its own kernel, for its page cache, a module, a watchdog or a security policy.
   {
     name: "vms",
     tier: "release",
-    files: ["system/vms"],
-    ...HOSTS,
-    cores: "all",
-    packages:
-      `qemu-system-x86 qemu-utils mmdebstrap e2fsprogs socat openssh-client iproute2 openipmi
-      curl openssl etcd-server mariadb-client postgresql-client`,
+    repeats: ["all-vms"],
+    files: below("system/vms", "drbd postgresql nfs shared_disk sbd witness selinux"),
+    only: [
+      "no committed row is lost",
+      "postgresql.toml",
+      "nfs.toml",
+      "fence_scsi",
+      "sbd.toml",
+      "witness.toml",
+      "SELinux",
+    ],
+    ...VMS,
   },
+
+  {
+    name: "planted",
+    tier: "soak",
+    files: below("sim/long", "planted node_regressions planner_regressions safety_rules"),
+    cores: "spare",
+  },
+  {
+    name: "random-web-years",
+    tier: "soak",
+    files: ["system/web_year/random"],
+    parts: SHAPES.map(titleOf),
+    ...WEB_YEAR,
+  },
+  {
+    name: "other-upgrades",
+    tier: "soak",
+    repeats: ["direct-upgrades"],
+    files: below("system/upgrade", "direct database"),
+    parts: ALL_RELEASES.filter((release) => !GATE_RELEASES.includes(release)),
+    ...UPGRADES,
+  },
+  {
+    name: "more-debian-13",
+    tier: "soak",
+    files: below(
+      "system/hosts",
+      "deploy deploy_rejection drain package unit_kinds power unit pcs preflight_unit",
+    ),
+    ...DEBIAN_13,
+  },
+  { name: "all-vms", tier: "soak", files: ["system/vms"], ...VMS },
 ];

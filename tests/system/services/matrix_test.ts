@@ -2,6 +2,8 @@
  * `deno task services [SERVICE…]` takes real servers through `events.ts`, and prints the downtimes
  * for `tests/system/services/README.md`.
  */
+import { assertEquals } from "@std/assert";
+import { SERVICE_TITLES } from "../../../tools/test/suites.ts";
 import { COMPOSE, PODMAN } from "./containers.ts";
 import { BIND, UNBOUND } from "./dns.ts";
 import { type EventName, EVENTS } from "./events.ts";
@@ -25,6 +27,12 @@ const SERVICES: Readonly<Record<string, Service>> = {
   compose: COMPOSE,
 };
 
+assertEquals(
+  SERVICE_TITLES.toSorted(),
+  Object.values(SERVICES).map(({ title }) => title).toSorted(),
+  "The suite would omit a service",
+);
+
 const names = Object.keys(SERVICES);
 const events = Object.keys(EVENTS) as EventName[];
 
@@ -39,6 +47,8 @@ globalThis.addEventListener("unload", () => {
   const print = (title: string, cells: readonly string[]): void =>
     console.log(title.padEnd(16) + cells.map((cell) => cell.padStart(12)).join(""));
   print("service", columns);
-  for (const { title, cells } of rows) print(title, columns.map((one) => cells[one] ?? "not run"));
+  for (const { title, cells } of rows) {
+    if ("set-up" in cells) print(title, columns.map((one) => cells[one] ?? "not run"));
+  }
   console.log("* The status warned until the administrator ran hb cleanup.");
 });

@@ -11,7 +11,7 @@ import { enableSsh } from "../hosts/ssh_access.ts";
 import { Client } from "../services/client.ts";
 import { unpack } from "../services/packages.ts";
 import { CERTIFICATE, KEY, type Server, SERVERS, SHOP_PORT } from "./servers.ts";
-import type { Shape } from "./shapes.ts";
+import { hasDefaultTimers, type Shape } from "./shapes.ts";
 
 /** Long enough for a busy machine. */
 export const DEADTIME_SECONDS = 6;
@@ -70,7 +70,7 @@ export class Cluster {
     await first.shell(`set -e
       /opt/hb setup ${names} --vip ${SERVICE_ADDRESS} --service ${this.unit} ${mode} \
         --name ${GROUP_NAME} --yes
-      hb set cluster.deadtime ${DEADTIME_SECONDS}s
+      ${hasDefaultTimers(this.shape) ? "" : `hb set cluster.deadtime ${DEADTIME_SECONDS}s`}
       hb alert add pager /usr/local/bin/pager-alert`);
     await eventuallyMatches(() => first.shell("journalctl -t pager"), / pager\[\d+\]: test/);
   }

@@ -8,14 +8,19 @@ import { FAULTS } from "./faults.ts";
 import { judgeFault, judgeMistake, judgeRoutine } from "./judge.ts";
 import { MISTAKES, SLOW, UNOBSERVABLE } from "./mistakes.ts";
 import { ROUTINE } from "./routine.ts";
-import { ROLES, type Step } from "./step.ts";
+import { type Mistake, ROLES, type Step } from "./step.ts";
 
 /** A step on the node that has one role. */
 export interface Turn {
   /** `STEP:ROLE` */
   readonly name: string;
+  /** An estimate, by which the steps are divided among clusters. */
+  readonly seconds: number;
   readonly play: (cluster: Cluster) => Promise<void>;
 }
+
+/** A mistake's trials restart the service and boot a host. */
+const secondsOf = (step: Step | Mistake): number => "noticedIn" in step ? step.noticedIn + 60 : 25;
 
 const turnsOf = <Kind extends Step>(
   shape: Shape,
@@ -25,6 +30,7 @@ const turnsOf = <Kind extends Step>(
   Object.entries(steps).flatMap(([name, step]) =>
     ROLES.filter((role) => step.appliesTo?.(shape, role) ?? true).map((role): Turn => ({
       name: `${name}:${role}`,
+      seconds: secondsOf(step),
       play: async (cluster) => judge(step, cluster, await cluster[role]()),
     }))
   );
@@ -38,18 +44,49 @@ function draw(turns: readonly Turn[], count: number, random: Random): readonly T
   });
 }
 
+const kindsOf = (shape: Shape): Readonly<Record<string, readonly Turn[]>> => ({
+  routine: turnsOf(shape, ROUTINE, judgeRoutine),
+  faults: turnsOf(shape, FAULTS, judgeFault),
+  mistakes: turnsOf(shape, MISTAKES, judgeMistake),
+});
+
+export const drawableOn = (shape: Shape): readonly Turn[] => Object.values(kindsOf(shape)).flat();
+
+/** The turns that CI plays. */
+export const WEEK: readonly string[] = ["renew:active", "restart-hb:active", "closed-port:standby"];
+
+/** Gives each other turn to one of the shapes, so that all end at about the same time. */
+export function divide(shapes: readonly Shape[], random: Random): Map<Shape, readonly string[]> {
+  const hands = shapes.map((shape) => ({
+    shape,
+    possible: drawableOn(shape),
+    turns: [] as Turn[],
+  }));
+  const all = new Map(hands.flatMap(({ possible }) => possible).map((turn) => [turn.name, turn]));
+  for (const name of WEEK) all.delete(name);
+  const lengthOf = (turns: readonly Turn[]): number =>
+    turns.reduce((sum, { seconds }) => sum + seconds, 0);
+  for (const turn of [...all.values()].toSorted((a, b) => b.seconds - a.seconds)) {
+    const [shortest] = hands.filter(({ possible }) =>
+      possible.some((one) => one.name === turn.name)
+    )
+      .toSorted((a, b) => lengthOf(a.turns) - lengthOf(b.turns));
+    shortest!.turns.push(turn);
+  }
+  return new Map(
+    hands.map((
+      { shape, turns },
+    ) => [shape, draw(turns, turns.length, random).map(({ name }) => name)]),
+  );
+}
+
 /** Expands `STEP:ROLE`, `STEP` for both roles, the name of a kind, or `COUNT@SEED`. */
 export function expand(word: string, shape: Shape): readonly Turn[] {
-  const kinds: Readonly<Record<string, readonly Turn[]>> = {
-    routine: turnsOf(shape, ROUTINE, judgeRoutine),
-    faults: turnsOf(shape, FAULTS, judgeFault),
-    mistakes: turnsOf(shape, MISTAKES, judgeMistake),
-  };
-  const drawable = Object.values(kinds).flat();
+  const drawable = drawableOn(shape);
   const [, count, seed] = /^(\d+)@(\d+)$/.exec(word) ?? [];
   if (count !== undefined) return draw(drawable, Number(count), new Random(Number(seed)));
   const all = [...drawable, ...turnsOf(shape, { ...SLOW, ...UNOBSERVABLE }, judgeMistake)];
-  const found = kinds[word] ?? all.filter(({ name }) => `${name}:`.startsWith(`${word}:`));
+  const found = kindsOf(shape)[word] ?? all.filter(({ name }) => `${name}:`.startsWith(`${word}:`));
   assert(
     found.length > 0,
     `This cluster has no step ${word}; use ${all.map(({ name }) => name).join(" ")}`,

@@ -1,8 +1,5 @@
-/** The slice for CI. It names its steps, because a seed draws others whenever a step is added. */
+/** The slice for CI. */
+import { WEEK } from "./sequence.ts";
 import { year } from "./year.ts";
 
-year({ server: "nginx", mode: "stateless", nodes: 2 }, [
-  "renew:active",
-  "restart-hb:active",
-  "closed-port:standby",
-]);
+year({ server: "nginx", mode: "stateless", nodes: 2 }, WEEK);

@@ -1,16 +1,15 @@
 /**
  * `deno task test web-year -- [SERVER] [stateless|single] [2|3] [--hb EXECUTABLE] STEP…`
  *
- * The default shape is `nginx stateless 2`. Without steps, it plays the release gate's runs, as
- * far as they have the given server, mode and size.
+ * The default shape is `nginx stateless 2`. Without steps, it divides those that CI omits among
+ * the release gate's clusters, as far as they have the given server, mode and size.
  */
 import { parseArgs } from "@std/cli";
 import { resolve } from "node:path";
-import { SEED } from "../../support/seed.ts";
-import { type Shape, SHAPES } from "./shapes.ts";
+import { seededRandom } from "../../support/seed.ts";
+import { divide } from "./sequence.ts";
+import { GATE_SHAPES, type Shape, SHAPES } from "./shapes.ts";
 import { year } from "./year.ts";
-
-const STEPS_PER_SHAPE = 25;
 
 const words: string[] = [];
 const args = parseArgs(Deno.args, {
@@ -28,12 +27,13 @@ const { traits = [], steps = [] } = Object.groupBy(
   words,
   (word) => SHAPES.some((shape) => describes(word, shape)) ? "traits" : "steps",
 );
-const shapes = SHAPES.filter((shape) => traits.every((word) => describes(word, shape)));
-if (shapes[0] === undefined) throw new Error(`No cluster is ${traits.join(" and ")}`);
+const isChosen = (shape: Shape): boolean => traits.every((word) => describes(word, shape));
+const [shape] = (steps.length > 0 ? SHAPES : GATE_SHAPES).filter(isChosen);
+if (shape === undefined) throw new Error(`No cluster is ${traits.join(" and ")}`);
 
-if (steps.length > 0) year(shapes[0], steps, executable);
+if (steps.length > 0) year(shape, steps, executable);
 else {
-  for (const shape of shapes) {
-    year(shape, [`${STEPS_PER_SHAPE}@${Math.abs(SEED) + SHAPES.indexOf(shape)}`], executable);
+  for (const [shape, turns] of divide(GATE_SHAPES, seededRandom())) {
+    if (isChosen(shape)) year(shape, turns, executable);
   }
 }
