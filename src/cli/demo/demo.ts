@@ -205,10 +205,9 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
     await watch(screen, probe, "crash of the web server", async () => {
       const died = labNow();
       n1.killService();
-      await until("the client receives a response again", STEP_TIMEOUT, async () => {
-        await sleepMillis(300);
-        return (probe.last?.at ?? 0) > died + 200 && probe.longestGap(labNow() - 200) < 200;
-      });
+      const isBack = (): boolean =>
+        (probe.last?.at ?? 0) > died + 200 && probe.longestGap(labNow() - 200) < 200;
+      await until("the client receives a response again", STEP_TIMEOUT, isBack, undefined, 300);
     }),
   );
   screen.command("hb status -1f", (await n2.hb("status", "-1f")).output);

@@ -72,7 +72,7 @@ scenario(
     assertEquals(await n1.shell(`ip address show to ${ROUTED_ADDRESS}`), "");
     await n1.shell("birdc enable uplink");
     const isHealthy = async () => (await nagios(n1)).startsWith("CLUSTER OK");
-    await until("n1 has its session again", EVENTUAL_TIMEOUT_MS, isHealthy, () => nagios(n1), 300);
+    await until("n1 has its session again", EVENTUAL_TIMEOUT_MS, isHealthy, () => nagios(n1));
 
     await n2.crash();
     await servedBy(probe, n1);
@@ -192,7 +192,7 @@ scenario(
     const [n1, n2] = await startPair(lab, probe);
     const warnsOf = (node: LabNode) => {
       const warns = async () => new RegExp(`${node.name}.*503 Service Unav`).test(await nagios(n2));
-      return until("the status shows the error", EVENTUAL_TIMEOUT_MS, warns, () => nagios(n2), 200);
+      return until("the status shows the error", EVENTUAL_TIMEOUT_MS, warns, () => nagios(n2));
     };
 
     console.log("the active node reclaims the address");

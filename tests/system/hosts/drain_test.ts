@@ -27,7 +27,6 @@ bareHostScenario(
         EVENTUAL_TIMEOUT_MS,
         async () => (await n1.hb("status", "--nagios")).code === 0,
         async () => (await n1.hb("status")).output,
-        200,
       );
     await enableSsh(lab.hosts);
     await enableNetworkManager(lab.hosts);

@@ -65,7 +65,6 @@ bareHostScenario("hb works with RHEL's file paths, systemd units and host names"
     EVENTUAL_TIMEOUT_MS,
     async () => /1\/ passing/.test(await status()),
     status,
-    300,
   );
 
   console.log("systemd runs the preflight");

@@ -36,7 +36,6 @@ hostScenario(
         EVENTUAL_TIMEOUT_MS,
         async () => pattern.test((await n1.hb("status", "--nagios")).output),
         () => n1.diagnostics(),
-        250,
       );
     const apply = (edit: string) =>
       n1.shell(

@@ -36,7 +36,6 @@ export async function eventually(
     EVENTUAL_TIMEOUT_MS,
     async () => (last = await obstacle()) === null,
     () => `${last}`,
-    200,
   );
 }
 
