@@ -134,7 +134,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "journeys",
     tier: "ci",
-    files: below("system/hosts", "setup_stateless deploy nmcli power"),
+    files: below("system/hosts", "deploy nmcli power"),
     ...HOSTS,
     testsBytes: true,
   },
@@ -160,13 +160,14 @@ export const SUITES: readonly Suite[] = [
     files: [
       ...below(
         "sim/long",
-        "enumeration fault_pairs spread seeds node lease_arithmetic busy disturbances",
+        `enumeration fault_pairs spread seeds node lease_arithmetic busy disturbances planted_seeds
+        planner/same_plan planner/moves`,
       ),
       "unit/engine/membership/forgetful_member",
       ...below(
         "unit/engine/node",
         `planned_command maintenance_repairs runtime_settings unfencing attributes cold_start standstill outbox scale
-        disturbances helpful_moves overload`,
+        disturbances quorum_override helpful_moves overload`,
       ),
       ...below("unit/cli", "foreign_text reimport"),
     ],
@@ -233,7 +234,12 @@ export const SUITES: readonly Suite[] = [
     ...HOSTS,
     packages: `${PACKAGES} ansible-core`,
   },
-  { name: "hosts", tier: "release", files: ["system/hosts"], ...HOSTS },
+  {
+    name: "hosts",
+    tier: "release",
+    files: ["system/hosts/setup_stateless", "system/hosts"],
+    ...HOSTS,
+  },
   {
     name: "hardened",
     tier: "release",

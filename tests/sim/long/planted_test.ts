@@ -9,6 +9,10 @@ for (const planted of PLANTED_BUGS) {
   Deno.test(`simulator: detects the planted bug that ${planted.bug}`, async () => {
     const seed = await findDetectingSeed(planted, planted.seed, SEEDS);
     assert(seed !== null, `not found by ${SEEDS} seeds; look for one: deno task sim --planted`);
-    assertEquals(seed, planted.seed, `CI misses this bug; set its seed to ${seed} in planted.ts`);
+    assertEquals(
+      seed,
+      planted.seed,
+      `The gate misses this bug; set its seed to ${seed} in planted.ts`,
+    );
   });
 }
