@@ -42,7 +42,9 @@ Deno.env.set("SEED", `${seed}`);
 const deadline = Date.now() + seconds * 1000;
 const results: JobResult[] = [];
 forwardSignals();
-for (const round of drawRounds(jobs, new Random(seed))) {
+const rounds = drawRounds(jobs, new Random(seed));
+// The pool leaves the jobs that need the whole machine until last, which a short run would not reach.
+for (const round of jobs.some(({ suite }) => suite.cores === "all") ? rounds : [rounds.flat()]) {
   await runPool(round, async (job) => {
     if (Date.now() > deadline) return false;
     const result = await runJob(job, {});
