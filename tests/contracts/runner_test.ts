@@ -113,6 +113,9 @@ Deno.test("a pass counts only for the executable's runtime, and in one suite onl
     assertEquals(passesWith("a", "2.4.2"), [true, true, true]);
     assertEquals(passesWith("b", "2.4.2"), [true, true, false]);
     assertEquals(passesWith("a", "2.9.6"), [true, false, false]);
+    // An executable that was copied into dist has no maps, which name the runtime.
+    await Deno.remove(mapsPathOf(`${root}/dist/hb`));
+    assertEquals(jobs.map((job) => new Ledger(root).hasPassed(job)), [true, false, false]);
   }));
 
 Deno.test("the gate has CI's jobs, tests the executable's bytes, and omits the soak", () => {

@@ -48,7 +48,8 @@ export class Ledger {
   constructor(private readonly root: string) {
     this.#source = readSource(root);
     this.executable = buildDigest("hb", root);
-    this.#runtime = this.executable && readMaps(mapsPathOf(`${root}/dist/hb`)).deno;
+    const maps = mapsPathOf(`${root}/dist/hb`);
+    this.#runtime = this.executable !== null && existsSync(maps) ? readMaps(maps).deno : null;
   }
 
   hasPassed(job: Job): boolean {
