@@ -32,8 +32,8 @@ esac
 `;
 
 /** Runs a script on the active node of a new cluster. */
-async function checkScript(script: string, executable: string): Promise<void> {
-  const lab = await DemoLab.open({ hb: [executable], nodes: 2 });
+async function checkScript(script: string): Promise<void> {
+  const lab = await DemoLab.open({ hb: [NEW], nodes: 2 });
   try {
     const { directory, names: nodes } = lab;
     const broken = `${directory}/broken`;
@@ -41,7 +41,7 @@ async function checkScript(script: string, executable: string): Promise<void> {
     await Deno.writeTextFile(`${directory}/agents/test/App`, agent(broken), { mode: 0o755 });
     await Deno.mkdir(`${directory}/tools`);
     for (const tool of ["hb", "crm", "crm_mon", "pcs"]) {
-      await Deno.symlink(executable, `${directory}/tools/${tool}`);
+      await Deno.symlink(NEW, `${directory}/tools/${tool}`);
     }
     const timers = { deadtime: "10s", initdead: "20s", defaults: 'monitor = "1s"' };
     await lab.configure(labClusterToml({ nodes, directory, groups: [], ...timers }) + RESOURCE);
@@ -66,6 +66,6 @@ async function checkScript(script: string, executable: string): Promise<void> {
 
 for (const script of [...Deno.readDirSync(SCRIPTS)].map(({ name }) => name).toSorted()) {
   if (script !== "lib.sh") {
-    upgradeTest(`the script ${script} passes`, () => checkScript(script, NEW));
+    upgradeTest(`the script ${script} passes`, () => checkScript(script));
   }
 }

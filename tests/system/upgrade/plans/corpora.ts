@@ -134,7 +134,7 @@ const isBusy = ({ nodes }: ScheduleInput): boolean =>
 
 /**
  * A sample of the states for which a DC has planned during one run of the simulator. It omits
- * states with a running operation, whose end `executionFindings` cannot play.
+ * states with a running operation.
  */
 function recorded(seed: number): readonly Case[] {
   const inputs = new Set<ScheduleInput>();
