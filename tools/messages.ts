@@ -120,6 +120,10 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "The resource is moving, or " +
     "[does not start](../operate/troubleshooting.md#a-resource-does-not-start).",
   ],
+  stopped_by_reboot: [
+    ["Stopped by a reboot"],
+    "hb starts nothing during maintenance, not even after a reboot. End the maintenance.",
+  ],
   not_probed: [
     ["Resource not probed yet"],
     "A daemon has just started, and the resource may be running. Wait for the probes.",
@@ -136,7 +140,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "check.",
   ],
   check_failing: [
-    ["Health check failed"],
+    ["Health check failed", "Health check fails often"],
     "See [Starts and failures](../operate/health-checks.md#starts-and-failures).",
   ],
   instance_recovering: [

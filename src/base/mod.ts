@@ -8,6 +8,7 @@ export * from "./ip_address.ts";
 export * from "./one_of.ts";
 export * from "./own.ts";
 export * from "./paint.ts";
+export * from "./path.ts";
 export * from "./printable.ts";
 export * from "./random.ts";
 export * from "./result.ts";

@@ -13,6 +13,8 @@ export interface CommandOption {
   readonly value?: string;
   /** True if the option is repeatable. */
   readonly many?: boolean;
+  /** Only hb itself uses the option, so the help omits it. */
+  readonly isInternal?: true;
   readonly help: string;
 }
 

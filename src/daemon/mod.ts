@@ -72,3 +72,4 @@ export {
   unassignedAddresses,
   wasPreflightRefused,
 } from "./checks/probe/preflight_unit.ts";
+export { readStartCommand } from "./checks/readiness/start_command.ts";

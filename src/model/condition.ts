@@ -68,6 +68,7 @@ export const CONDITIONS = {
   split_brain: critical("partition", "Check the data after hb has stopped the duplicates"),
   split_brain_occurred: warning("partition", "Check the data, then run: hb acknowledge"),
   not_running: critical("partition", "Find the cause with: hb explain RESOURCE"),
+  stopped_by_reboot: warning("partition", "End the maintenance with: hb maintenance off"),
   not_probed: warning("partition", "Wait for the probes"),
   resource_blocked: critical("partition", "Find the cause with: hb explain RESOURCE"),
   stop_failed: critical("partition", "Stop the resource manually, then run: hb cleanup RESOURCE"),

@@ -11,7 +11,7 @@ export interface Flaw {
   readonly node: NodeName;
   /** For ping flaws: how many more ping nodes the best node reaches. */
   readonly missing?: number;
-  /** The closed port. */
+  /** The closed port, or the last result of a check. */
   readonly detail?: string;
   /** A node without this flaw. */
   readonly better?: NodeName;
@@ -64,7 +64,15 @@ const OLD_FILES: Texts = {
 };
 
 const TABLE = {
-  // These two rank no node; see `engine/scheduler/planner/rules/takeover.ts`.
+  // These three rank no node; see `engine/scheduler/planner/rules/takeover.ts`.
+  starting: {
+    warns: true,
+    text: (id, node, { detail }) =>
+      `${id} is still starting on ${node}${
+        detail === undefined ? "" : ` (health check: ${detail})`
+      }`,
+    remedy: (_, node) => `wait, or fix the cause on ${node}`,
+  },
   failedOut: { warns: true, isFatal: true, ...FAILURE },
   checkWorse: {
     warns: true,

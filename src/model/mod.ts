@@ -11,6 +11,7 @@
 export * from "./boolean.ts";
 export { CURRENT_FEATURE_SET_NUMBER, nodesLackingFeature, supportsFeature } from "./features.ts";
 export * from "./config/agent_ref.ts";
+export * from "./config/backends.ts";
 export * from "./state/ban.ts";
 export * from "./config/bounds.ts";
 export * from "./state/certificate.ts";
@@ -19,6 +20,7 @@ export * from "./config/colocation_graph.ts";
 export * from "./config/constraint.ts";
 export * from "./digest.ts";
 export * from "./renames.ts";
+export * from "./server_configuration.ts";
 export * from "./effects.ts";
 export * from "./state/epoch.ts";
 export * from "./event.ts";

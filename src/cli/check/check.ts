@@ -27,7 +27,7 @@ import { formatFailoverTimeline } from "./failover_time.ts";
 import { formatConfigLines } from "../config/config.ts";
 import { AGAINST_ACTIVE_CONFIG_OPTION_VALUE, checkConfigChangeSafety } from "./against.ts";
 import { findFirewallProblems } from "./firewall.ts";
-import { adviseOnExclusions, adviseOnServices } from "./service_advice.ts";
+import { adviseOnExclusions, adviseOnServices, adviseOnStatuses } from "./service_advice.ts";
 import { checkWalTimeout } from "./wal_timeout.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
@@ -35,7 +35,7 @@ import { checkSystemdUnitsEnabledAtBoot } from "./units.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
-import { ExitCode } from "../exit_code.ts";
+import { ExitCode, printUsageError } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
 import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
@@ -64,6 +64,7 @@ export const checkCommand: Command = {
     { args: "new.toml --against running", purpose: "Preview the effect of a change" },
   ],
   options: [
+    { name: "config", value: "FILE", help: "The same as the operand FILE, as in hb run" },
     { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
     { name: "keys", value: "FILE", help: "Check FILE in place of the configured keys file" },
     { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },
@@ -80,7 +81,11 @@ export const checkCommand: Command = {
   run: async (given, outside) => {
     const isPrinted = given.flags.has("print");
     const io = isPrinted ? { ...outside, print: outside.printError } : outside;
-    const file = given.operands[0] ?? DEFAULT_CONFIG_PATH;
+    const [operand, option] = [given.operands[0], given.values.get("config")];
+    if (operand !== undefined && option !== undefined) {
+      return printUsageError("check", "specify either FILE or --config", outside);
+    }
+    const file = operand ?? option ?? DEFAULT_CONFIG_PATH;
     const text = await readConfigText(file, io);
     if (!text.ok) {
       io.printError(`Cannot read ${file}: ${text.problem}`);
@@ -104,6 +109,7 @@ export const checkCommand: Command = {
       ...host.problems,
       ...running,
       ...await adviseOnServices(parsed, node, file, io),
+      ...adviseOnStatuses(parsed, file),
       ...adviseOnExclusions(parsed, text.value, file),
       ...await checkWalTimeout(parsed, node, file, {
         runTool: io.runTool,

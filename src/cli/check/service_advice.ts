@@ -9,6 +9,7 @@ import {
   singleInstanceResources,
 } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
+import { acceptsMissingPage, commandToAccept } from "./http_statuses.ts";
 import { findDataPlaces } from "./data_places.ts";
 import { mariadbChecksFor } from "./mariadb_checks.ts";
 
@@ -60,6 +61,21 @@ export function adviseOnExclusions(
     },
   );
 }
+
+/** The set-up of 0.7.0 accepted a missing page even if it had seen that page. */
+export const adviseOnStatuses = (
+  { config, locate }: ConfigParseResult,
+  file: string,
+): readonly ConfigProblem[] =>
+  (config?.resources ?? []).flatMap(({ id, check }, index): ConfigProblem[] => {
+    if (!acceptsMissingPage(check)) return [];
+    const message =
+      `Weak health check: the check of ${id} accepts 401, 403 and 404, so it passes ` +
+      "if the site is missing. Accept only the status that hb status shows for it. If that is " +
+      `below 400, run: ${commandToAccept(id, [])}`;
+    const position = locate(["resource", index, "check", "status"]);
+    return [{ severity: "warning", file, ...position, message, isAdvice: true }];
+  });
 
 const statelessData = ({ agent, stateless }: ResourceConfig): string | null =>
   stateless && serviceKindOf(agent.type) === "data"

@@ -10,6 +10,7 @@ import {
   parseConfig,
   staleCheckWarnings,
 } from "../../config/mod.ts";
+import type { TextLines } from "../../base/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";
 import {
   type ClusterStatusSnapshot,
@@ -56,6 +57,8 @@ export interface ConfigEditRequest {
   readonly file?: string;
   /** True if the caller has already printed the warnings for the new configuration. */
   readonly hasWarned?: boolean;
+  /** True if the caller has shown the change, and tests its health checks itself. */
+  readonly hasPreviewed?: boolean;
   /** Called after the preview is printed. Returning false cancels the change. */
   readonly approve?: () => boolean;
   /** If true, the change overwrites a cluster.toml that was edited manually on a node. */
@@ -137,7 +140,7 @@ export async function editConfigOnAllNodes(
     if (result.kind !== "conflict" || elapsed >= timeout) {
       const { trials = [] } = result;
       printHealthCheckTestResults(trials, io);
-      if (["active", "committed", "validated"].includes(result.kind)) {
+      if (!change.hasPreviewed && ["active", "committed", "validated"].includes(result.kind)) {
         warnOfUntestedHealthChecks(checks, trials, document, io);
       }
       if (previewStatus !== undefined) {
@@ -224,13 +227,15 @@ async function prepare(
   );
   warnings.forEach((problem) => io.printError(formatConfigProblem(problem)));
   staleCheckWarnings(previous.config ?? config, config).forEach((line) => io.printError(line));
+  const preview: TextLines[] = [];
   const compared = await checkConfigChangeSafety(
     config,
     AGAINST_ACTIVE_CONFIG_OPTION_VALUE,
     given,
-    io,
+    { ...io, print: (lines) => void preview.push(lines) },
     withoutQuorum,
   );
+  if (!change.hasPreviewed || compared !== ExitCode.done) preview.forEach((one) => io.print(one));
   const checks = previous.config === null ? [] : changedHealthChecks(previous.config, config);
   const remaining = new Set(config.resources.map(({ id }) => id));
   const removedResources =

@@ -61,7 +61,13 @@ export type ControlRequestProgress =
    * The request succeeded. The command prints `text`, the elapsed time ("after 0.4 s"), and any
    * further notes from `more`.
    */
-  | { readonly kind: "done"; readonly text: string; readonly more?: readonly string[] }
+  | {
+    readonly kind: "done";
+    readonly text: string;
+    readonly more?: readonly string[];
+    /** What should still follow. The command waits for it, but only warns if it does not. */
+    readonly unconfirmed?: string;
+  }
   /**
    * The request is still in progress. `what` describes what it is waiting for. A drain has its own
    * time limit, and the command prints its progress.
@@ -252,26 +258,24 @@ async function awaitEffect(
   // Only an explicit timeout includes the wait for a successor, and a drain.
   const isTotal = given.values.has("timeout");
   let [uncounted, nextLineAt] = [isTotal ? 0 : io.now() - start, 1000];
+  let finish: (() => ExitCode) | null = null;
   for (;;) {
     const document = await fetchDaemonStatus(given, io);
-    if (!document.ok) return printCommandFailure(document.problem, io);
+    if (!document.ok) return finish?.() ?? printCommandFailure(document.problem, io);
     const { affects = [], needsChecks = false } = order;
     const effect = progressOf(order, document.value);
     const pendingCheck = effect.kind === "done" && needsChecks
       ? describeFirstHealthCheckInState("pending", affects, document.value)
       : null;
-    const progress: ControlRequestProgress = pendingCheck === null
+    const awaited = pendingCheck ?? (effect.kind === "done" ? effect.unconfirmed : undefined);
+    const progress: ControlRequestProgress = awaited === undefined
       ? effect
-      : { kind: "waiting", what: pendingCheck };
+      : { kind: "waiting", what: awaited };
     const passed = io.now() - start;
-    if (progress.kind === "done") {
-      const text = `${progress.text} after ${formatDurationAsMsOrSeconds(passed)}`;
-      io.print([text, ...progress.more ?? []].join("; "));
-      for (const cut of cutDrainsSince(passed, document.value)) io.printError(`Warning: ${cut}`);
-      const failing = describeFirstHealthCheckInState("failing", affects, document.value);
-      if (failing !== null) io.printError(`Warning: ${failing}`);
-      return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
+    if (effect.kind === "done" && pendingCheck === null) {
+      finish = () => printSuccess(order, effect, passed, document.value, io);
     }
+    if (progress.kind === "done") return printSuccess(order, progress, passed, document.value, io);
     if (progress.kind === "failed") {
       io.printError(`Cannot ${order.what}: ${progress.text}`);
       return ExitCode.couldNot;
@@ -285,25 +289,44 @@ async function awaitEffect(
       watch = undefined;
     }
     if (passed - uncounted >= bound) {
+      if (finish !== null) return finish();
       io.printError([
         `Cannot ${order.what} within ${formatDurationAsMsOrSeconds(bound)}: ${progress.what}`,
         "The request remains in effect; check its progress with hb status",
       ]);
       return ExitCode.couldNot;
     }
-    const mayBeIdle = !progress.isDrain && pendingCheck === null && affects.length > 0;
+    const mayBeIdle = !progress.isDrain && affects.length > 0 &&
+      (awaited === undefined ||
+        describeFirstHealthCheckInState("pending", affects, document.value) === null);
     if (mayBeIdle && passed >= FAST_PATH) {
       watch ??= new (await import("./pending_work.ts")).ResourceActionsIdleDetector(
         affects,
         io.now(),
       );
       if (await isIdle(watch, document.value, given, io)) {
+        if (finish !== null) return finish();
         io.printError(explainIdle(order, progress.what, document.value));
         return ExitCode.couldNot;
       }
     }
     await io.pause(POLL);
   }
+}
+
+function printSuccess(
+  { affects = [], needsChecks }: ControlRequestToAwait,
+  { text, more = [], unconfirmed }: ControlRequestProgress & { readonly kind: "done" },
+  passed: Millis,
+  document: StatusDocument,
+  io: CliIo,
+): ExitCode {
+  io.print([`${text} after ${formatDurationAsMsOrSeconds(passed)}`, ...more].join("; "));
+  if (unconfirmed !== undefined) io.printError(`Warning: not confirmed: ${unconfirmed}`);
+  for (const cut of cutDrainsSince(passed, document)) io.printError(`Warning: ${cut}`);
+  const failing = describeFirstHealthCheckInState("failing", affects, document);
+  if (failing !== null) io.printError(`Warning: ${failing}`);
+  return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
 }
 
 /** Describes the drains on this node that have cut connections within the last `time`. */

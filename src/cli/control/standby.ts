@@ -1,8 +1,8 @@
 /**
  * `hb standby` and `hb online`: move all resources off a node, and allow it to run resources again.
  */
-import { type NodeName, spellNodeName, type UnitName } from "../../model/mod.ts";
-import type { UnitView } from "../../engine/node/mod.ts";
+import { describeFlaw, type NodeName, spellNodeName, type UnitName } from "../../model/mod.ts";
+import type { NodeView, UnitView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
   describeDrain,
@@ -98,7 +98,9 @@ export const onlineCommand: Command = {
   summary: "Take a node out of standby so that it can run resources",
   details:
     "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
-    "enabled.",
+    "enabled.\n\n" +
+    "The command waits until the node's stateless services have started and passed their health\n" +
+    "checks. If one does not, it warns, and still exits with 0.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand((given, before) => {
@@ -109,6 +111,7 @@ export const onlineCommand: Command = {
       body: { node },
       isLocal: node === before.madeBy,
       asked: `end of standby requested for ${node}`,
+      affects: statelessUnitsOf(before).map(({ name }) => name),
       judge: (document) => judgeOnline(node, document),
     };
   }),
@@ -196,7 +199,26 @@ function judgeStandby(
 const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   [unit, ...unit.resources].some((one) => unmanagedLabelOf(one, [node], snapshot) !== null);
 
-function judgeOnline(node: NodeName, { snapshot }: StatusDocument): ControlRequestProgress {
+const statelessUnitsOf = ({ snapshot }: StatusDocument): readonly UnitView[] =>
+  snapshot.units.filter(({ resources }) => resources.some(({ stateless }) => stateless));
+
+/** Describes a stateless instance that should serve on the node, but has not been seen to. */
+function findUnstarted(node: NodeView, document: StatusDocument): string | undefined {
+  return statelessUnitsOf(document).filter((unit) =>
+    unit.lacks === null && !node.witness && !node.readiness?.excluded.includes(unit.name) &&
+    !isLeftAlone(unit, node.name, document)
+  ).flatMap(({ resources }) => resources).flatMap(({ id, on }) => {
+    const { state, busy, check } = on.find((one) => one.node === node.name) ?? {};
+    if (busy === "start" || (state === "started" && check?.state === "pending")) {
+      const detail = check?.detail;
+      return describeFlaw({ kind: "starting", resource: id, node: node.name, detail }).reason;
+    }
+    return state === "started" ? [] : `${id} has not started on ${node.name}; see hb status`;
+  })[0];
+}
+
+function judgeOnline(node: NodeName, document: StatusDocument): ControlRequestProgress {
+  const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined || view.standby || view.standing === "standby") {
     return WAITING_FOR_REQUEST_PROPAGATION;
@@ -206,5 +228,9 @@ function judgeOnline(node: NodeName, { snapshot }: StatusDocument): ControlReque
   }
   return view.standing === "offline"
     ? { kind: "done", text: `${node} is no longer in standby`, more: ["the node is still OFFLINE"] }
-    : { kind: "done", text: `${node} is online and may run resources again` };
+    : {
+      kind: "done",
+      text: `${node} is online and may run resources again`,
+      unconfirmed: findUnstarted(view, document),
+    };
 }

@@ -39,7 +39,7 @@ export const deployCommand: Command = {
     { name: "no-reload", help: "Copy and test the files, but do not reload the service" },
     { name: "force", help: "Also replace files that are newer on another node" },
     { name: "undo", help: "Undo the last deployment on all nodes" },
-    { name: "here", help: "Run one node's step from JSON on standard input (used by hb itself)" },
+    { name: "here", isInternal: true, help: "Run one node's step from JSON on standard input" },
     ...SETUP_PROCEDURE_OPTIONS.filter(({ name }) => name !== "timeout"),
   ],
   run: async (given, io) => {

@@ -1,9 +1,9 @@
 /** Derives the files that a server's configuration names: includes, certificates and keys. */
+import { optionsAmong } from "../../model/mod.ts";
 import { basename, dirname, resolve } from "node:path";
 import { shellCommand, shellProgram } from "../../base/mod.ts";
 import { trustShellCode } from "../../daemon/mod.ts";
 import type { RootShellHost } from "../setup/host.ts";
-import { optionsAmong } from "../setup/start_command.ts";
 import { type Dialect, DIALECTS, parseCertificateList, type Reference } from "./directives.ts";
 import { HOST_OWNED } from "./file_tree.ts";
 import NAMED_FILES from "./named_files.sh" with { type: "text" };
@@ -21,9 +21,6 @@ export interface NamedFile {
 const PER_HOST =
   /snakeoil|^\/etc\/(pki\/tls\/\w+\/localhost\.|pki\/ca-trust\/|pki\/tls\/cert\.pem|crypto-policies\/)|\/certs\/ca-(bundle|certificates)\./;
 const MAX_FILES = 2000;
-
-export const isWithin = (path: string, root: string): boolean =>
-  `${path}/`.startsWith(`${root.replace(/\/+$/, "")}/`);
 
 export const isKnownServer = ([program = ""]: readonly string[]): boolean =>
   DIALECTS.has(basename(program));

@@ -1,4 +1,5 @@
 /** Reads the files and the records of the nodes, without changing them. */
+import { isWithin } from "../../base/mod.ts";
 import { dirname } from "node:path";
 import { clusterMountsLazily } from "../../daemon/mod.ts";
 import { type FileSelection, findUnloaded, hashFiles } from "../../host/mod.ts";
@@ -17,7 +18,7 @@ import {
   readFileTree,
   withContents,
 } from "./file_tree.ts";
-import { findNamedFiles, isKnownServer, isWithin } from "./named_files.ts";
+import { findNamedFiles, isKnownServer } from "./named_files.ts";
 import { type DeploymentRecord, readAttempts, readRecord } from "./record.ts";
 import { readShared } from "./shared.ts";
 import { certbotDirectoryOf, type Peer, type Source } from "./verdict.ts";

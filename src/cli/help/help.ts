@@ -56,9 +56,12 @@ export function formatHelpOverview(
   ];
 }
 
+export const shownOptionsOf = ({ options }: Pick<Command, "options">): Command["options"] =>
+  options.filter(({ isInternal }) => !isInternal);
+
 /** Returns the full help of one command. */
 export function formatCommandHelp(command: Command): readonly string[] {
-  const options = command.options.map((option) =>
+  const options = shownOptionsOf(command).map((option) =>
     [formatOptionUsage(option), option.help] as const
   );
   return [

@@ -11,6 +11,7 @@ import {
   formatCommandExamples,
   formatOptionUsage,
   groupCommandsByHeading,
+  shownOptionsOf,
 } from "./help.ts";
 
 export function renderCommandManPage(
@@ -79,7 +80,9 @@ const describe = (command: Command): readonly string[] => [
   ...(command.details === ""
     ? []
     : [".PP", ".nf", ...command.details.split("\n").map(plain), ".fi"]),
-  ...command.options.flatMap((option) => entry(formatOptionUsage(option).trim(), option.help)),
+  ...shownOptionsOf(command).flatMap((option) =>
+    entry(formatOptionUsage(option).trim(), option.help)
+  ),
   ".PP",
   ".nf",
   ...formatCommandExamples(command).map(plain),

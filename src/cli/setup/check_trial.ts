@@ -6,11 +6,13 @@
  * faulty, and a weaker check would hide that. So a fault ends the search.
  */
 import { shellCommand } from "../../base/mod.ts";
+import { PAGE_ERRORS, statusesWith } from "../check/http_statuses.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import { HEALTHY, urlOfCheck } from "./first_config.ts";
+import { urlOfCheck } from "./first_config.ts";
 import type { RootShellHost } from "./host.ts";
 import { type HttpProbeResult, probeHttp, probeHttps } from "./probes.ts";
 import { isUsualTlsPort, type RequestedCheck } from "./request.ts";
+import { expectationFrom } from "./seen_status.ts";
 
 export interface TrialSite {
   /** The nodes on which the service runs. */
@@ -37,6 +39,8 @@ export interface Trial {
   readonly outcome: Outcome;
   /** The request and its result, for the plan. */
   readonly text: string;
+  /** Why the check accepts more than one node's status. */
+  readonly doubt?: string;
 }
 
 const MAX_PORTS = 4;
@@ -92,7 +96,7 @@ async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> 
   const results = await runAllAndAggregateSetupErrors(site.hosts, async (host) => {
     const response = await request(host, site, check);
     const result = response?.result ?? "no trial, because curl is missing";
-    return { name: host.name, response, result };
+    return { host, name: host.name, response, result };
   });
   const text = `${urlOfCheck(check.page?.host ?? site.vip, check)} gets ` +
     [...Map.groupBy(results, ({ result }) => result)]
@@ -104,11 +108,14 @@ async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> 
   const outcome = others.length > 0 || outcomes.includes("faulty")
     ? "faulty"
     : outcomes[0] ?? "unanswered";
-  return {
-    check: outcome === "rejected" ? { ...check, rejection: failure } : check,
-    outcome,
-    text,
-  };
+  if (outcome === "rejected") {
+    return { check: { ...check, accepted: [failure ?? 0] }, outcome, text };
+  }
+  const seen = results.flatMap(({ host, response }) =>
+    response?.status === undefined ? [] : { host, status: response.status }
+  );
+  const { doubt, ...expected } = await expectationFrom(seen, site.files);
+  return { check: { ...check, ...expected }, outcome, text, doubt };
 }
 
 function outcomeOf({ passed, redirectsToHttps, isLate, status }: HttpProbeResult): Outcome {
@@ -123,7 +130,11 @@ async function request(
   check: RequestedCheck,
 ): Promise<HttpProbeResult | null> {
   const target = { host: vip.includes(":") ? "::1" : "127.0.0.1", port: check.port };
-  const page = { http: urlOfCheck(vip, check), host: check.page?.host, status: HEALTHY };
+  const page = {
+    http: urlOfCheck(vip, check),
+    host: check.page?.host,
+    status: statusesWith(PAGE_ERRORS),
+  };
   const probe = check.insecure ? probeHttps : probeHttp;
   const first = await probe(host, target, page);
   if (!first?.passed || (check.port === impliedPort && !check.insecure)) return first;

@@ -257,6 +257,7 @@ export async function discoverService(
       layout.stateless,
       (text) => io.printError(`Warning: ${text}`),
     );
-  const options = { ...request, ...layout, ...preferred !== undefined && { preferred }, check };
+  const first = preferred ?? check?.seenOn;
+  const options = { ...request, ...layout, ...first !== undefined && { preferred: first }, check };
   return { options, readiness, notes };
 }

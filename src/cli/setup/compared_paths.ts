@@ -1,8 +1,8 @@
 /** Chooses `compare` and `compare_exclude` for a known service, and reports the files that differ. */
-import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
+import { isWithin, ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
 import { type FileSelection, hashFiles } from "../../host/mod.ts";
 import type { ResourceConfig } from "../../model/mod.ts";
-import { findNamedFiles, isWithin } from "../deploy/named_files.ts";
+import { findNamedFiles } from "../deploy/named_files.ts";
 import { listensOn } from "../deploy/verdict.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
@@ -56,8 +56,6 @@ export async function chooseComparedPaths(
         "compares nor deploys them. Edit them on every node",
     );
   }
-  const others = found.value.filter(({ path }) => !local.includes(path));
-  if (others.length > 0) warn(`${describe(others)}. hb deploy can copy them after the set-up`);
   const patterns = local.map((path) => path.replaceAll(/[\\*?[]/g, "\\$&"));
   return { compare: paths, compareExclude: [...perHost, ...patterns] };
 }
@@ -83,7 +81,7 @@ done`;
 /** Returns the last lines of a set-up: the files that differ, and the command that copies them. */
 export async function adviseOnDifferences(
   hosts: readonly RootShellHost[],
-  resources: readonly ResourceConfig[],
+  resources: readonly Pick<ResourceConfig, "id" | "compare" | "compareExclude">[],
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const { id, compare: paths, compareExclude: exclude = [] } of resources) {
@@ -100,6 +98,17 @@ export async function adviseOnDifferences(
     }
   }
   return lines;
+}
+
+/** False if hb cannot read the files, or knows none. */
+export async function haveEqualFiles(
+  hosts: readonly RootShellHost[],
+  candidates: readonly string[],
+): Promise<boolean> {
+  const paths = candidates.length === 0 ? [] : await existingOf(hosts, candidates);
+  if (paths.length === 0) return false;
+  const found = await findDifferences(hosts, { paths, exclude: [], mounts: [] });
+  return found.ok && found.value.length === 0;
 }
 
 function describe(differences: readonly Difference[]): string {

@@ -6,13 +6,9 @@ import {
   linkInterfaceOnNode,
   type ResourceConfig,
 } from "../../model/mod.ts";
+import { acceptsMissingPage } from "../check/http_statuses.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import {
-  generateInitialConfig,
-  HEALTHY,
-  HTTP_COMMENT,
-  type InitialConfigNode,
-} from "./first_config.ts";
+import { generateInitialConfig, HTTP_COMMENT, type InitialConfigNode } from "./first_config.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import type { SetupStep } from "./procedure.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
@@ -79,7 +75,7 @@ export function requestedCheckOf(
 ): SetupCommandOptions["check"] {
   if (resource?.check === undefined) return null;
   const { check } = resource;
-  const rejection = check.status?.find((one) => !HEALTHY.includes(one));
+  const accepted = check.status?.filter((one) => one >= 400) ?? [];
   const endpoint = healthCheckEndpoint(check);
   if (endpoint === null) {
     return { kind: "command", port: 0, command: check.command, user: check.user };
@@ -90,7 +86,7 @@ export function requestedCheckOf(
       : checkOfUrl(new URL(check.http), check.host, check.insecure ?? false),
     // Earlier releases wrote the address instead of the resource's name.
     ...!text.includes("[vip]") && { address: endpoint.host },
-    ...rejection !== undefined && { rejection },
+    ...check.http !== undefined && !acceptsMissingPage(check) && { accepted },
   };
 }
 

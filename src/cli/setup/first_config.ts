@@ -1,6 +1,7 @@
 /** The cluster.toml that `hb setup` writes. */
 import { formatTomlValue, type NodeLinkAddress } from "../../config/mod.ts";
 import { isCheapToRestart } from "../../model/mod.ts";
+import { PAGE_ERRORS, statusesWith } from "../check/http_statuses.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
 import type { RequestedCheck, SetupCommandOptions } from "./request.ts";
 
@@ -9,12 +10,6 @@ export interface InitialConfigNode extends NodeLinkAddress {
   readonly prefix: number;
   readonly witness: boolean;
 }
-
-/**
- * The HTTP statuses that the generated health check accepts. hb does not know the site's content,
- * so redirects, login prompts and a missing index page count as healthy.
- */
-export const HEALTHY: readonly number[] = [200, 204, 301, 302, 303, 307, 308, 401, 403, 404];
 
 export function generateInitialConfig(
   request: SetupCommandOptions,
@@ -92,17 +87,25 @@ export function generateServiceTables(
       "# Stopped replication warns and refuses a planned move. It does not prevent a failover.",
       `preflight = ${formatTomlValue(request.check.preflight)}`,
     ],
-    ...service === null ? [] : replicated ? followLines(request, resource) : [
-      "",
-      "[[resource]]",
-      `name = ${formatTomlValue(resource)}`,
-      `agent = ${formatTomlValue(`systemd:${service}`)}`,
-      ...stateless ? ["stateless = true # runs on every node; only the virtual IP moves"] : [],
-      ...readinessLines(service, readiness),
-      ...checkLines(request),
-    ],
+    ...replicated ? followLines(request, resource) : generateResourceTable(request, readiness),
     "",
   ].join("\n");
+}
+
+export function generateResourceTable(
+  request: SetupCommandOptions,
+  readiness: ReadinessKeys,
+): readonly string[] {
+  const { service, stateless } = request;
+  return service === null ? [] : [
+    "",
+    "[[resource]]",
+    `name = ${formatTomlValue(resourceNameOf(request))}`,
+    `agent = ${formatTomlValue(`systemd:${service}`)}`,
+    ...stateless ? ["stateless = true # runs on every node; only the virtual IP moves"] : [],
+    ...readinessLines(service, readiness),
+    ...checkLines(request),
+  ];
 }
 
 /** The name of the service's resource, or of its check if hb does not manage the service. */
@@ -180,7 +183,14 @@ export function urlOfCheck(host: string, { port, page }: RequestedCheck): string
 export const HTTP_COMMENT =
   "# hb moves the service if it refuses connections, returns errors for 5 s or is frozen for 10 s.";
 
-const REJECTION_COMMENT = "# The working server rejects hb's request with the last status.";
+/** Without `status`, a check accepts 200 to 399. */
+function statusLines({ accepted }: RequestedCheck): readonly string[] {
+  const line = `status = ${formatTomlValue(statusesWith(accepted ?? PAGE_ERRORS))}`;
+  if (accepted === undefined) return [line];
+  return accepted.length === 0
+    ? []
+    : ["# The working server rejects hb's request with the last status.", line];
+}
 
 function checkLines(
   { check, stateless, vipName = "vip" }: SetupCommandOptions,
@@ -225,8 +235,7 @@ function checkKeys(check: RequestedCheck, host: string): readonly string[] {
         `http = ${formatTomlValue(urlOfCheck(host, check))}`,
         ...check.page?.host === undefined ? [] : [`host = ${formatTomlValue(check.page.host)}`],
         ...check.insecure ? ["insecure = true # accepts any certificate"] : [],
-        ...check.rejection === undefined ? [] : [REJECTION_COMMENT],
-        `status = ${formatTomlValue(HEALTHY.concat(check.rejection ?? []))}`,
+        ...statusLines(check),
         'interval = "500ms"',
         "# If this page can be slower, check a faster URL or raise the timeout.",
         'timeout = "750ms"',

@@ -11,6 +11,7 @@ import type { RootShellHost } from "./host.ts";
 import { distinctPorts, readUnitPorts, type ServicePort, tcpPortsOf } from "./listeners.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import type { RequestedCheck, SetupRequest } from "./request.ts";
+import { expectationFrom, requestStatuses } from "./seen_status.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
 
 /** The cluster.toml in which an earlier run may have configured the service. */
@@ -22,6 +23,40 @@ export interface EarlierFile {
 type Fit = Pick<SetupRequest, "check" | "weakness">;
 
 export async function fitRequest(
+  request: SetupRequest,
+  hosts: readonly RootShellHost[],
+  earlier: EarlierFile | null,
+  io: CliIo,
+): Promise<SetupRequest> {
+  const fitted = await fitPortAndKind(request, hosts, earlier, io);
+  const { service, check, vip } = fitted;
+  if (service === null || check?.kind !== "http" || check.accepted !== undefined) return fitted;
+  const page = { http: urlOfCheck(vip, check), host: check.page?.host };
+  const kept = earlier?.hasStarted ? earlierCheck(service, earlier.text) : null;
+  // A repeated command must not accept the status of a page that has vanished since.
+  if (
+    kept?.kind === "http" && urlOfCheck(vip, kept) === page.http && kept.page?.host === page.host
+  ) {
+    return { ...fitted, check: { ...check, accepted: kept.accepted } };
+  }
+  const units = await runAllAndAggregateSetupErrors(hosts, (host) => host.unit(service));
+  const seen = await requestStatuses(hosts.filter((_, at) => units[at]?.isActive), page);
+  const { doubt, ...expected } = await expectationFrom(seen, filesOf(service));
+  return { ...fitted, check: { ...check, ...expected }, weakness: fitted.weakness ?? doubt };
+}
+
+const filesOf = (service: string): readonly string[] =>
+  knownProgramsOf(service).flatMap(({ files }) => files);
+
+const earlierCheck = (service: string | null, text: string): RequestedCheck | null =>
+  requestedCheckOf(
+    parseConfig(text, DEFAULT_CONFIG_PATH).config?.resources.find(({ agent }) =>
+      agent.type === service
+    ),
+    text,
+  );
+
+async function fitPortAndKind(
   request: SetupRequest,
   hosts: readonly RootShellHost[],
   earlier: EarlierFile | null,
@@ -61,12 +96,7 @@ function earlierChoice(
   { service, choice, ports }: SetupRequest,
   text: string,
 ): RequestedCheck | null {
-  const check = requestedCheckOf(
-    parseConfig(text, DEFAULT_CONFIG_PATH).config?.resources.find(({ agent }) =>
-      agent.type === service
-    ),
-    text,
-  );
+  const check = earlierCheck(service, text);
   const named = tcpPortsOf(ports);
   const { path = "/", scheme } = check?.page ?? {};
   const isTrial = check?.kind === "http" && path === "/" && (scheme !== "https" || check.insecure);
@@ -117,7 +147,7 @@ async function inspectServer(
       hosts,
       vip,
       ports: onLoopback,
-      files: knownProgramsOf(service).flatMap(({ files }) => files),
+      files: filesOf(service),
       impliedPort: check?.kind === "http" ? check.port : undefined,
     },
   };
@@ -152,10 +182,11 @@ async function chooseCheck(
   const name = best ? urlOfCheck(check.page?.host ?? vip, check) : `TCP port ${port}`;
   io.print(`The health check will use ${name}`);
   const isImplied = check.kind === implied?.kind && check.port === implied.port &&
-    !check.insecure && check.page?.host === undefined && check.rejection === undefined;
+    !check.insecure && check.page?.host === undefined;
   const cause = (fault ?? best ?? trials[0])?.text;
   return {
-    check: isImplied ? implied : check,
+    check: isImplied ? { ...check, page: implied.page } : check,
+    weakness: best?.doubt,
     ...best?.outcome !== "served" && (best?.outcome !== "redirected" || fault) && {
       weakness: `${cause ?? "hb cannot send a request to the virtual IP yet"}. The check of ` +
         `${name} passes even if ${best ? "the site fails" : `${service} responds with errors`}`,

@@ -99,6 +99,7 @@ export async function planSetupFromClusterToml(
   const finishPorts = announcePorts(ports, () => planPorts(nodes, config), isConfirmed, io);
   return {
     phases,
+    advice: ports.warnings,
     recover: () => restoreServices(all, provisions),
     finish: async (timeout) => {
       await verify(nodes, config, timeout, io);

@@ -24,21 +24,23 @@ export class Handover implements SetupStep {
     readonly host: RootShellHost,
     readonly unit: SystemdUnitState,
     readonly isStateless: boolean,
+    /** hb adopts the running service. */
+    readonly keepsRunning: boolean = isStateless,
   ) {
     this.where = host.name;
-    this.what = unit.isActive && !isStateless
+    this.what = unit.isActive && !keepsRunning
       ? `stop and disable ${unit.name} (interrupts its clients); hb will manage it`
       : `disable ${unit.name} at boot; hb will manage it`;
   }
 
   readonly run = async (): Promise<void> => {
-    const { host, unit: { name, isActive }, isStateless } = this;
+    const { host, unit: { name, isActive }, keepsRunning } = this;
     this.undo = [
       ...await isEnabledAtBoot(host, name) ? [sh`systemctl enable -- ${name}`] : [],
-      ...isActive && !isStateless ? [sh`systemctl start -- ${name}`] : [],
+      ...isActive && !keepsRunning ? [sh`systemctl start -- ${name}`] : [],
     ].join("; ");
     await host.run(
-      sh`systemctl disable -- ${name}` + (isStateless ? "" : sh`; systemctl stop -- ${name}`),
+      sh`systemctl disable -- ${name}` + (keepsRunning ? "" : sh`; systemctl stop -- ${name}`),
     );
   };
 }

@@ -67,7 +67,7 @@ export async function fetchClusterStatusConfigAndKeys(
 
 /**
  * Prints the changes that `text` makes to cluster.toml, and returns the step that applies them on
- * all nodes.
+ * all nodes. With `isShown`, the caller describes the changes instead.
  */
 export function prepareConfigCommitStep(
   what: string,
@@ -75,6 +75,7 @@ export function prepareConfigCommitStep(
   text: string,
   given: ParsedArgs,
   io: CliIo,
+  { isShown = false }: { readonly isShown?: boolean } = {},
 ): SetupStep {
   const config = parseConfigOrAbort(text);
   const { problem, together, atOnce } = diffConfigs(cluster.config, config);
@@ -83,10 +84,8 @@ export function prepareConfigCommitStep(
   if (conflicts.length > 0) abortSetup(conflicts.join("\n"));
   const warningsOf = (one: string): ReadonlySet<string> =>
     new Set(parseConfig(one, "").problems.map(({ message }) => message));
-  io.print([
-    "Configuration changes:",
-    ...[what, ...together, ...atOnce].map((line) => `  ${line}`),
-  ]);
+  const changes = [...together, ...atOnce].map((line) => `  ${line}`);
+  if (!isShown) io.print(["Configuration changes:", `  ${what}`, ...changes]);
   warningsOf(text).difference(warningsOf(cluster.text)).forEach((one) =>
     io.printError(`Warning: ${one}`)
   );
@@ -98,6 +97,7 @@ export function prepareConfigCommitStep(
         {
           what,
           hasWarned: true,
+          hasPreviewed: isShown,
           lacksForce: true,
           edit: (current) =>
             current === cluster.text

@@ -1,9 +1,10 @@
 /** Finds another cluster manager that would add one of hb's virtual IPs, now or at the next boot. */
+import { readStartCommand } from "../../daemon/mod.ts";
+import { optionsAmong } from "../../model/mod.ts";
 import { dirname, resolve } from "node:path";
 import { parseIpv6 } from "../../base/mod.ts";
 import { canonicalIpv6 } from "../../config/mod.ts";
 import { type RootShellHost, sh } from "./host.ts";
-import { optionsAmong, readStartCommand } from "./start_command.ts";
 
 /** Each function returns the parts of the unit's configuration that name its addresses. */
 const MANAGERS: Readonly<Record<string, (host: RootShellHost) => Promise<string>>> = {

@@ -129,7 +129,7 @@ export function printPorts({ found, warnings }: PortPlan, io: CliIo): void {
 
 /**
  * Prints the ports of a plan. Returns the function to call after the services have started. It
- * opens the ports of the units that were stopped, and repeats the warnings.
+ * opens the ports of the units that were stopped, and prints the warnings.
  * @param replan returns a plan for the hosts' current state.
  * @param isConfirmed true if the administrator confirms the plan before the function is called.
  */
@@ -139,7 +139,7 @@ export function announcePorts(
   isConfirmed: boolean,
   io: CliIo,
 ): () => Promise<void> {
-  printPorts(plan, io);
+  if (plan.found.length > 0) io.print(plan.found);
   const isPending = plan.stopped.length > 0 && isConfirmed;
   if (plan.stopped.length > 0) {
     io.print(

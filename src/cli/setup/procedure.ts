@@ -32,12 +32,29 @@ export interface SetupPlan {
    * concurrently.
    */
   readonly phases: readonly (readonly SetupStep[])[];
+  /** The warnings that `finish` would print, for a dry run. */
+  readonly advice?: readonly string[];
   /** Runs after all steps, to verify and print the result. */
   readonly finish: (timeout: Millis) => void | Promise<void>;
   /** Runs after a failure, once no step is in progress. Returns the lines that report its work. */
   readonly recover?: (begun: ReadonlySet<SetupStep>) => Promise<readonly string[]>;
   /** Describes the state of the hosts after a failure, if the usual advice does not fit. */
   readonly outcome?: () => readonly string[];
+}
+
+/** True if the administrator reads the plan before any step runs. */
+export const showsPlan = ({ flags }: ParsedArgs): boolean =>
+  flags.has("dry-run") || !flags.has("yes");
+
+/** Prints generated TOML as a part of the plan. The notes are printed in any case. */
+export function printTables(
+  toml: string,
+  notes: readonly string[],
+  given: ParsedArgs,
+  io: CliIo,
+): void {
+  const shown = showsPlan(given) ? toml.split("\n").map((line) => `  ${line}`.trimEnd()) : [];
+  if (shown.length + notes.length > 0) io.print([...shown, ...notes]);
 }
 
 /** Connects to the hosts on the command line, or to `defaults` if it names none. */
@@ -81,12 +98,16 @@ export async function runSetupProcedure(
   let outcome = (): readonly string[] => ["Nothing was changed"];
   let undo = (): Promise<readonly string[]> => Promise.resolve([]);
   try {
-    const { phases, finish, recover, outcome: describe } = await makePlan((defaults = []) =>
-      openRootShellsOnHosts(destinations.length > 0 ? destinations : defaults, shells, io)
-    );
+    const { phases, advice = [], finish, recover, outcome: describe } = await makePlan((
+      defaults = [],
+    ) => openRootShellsOnHosts(destinations.length > 0 ? destinations : defaults, shells, io));
     const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
-    io.print(steps.length === 0 ? "No changes are needed" : ["Plan:", ...steps]);
-    if (given.flags.has("dry-run")) return ExitCode.done;
+    if (steps.length === 0) io.print("No changes are needed");
+    else if (showsPlan(given)) io.print(["Plan:", ...steps]);
+    if (given.flags.has("dry-run")) {
+      advice.forEach((line) => io.printError(line));
+      return ExitCode.done;
+    }
     if (steps.length > 0) {
       const approved = given.flags.has("yes") || io.confirm("Continue?");
       if (!approved) {
@@ -100,7 +121,12 @@ export async function runSetupProcedure(
     // Ctrl-C from ending the prompt.
     restoreSignal = io.onInterrupt(() => interrupt.abort());
     const begun = new Set<SetupStep>();
-    const execution = execute(phases, begun, interrupt.signal, io);
+    // Each step is printed once: in the plan, or else when it begins.
+    if (showsPlan(given) && steps.length > 0) io.print("Carrying out the plan");
+    const announce = ({ where, what }: SetupStep): void => {
+      if (!showsPlan(given)) io.print(`[${begun.size}/${steps.length}] ${where}: ${what}`);
+    };
+    const execution = execute(phases, begun, interrupt.signal, announce);
     if (recover) undo = () => Promise.allSettled([execution]).then(() => recover(begun));
     await Promise.race([
       execution.then(() => finish(timeout)),
@@ -157,7 +183,7 @@ async function execute(
   phases: SetupPlan["phases"],
   begun: Set<SetupStep>,
   signal: AbortSignal,
-  io: CliIo,
+  announce: (step: SetupStep) => void,
 ): Promise<void> {
   for (const phase of phases) {
     await runAllAndAggregateSetupErrors(
@@ -166,7 +192,7 @@ async function execute(
         for (const step of steps) {
           if (signal.aborted) abortSetup(INTERRUPTED);
           begun.add(step);
-          io.print(`[${begun.size}/${phases.flat().length}] ${step.where}: ${step.what}`);
+          announce(step);
           await step.run();
         }
       },

@@ -18,6 +18,7 @@ import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import type { SetupPlan, SetupStep } from "./procedure.ts";
 import {
   configuredVirtualIps,
+  type HostRole,
   planDisablingSystemdUnits,
   planRemainingHandovers,
   planShorterStops,
@@ -45,7 +46,7 @@ const UPLOAD = "/usr/local/bin/hb-setup";
 export async function planHostProvisioning(
   inventory: HostInspectionResult,
   files: ClusterConfigAndKeys,
-  { isJoining = false }: { readonly isJoining?: boolean } = {},
+  role: HostRole = {},
 ): Promise<HostProvisioningSteps> {
   const { host, isRunning } = inventory;
   const isWitness = isWitnessHost(host, files.config);
@@ -54,7 +55,7 @@ export async function planHostProvisioning(
     return { prepare: [], release, start: [] };
   }
   await abortIfVirtualIpsAreClaimed(host, configuredVirtualIps(files.config));
-  const release = isWitness ? [] : await planDisablingSystemdUnits(host, files.config, isJoining);
+  const release = isWitness ? [] : await planDisablingSystemdUnits(host, files.config, role);
   await requireFreePorts(host, files.config);
   return {
     prepare: await planHbInstallation(inventory, files),

@@ -1,13 +1,11 @@
 /** Chooses `preflight` and `compare` for a known service, from its unit and files on the nodes. */
 import { shellCommand } from "../../base/mod.ts";
 import { preflightShellCode, wasPreflightRefused } from "../../daemon/mod.ts";
-import { type KnownProgram, knownProgramsOf } from "../../model/mod.ts";
-import { isWithin } from "../deploy/named_files.ts";
+import { knownProgramsOf, serverConfigurationOf } from "../../model/mod.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
-import { PACKAGED_PROGRAM, readServerCommand } from "./server_command.ts";
-import { type GivenOption, optionsAmong } from "./start_command.ts";
+import { readServerCommand } from "./server_command.ts";
 
 /** The keys by which a standby verifies that it is ready. An empty list omits its key. */
 export interface ReadinessKeys {
@@ -41,7 +39,7 @@ export async function chooseReadinessKeys(
   // A running process is better evidence than the text of a stopped node's script.
   const isRunning = commands.some(({ source }) => source === "process");
   const found = commands.filter(({ source }) => !isRunning || source !== "script")
-    .map(({ argv }) => configurationOf(programs, argv));
+    .map(({ argv }) => serverConfigurationOf(programs, argv));
   const [first] = found;
   if (!first || found.some((one) => one?.test.join("\0") !== first.test.join("\0"))) {
     const why = found.includes(null)
@@ -66,43 +64,6 @@ export async function chooseReadinessKeys(
     preflight: isUsable ? first.test : [],
     ...compared,
     ...stateless && isUsable && { onDrain },
-  };
-}
-
-interface Configuration {
-  readonly test: readonly string[];
-  readonly paths: readonly string[];
-  readonly perHost: readonly string[];
-  readonly reload?: readonly string[];
-  readonly gracefulSignal?: string;
-  readonly reloadLoss?: string;
-}
-
-/** Returns the test and the files of a unit's start command, or null for an unknown program. */
-function configurationOf(
-  programs: readonly KnownProgram[],
-  [path = "", ...words]: readonly string[],
-): Configuration | null {
-  const known = programs.find((one) => path.endsWith(one.path));
-  if (known === undefined) return null;
-  const [options, named] = [known.options ?? [], known.fileOptions].map((names) =>
-    optionsAmong(words, names)
-  ) as [readonly GivenOption[], readonly GivenOption[]];
-  const files = named.map(({ value }) => value).filter((file) => file.startsWith("/"));
-  const own = files.filter((file) => !known.files.some((root) => isWithin(file, root)));
-  const commandWith = (action: readonly string[]): readonly string[] => [
-    known.tester ?? path.replace(PACKAGED_PROGRAM, ""),
-    ...action,
-    ...options.flatMap(({ words }) => words),
-    ...named.flatMap(({ words, value }) => known.tester === undefined ? words : [value]),
-  ];
-  return {
-    test: commandWith(known.test),
-    reload: known.reload && commandWith(known.reload),
-    paths: own.length > 0 && own.length === files.length ? own : [...known.files, ...own],
-    perHost: known.perHost ?? [],
-    gracefulSignal: known.gracefulSignal,
-    reloadLoss: known.reloadLoss,
   };
 }
 

@@ -3,8 +3,10 @@ import { canonicalIpv6, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type CHECK_KINDS,
+  type GroupConfig,
   isCheapToRestart,
   knownServiceOf,
+  type ResourceConfig,
   WEB_SERVERS,
 } from "../../model/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
@@ -42,14 +44,28 @@ export interface SetupRequest extends SetupCommandOptions {
   readonly weakness?: string;
 }
 
+/** A service for the group of a virtual IP that the cluster already has. */
+export interface BackendRequest extends SetupRequest {
+  readonly service: string;
+  readonly group: GroupConfig;
+  /** The resource of the virtual IP. */
+  readonly address: ResourceConfig;
+  /** The options leave the kind of check to hb. */
+  readonly choosesKind: boolean;
+}
+
 export interface RequestedCheck {
   /** `command` runs the service's own client. */
   readonly kind: typeof CHECK_KINDS[number];
   readonly port: number;
   /** hb chose the kind for this service, so a cluster with another kind matches the request. */
   readonly isDefault?: boolean;
-  /** The HTTP status with which the working server rejects hb, as for lack of a certificate. */
-  readonly rejection?: number;
+  /** The HTTP errors with which the working server has answered. Absent if hb has seen no answer. */
+  readonly accepted?: readonly number[];
+  /** The node that has the page, if the first node on which the service runs lacks it. */
+  readonly seenOn?: string;
+  /** The nodes whose answer the check does not accept. */
+  readonly lacking?: readonly string[];
   /** The address to check. The default is the resource of the virtual IP. */
   readonly address?: string;
   /** Set by `resolveCheck`. */

@@ -1,10 +1,14 @@
 /** Finds the command line of a known server, also behind an init script. */
 import { basename, resolve } from "node:path";
 import { shellCommand, shellProgram } from "../../base/mod.ts";
-import { trustShellCode } from "../../daemon/mod.ts";
-import { type KnownProgram, knownProgramsOf } from "../../model/mod.ts";
+import { readStartCommand, trustShellCode } from "../../daemon/mod.ts";
+import {
+  type KnownProgram,
+  knownProgramsOf,
+  optionsAmong,
+  PACKAGED_PROGRAM,
+} from "../../model/mod.ts";
 import { type RootShellHost, sh } from "./host.ts";
-import { optionsAmong, readStartCommand } from "./start_command.ts";
 import MAIN_PROCESS from "./main_process.sh" with { type: "text" };
 
 export interface ServerCommand {
@@ -14,7 +18,6 @@ export interface ServerCommand {
   readonly source: "unit" | "process" | "script";
 }
 
-export const PACKAGED_PROGRAM = /^(\/usr)?\/s?bin\//;
 const INIT_SCRIPT = /\/init\.d\//;
 
 export async function readServerCommand(host: RootShellHost, unit: string): Promise<ServerCommand> {

@@ -1,4 +1,4 @@
-/** `hb service add`: adds a virtual IP and its service to the running cluster. */
+/** `hb service add`: adds a service to the running cluster, with a new or an existing virtual IP. */
 import { guaranteesOf, listConfigObjects, parseDurationMillis } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -10,6 +10,7 @@ import { splitBrainProtectionLines } from "../check/check.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
+import { findBackend, planBackend } from "./backend_add.ts";
 import { discoverService, requestedResources } from "./choose_config.ts";
 import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { fitRequest } from "./fit_request.ts";
@@ -27,11 +28,18 @@ import { abortIfVirtualIpsInUse, requireAddressInSubnet } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import {
   type Connect,
+  printTables,
   runSetupProcedure,
   SETUP_PROCEDURE_OPTIONS,
   type SetupPlan,
+  showsPlan,
 } from "./procedure.ts";
-import { parseSetupRequest, SERVICE_OPTIONS, type SetupRequest } from "./request.ts";
+import {
+  type BackendRequest,
+  parseSetupRequest,
+  SERVICE_OPTIONS,
+  type SetupRequest,
+} from "./request.ts";
 import { planService } from "./service_plan.ts";
 import {
   planDisablingSystemdUnits,
@@ -44,14 +52,21 @@ import { hasNodeJoinedCluster } from "./verify.ts";
 export const serviceAddCommand: Command = {
   name: "service add",
   operands: "[HOST…]",
-  summary: "Add a service with its own virtual IP over SSH",
+  summary: "Add a service, or an application behind a proxy, over SSH",
   details:
     "Run this command as root on a node, after you have installed the service on each node. It\n" +
     "takes the options of hb setup, and makes the same checks and changes for the service. The\n" +
     "other services keep running. Repeat the command to resume after a failure.\n\n" +
+    "With a virtual IP that the cluster already has, the service joins that address's group, as\n" +
+    "an application behind a proxy does. hb then tests it first, checks it on loopback, and opens\n" +
+    "no port.\n\n" +
     "hb connects to the nodes by their names. Otherwise, list every node except witnesses as\n" +
     "[USER@]HOST or an SSH alias, as in hb setup.",
   examples: [
+    {
+      args: "--vip 192.168.1.100 --service shop --stateless",
+      purpose: "Add the application behind the proxy on 192.168.1.100",
+    },
     {
       args: "--vip 192.168.1.101 --service haproxy --port 8080 --stateless",
       purpose: "Add a load balancer",
@@ -92,7 +107,15 @@ async function planAddition(
   const isAdded = (some: SetupRequest): boolean =>
     requestedResources(some, cluster.config)?.[0]?.id === some.vipName;
   const isResumed = isAdded({ ...typed, check: null });
-  if (!isResumed) requireRoom(typed, cluster);
+  const backend = isResumed ? null : asBackend(typed, cluster.config, given);
+  if (backend !== null) {
+    if (findBackend(backend, cluster) === undefined) {
+      requireRoom(backend, [resourceNameOf(backend)], cluster);
+    }
+    const hosts = (await inspectNodes(cluster, connect)).map(({ host }) => host);
+    return await planBackend(backend, cluster, hosts, given, io);
+  }
+  if (!isResumed) requireOwnGroup(typed, cluster);
   const nodes = await inspectNodes(cluster, connect);
   const hosts = nodes.map(({ host }) => host);
   await runAllAndAggregateSetupErrors(
@@ -101,18 +124,24 @@ async function planAddition(
   );
   const earlier = isResumed ? { text: cluster.text, hasStarted: true } : null;
   const request = await fitRequest(typed, hosts, earlier, io);
-  if (isResumed && !isAdded(request)) requireRoom(request, cluster);
-  const text = isResumed ? cluster.text : await appendService(request, cluster, nodes, io);
+  if (isResumed && !isAdded(request)) requireOwnGroup(request, cluster);
+  const text = isResumed ? cluster.text : await appendService(request, cluster, nodes, given, io);
   const config = parseConfigOrAbort(text);
   const own = restrictTo(requestedResources(request, config) ?? [], config);
   const stops = isResumed
     ? []
     : await runAllAndAggregateSetupErrors(hosts, (host) => planShorterStops(host, own));
-  const planHandovers = isResumed ? planRemainingHandovers : planDisablingSystemdUnits;
-  const release = (await runAllAndAggregateSetupErrors(hosts, (host) => planHandovers(host, own)))
-    .flat();
+  const release = (await runAllAndAggregateSetupErrors(
+    hosts,
+    (host) =>
+      isResumed
+        ? planRemainingHandovers(host, own)
+        : planDisablingSystemdUnits(host, own, { mayLackPage: true }),
+  )).flat();
   const what = `add ${request.name} with the virtual IP ${request.vip}`;
-  const commit = isResumed ? [] : [prepareConfigCommitStep(what, cluster, text, given, io)];
+  const commit = isResumed
+    ? []
+    : [prepareConfigCommitStep(what, cluster, text, given, io, { isShown: true })];
   // A rejection after the release would leave the service stopped.
   if (!isResumed) await validateOnAllNodes(cluster, text, given, io);
   const service = await planService({
@@ -124,9 +153,11 @@ async function planAddition(
     isManaged: isResumed,
     hasOtherSteps: !isResumed,
     remedy: "correct it with hb config edit. To undo the addition, run: hb config rollback",
+    asks: showsPlan(given),
   }, io);
   return {
     phases: [service.ports, stops.flat(), release, commit],
+    advice: service.advice,
     // A commit that reports a failure may still take effect.
     recover: (begun) =>
       undoHandovers(
@@ -137,28 +168,48 @@ async function planAddition(
     finish: async (timeout) => {
       await service.verify(timeout);
       io.print([
-        `The group ${request.name} is running. To move it, run: hb move ${request.name}`,
-        "",
+        `The group ${request.name} is running.`,
         ...splitBrainProtectionLines(guaranteesOf(config)),
+        `To test a failover, run: hb drill ${request.name}`,
       ]);
-      service.warnOfDifferences();
+      service.printAdvice();
     },
   };
 }
 
-/** Aborts if the cluster already has a part of the service, or would not start it now. */
-function requireRoom(
+/** Null unless the options name a service for the group of an existing virtual IP. */
+function asBackend(
   request: SetupRequest,
-  { config, text, snapshot }: ClusterStatusConfigAndKeys,
-): void {
-  const { vip, service, name, vipName } = request;
-  const owner = resourceOfVirtualIp(config, vip);
+  config: ClusterConfig,
+  { values }: ParsedArgs,
+): BackendRequest | null {
+  const { service, vip, replicated } = request;
+  const address = resourceOfVirtualIp(config, vip);
+  const group = address && config.groups.find(({ members }) => members.includes(address.id));
+  if (!address || !group || service === null || replicated) return null;
+  if ((values.get("name") ?? group.name) !== group.name) return null;
+  const choosesKind = !values.has("check");
+  return { ...request, name: group.name, service, group, address, choosesKind };
+}
+
+function requireOwnGroup(request: SetupRequest, cluster: ClusterStatusConfigAndKeys): void {
+  const { vip, name, vipName = "" } = request;
+  const owner = resourceOfVirtualIp(cluster.config, vip);
   if (owner !== undefined) {
     abortSetup(
-      `The virtual IP ${vip} already belongs to ${owner.id}. Choose another address, or add a ` +
-        "service to its group with hb resource add",
+      `The virtual IP ${vip} already belongs to ${owner.id}. Choose another address. To add a ` +
+        `service beside it, omit --name and --replicated; ${owner.id} must be in a group`,
     );
   }
+  requireRoom(request, [name, vipName, resourceNameOf(request)], cluster);
+}
+
+/** Aborts if the cluster already has the service or one of the names, or would not start it now. */
+function requireRoom(
+  { service }: SetupRequest,
+  names: readonly string[],
+  { config, text, snapshot }: ClusterStatusConfigAndKeys,
+): void {
   const manager = config.resources.find(({ agent }) =>
     agent.class === "systemd" && agent.type.replace(/\.service$/, "") === service
   );
@@ -168,7 +219,6 @@ function requireRoom(
         "hb resource add",
     );
   }
-  const names = [name, vipName, resourceNameOf(request)];
   const taken = listConfigObjects(text).find((object) => names.includes(object.name));
   if (taken !== undefined) {
     abortSetup(`The ${taken.kind} ${taken.name} already exists. Rename it, or use another --name`);
@@ -196,6 +246,7 @@ async function appendService(
   request: SetupRequest,
   { text, config }: ClusterStatusConfigAndKeys,
   nodes: Nodes,
+  given: ParsedArgs,
   io: CliIo,
 ): Promise<string> {
   const { vip } = request;
@@ -206,7 +257,7 @@ async function appendService(
   await abortIfVirtualIpsInUse([vip], first.host);
   const { prefix } = requireAddressInSubnet(first, vip);
   const tables = generateServiceTables(options, { name: first.host.name, prefix }, readiness);
-  io.print([...tables.split("\n").map((line) => `  ${line}`.trimEnd()), ...notes]);
+  printTables(tables, notes, given, io);
   const deadtime = deadtimeFor(options);
   if ((parseDurationMillis(deadtime) ?? 0) > config.deadtime) {
     io.printError(

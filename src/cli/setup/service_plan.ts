@@ -5,6 +5,7 @@ import {
   type Millis,
   type ResourceConfig,
 } from "../../model/mod.ts";
+import { acceptsMissingPage, PAGE_ERRORS } from "../check/http_statuses.ts";
 import type { CliIo } from "../io.ts";
 import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";
 import { requestedResources } from "./choose_config.ts";
@@ -15,6 +16,7 @@ import { describeUnitPorts, formatPort } from "./listeners.ts";
 import { announcePorts, planPorts, type ServiceNode } from "./ports.ts";
 import type { SetupStep } from "./procedure.ts";
 import type { SetupRequest } from "./request.ts";
+import { describeLackingPage, narrowCheck, requestStatuses } from "./seen_status.ts";
 import { checkService } from "./services.ts";
 import { awaitServiceRespondingOnVip } from "./verify.ts";
 
@@ -31,45 +33,62 @@ export interface ServiceSetup {
   readonly hasOtherSteps: boolean;
   /** Completes "If the check is wrong, …". */
   readonly remedy: string;
+  /** The administrator can still cancel, so a warning of a weak check comes before the plan. */
+  readonly asks: boolean;
 }
 
 export interface ServicePlan {
   readonly ports: readonly SetupStep[];
   /** Waits until the service responds on its virtual IP. */
   readonly verify: (timeout: Millis) => Promise<void>;
-  readonly warnOfDifferences: () => void;
+  /** The warnings that name a next step. A dry run prints them too. */
+  readonly advice: readonly string[];
+  /** Prints them after the result, so that the last lines say what to do. */
+  readonly printAdvice: () => void;
 }
 
 export async function planService(
-  { request, config, nodes, hosts, hasNewCheck, isManaged, hasOtherSteps, remedy }: ServiceSetup,
+  { request, config, nodes, hosts, hasNewCheck, isManaged, hasOtherSteps, remedy, asks }:
+    ServiceSetup,
   io: CliIo,
 ): Promise<ServicePlan> {
   const { service, vip } = request;
   const resources = requestedResources(request, config) ?? [];
-  if (request.weakness !== undefined) io.printError(adviceBeforeSetup(request.weakness));
-  else if (hasNewCheck && resources[1] !== undefined) {
-    await adviseOnCheck(nodes, vip, resources[1], io);
-  }
+  const [, resource] = resources;
+  const known = request.weakness ??
+    (asks && hasNewCheck && resource ? await findWeakness(nodes, vip, resource) : undefined);
+  if (asks && known !== undefined) io.printError(adviceBeforeSetup(known));
   const target = {
     vip,
-    check: resources[1]?.check,
+    check: resource?.check,
     unit: service ?? undefined,
     port: request.check?.port,
   };
   if (!isManaged) {
     await runAllAndAggregateSetupErrors(
       nodes,
-      ({ host }) => checkService(host, target, resources[1]),
+      ({ host }) => checkService(host, target, resource),
     );
   }
   const planCurrentPorts = () => planPorts(nodes, config, request.ports, request.unnamedPort);
   const ports = await planCurrentPorts();
   const isConfirmed = hasOtherSteps || ports.steps.length > 0;
   const finishPorts = announcePorts(ports, planCurrentPorts, isConfirmed, io);
-  const differences = await adviseOnDifferences(nodes.map(({ host }) => host), resources);
+  const runners = nodes.map(({ host }) => host);
+  const differences = await adviseOnDifferences(runners, resources);
+  const lacksFiles = async (node: string, isStarting: boolean): Promise<boolean> => {
+    if (differences.length > 0 && isStarting) return true;
+    const host = runners.filter(({ name }) => name === node);
+    const [seen] = target.check?.http ? await requestStatuses(host, target.check) : [];
+    return PAGE_ERRORS.includes(seen?.status ?? 0);
+  };
+  // The status shows this only for a service that keeps running on the standby.
+  const lacking = request.stateless ? undefined : request.check?.lacking;
+  const advice = [...lacking ? [describeLackingPage(lacking)] : [], ...differences];
   return {
     ports: ports.steps,
-    warnOfDifferences: () => differences.forEach((line) => io.printError(line)),
+    advice: [...ports.warnings, ...advice],
+    printAdvice: () => advice.forEach((line) => io.printError(line)),
     verify: async (timeout) => {
       await awaitServiceRespondingOnVip(
         { ...target, isRestricted: ports.isRestricted },
@@ -77,7 +96,7 @@ export async function planService(
         hosts,
         timeout,
         io,
-        differences.length > 0,
+        lacksFiles,
       ).catch(async (error) => {
         if (!(error instanceof SetupAbortedError) || !request.check || !service) throw error;
         abortSetup([
@@ -88,6 +107,9 @@ export async function planService(
           ...differences,
         ].join("\n"));
       });
+      if (hasNewCheck && resource && acceptsMissingPage(resource.check)) {
+        await narrowCheck(runners, resource, io);
+      }
       await finishPorts();
       const udp = request.ports.filter(({ port, protocol }) =>
         protocol === "udp" && (target.check?.dns === undefined || port !== target.port)
@@ -97,21 +119,21 @@ export async function planService(
           `Warning: not tested: hb sent no request to ${udp.map(formatPort).join(", ")}`,
         );
       }
-      const weakness = request.weakness ?? (resources[1] &&
-        await findWeakCheck(hosts[0] as RootShellHost, request.vip, resources[1]));
+      if (asks && known !== undefined) return;
+      const weakness = known ??
+        (resource && await findWeakCheck(hosts[0] as RootShellHost, request.vip, resource));
       if (weakness) io.printError(adviceAfterSetup(weakness));
     },
   };
 }
 
 /** Tests the service on loopback, because no node has the virtual IP yet. */
-async function adviseOnCheck(
+async function findWeakness(
   nodes: readonly ServiceNode[],
   vip: string,
   service: ResourceConfig,
-  io: CliIo,
-): Promise<void> {
-  if (service.check === undefined) return;
+): Promise<string | undefined> {
+  if (service.check === undefined) return undefined;
   const loopback = vip.includes(":") ? "::1" : "127.0.0.1";
   const found = await runAllAndAggregateSetupErrors(
     nodes,
@@ -120,8 +142,7 @@ async function adviseOnCheck(
         ? await findWeakCheck(host, loopback, service)
         : null,
   );
-  const weakness = found.find((one) => one !== null);
-  if (weakness !== undefined) io.printError(adviceBeforeSetup(weakness));
+  return found.find((one) => one !== null);
 }
 
 /** Also runs after a host has failed, so it omits the hosts that it cannot query. */

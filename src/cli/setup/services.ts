@@ -11,6 +11,7 @@ import {
   statelessResourcesOf,
   WEB_SERVERS,
 } from "../../model/mod.ts";
+import { PAGE_ERRORS } from "../check/http_statuses.ts";
 import { reportsReadOnly } from "../check/mariadb_checks.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
@@ -56,15 +57,21 @@ export async function getLoadedSystemdUnitOrFail(
   );
 }
 
+export interface HostRole {
+  /** The host joins a cluster, which can deploy its files afterwards. */
+  readonly isJoining?: boolean;
+  /** hb has chosen the check by the pages of all hosts, so this one may still lack the page. */
+  readonly mayLackPage?: boolean;
+}
+
 /**
  * Returns the steps that stop and disable the resources' systemd units, so that only hb starts
  * them. A stateless service keeps running, and hb adopts it.
- * @param isJoining true if the host joins a cluster, which can deploy its files afterwards.
  */
 export async function planDisablingSystemdUnits(
   host: RootShellHost,
   config: ClusterConfig,
-  isJoining: boolean = false,
+  { isJoining = false, mayLackPage = false }: HostRole = {},
 ): Promise<readonly Handover[]> {
   const vips = configuredVirtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
@@ -83,7 +90,8 @@ export async function planDisablingSystemdUnits(
     const mustStop = !stateless.has(resource.id);
     if (unit.isActive) {
       const lateAddresses = mustStop && !resource.overlap ? vips : [];
-      await checkRestart(host, resource, awaitsFiles ? null : endpoint, lateAddresses);
+      const excused = mayLackPage ? PAGE_ERRORS : [];
+      await checkRestart(host, resource, awaitsFiles ? null : endpoint, lateAddresses, excused);
     }
     return unit.isEnabled || (unit.isActive && mustStop)
       ? [new Handover(host, unit, !mustStop)]
@@ -138,12 +146,14 @@ export async function planShorterStops(
  * Aborts if a running service fails its preflight command or its HTTP health check. Otherwise `hb
  * setup` would stop a working service that hb cannot start again.
  * @param lateAddresses the virtual IPs that hb assigns before it starts the service.
+ * @param excused the HTTP statuses that do not abort.
  */
 async function checkRestart(
   host: RootShellHost,
   { id, agent, preflight, check }: ResourceConfig,
   endpoint: HealthCheckEndpoint | null,
   lateAddresses: readonly string[],
+  excused: readonly number[],
 ): Promise<void> {
   if (preflight !== undefined) {
     const { status, stderr } = await host.shell.run(preflightShellCode(agent, preflight));
@@ -160,7 +170,7 @@ async function checkRestart(
   if ((await listeningAddressesOnPort(host, "tcp", endpoint.port)).includes(endpoint.host)) return;
   const loopback = endpoint.host.includes(":") ? "::1" : "127.0.0.1";
   const http = await probeHttp(host, { ...endpoint, host: loopback }, check);
-  if (http?.passed === false) {
+  if (http?.passed === false && !excused.includes(http.status ?? 0)) {
     host.fail(
       `${id} would fail its health check: ${http.result} on port ${endpoint.port}. ` +
         "Fix the service, name another page with --url, or use --check tcp",

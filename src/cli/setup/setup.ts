@@ -3,6 +3,7 @@ import { guaranteesOf } from "../../config/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
+import { formatAlignedTable } from "../help/help.ts";
 import type { CliIo } from "../io.ts";
 import { chooseConfig, withRunningDefaultName } from "./choose_config.ts";
 import { planCheckCorrection } from "./earlier_attempt.ts";
@@ -13,7 +14,13 @@ import type { RootShellHost } from "./host.ts";
 import { inspectSetupHost } from "./inventory.ts";
 import { abortIfVirtualIpsInUse } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
-import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./procedure.ts";
+import {
+  printTables,
+  runSetupProcedure,
+  SETUP_PROCEDURE_OPTIONS,
+  type SetupPlan,
+  showsPlan,
+} from "./procedure.ts";
 import {
   groupStepsIntoPhases,
   planHostProvisioning,
@@ -99,8 +106,7 @@ export const setupCommand: Command = {
       destinations,
       async (connect) => {
         const hosts = await connect();
-        const isNamed = given.values.has("name");
-        return await planSetup(request.value, isNamed, hosts, hosts[given.operands.length], io);
+        return await planSetup(request.value, hosts, hosts[given.operands.length], given, io);
       },
       given,
       io,
@@ -129,9 +135,9 @@ function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Prom
 
 async function planSetup(
   typed: SetupRequest,
-  isNamed: boolean,
   hosts: readonly RootShellHost[],
   witness: RootShellHost | undefined,
+  given: ParsedArgs,
   io: CliIo,
 ): Promise<SetupPlan> {
   const all = await runAllAndAggregateSetupErrors(hosts, inspectSetupHost);
@@ -141,7 +147,7 @@ async function planSetup(
   );
   const earlier = all.find(({ configText }) => configText !== null)?.configText;
   const request = await fitRequest(
-    isNamed ? typed : { ...typed, ...withRunningDefaultName(typed, all) },
+    given.values.has("name") ? typed : { ...typed, ...withRunningDefaultName(typed, all) },
     hosts.filter((host) => host !== witness),
     earlier
       ? { text: earlier, hasStarted: all.some((one) => one.isRunning || one.hasState) }
@@ -155,16 +161,15 @@ async function planSetup(
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
       await abortIfVirtualIpsInUse([request.vip], inventory.host);
     }
-    return await planHostProvisioning(inventory, { text, config, keys });
+    return await planHostProvisioning(inventory, { text, config, keys }, { mayLackPage: true });
   });
   // Print cluster.toml only if it was just generated, because an existing file may contain
   // passwords.
-  io.print(
-    origin !== "existing"
-      ? ["", `${DEFAULT_CONFIG_PATH}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
-      : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
-  );
-  if (notes.length > 0) io.print([...notes, ""]);
+  if (origin === "existing") io.print(`Keeping the existing ${DEFAULT_CONFIG_PATH}`);
+  else {
+    if (showsPlan(given)) io.print(["", `${DEFAULT_CONFIG_PATH}:`]);
+    printTables(text, notes, given, io);
+  }
   const steps = [
     ...groupStepsIntoPhases(provisions),
     origin === "live" ? [planCheckCorrection(hosts[0] as RootShellHost, text)] : [],
@@ -178,9 +183,11 @@ async function planSetup(
     isManaged: all.some(({ isRunning }) => isRunning),
     hasOtherSteps: steps.flat().length > 0,
     remedy: "repeat the command with --port, --check, --url or --insecure",
+    asks: showsPlan(given),
   }, io);
   return {
     phases: [service.ports, ...steps],
+    advice: service.advice,
     recover: () => restoreServices(all, provisions),
     finish: async (timeout) => {
       await awaitNodesJoined(
@@ -196,19 +203,26 @@ async function planSetup(
       const group = config.groups[0]?.name;
       io.print([
         `The cluster ${config.name} is running.`,
-        ...group === undefined
-          ? []
-          : [`Its group is named ${group}. To move it, run on a node: hb move ${group}`],
-        "",
         ...splitBrainProtectionLines(promises),
-        ...needsVote
-          ? [
-            "A third vote prevents split brain in a network partition. On a node, run: hb " +
-            "node add HOST --witness",
-          ]
-          : [],
+        "",
+        "Next, run on a node:",
+        ...formatAlignedTable([
+          ["hb config", `Show ${DEFAULT_CONFIG_PATH}`],
+          ...group === undefined
+            ? []
+            : [[`hb drill ${group}`, `Test a failover of the group ${group}`] as const],
+          ["hb alert add NAME ADDRESS", "Get a mail when the cluster needs you"],
+          ...needsVote
+            ? [
+              [
+                "hb node add HOST --witness",
+                "Prevent a split brain in a network partition",
+              ] as const,
+            ]
+            : [],
+        ]),
       ]);
-      service.warnOfDifferences();
+      service.printAdvice();
     },
   };
 }

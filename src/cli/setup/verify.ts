@@ -70,7 +70,7 @@ export async function awaitNodesJoined(
  * made from a node that does not have the address. The administrator's workstation is not used,
  * because it may have no route to the virtual IP.
  * @param resources the virtual IP first, then the service.
- * @param filesDiffer true if a standby may pass its health check only after a deployment.
+ * @param lacksFiles true if a standby can pass its health check only after it has got the site.
  */
 export async function awaitServiceRespondingOnVip(
   target: RequestTarget,
@@ -78,12 +78,11 @@ export async function awaitServiceRespondingOnVip(
   hosts: readonly RootShellHost[],
   timeout: Millis,
   io: CliIo,
-  filesDiffer: boolean = false,
+  lacksFiles: (node: string, isStarting: boolean) => Promise<boolean> = () =>
+    Promise.resolve(false),
 ): Promise<void> {
   const [observer] = hosts as readonly [RootShellHost];
   const graceEnd = io.now() + CHECK_GRACE;
-  const awaitsFiles = ({ busy, check }: Instance): boolean =>
-    filesDiffer && io.now() >= graceEnd && busy === "start" && check !== undefined;
   io.print("Waiting for the resources to start");
   await pollUntilNoProblem(
     async () => {
@@ -94,6 +93,13 @@ export async function awaitServiceRespondingOnVip(
         views.find((view) => view.id === id)?.on ?? [];
       const nodesOf = (resource: ResourceConfig): readonly string[] =>
         instancesOf(resource).filter(({ state }) => state === "started").map(({ node }) => node);
+      const [active] = resources.flatMap(nodesOf);
+      const unready = new Set<Instance>();
+      for (const one of io.now() < graceEnd ? [] : resources.flatMap(instancesOf)) {
+        const isUnready = one.node !== active && (one.check?.state ?? "passing") !== "passing";
+        if (isUnready && await lacksFiles(one.node, one.busy === "start")) unready.add(one);
+      }
+      const awaitsFiles = (one: Instance): boolean => unready.has(one);
       const down = resources.find((one) =>
         nodesOf(one).length === 0 ||
         instancesOf(one).some((instance) => instance.busy === "start" && !awaitsFiles(instance))
@@ -119,7 +125,6 @@ export async function awaitServiceRespondingOnVip(
       if (failing !== undefined) {
         return `the health check ${failing}. Correct the service or the check (hb config edit)`;
       }
-      const [active] = resources.flatMap(nodesOf);
       const client =
         hosts.find(({ name }) => target.isRestricted ? name === active : name !== active) ??
           observer;

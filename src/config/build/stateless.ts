@@ -13,6 +13,7 @@ import {
   type ResourceId,
   statelessClonesOf,
   statelessColocationId,
+  statelessOrderId,
   statelessResourcesOf,
   type UnitName,
   unitsOf,
@@ -63,7 +64,7 @@ function leaveGroup(config: ClusterConfig, group: GroupConfig, id: ResourceId): 
 
 /** The order is optional, so that the restart of an instance restarts nothing else. */
 const order = (first: string, then: string): OrderConstraint => ({
-  id: `stateless-${first}-then-${then}`,
+  id: statelessOrderId(first, then),
   first,
   firstAction: "start",
   then,

@@ -7,6 +7,7 @@ import {
   type ClusterConfig,
   formatAgentRef,
   formatMillis,
+  isStatelessConstraint,
   linksWithChangedEndpoints,
   type NodeName,
   QUORUM_CONFIG_KEYS,
@@ -137,7 +138,8 @@ function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] 
     ),
     ...Object.entries(CONSTRAINTS).flatMap(([key, label]) => {
       const named = (config: ClusterConfig) =>
-        config[key as keyof typeof CONSTRAINTS].map(constraintKeys);
+        config[key as keyof typeof CONSTRAINTS].map(constraintKeys)
+          .filter(({ name }) => !isStatelessConstraint(name, config));
       return namedLines(label, named(before), named(after));
     }),
     ...namedLines("fence device", before.fencing.devices, after.fencing.devices),

@@ -71,7 +71,10 @@ const explainDrain: Explain = (checking, name) => {
     checking.noteSyntax({ what: "drain with a colocated service", since: "0.5.0" });
   }
   const member = members.find(hasState);
-  if (member !== undefined) return `${member}, in the same group, is not stateless`;
+  if (member !== undefined) {
+    return `${member}, in the same group, is not stateless. If it can run on every node, give ` +
+      'it stateless = true. Otherwise set drain = "off"';
+  }
   // A clone runs on every node, so only its promoted role moves with the virtual IP.
   const moves = ({ name, unit, role }: ColocationResourceReference): boolean =>
     role === "promoted" ||

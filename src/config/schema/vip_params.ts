@@ -55,7 +55,7 @@ export const VIP_PARAMS = {
   garp_refresh: {
     since: "0.2.0",
     help: "The interval between periodic gratuitous ARPs (IPv6: unsolicited neighbor " +
-      'advertisements), or "off". Default: "60s".',
+      'advertisements) and probes for an address conflict, or "off". Default: "60s".',
     explain: (text) =>
       parseGarpRefresh(text) === null ? 'it must be "off" or a duration from "1s" to "24h"' : null,
     newerValue: newerDuration,

@@ -208,6 +208,7 @@ export class Daemon {
       paths.state,
       () => this.#driver.snapshot(),
       (files) => this.#driver.compareFiles(files),
+      () => newHostNameIfRenamed(this.options),
     );
     this.#notifier = new NotifyScriptDispatcher(
       self,

@@ -88,6 +88,7 @@ export class DaemonBackgroundServices {
     state: string,
     snapshot: () => ClusterStatusSnapshot,
     compareFiles: CompareFiles,
+    newHostName: () => string | null,
   ) {
     const logProblem = (problem: string) => log("warning", problem);
     this.arbiter = new ArbiterRequestDispatcher(
@@ -115,7 +116,8 @@ export class DaemonBackgroundServices {
       self,
       () => collectHostFacts(this.config.keysFile),
       (input) => {
-        turn(input);
+        const renamedTo = input.kind === "readinessVerified" && newHostName();
+        turn({ ...input, ...renamedTo && { renamedTo } });
         if (input.kind === "hostObserved") this.#sharedFiles.note(input.facts.files);
       },
       () => requirementsOf(this.config, self),

@@ -47,6 +47,8 @@ export interface VipOnInterface {
     timing: DuplicateAddressProbeTiming,
     signal: AbortSignal,
   ): Promise<Result<string | null, SystemError>>;
+  /** The same probe for a random address nearby. A proxy ARP router answers that too. */
+  probeNeighbour: VipOnInterface["probeDuplicate"];
   /**
    * Sends gratuitous ARP (IPv6: an unsolicited neighbour advertisement). Sends nothing if the
    * interface lacks the address, because that would attract traffic to the wrong host. Also sends
@@ -88,6 +90,15 @@ export function createVipOnInterface(
     ...vip.version === 6 ? ["nodad"] : [],
     ...vip.preferredLifetime === Infinity ? [] : ["preferred_lft", String(vip.preferredLifetime)],
   ];
+  const probeFor =
+    (target: IpAddress): VipOnInterface["probeDuplicate"] => async (timing, signal) => {
+      if (mac === null) return ok(null);
+      const question = typeof target === "number"
+        ? buildArpProbe(target, index, mac)
+        : buildIpv6DuplicateAddressProbe(target, index, mac);
+      const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
+      return await probeForDuplicateAddress(question, new Set(own), timing, signal);
+    };
   return {
     name,
     place,
@@ -100,17 +111,18 @@ export function createVipOnInterface(
       ipArguments: [`${name}/${wanted.prefix}`, ...more],
       make: () => addAddressToInterface(index, wanted),
     },
-    probeDuplicate: async (timing, signal) => {
-      if (mac === null) return ok(null);
-      const question = typeof address === "number"
-        ? buildArpProbe(address, index, mac)
-        : buildIpv6DuplicateAddressProbe(address, index, mac);
-      const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
-      return await probeForDuplicateAddress(question, new Set(own), timing, signal);
-    },
+    probeDuplicate: probeFor(address),
+    probeNeighbour: (timing, signal) => probeFor(randomNeighbourOf(address))(timing, signal),
     advertise: (isPresent = false) =>
       isPresent ? announce(address, place) : announceIfHeld(address, place.name),
   };
+}
+
+/** Another address that differs only in the last byte, which is neither 0 nor 255. */
+function randomNeighbourOf(address: IpAddress): IpAddress {
+  const last = typeof address === "number" ? address % 256 : address[15] ?? 0;
+  const other = 1 + (last + Math.floor(Math.random() * 253)) % 254;
+  return typeof address === "number" ? address - last + other : address.with(15, other);
 }
 
 /**

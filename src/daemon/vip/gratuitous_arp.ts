@@ -48,6 +48,8 @@ export interface GratuitousArpRepeatSettings {
    * before sending.
    */
   isAllowed(): boolean;
+  /** Called after each periodic announcement. */
+  onRefresh?(): void;
 }
 
 interface Known {
@@ -135,8 +137,9 @@ export class GratuitousArpSender {
     this.#notes.set(key, { kind: "addressAnswered", address: address.name, mac });
   }
 
-  hasRival(address: VipOnInterface): boolean {
-    return this.#rivals.has(keyOf(address));
+  /** The MAC of the other host that answers for the address, or null. */
+  rivalOf(address: VipOnInterface): string | null {
+    return this.#rivals.get(keyOf(address)) ?? null;
   }
 
   /** Clears a known address conflict, so that it is reported again if it persists. */
@@ -188,7 +191,9 @@ export class GratuitousArpSender {
     // send gratuitous ARP at the same time.
     const timer = this.#schedule(address, refresh.interval * (1 - Math.random() / 10), () => {
       this.#refresh(address, refresh);
-      if (refresh.isAllowed() && address.advertise() === "nothing") this.#cancelTimer(address);
+      if (!refresh.isAllowed()) return;
+      if (address.advertise() === "nothing") this.#cancelTimer(address);
+      else refresh.onRefresh?.();
     });
     // Do not let the timer keep the process alive. CLI commands also start virtual IPs to test
     // them, and those commands must be able to exit.

@@ -57,6 +57,8 @@ import { addVipRoutes, removeVipRoutes } from "./vip_routes.ts";
  */
 const PROBE_TIMING: DuplicateAddressProbeTiming = { probes: 5, wait: 30 };
 
+const REPEATED: DuplicateAddressProbeTiming = { probes: 2, wait: 50 };
+
 /**
  * If a duplicate address probe takes longer than this, the daemon must have been paused. Another
  * host may have taken the address meanwhile, so the probe is repeated.
@@ -108,10 +110,12 @@ export const missingVipRestorer: MissingVipRestorer = new MissingVipRestorer({
 const mayClaim = (resource: ResourceId): boolean =>
   missingVipRestorer.supervisor?.mayClaim(resource) ?? false;
 
-const refreshOf = ({ resource, vip }: ActionContext): GratuitousArpRepeatSettings => ({
+const refreshOf = ({ resource, vip, address }: ActionContext): GratuitousArpRepeatSettings => ({
   interval: vip.refresh,
   delay: vip.garpDelay,
   isAllowed: () => mayClaim(resource),
+  // Another host can take the address at any time, as after a typing error or a restored clone.
+  onRefresh: () => probeInBackground({ address, signal: new AbortController().signal }, REPEATED),
 });
 
 /**
@@ -339,7 +343,7 @@ function monitor(context: ActionContext): Exited {
   missingVipRestorer.track(resource, vip, place);
   // Another program, such as NetworkManager, may have removed the routes.
   const problems = setRoutes(vip, address);
-  if (arpSender.hasRival(address)) probeInBackground(context);
+  if (arpSender.rivalOf(address) !== null) probeInBackground(context);
   return { ...exited(OCF.success, problems.join("; ")), notes: arpSender.takeNotes(address) };
 }
 
@@ -403,13 +407,20 @@ function announceAndProbe(context: ActionContext): Exited {
 }
 
 /**
- * Checks in the background whether another host has the address. Errors during the check are
- * ignored.
+ * Checks in the background whether another host has the address. It ignores errors, and a router
+ * that answers for any address.
  */
-function probeInBackground({ address, signal }: ActionContext): void {
+function probeInBackground(
+  { address, signal }: Pick<ActionContext, "address" | "signal">,
+  timing: DuplicateAddressProbeTiming = PROBE_TIMING,
+): void {
   workQueue.add("background", async () => {
-    const other = await address.probeDuplicate(PROBE_TIMING, signal);
-    if (other.ok) arpSender.noteAnswer(address, other.value);
+    const known = arpSender.rivalOf(address);
+    const other = await address.probeDuplicate(known === null ? timing : PROBE_TIMING, signal);
+    if (!other.ok) return;
+    const isNew = other.value !== null && other.value !== known;
+    const proxy = isNew ? await address.probeNeighbour(PROBE_TIMING, signal) : null;
+    arpSender.noteAnswer(address, proxy?.ok && proxy.value === other.value ? null : other.value);
   });
 }
 

@@ -5,6 +5,7 @@
  * return when it is healthy again. If it is not, the restart ends and the others keep running.
  */
 import {
+  backendsIn,
   type ClusterNodeState,
   colocationClosureOf,
   isDraining,
@@ -55,10 +56,12 @@ export function advanceRollingRestarts(
         }
         return isChanging || isDraining(config.resources, node.attributes) ? all : set(null);
       case "start": {
-        if (isChanging || reports.some((one) => one?.check?.state === "pending")) return all;
-        if (!runs(node, ids) || reports.some((one) => one?.check?.state === "failing")) {
-          return set(null);
-        }
+        // An application without a check of its own is tested by that of its proxy.
+        const proxies = [...backendsIn(config)]
+          .flatMap(([id, backends]) => backends.some((one) => ids.includes(one)) ? id : []);
+        const checks = [...ids, ...proxies].map((id) => node.resources?.[id]?.check?.state);
+        if (isChanging || checks.includes("pending")) return all;
+        if (!runs(node, ids) || checks.includes("failing")) return set(null);
         const moved = turn.units
           .reduce((some, unit) => setPendingMove(some, unit, node.name, self, 0), all);
         return set({ ...turn, phase: "return" }, moved);

@@ -36,6 +36,7 @@ import {
   shouldKeepCrmMetaVariables,
 } from "./requested_action.ts";
 import { ResourceFailureClearer } from "./failure/failure_clearing.ts";
+import type { Backend } from "./monitoring/backends.ts";
 import { HealthCheckScheduler } from "./monitoring/health_checks.ts";
 import { isUnproven, proveByPeer } from "./monitoring/unproven_check.ts";
 import { interpretAgentOutcome } from "./agent/exit_status.ts";
@@ -92,6 +93,7 @@ export class Executor {
       this.#runForHealthCheck(this.#operations.monitor(record, monitor)),
     cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
     isPaused: (record) => this.#paused.isPaused(record),
+    backendsOf: (record) => this.#backendsOf(record),
     changed: (record, events) => this.#noteChange(record, events),
     finish: (record, end, now) => this.#conclude(record, end, now),
     save: () => this.#saved += 1,
@@ -120,6 +122,14 @@ export class Executor {
       this.#restore(id as ResourceId, savedResource);
     }
     this.#checks.configure(this.#records.values());
+  }
+
+  #backendsOf({ id }: ExecutorResourceState): readonly Backend[] {
+    return (this.#rules.backends?.get(id) ?? []).flatMap((backend) => {
+      const record = this.#records.get(backend);
+      if (!record?.config) return [];
+      return { record, startTimeout: actionTimeoutOf(record.config, "start", this.#rules.agents) };
+    });
   }
 
   #restore(id: ResourceId, savedResource: SavedResourceState): void {
@@ -375,6 +385,7 @@ export class Executor {
     for (const [id, report] of Object.entries(reports)) {
       const record = this.#records.get(id as ResourceId);
       if (record === undefined) continue;
+      if (report.state === "started" && record.clone === null) this.#forgetReboot(record);
       this.#failures.notePeerReport(record, report);
       this.#checks.notePeerReport(record, peer, report, now);
     }
@@ -400,8 +411,16 @@ export class Executor {
     const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
     for (const record of this.#records.values()) {
       this.#failures.noteMaintenance(record, which(record.id));
+      if (!which(record.id)) this.#forgetReboot(record);
     }
     this.reprobe((id) => resumed.has(id));
+  }
+
+  #forgetReboot(record: ExecutorResourceState): void {
+    if (!record.stoppedByReboot) return;
+    record.stoppedByReboot = false;
+    this.#changes.note(record);
+    this.#saved += 1;
   }
 
   #begin(record: ExecutorResourceState, requested: RequestedResourceAction): void {
@@ -530,6 +549,8 @@ export class Executor {
       : applyOperationResult(record, done, outcome, ended);
     this.#end(record, done.action, conclusion);
     if (needsRecheck) scheduleImmediateMonitor(record, now);
+    if (record.state === "started") this.#forgetReboot(record);
+    if (done.action === "start") this.#checks.noteStarted(record, now);
     if (isAdoption && record.state === "started") this.#adoptOrphans(record, done.resource);
     if (done.action !== "stop" || (record.config !== null && done.resource.id === record.id)) {
       return;

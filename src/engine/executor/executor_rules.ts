@@ -4,6 +4,8 @@
  */
 import { configuredVipAddresses } from "../../config/mod.ts";
 import {
+  type Backends,
+  backendsIn,
   type ClusterConfig,
   formatAgentRef,
   type NodeName,
@@ -27,6 +29,7 @@ export interface ResourceExecutorConfig {
   readonly startFailureIsFatal: boolean;
   readonly retryFailed: boolean;
   readonly virtualIps?: ReadonlySet<string>;
+  readonly backends?: Backends;
 }
 
 /**
@@ -48,6 +51,7 @@ export const deriveResourceExecutorConfig = (
   startFailureIsFatal: config.options.startFailureIsFatal,
   retryFailed: config.retryFailed,
   virtualIps: configuredVipAddresses(config),
+  backends: backendsIn(config),
 });
 
 const isWitness = ({ nodes }: ClusterConfig, self: NodeName): boolean =>

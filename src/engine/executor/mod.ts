@@ -45,6 +45,7 @@ export * from "./operation.ts";
 export {
   MANUAL_CONTROL_UNMANAGED,
   MANUAL_CONTROL_UNMONITORED,
+  resourceStatesAfterReboot,
   SAVED_RESOURCE_STATES_SCHEMA,
   type SavedResourceState,
   type SavedResourceStates,

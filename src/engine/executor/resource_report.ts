@@ -72,6 +72,7 @@ export function resourceReportOf(
       (state === "stopped" || manualControl === MANUAL_CONTROL_UNMANAGED) && { manualControl },
     ...hasProvisionalFailure(record) && { provisional: true },
     ...record.lockedOut && { lockedOut: true },
+    ...record.stoppedByReboot && state === "stopped" && { stoppedByReboot: true },
     ...record.interrupted && { interrupted: record.interrupted },
     ...record.isUnmonitored ? { manualControl: MANUAL_CONTROL_UNMONITORED } : {},
     remark: monitorProblem === null
@@ -102,6 +103,7 @@ const SAVED_RESOURCE = v.object({
     }),
   ),
   hasFailedCheck: v.optional(v.boolean()),
+  stoppedByReboot: v.optional(v.boolean()),
   provenCheck: v.optional(v.nullable(HEALTH_CHECK_SCHEMA)),
   /**
    * The definition with which the resource was started, so that it is stopped with the same
@@ -131,7 +133,7 @@ export const resourceStatesToSave = (
   Object.fromEntries(
     records.filter((record) =>
       record.failures.length > 0 || record.verdict.failure !== null || record.runningAs !== null ||
-      mustSaveProvenCheck(record)
+      record.stoppedByReboot || mustSaveProvenCheck(record)
     )
       .map((record) => [record.id, savedRecord(record)]),
   );
@@ -146,9 +148,21 @@ const savedRecord = (record: ExecutorResourceState): SavedResourceState => {
     ...baseline && hasProvisionalFailure(record) && { baseline },
     ...backoff && { backoff },
     ...verdict.failure && { hasFailedCheck: true },
+    ...record.stoppedByReboot && { stoppedByReboot: true },
     ...mustSaveProvenCheck(record) && { provenCheck: verdict.proven },
   };
 };
+
+/** Of an earlier boot's state, only the fact that a resource was running still matters. */
+export const resourceStatesAfterReboot = (saved: SavedResourceStates): SavedResourceStates =>
+  Object.fromEntries(
+    Object.entries(saved).filter(([, one]) => one.running !== null || one.stoppedByReboot).map((
+      [id],
+    ): [string, SavedResourceState] => [id, {
+      ...{ failures: [], failedAt: null, lastFailure: null, running: null, startedAt: null },
+      ...{ promoted: false, migration: null, meta: {}, stoppedByReboot: true },
+    }]),
+  );
 
 export function restoreSavedResourceState(
   record: ExecutorResourceState,

@@ -132,7 +132,9 @@ function* assessLoss(
       return to === undefined ? { ...entry, to: null, state: "pinned", obstacles: [] } : {
         ...entry,
         to: to.name,
-        state: stateOf(unit, to, input.cluster, handedOver !== null && waiting.has(unit)),
+        state: explainFlaw(unit, to, input.cluster, actual.outcome) !== null
+          ? "unready"
+          : stateOf(unit, to, input.cluster, handedOver !== null && waiting.has(unit)),
         obstacles: loss.nodeObstacles(unit),
       };
     },
@@ -172,8 +174,7 @@ function stateOf(
   node: ClusterNodeState,
   cluster: ClusterState,
   needsRole: boolean,
-): UnitFailoverPrediction["state"] {
-  if (explainFlaw(unit, node, cluster) !== null) return "unready";
+): "ready" | "unverified" {
   const { readiness } = node;
   const isVerified = !needsRole && readiness?.state === "current" &&
     takeoverFlawsOf(unit, node, cluster).length === 0 &&
@@ -248,7 +249,7 @@ class Loss {
     const { bans = [] } = this.input.cluster;
     return explainWhyUnitMustNotRunOnNode(unit, node, this.#objectionTo(node, unit), bans) ??
       explainOutdatedReplica(unit, node, this.input.cluster) ??
-      explainFlaw(unit, node, this.input.cluster);
+      explainFlaw(unit, node, this.input.cluster, this.plan.outcome);
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): ClusterDecisionReason | null {

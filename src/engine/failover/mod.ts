@@ -5,6 +5,7 @@
 export {
   describeWhyFailoverIsBlocked,
   FailoverTracker,
+  isOnlyStarting,
   isUnitUnableToFailOver,
 } from "./tracker.ts";
 export type { FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";

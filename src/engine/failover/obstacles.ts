@@ -92,14 +92,21 @@ export function explainOutdatedReplica(
 
 const CHECK_REPLICATION = "check its replication and its promotion score with: hb status -A";
 
-/** The flaw that would make the unit fail on the node, which remains a last resort. */
+/**
+ * The flaw that would make the unit fail on the node, which remains a last resort.
+ * @param outcome the predicted state. An instance that is missing there too is not merely starting.
+ */
 export function explainFlaw(
   unit: Unit,
   node: ClusterNodeState,
   cluster: ClusterState,
+  outcome: ClusterState,
 ): FailoverObstacle | null {
+  const later = outcome.nodes.find(({ name }) => name === node.name)?.resources;
   const flaw = worstFlaw(
-    takeoverFlawsOf(unit, node, cluster).filter(({ kind }) => FLAWS[kind].warns),
+    takeoverFlawsOf(unit, node, cluster).filter(({ kind, resource }) =>
+      FLAWS[kind].warns && (kind !== "starting" || later?.[resource]?.state === "started")
+    ),
   );
   if (flaw === null) return null;
   const { reason, remedy } = describeFlaw(flaw);
@@ -107,7 +114,13 @@ export function explainFlaw(
   const test = flaw.kind === "checkFailedEarlier" && unit.clone === null
     ? `, or test the repair with: hb move ${unit.name} ${node.name}`
     : "";
-  return { node: node.name, reason, remedy: remedy + test };
+  const isFirstStart = flaw.kind === "starting" && !node.resources?.[flaw.resource]?.retry;
+  return {
+    node: node.name,
+    reason,
+    remedy: remedy + test,
+    ...isFirstStart && { inProgress: true },
+  };
 }
 
 /**

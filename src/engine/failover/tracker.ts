@@ -88,7 +88,11 @@ export class FailoverTracker {
    */
   takeEvent(now: Instant): Event | null {
     if (this.#view === null) return null;
-    const exposed = this.#view.units.filter(isUnitUnableToFailOver);
+    // A normal start begins no alarm, but it ends none either.
+    const before = this.#reported.split(",");
+    const exposed = this.#view.units.filter((one) =>
+      isUnitUnableToFailOver(one) && (!isOnlyStarting(one) || before.includes(one.unit))
+    );
     const units = [...new Set(exposed.map(({ unit }) => unit))];
     if (units.join() === this.#reported) {
       this.#unreportedSince = null;
@@ -96,7 +100,6 @@ export class FailoverTracker {
     }
     this.#unreportedSince ??= now;
     if (millisBetween(this.#unreportedSince, now) < REPORT_AFTER) return null;
-    const before = this.#reported.split(",");
     [this.#reported, this.#unreportedSince] = [units.join(), null];
     const [first] = exposed;
     const isLastResort = exposed.every(({ state }) => state === "unready");
@@ -111,6 +114,10 @@ export class FailoverTracker {
 
 export const isUnitUnableToFailOver = ({ state }: UnitFailoverPrediction): boolean =>
   state === "impossible" || state === "unready";
+
+/** True if the successor becomes ready once its starts have succeeded. */
+export const isOnlyStarting = ({ to, obstacles }: UnitFailoverPrediction): boolean =>
+  obstacles.some(({ node, inProgress }) => node === to && inProgress);
 
 /** The maximum number of reasons listed in a message about why a resource cannot fail over. */
 const MAX_LISTED = 3;

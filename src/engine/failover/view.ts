@@ -54,4 +54,6 @@ export interface FailoverObstacle {
    * cluster.toml.
    */
   readonly isConfigMismatch?: true;
+  /** Set if hb is starting what the node lacks, so that the obstacle normally ends by itself. */
+  readonly inProgress?: true;
 }

@@ -89,7 +89,12 @@ export type EngineInput =
    * check until this input first arrives.
    */
   | { readonly kind: "readinessDue" }
-  | { readonly kind: "readinessVerified"; readonly findings: readonly ResourceReadinessProblem[] }
+  | {
+    readonly kind: "readinessVerified";
+    readonly findings: readonly ResourceReadinessProblem[];
+    /** The host's new name, if it has changed. */
+    readonly renamedTo?: string;
+  }
   /** The host's sockets, firewall and compared files. The daemon repeats them periodically. */
   | { readonly kind: "hostObserved"; readonly facts: ObservedHost }
   /** The local interface of a cluster link has gone down or come up. */

@@ -3,7 +3,11 @@
  * class then passes each input to these components in turn. Every other file declares the
  * components that it needs.
  */
-import { deriveResourceExecutorConfig, Executor } from "../executor/mod.ts";
+import {
+  deriveResourceExecutorConfig,
+  Executor,
+  resourceStatesAfterReboot,
+} from "../executor/mod.ts";
 import { AbsentNodes, Leadership, PeerReportStore, RemovedResources } from "../coordinator/mod.ts";
 import { Membership, PeerVersions } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
@@ -38,7 +42,11 @@ export type NodeParts = Readonly<ReturnType<typeof createNodeParts>>;
 
 export function createNodeParts(init: NodeEngineOptions) {
   const { self, generation, saved, lease, boot, guard, random, now } = init;
-  const { resources = {}, attributes: kept = {}, unfenced = [] } = stateSavedInThisBoot(init) ?? {};
+  const {
+    resources = resourceStatesAfterReboot(saved?.resources ?? {}),
+    attributes: kept = {},
+    unfenced = [],
+  } = stateSavedInThisBoot(init) ?? {};
   const change = new ConfigActivationStateMachine(init);
   const { config, members, peers } = change.active;
   const { name, encrypt } = config;

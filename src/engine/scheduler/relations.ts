@@ -7,6 +7,7 @@ import {
   type OrderConstraint,
   type OrderConstraintAction,
   type OrderSetConstraint,
+  statelessOrderId,
 } from "../../model/mod.ts";
 import type { Resolver } from "./names.ts";
 import type { Problem } from "./problem.ts";
@@ -60,11 +61,22 @@ function stack(below: Service, above: Service): Relations {
       influence: !isRole && (above.member.meta.critical ?? true),
     }],
     orders: !isRole && !group?.isOrdered ? [] : [
-      { ...shared, ...going("up", "up"), first: [below], then: above, strength: "support" },
+      {
+        ...shared,
+        ...going("up", "up"),
+        first: [below],
+        then: above,
+        strength: "support",
+        needsOnlyProcess: !isRole && mayNeed(below, above),
+      },
       { ...shared, ...going("down", "down"), first: [above], then: below, strength: "condition" },
     ],
   };
 }
+
+/** True if the health check of `first` may need the unit of `then`. */
+const mayNeed = ({ member: { backends } }: Service, { unit }: Service): boolean =>
+  backends !== undefined && unit.members.some(({ id }) => backends.includes(id));
 
 const going = (firstGoes: Direction, thenGoes: Direction) => ({ firstGoes, thenGoes });
 
@@ -148,6 +160,9 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
     ((then.unit.clone?.interleaves && quorum === null) ||
       (one.kind === "optional" && first.member.isStateless));
   const scope = isLocal ? "node" : "cluster";
+  // An administrator's own order always waits for the check.
+  const needsOnlyProcess = one.id === statelessOrderId(first.unit.name, then.unit.name) &&
+    mayNeed(first, then);
   const link = (
     before: readonly (readonly Service[])[],
     firstGoes: Direction,
@@ -164,7 +179,16 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
     const lasts = before.flatMap((members) => ends(members, firstGoes, "last"));
     return (quorum === null ? lasts.map((service) => [service]) : [lasts]).flatMap((first) =>
       ends(after, thenGoes, "first")
-        .map((then) => ({ first, firstGoes, then, thenGoes, scope, strength, quorum }))
+        .map((then) => ({
+          first,
+          firstGoes,
+          then,
+          thenGoes,
+          scope,
+          strength,
+          quorum,
+          needsOnlyProcess,
+        }))
     );
   };
 

@@ -128,7 +128,9 @@ function linkOrders(cluster: Cluster, change: Change, drafts: Drafts, overlap: O
           // One that has begun ends before the next begins.
           const goesFirst = isDue && strength === "sequence" &&
             (copy.seen.isRemnant || isInFlight(copy));
-          if (!areLive && !goesFirst) link(before.last, step, needs(first));
+          const hasProcess = order.needsOnlyProcess && before.last.task === "start" &&
+            before.last.isUnderWay && first.seen.isInterruptible;
+          if (!areLive && !goesFirst && !hasProcess) link(before.last, step, needs(first));
         }
       }
       if (strength === "sequence") return;

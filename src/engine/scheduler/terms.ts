@@ -121,6 +121,8 @@ export interface Order {
   readonly strength: "sequence" | "condition" | "support";
   /** The number of copies of `first` that suffice, or null if `then` depends on all of them. */
   readonly quorum: number | null;
+  /** A start of `first` that only awaits its health check does not delay `then`. */
+  readonly needsOnlyProcess?: boolean;
 }
 
 /** A problem in these terms. */

@@ -142,16 +142,17 @@ export async function readUnitFamilies(
 export const isLoopback = (address: string): boolean =>
   address.startsWith("127.") || address === "::1";
 
-/** Returns the sockets on which a running unit listens, except those on loopback addresses. */
+/** Returns the sockets on which a running unit listens, by default without loopback's. */
 export async function findUnitPorts(
   unit: string,
   run: RunUtility,
+  { withLoopback = false }: { readonly withLoopback?: boolean } = {},
 ): Promise<Result<readonly ListeningSocket[], string>> {
   const families = await readUnitFamilies([unit], run);
   if (!families.ok) return families;
   const sockets = await readListeningSockets(run);
   if (!sockets.ok) return sockets;
-  const reachable = sockets.value.filter(({ address }) => !isLoopback(address));
+  const reachable = sockets.value.filter(({ address }) => withLoopback || !isLoopback(address));
   const holders = await findSocketHolders(reachable, run);
   if (!holders.ok) return holders;
   const members = families.value[0]?.members ?? [];

@@ -79,6 +79,8 @@ export type HealthCheckResult =
     readonly detail: string;
     /** Set if the HTTP status was 503, by which the service says that it is not ready yet. */
     readonly isTemporary?: true;
+    /** Set if the HTTP status was 4xx, so that the server works and only this page does not. */
+    readonly isClientError?: true;
     /** Set if the server closed the connection in the TLS handshake, as a full one does. */
     readonly isHangUp?: true;
     /** Set if a TCP check has connected, but the server accepts none of its waiting clients. */
@@ -159,6 +161,10 @@ export const HEALTH_CHECK_STATUS_SCHEMA = v.object({
   symptom: v.optional(v.picklist(CHECK_SYMPTOMS)),
   /** The strongest reaction that the node's evidence allows. */
   reaction: v.optional(v.picklist(CHECK_REACTIONS)),
+  /** Beside `pending`: the check fails for a reason that should pass, and no start waits for it. */
+  isStarting: v.optional(v.boolean()),
+  /** Beside `passing`: the last error of a check that fails often, and no more often than on peers. */
+  frequentError: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
 });
 export interface HealthCheckStatus extends Infer<typeof HEALTH_CHECK_STATUS_SCHEMA> {}
 

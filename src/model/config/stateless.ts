@@ -14,6 +14,9 @@ export const statelessResourcesOf = (
 export const statelessColocationId = (group: string, member: string): string =>
   `${group}-with-stateless-${member}`;
 
+export const statelessOrderId = (first: string, then: string): string =>
+  `stateless-${first}-then-${then}`;
+
 /** The clones of a group's stateless members. Commands for the group also apply to them. */
 export const statelessClonesOf = (
   { clones, colocations }: Pick<ClusterConfig, "clones" | "colocations">,
@@ -22,3 +25,13 @@ export const statelessClonesOf = (
   colocations.filter(({ resource }) => resource === group).flatMap(({ id }) =>
     clones.filter(({ of }) => id === statelessColocationId(group, of))
   );
+
+/** True for a constraint that `stateless = true` generates for a group's member. */
+export const isStatelessConstraint = (id: string, config: ClusterConfig): boolean =>
+  id.includes("stateless-") && config.groups.some(({ name: group }) => {
+    const clones = statelessClonesOf(config, group);
+    return clones.some(({ name, of }, at) =>
+      id === statelessColocationId(group, of) || id === statelessOrderId(name, group) ||
+      id === statelessOrderId(name, clones[at + 1]?.name ?? group)
+    );
+  });

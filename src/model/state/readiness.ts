@@ -18,6 +18,8 @@ export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
    * the first result, and `outdated` if the configuration has changed since the check.
    */
   state: v.picklist(["starting", "outdated", "current"]),
+  /** The host's new name, with which hb would not start there again. */
+  renamedTo: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   failed: REASONS,
   /**
    * Problems that do not prove that a start would fail, such as a missing file on shared storage

@@ -191,6 +191,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   interrupted: v.optional(v.picklist(["noLease", "rejoining", "earlier"])),
   /** True from a demotion that left PostgreSQL stopped and locked, until a cleanup or a probe. */
   lockedOut: v.optional(v.boolean()),
+  /** The resource ran here until a reboot, and maintenance has kept hb from starting it since. */
+  stoppedByReboot: v.optional(v.boolean()),
   /** True from a failed promotion until its back-off ends. */
   promotionBackoff: v.optional(v.boolean()),
   /** The resource failed during maintenance; see `engine/executor/failure/provisional.ts`. */

@@ -194,6 +194,34 @@ namespaceTest(
   },
 );
 
+/** Answers every ARP request, as some routers do. Linux's own proxy ARP ignores probes. */
+const PROXY_ARP = `
+import socket
+s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x806)); s.bind(("eth0", 0))
+mac = s.getsockname()[4]; s.settimeout(4)
+try:
+  for _ in range(200):
+    f = s.recv(99)
+    if f[21] == 1: s.send(f[6:12] + mac + f[12:21] + bytes([2]) + mac + f[38:42] + f[22:32])
+except TimeoutError: pass`;
+
+namespaceTest(
+  "a host that takes the virtual IP later is reported, but proxy ARP is not",
+  async () => {
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using one = new NamespaceChild(spaces, "host1");
+    const params = { address: "10.9.0.100", interface: "eth0", garp_refresh: "1s" };
+    await ask(one, "start", params);
+    await spaces.sh([`ip netns exec host3 timeout 5 python3 -c '${PROXY_ARP}' || [ $? = 124 ]`]);
+    assertEquals((await ask(one, "monitor", params)).notes, []);
+    await spaces.sh(["ip -n host2 addr add 10.9.0.100/24 dev eth0"]);
+    const mac = (await spaces.sh(["ip -n host2 -o link show eth0"])).match(/ether (\S+)/)?.[1];
+    assertEquals(await waitForNotes(one, params), [
+      { kind: "addressAnswered", address: "10.9.0.100", mac },
+    ]);
+  },
+);
+
 namespaceTest(
   "the monitor of a virtual IP reports when an address conflict with another host begins and when it ends",
   async () => {

@@ -57,3 +57,44 @@ hostScenario(
     assertNotMatch(await n1.journal(), /Node not ready: n1/);
   },
 );
+
+const DROP_IN = "/etc/systemd/system/nginx.service.d/test.conf";
+
+hostScenario(
+  "a standby is not ready if its unit lacks what systemd needs",
+  {},
+  async ({ n1, n2 }) => {
+    const expectWith = async (settings: string, pattern: RegExp): Promise<string> => {
+      await n2.write(DROP_IN, `[Service]\n${settings}\n`);
+      await n2.shell("systemctl daemon-reload; hb cleanup");
+      const { output } = await n1.hb("status", "--nagios");
+      assertMatch(output, pattern, `${settings}: ${output}`);
+      return output;
+    };
+    await expectWith("User=absent", /n2 would fail to start nginx: the user absent/);
+    await expectWith("SupplementaryGroups=absent", /the group absent/);
+    await expectWith("WorkingDirectory=/srv/absent", /the working directory \/srv\/absent/);
+    await expectWith("EnvironmentFile=/etc/absent", /the environment file \/etc\/absent/);
+    await n2.shell("echo 'tmpfs /srv/my-data tmpfs noauto' >>/etc/fstab");
+    for (
+      const harmless of [
+        "EnvironmentFile=-/etc/absent\nWorkingDirectory=-/srv/absent",
+        "DynamicUser=yes\nUser=absent\nStateDirectory=absent\nWorkingDirectory=/var/lib/absent",
+        "EnvironmentFile=/run/absent",
+        "WorkingDirectory=/srv/my-data/app",
+      ]
+    ) await expectWith(harmless, /^CLUSTER OK/);
+
+    await n1.shell(`hb set resource.nginx.preflight '["nginx", "-t"]'`);
+    await n2.shell("cd /etc/nginx; cp nginx.conf new.conf; echo mistyped >>nginx.conf");
+    const moved = "ExecStartPre=\nExecStart=\nExecStart=/usr/sbin/nginx -c /etc/nginx/new.conf";
+    const warning = await expectWith(moved, /tests other files than its unit starts/);
+    await n1.shell(
+      `cp /etc/nginx/nginx.conf /etc/nginx/new.conf; ${/Run: (.*?')\. /.exec(warning)?.[1]}`,
+    );
+    await expectWith(moved, /^CLUSTER OK/);
+
+    await n2.shell("hostname renamed");
+    await expectWith(moved, /Host name changed: n2 is now called renamed/);
+  },
+);

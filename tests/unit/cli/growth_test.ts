@@ -111,9 +111,18 @@ Deno.test("hb service add plans only the new service, and refuses what it cannot
     "n2: disable app at boot; hb will manage it",
     "cluster: add app-group with the virtual IP 192.168.1.101",
   ]);
+  const backend = await add(`${APP.replace("101", "100")} --check http`);
+  assertMatch(backend, /^\[0\].*http = "http:\/\/127.0.0.1:9100\/"/s);
+  assertEquals(backend.split("Plan:\n")[1]?.match(/(?<=^ {2})\w+: .*/gm), [
+    "n1: disable app at boot; hb will manage it",
+    "n2: disable app at boot; hb will manage it",
+    "n1: start app unless it runs, and test it",
+    "cluster: add app to the group web",
+  ]);
   for (
     const [options, pattern] of [
-      [APP.replace("101", "100"), /already belongs to vip/],
+      [`${APP.replace("101", "100")} --name other`, /already belongs to vip/],
+      ["--vip 192.168.1.100 --service app", /TCP port of app/],
       ["--vip 192.168.1.101 --service nginx", /nginx already manages nginx/],
       [`${APP} --name web`, /group web already exists/],
       [`${APP} n1`, /List a host for n2/],

@@ -1,8 +1,8 @@
 /** Tests how `hb setup` treats files that differ, with a temporary directory for each host. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { chooseComparedPaths } from "../../../src/cli/setup/compared_paths.ts";
+import { adviseOnDifferences, chooseComparedPaths } from "../../../src/cli/setup/compared_paths.ts";
 import { RootShellHost } from "../../../src/cli/setup/host.ts";
-import { asNodeName } from "../../../src/model/mod.ts";
+import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
 import { fakeShell } from "./fake_shell.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -32,11 +32,13 @@ async function choose(...trees: readonly Files[]) {
   const parent = await Deno.makeTempDir();
   const warnings: string[] = [];
   try {
+    const hosts = trees.map((files, at) => hostWith(files, at + 1, parent));
     const keys = await chooseComparedPaths(
-      trees.map((files, at) => hostWith(files, at + 1, parent)),
+      hosts,
       { test: [], paths: [SITE], perHost: ["rndc.key"] },
       (text) => warnings.push(text),
     );
+    warnings.push(...await adviseOnDifferences(hosts, [{ id: asResourceId("site"), ...keys }]));
     return { ...keys, warnings: warnings.join("\n") };
   } finally {
     await Deno.remove(parent, { recursive: true });

@@ -199,13 +199,14 @@ Deno.test("if a host fails a check, hb setup prints the reason and changes no ho
     [WEB, "existing cluster found", { "cat /etc/hb/cluster.toml": "[cluster" }],
     [WEB, "/etc/hb/keys is invalid", { "cat /etc/hb/keys": "junk" }],
     [WEB, "another program uses port 80/tcp", { "--tcp": "LISTEN 0 511 0.0.0.0:80 0.0.0.0:*" }],
-    [WEB, "would not start again", { ...RUNNING, "nginx -t": 1 }],
+    [WEB, "would not start again", { ...RUNNING, "nginx -t": 1, "/dev/tcp": "HTTP/1.1 200" }],
     [WEB, "health check: status 502", { ...RUNNING, "/dev/tcp": "HTTP/1.1 502" }],
     [WEB, "health check: no HTTP response", { ...RUNNING, "/dev/tcp": "220 mail" }],
     [WEB, "heartbeat port 694/udp", { "--udp": "UNCONN 0 0 0.0.0.0%eth0:694 0.0.0.0:*" }],
     [WEB, "would not accept connections", {
       "-- nginx": "LoadState=loaded\nActiveState=active",
       "--tcp": "LISTEN 0 511 127.0.0.1:80 0.0.0.0:*",
+      "/dev/tcp": "",
     }],
     [WEB, "but the host is riscv64", { "hb version": "", "rpm -qf": 1, "uname -m": "riscv64\n" }],
     [WEB, "a package provides hb 0.0.1", {

@@ -111,3 +111,28 @@ Deno.test("hb why fails with a message if no incident is recorded or the history
   assertEquals(await main(["why"], none), 1);
   assertMatch(none.complaints.join(), /Cannot read .*history\.jsonl/);
 });
+
+Deno.test("hb why keeps a power loss as the cause through the retries of a failed start", async () => {
+  const operation = { kind: "operation", resource: "nginx", reason: "", took: 20 };
+  const attempt = (at: number, good: boolean): readonly string[] => [
+    line(at, {
+      kind: "action",
+      action: "start",
+      resource: "nginx",
+      node: "n1",
+      because: "of this",
+    }),
+    line(at + 30, { ...operation, action: "start", good, meaning: good ? "ok" : "error" }),
+  ];
+  const outage = [
+    line(NOW - 30 * MINUTE, { kind: "peerDead", node: "n2", silent: 3000 }),
+    ...[30, 28, 24].flatMap((minutes) => attempt(NOW - minutes * MINUTE, minutes === 24)),
+  ];
+  const explain = async (lines: readonly string[]): Promise<string> => {
+    const io = fakeIo({ files: { [FILE]: lines.join("\n") } });
+    await main(["why", ...STATE], io);
+    return io.printed.join("\n");
+  };
+  assertMatch(await explain(outage), /n2 was declared dead.*failed.*failed.*nginx started/s);
+  assertMatch(await explain([...outage, ...attempt(NOW - MINUTE, true)]), /^(?!.*dead).*started/s);
+});

@@ -23,6 +23,7 @@ function addressOf(onSend: () => void): VipOnInterface {
     held: [],
     adding: { ipArguments: [], make: () => ({ ok: true, value: null }) },
     probeDuplicate: () => Promise.resolve({ ok: true, value: null }),
+    probeNeighbour: () => Promise.resolve({ ok: true, value: null }),
     advertise: () => {
       onSend();
       return "sent";

@@ -22,7 +22,8 @@ export function explainUnreachablePort(
   interfaces: readonly InterfaceFacts[],
 ): string {
   const protocol = udp ?? "tcp";
-  const otherCauses = "Check other packet filters, the service's access rules and the network";
+  const otherCauses = "Check for an address conflict, other packet filters, the service's access " +
+    "rules and the network";
   const place = interfaces.find(({ addresses }) =>
     addresses.some((one) => one.startsWith(`${host}/`))
   );

@@ -62,6 +62,7 @@ export async function performHttpHealthCheck(
       cause: "status",
       detail: `${detail}${expected}`,
       ...temporary,
+      ...head.status >= 400 && head.status < 500 && { isClientError: true },
     };
   }
   if (check.body === undefined || await contains(response.body(head), check.body)) {

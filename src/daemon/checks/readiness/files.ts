@@ -1,5 +1,6 @@
 /**
- * Verifies the files that a resource needs: its agent, or its systemd unit and the unit's programs.
+ * Verifies the files that a resource needs: its agent, or its systemd unit and what the unit
+ * names.
  */
 import { dirname, resolve } from "node:path";
 import { agentPath, explainMissingAgent, type HostFacts } from "../../../config/mod.ts";
@@ -8,11 +9,13 @@ import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
 import { CHILD_PROCESS_PATH_DIRS } from "../../../host/facts/host.ts";
 import { diagnoseExecFailure } from "../../../host/process/exec_problem.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { findMissingSetting, UNIT_SETTINGS } from "./unit_settings.ts";
 
 type Host = Pick<HostFacts, "fileExists" | "commandPath">;
 
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
-const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart";
+const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart," +
+  UNIT_SETTINGS.join();
 /** The kernel's limit on nested symbolic links; see path_resolution(7). */
 const MAX_LINKS = 40;
 
@@ -61,7 +64,10 @@ async function verifyUnit(
     const problem = await verifyProgramInstalled(program, host);
     if (problem !== null) return problem;
   }
-  return null;
+  const missing = await findMissingSetting(unit, output);
+  return missing?.kind === "file"
+    ? { ...missing, path: await followLinks(missing.path, MAX_LINKS) }
+    : missing;
 }
 
 export async function verifyProgramInstalled(

@@ -28,6 +28,7 @@ import {
 } from "./drbd_handlers.ts";
 import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
 import { explainMissingIpv6, type Ipv6Probe, probeIpv6 } from "./ipv6.ts";
+import { runPreflightBesideUnit } from "./outdated_preflight.ts";
 import { runPreflightCommand } from "./preflight.ts";
 
 type Test = () => Promise<StandbyReadinessProblem | null>;
@@ -80,7 +81,8 @@ export async function verifyAgentsAndRunPreflights(
         JSON.stringify([agent, preflight, overlap]),
         async () =>
           await verifyProgramInstalled(preflight[0] ?? "", host) ??
-            await runPreflightCommand(agent, preflight, overlap ? new Set() : addresses, signal),
+            await runPreflightBesideUnit(resource, (command) =>
+              runPreflightCommand(agent, command, overlap ? new Set() : addresses, signal)),
       );
     }
     if (problem !== null) findings.push({ ...problem, resource: id });

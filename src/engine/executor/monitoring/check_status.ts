@@ -18,8 +18,14 @@ export function recordHealthCheckStatus(
   const { state } = status;
   const name = truncateWithEllipsis(status.name, MAX_SENT_EXPLANATION_LENGTH);
   const detail = truncateWithEllipsis(status.detail, MAX_SENT_EXPLANATION_LENGTH);
+  const error = status.frequentError &&
+    { frequentError: truncateWithEllipsis(status.frequentError, MAX_SENT_EXPLANATION_LENGTH) };
   const keepsFault = isDemotedForRestart(record);
-  updateVerdict(record, { kind: "status", status: { ...status, name, detail }, keepsFault });
+  updateVerdict(record, {
+    kind: "status",
+    status: { ...status, name, detail, ...error },
+    keepsFault,
+  });
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");
   return isRoutine || state === before
     ? []

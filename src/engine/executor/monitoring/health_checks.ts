@@ -7,7 +7,8 @@
  * - A successful start or promotion is not reported until the health check passes or the operation
  *   times out. Meanwhile, the agent's monitor runs between the checks, to detect a service that has
  *   exited.
- * - A restart outside of hb gets the same grace period (`unit_restart.ts`).
+ * - A restart outside of hb gets the same grace period (`unit_restart.ts`), and so does the restart
+ *   of a backend (`backends.ts`).
  */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
@@ -39,10 +40,11 @@ import {
   shouldFailOperationOnFailedCheck,
   shouldStopWaitingForHealthCheck,
 } from "./check_failures.ts";
+import { type Backend, stateOfBackend } from "./backends.ts";
 import { recentFailures } from "../failure/backoff.ts";
 import { ATTEMPTS_AFTER_ERROR, CheckRecord } from "./check_record.ts";
 import { CheckPeers, type Rivals } from "./check_peers.ts";
-import { reactionTo } from "./check_reaction.ts";
+import { BRIEF, reactionTo } from "./check_reaction.ts";
 import { ErrorRate } from "./error_rate.ts";
 import { recordHealthCheckStatus } from "./check_status.ts";
 import { asWarning, onlyWarns, prove } from "./unproven_check.ts";
@@ -76,6 +78,7 @@ export interface HealthCheckSchedulerCallbacks {
   monitor(record: ExecutorResourceState, monitor: MonitorConfig): number;
   cancel(operation: number): void;
   isPaused(record: ExecutorResourceState): boolean;
+  backendsOf(record: ExecutorResourceState): readonly Backend[];
   changed(record: ExecutorResourceState, events: readonly Event[]): void;
   /** Finishes the start, migration or promotion that waited for the health check to pass. */
   finish(record: ExecutorResourceState, end: FinishedOperation, now: Instant): void;
@@ -113,7 +116,9 @@ interface Startup {
    * The operation that is waiting for the health check to pass, or null if there is none. `end` is
    * the result that its agent has already returned.
    */
-  readonly waiting: { readonly action: CheckedAction; readonly end: FinishedOperation } | null;
+  waiting: { readonly action: CheckedAction; readonly end: FinishedOperation } | null;
+  /** No operation shows that the service is not ready, so the check's status must. */
+  isShown: boolean;
   monitorDueAt: Instant;
 }
 
@@ -190,8 +195,26 @@ export class HealthCheckScheduler {
       until: instantAfter(now, Math.max(0, limit)),
       restarts: 0,
       waiting,
+      isShown: false,
       monitorDueAt,
     };
+    return true;
+  }
+
+  /** Repeats the checks that may need this resource, because their last pass preceded its start. */
+  noteStarted(started: ExecutorResourceState, now: Instant): void {
+    for (const watch of [...this.#watches.values()]) {
+      const backend = this.owner.backendsOf(watch.record).find(({ record }) => record === started);
+      if (backend && stateOfBackend(backend, now) === "warming") this.#waitFor(backend, watch, now);
+    }
+  }
+
+  /** Begins a grace period for a backend, unless the check had failed before. */
+  #waitFor({ startTimeout }: Backend, { record, startup }: Watch, now: Instant): boolean {
+    if (startup !== null || record.verdict.failure !== null) return false;
+    this.awaitStartup(record, startTimeout, now);
+    const begun = this.#watches.get(record)?.startup;
+    if (begun) begun.isShown = true;
     return true;
   }
 
@@ -338,6 +361,9 @@ export class HealthCheckScheduler {
       return true;
     }
     const result = withoutFullQueue(resultOf(end.outcome), watch);
+    const changing = result.verdict === "failed" &&
+      this.owner.backendsOf(watch.record).find((one) => stateOfBackend(one, now) === "changing");
+    if (changing && this.#waitFor(changing, watch, now)) return true;
     const wasHealthy = watch.count.healthy;
     if (result.verdict === "passed" && !result.isUntested && prove(watch.record)) this.owner.save();
     if (watch.count.healthy && watch.recent.isUnconfirmed(result, watch.check, now)) {
@@ -358,8 +384,8 @@ export class HealthCheckScheduler {
     if (startup === null || result.cause !== "refused") recent.add(result, healthy, failures, now);
     if ((healthy || (wasHealthy && isUnanswered(result))) && check.isPatient) {
       const others = peers.compared.size > 0 ? [...peers.errors.values()] : null;
-      errors.add(isWrongResponse(result), others, now);
-      misses.add(isMiss(result), others, now);
+      errors.add(isWrongResponse(result) ? result.detail : null, others, now);
+      misses.add(isMiss(result) ? result.detail : null, others, now);
     }
     const isPass = result.verdict === "passed";
     this.#setOutdone(watch, isPass ? recent.outdo(rivals, check, failures, now) : []);
@@ -472,15 +498,26 @@ export class HealthCheckScheduler {
     const { record, check } = watch;
     const { from, until, waiting } = startup;
     const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
+    const waited = millisBetween(from, now);
+    const backends = this.owner.backendsOf(record).map((one) => stateOfBackend(one, now));
     const mayStillPass = result.verdict === "passed" ||
+      backends.includes("changing") || backends.includes("warming") ||
       (now < until &&
-        !shouldStopWaitingForHealthCheck(record, check, result, millisBetween(from, now)));
+        (backends.includes("absent") ||
+          !shouldStopWaitingForHealthCheck(record, check, result, waited)));
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
-      watch.dueAt = instantAfter(
-        now,
-        Math.min(check.interval, 1000, Math.max(20, millisBetween(from, now) / 4)),
-      );
-      return this.#report(watch, "pending", result);
+      watch.dueAt = instantAfter(now, Math.min(check.interval, 1000, Math.max(20, waited / 4)));
+      // The address waits for the start, but the server can already serve its other pages.
+      const lacksOnlyPage = record.config?.stateless && "isClientError" in result &&
+        waited >= BRIEF;
+      const endsStart = waiting !== null && result.verdict === "failed" &&
+        (lacksOnlyPage || now >= until) &&
+        !shouldFailOperationOnFailedCheck(record, waiting.action);
+      if (endsStart) [startup.waiting, startup.isShown, startup.monitorDueAt] = [null, true, NEVER];
+      const isStarting = startup.isShown && result.verdict === "failed";
+      this.#report(watch, "pending", { ...result, isStarting });
+      if (endsStart) this.#finishWaiting(record, { ...startup, waiting }, null, end, now);
+      return;
     }
     // A health check that could not be executed does not count as failed. Otherwise, a broken check
     // would keep the service down on every node.
@@ -535,7 +572,7 @@ export class HealthCheckScheduler {
     if (updateVerdict(record, { kind: "tested", isUntested })) this.owner.changed(record, []);
     if (count.healthy && !isFlaky) {
       applyHealthCheckRecovery(record);
-      return this.#report(watch, "passing", result);
+      return this.#report(watch, "passing", { ...result, frequentError: misses.frequentError });
     }
     if (onlyWarns(record)) {
       return this.#report(watch, "failing", { ...asWarning(result), reaction: "warn" });
@@ -581,12 +618,16 @@ export class HealthCheckScheduler {
   #report(
     watch: Watch,
     state: HealthCheckStatus["state"],
-    { cause, detail, certificate, symptom, reaction }:
+    { cause, detail, certificate, symptom, reaction, isStarting, frequentError }:
       & Pick<HealthCheckResult, "cause" | "detail">
-      & Pick<HealthCheckStatus, "certificate" | "symptom" | "reaction">,
+      & Pick<
+        HealthCheckStatus,
+        "certificate" | "symptom" | "reaction" | "isStarting" | "frequentError"
+      >,
     failure: readonly Event[] = [],
   ): void {
-    const key = `${state} ${cause ?? detail} ${certificate?.notAfter} ${symptom} ${reaction}`;
+    const marks = [certificate?.notAfter, symptom, reaction, !isStarting, !frequentError];
+    const key = [state, cause ?? detail, ...marks].join();
     if (key === watch.reported && failure.length === 0) return;
     watch.reported = key;
     const status = {
@@ -596,6 +637,8 @@ export class HealthCheckScheduler {
       ...certificate && { certificate },
       ...symptom && { symptom },
       ...reaction && { reaction },
+      ...isStarting && { isStarting },
+      ...frequentError && { frequentError },
     };
     const events = recordHealthCheckStatus(watch.record, status);
     this.owner.changed(watch.record, failure.length > 0 ? failure : events);

@@ -8,9 +8,11 @@ import {
   type ClusterConfig,
   colocationClosureOf,
   FILE_SYSTEM_AGENT,
+  isIpAddressAgent,
   mountPointOf,
   type ResourceConfig,
   type ResourceId,
+  serviceOfAgent,
   type StandbyReadinessReport,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
@@ -22,8 +24,9 @@ import {
 export type StandbyReadinessProblem =
   & { readonly reason: string }
   & (
-    | { readonly kind: "file"; readonly path: string }
-    | { readonly kind: "interface" | "preflight" | "inconclusive" }
+    /** `isData` marks a file that is no program, which any earlier resource may create. */
+    | { readonly kind: "file"; readonly path: string; readonly isData?: true }
+    | { readonly kind: "interface" | "account" | "preflight" | "inconclusive" }
   );
 
 export type ResourceReadinessProblem = StandbyReadinessProblem & { readonly resource: ResourceId };
@@ -72,7 +75,8 @@ export function splitFailedAndInconclusiveChecks(
   const providers = findings.length === 0 ? [] : absentProviders(config, active);
   const limit = Math.min(REASON_LIMIT, Math.ceil(TOTAL_LIMIT / findings.length));
   for (const finding of findings) {
-    const absent = providers.find((provider) => explains(provider, finding))?.resource.id;
+    const absent = providers.find((provider) => explains(provider, finding))?.resource.id ??
+      ("isData" in finding ? unknownPredecessorOf(finding.resource, config, active) : undefined);
     const prefix = absent === undefined ? "" : `${absent} is not active on that node, and `;
     const list = absent !== undefined || finding.kind === "inconclusive" ? inconclusive : failed;
     list[finding.resource] = truncateWithEllipsis(prefix + finding.reason, limit);
@@ -95,6 +99,23 @@ const absentProviders = (
     return { resource, related: colocationClosureOf(config, [...tied, ...ordered, ...inSets]) };
   });
 
+/** A stopped resource that starts before this one, and may mount storage without hb's knowledge. */
+function unknownPredecessorOf(
+  id: ResourceId,
+  { groups, orders, resources }: ClusterConfig,
+  active: ReadonlySet<ResourceId>,
+): ResourceId | undefined {
+  const group = groups.find(({ members }) => members.includes(id));
+  const earlier: readonly string[] = [
+    ...group?.members.slice(0, group.members.indexOf(id)) ?? [],
+    ...orders.filter(({ then }) => then === id || then === group?.name).map(({ first }) => first),
+  ];
+  return resources.find((one) =>
+    earlier.includes(one.id) && !active.has(one.id) && !isIpAddressAgent(one.agent) &&
+    !FILE_SYSTEM_AGENT.test(one.agent.type) && serviceOfAgent(one.agent) === undefined
+  )?.id;
+}
+
 function explains({ resource, related }: Provider, finding: ResourceReadinessProblem): boolean {
   if (resource.id === finding.resource) return false;
   const isRelated = related.has(finding.resource);
@@ -111,6 +132,7 @@ function explains({ resource, related }: Provider, finding: ResourceReadinessPro
     // could explain its failure.
     case "preflight":
       return isRelated;
+    case "account":
     case "inconclusive":
       return false;
   }

@@ -185,6 +185,10 @@ export class ResourceReadinessTracker {
     return this.#publish(excluded);
   }
 
+  noteHostName(renamedTo: string | undefined): void {
+    this.#update({ renamedTo });
+  }
+
   /** Records the reason for each resource whose port is occupied, between two verifications. */
   noteOccupied(
     occupied: ReadonlyMap<ResourceId, string>,

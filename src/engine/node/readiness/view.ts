@@ -28,6 +28,8 @@ export interface ResourceStartReadinessStatus extends NodeDifferences {
    * configuration.
    */
   readonly verified: boolean;
+  /** The host's new name, if it has changed. */
+  readonly renamedTo?: string;
   readonly failed: readonly ResourceNotVerifiedStartable[];
   readonly inconclusive: readonly ResourceNotVerifiedStartable[];
   /**
@@ -71,6 +73,7 @@ export function buildStartReadinessStatus(
   return {
     readiness: {
       verified: node.readiness.state === "current",
+      ...node.readiness.renamedTo && { renamedTo: node.readiness.renamedTo },
       failed: entries(node.readiness.failed),
       inconclusive: entries({ ...disconnected, ...node.readiness.inconclusive }),
       excluded: view.units.filter(({ members }) => members.every(({ id }) => excluded.has(id)))

@@ -426,6 +426,8 @@ export interface ResourceView extends DesiredState {
   readonly addresses?: readonly string[];
   /** The nodes on which connections are finishing. Present only for a virtual IP with `drain`. */
   readonly draining?: readonly { readonly node: NodeName; readonly connections: number }[];
+  /** Present if the resource runs on every node, and needs no lease. */
+  readonly stateless?: true;
   readonly on: readonly ResourceStatusOnNode[];
 }
 
@@ -445,6 +447,8 @@ export interface ResourceStatusOnNode {
   readonly retry?: FailedResourceRetryStatus;
   /** True if a demotion has left PostgreSQL stopped, and its agent would refuse a start. */
   readonly lockedOut?: boolean;
+  /** True if a reboot during maintenance has stopped the resource. */
+  readonly stoppedByReboot?: boolean;
   /** Recent operations, oldest first. */
   readonly history: readonly FinishedOperationReport[];
 }

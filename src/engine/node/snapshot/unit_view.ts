@@ -129,6 +129,7 @@ function viewUnit(
       return idsOf(member).map((id) => ({
         ...viewResource(id, member, desired, sources),
         ...overlaps,
+        ...member.stateless && { stateless: true as const },
         ...addresses.length === 0 ? {} : { addresses },
         ...mayDrain(member) ? { draining: drainsOn(id, sources) } : {},
       }));
@@ -197,11 +198,12 @@ function viewResource(
     const report = reports[id] ?? left.get(node)?.[id];
     if (report === undefined) return [];
     const { state, promoted, busy, failcount, lastFailure, failures, history } = report;
-    const { check, retry, lockedOut } = report;
+    const { check, retry, lockedOut, stoppedByReboot } = report;
     const optional = {
       ...check && { check },
       ...retry && { retry },
       ...lockedOut && { lockedOut },
+      ...stoppedByReboot && { stoppedByReboot },
     };
     return [{
       node,

@@ -92,6 +92,10 @@ export const isPlannedWork = (events: readonly RecordedEvent[]): boolean =>
   (beforeReaction(events).some(isDeliberate) ||
     events.some(({ event }) => event.kind === "peerLeft"));
 
+/** True if a fault or a change preceded hb's first action. */
+export const hasOwnCause = (events: readonly RecordedEvent[]): boolean =>
+  beforeReaction(events).some((one) => isFault(one) || isDeliberate(one));
+
 /** A node that shuts down also gives up its quorum, so few later events count as failures. */
 const hasFailure = (events: readonly RecordedEvent[]): boolean =>
   beforeReaction(events).some(isFault) ||

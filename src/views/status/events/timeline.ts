@@ -20,6 +20,7 @@ import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import {
+  hasOwnCause,
   type IncidentSummary,
   isDrained,
   isPlannedWork,
@@ -171,7 +172,7 @@ function findIncidents(
   const found: Incident[] = [];
   const entries = events.filter(({ event }) => !isRoutine(event))
     .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
-  for (const incident of groupIntoIncidents(entries)) {
+  for (const incident of withRetries(groupIntoIncidents(entries))) {
     for (const { event, node } of incident) {
       if (event.kind === "coordinator" && node === self) coordinator = event.node;
     }
@@ -246,6 +247,35 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
   }
   return incidents;
 }
+
+/** A retry has no cause of its own, so it continues the incident in which the start failed. */
+function withRetries(incidents: readonly (readonly Entry[])[]): readonly (readonly Entry[])[] {
+  const merged: Entry[][] = [];
+  const failedIn = new Map<string, Entry[]>();
+  for (const incident of incidents) {
+    const begun = incident.flatMap(({ event }) =>
+      (event.kind === "action" || event.kind === "operation") && GAINS.has(event.action)
+        ? event.resource
+        : []
+    );
+    const open = merged.findLast((one) => one.some(({ event }) => isSignificant(event)));
+    const continues = open !== undefined && !hasOwnCause(incident) &&
+      begun.some((id) => failedIn.get(id) === open);
+    const entries = continues ? open : [];
+    if (!continues) merged.push(entries);
+    for (const entry of incident) {
+      const { event } = entry;
+      entries.push(entry);
+      if (event.kind === "serves") event.resources.forEach((id) => failedIn.delete(id));
+      if (event.kind !== "operation" || !GAINS.has(event.action)) continue;
+      if (event.good) failedIn.delete(event.resource);
+      else failedIn.set(event.resource, entries);
+    }
+  }
+  return merged;
+}
+
+const GAINS: ReadonlySet<string> = new Set(["start", "promote"]);
 
 /** Returns how long after the end of an incident this event still belongs to it. */
 function maxDelayOf(event: Event, incident: readonly Entry[]): Millis {

@@ -63,6 +63,7 @@ const RESOURCE = {
   checkFault: "internal",
   outdoes: "internal",
   checkErrors: "internal",
+  stoppedByReboot: "internal",
   lockedOut: "internal",
   provisional: "internal",
   promotionBackoff: "internal",

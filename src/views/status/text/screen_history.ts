@@ -129,7 +129,9 @@ export function renderOperationHistorySection(screen: StatusRenderInput): Status
 export function failedActionsSection(screen: StatusRenderInput): StatusSection {
   const failures = allReportedResources(screen.document.snapshot).flatMap(({ resource, here }) => {
     const failure = here.lastFailure;
-    if (failure === null) return [];
+    // The history keeps a check that has recovered by itself.
+    const hasRecovered = failure?.checkInterval !== undefined && here.check?.state === "passing";
+    if (failure === null || hasRecovered) return [];
     const task = failure.checkInterval === undefined
       ? formatOperationWithInterval(failure.action, failure.interval)
       : formatOperationWithInterval("health check", failure.checkInterval);

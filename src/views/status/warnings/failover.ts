@@ -11,6 +11,7 @@ import { hasPassedReadinessVerification } from "./readiness.ts";
 import { isNodeUp, servicesOf } from "../queries.ts";
 import {
   describeWhyFailoverIsBlocked,
+  isOnlyStarting,
   isUnitUnableToFailOver,
   type UnitFailoverPrediction,
 } from "../../../engine/failover/mod.ts";
@@ -83,11 +84,12 @@ function warnOf(entries: readonly UnitFailoverPrediction[], text: string): Condi
     state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
   );
   const [node, ...others] = new Set(entries.map(({ from }) => from));
-  return conditionOf(
+  const condition = conditionOf(
     isBlockedByConfig ? "failover_config_mismatch" : "failover_impossible",
     text,
     others.length === 0 ? { node } : {},
   );
+  return entries.every(isOnlyStarting) ? { ...condition, inProgress: true } : condition;
 }
 
 const unitsOf = (entries: readonly UnitFailoverPrediction[]): readonly string[] => [
@@ -111,8 +113,15 @@ export function failoverHeadlineClauses(document: StatusDocument): readonly stri
     return [`no node is ready to take over${which}`];
   }
   const named = new Set<NodeName>();
+  // A running instance can take over although it would fail to start again.
+  const stateOf = ({ state, to }: UnitFailoverPrediction): UnitFailoverPrediction["state"] =>
+    document.snapshot.nodes.some((node) =>
+        node.name === to && isReadyToTakeOver(node, document) === false
+      )
+      ? "unready"
+      : state;
   return (["unready", "unverified", "ready"] as const).flatMap((state) => {
-    const targets = new Set(entries.flatMap((one) => one.state === state ? one.to ?? [] : []));
+    const targets = new Set(entries.flatMap((one) => stateOf(one) === state ? one.to ?? [] : []));
     const names = document.snapshot.nodes.map(({ name }) => name)
       .filter((name) => targets.has(name) && !named.has(name) && named.add(name));
     if (names.length === 0) return [];

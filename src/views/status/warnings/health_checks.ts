@@ -73,6 +73,11 @@ function warnOfCheck(
   all: readonly ResourceStatusOnNode[],
 ): Condition | null {
   const { node, check, promoted } = here;
+  if (check?.frequentError !== undefined) {
+    const text = `Health check fails often: ${check.name} of ${id} on ${node}: ` +
+      `${check.frequentError} for many requests. No node does better, so check the backends`;
+    return conditionOf("check_failing", text, { node, resource: id });
+  }
   if (check?.state === "failing" || check?.state === "unknown") {
     const text = `${
       HEALTH_CHECK_STATE_PHRASES[check.state]

@@ -6,13 +6,14 @@ export const describeChangedHostName = (node: string, hostName: string): string 
   `Host name changed: ${node} is now called ${hostName}, so hb will not start there after a stop ` +
   `or a reboot. Run on that host: hostnamectl set-hostname ${node}`;
 
+/** A peer reports its name once a minute, and this node knows its own immediately. */
 export const warnOfChangedHostName = (
-  { changedHostName, madeBy }: StatusDocument,
+  { changedHostName, madeBy, snapshot }: StatusDocument,
 ): readonly Condition[] =>
-  changedHostName
-    ? [
-      conditionOf("host_name_changed", describeChangedHostName(madeBy, changedHostName), {
-        node: madeBy,
-      }),
-    ]
-    : [];
+  [
+    [madeBy, changedHostName] as const,
+    ...snapshot.nodes.filter(({ name }) => name !== madeBy)
+      .map(({ name, readiness }) => [name, readiness?.renamedTo] as const),
+  ].flatMap(([node, name]) =>
+    name ? conditionOf("host_name_changed", describeChangedHostName(node, name), { node }) : []
+  );

@@ -7,6 +7,7 @@ import {
   isNodeUp,
   isTargetRoleStopped,
   resourceReportsOnNode,
+  upNodeNames,
 } from "../queries.ts";
 import { isForming } from "./forming.ts";
 import { progressMarkerOf } from "./progress.ts";
@@ -32,6 +33,24 @@ export function warnOfInactiveUnits(document: StatusDocument): readonly Conditio
     const condition = conditionOf("not_running", text, { resource });
     // Waiting for peers and probes is part of every boot, so the alert must wait too.
     return unprobed === undefined ? marked(unit, condition) : { ...condition, inProgress: true };
+  });
+}
+
+/** Maintenance excuses what an administrator stops by hand, but not what a reboot has stopped. */
+export function warnOfUnitsStoppedByReboot(snapshot: ClusterStatusSnapshot): readonly Condition[] {
+  const up = upNodeNames(snapshot);
+  return snapshot.units.flatMap(({ name: resource, resources }) => {
+    const [first] = resources.flatMap(({ id, on, maintenance }) => {
+      const reports = on.filter(({ node }) => up.has(node));
+      const node = reports.find(({ stoppedByReboot }) => stoppedByReboot)?.node;
+      const isDown = maintenance && reports.every(({ state }) => state === "stopped");
+      return isDown && node !== undefined ? { id, node } : [];
+    });
+    if (first === undefined) return [];
+    const text = `Stopped by a reboot: ${first.id} has run on no node since ${first.node} ` +
+      "rebooted during maintenance. To start it, run: hb maintenance off. If you have started " +
+      `it manually, run: hb cleanup ${resource}`;
+    return conditionOf("stopped_by_reboot", text, { resource });
   });
 }
 

@@ -57,14 +57,14 @@ const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly Condition
 
 /**
  * Warns of each node that has only manual fencing, if other nodes have a fence device. The
- * administrator probably forgot to configure a device for that node.
+ * administrator probably forgot to configure a device for that node. No failover waits for a witness.
  */
 function warnOfManualFencing(
-  { fencing: { enabled, devices } }: ClusterStatusSnapshot,
+  { fencing: { enabled, devices }, nodes }: ClusterStatusSnapshot,
 ): readonly Condition[] {
   const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
   const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
-    !automatic.includes(node)
+    !automatic.includes(node) && !nodes.some(({ name, witness }) => name === node && witness)
   );
   return !enabled || automatic.length === 0 ? [] : manual.map((node) =>
     conditionOf(

@@ -25,7 +25,7 @@ import { warnOfFailedExternalChecks } from "./external_checks.ts";
 import { failoverReadinessWarnings } from "./failover.ts";
 import { isNodeSilentAndNotFenced, uncleanReasonOf } from "../fence_state.ts";
 import { isForming } from "./forming.ts";
-import { warnOfInactiveUnits } from "./inactive_units.ts";
+import { warnOfInactiveUnits, warnOfUnitsStoppedByReboot } from "./inactive_units.ts";
 import { warnOfLockedFormerPgsqlPrimaries } from "./former_primaries.ts";
 import { warnOfExpiringCertificates } from "./certificates.ts";
 import { warnOfFailingHealthChecks } from "./health_checks.ts";
@@ -101,6 +101,7 @@ export function statusWarningsOf(document: StatusDocument): readonly Condition[]
     () => failoverReadinessWarnings(document),
     () => warnOfCrashingPrograms(document),
     () => warnOfInactiveUnits(document),
+    () => warnOfUnitsStoppedByReboot(snapshot),
     () => warnOfBans(snapshot),
     () => warnOfDrains(snapshot),
     () => overrideNotices(snapshot),

@@ -55,3 +55,13 @@ Deno.test("if only some nodes have a fence device, the status warns about each n
     "Manual fencing only: a failover from n2",
   ]);
 });
+
+Deno.test("a witness with only a manual fence device is healthy", () => {
+  const more = [
+    '[[fence]]\nname = "a"\nagent = "fence_gce"\nnodes = ["n1", "n2"]',
+    '[[fence]]\nname = "operator"\nagent = "manual"\nlevel = 9',
+  ];
+  const rig = Rig.settled({ nodes: 3, node: { n3: ["witness = true"] }, ...WEB, more });
+  const { line } = nagiosResultOf(statusDocumentOf(rig.daemons.get(n1)?.node.snapshot(rig.now)));
+  assertMatch(line, /^CLUSTER OK/);
+});

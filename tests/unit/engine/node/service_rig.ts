@@ -3,7 +3,12 @@ import type {
   RawAgentRunResult,
   ResourceAgentOperation,
 } from "../../../../src/engine/executor/mod.ts";
-import { asNodeName, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
+import {
+  asNodeName,
+  type HealthCheckResult,
+  instantAfter,
+  type NodeName,
+} from "../../../../src/model/mod.ts";
 import type { EngineInput } from "../../../../src/engine/node/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
@@ -20,12 +25,14 @@ export class ServiceRig extends Rig {
    * Lets a test override a passing health check on `node`. Return the result to use instead, or
    * null to keep the pass.
    */
-  check: (node: NodeName) => HealthCheckResult | null = () => null;
+  check: (node: NodeName, resource: string) => HealthCheckResult | null = () => null;
   /** Overrides the outcome of an operation. Null runs the simulated agent. */
   agent: (node: NodeName, operation: ResourceAgentOperation) => RawAgentRunResult | null = () =>
     null;
   /** The recorded starts, stops, promotions and demotions, such as `start nginx n1`. */
   readonly actions: string[] = [];
+  /** The resource of each node's running checks. */
+  readonly #checked = new Map<string, string>();
 
   constructor(shape: ClusterShape) {
     super(clusterConfig(shape));
@@ -59,12 +66,28 @@ export class ServiceRig extends Rig {
   }
 
   override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
-    if (input.kind !== "agentFinished") return super.deliver(name, daemon, input);
+    const first = this.steps.length;
+    super.deliver(name, daemon, input.kind === "agentFinished" ? this.#judged(name, input) : input);
+    for (const step of this.steps.slice(first)) {
+      for (const effect of step.effects) {
+        if (effect.kind !== "runAgent" || !effect.operation.attempt) continue;
+        this.#checked.set(`${step.name} ${effect.operation.id}`, effect.operation.resource.id);
+      }
+    }
+  }
+
+  #judged(name: NodeName, input: EngineInput & { kind: "agentFinished" }): EngineInput {
     const { outcome } = input;
+    const key = `${name} ${input.operation}`;
+    const resource = this.#checked.get(key) ?? "";
+    this.#checked.delete(key);
     const checkResult = outcome.kind === "exited" && outcome.checkResult?.verdict === "passed" &&
-      this.check(name);
-    const replaced = checkResult ? { ...outcome, checkResult } : outcome;
-    super.deliver(name, daemon, { ...input, outcome: replaced, wall: this.now });
+      this.check(name, resource);
+    return {
+      ...input,
+      outcome: checkResult ? { ...outcome, checkResult } : outcome,
+      wall: this.now,
+    };
   }
 
   nodesRunning(id: string): readonly NodeName[] {
@@ -78,7 +101,10 @@ export class ServiceRig extends Rig {
   status(node = n1): StatusDocument {
     const engine = this.daemons.get(node)!.node;
     const tracker = new FailoverTracker();
-    while (tracker.advance(engine.failoverInput(this.now), this.now));
+    // The second time is the end of the prediction's postponement during a start.
+    for (const now of [this.now, instantAfter(this.now, 5000)]) {
+      while (tracker.advance(engine.failoverInput(this.now), now));
+    }
     return statusDocumentOf(engine.snapshot(this.now), { failover: tracker.view });
   }
 }

@@ -71,6 +71,7 @@ const REPORT: Readonly<Record<keyof ResourceReport, "plan" | "progress" | "displ
   definition: "progress",
   reloadsTo: "progress",
   checkErrors: "display",
+  stoppedByReboot: "display",
   history: "display",
   startedFor: "display",
   remark: "display",

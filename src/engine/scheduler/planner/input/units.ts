@@ -1,6 +1,7 @@
 /** Turns the units of cluster.toml, with the runtime settings applied, into the scheduler's. */
 import { isCheckAgent, nodeAttributeForCheckResult } from "../../../executor/mod.ts";
 import {
+  backendsIn,
   colocationClosureOf,
   effectiveMetaAttributes,
   INFINITY,
@@ -69,6 +70,7 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
       isStateless: resource.stateless,
       isVirtualIp: isVirtualIp(resource.agent),
       drainsTo: mayDrain(resource) ? servicesBehind(id, config).map(({ id }) => id) : undefined,
+      backends: backendsIn(config).get(id),
     };
   }
 

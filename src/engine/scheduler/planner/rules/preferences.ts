@@ -145,17 +145,28 @@ const missingInstances: Rule = (unit, { config, nodes }) => {
   const missingOn = (node: ClusterNodeState): readonly ResourceId[] =>
     ids.filter((id) => {
       const { state, changing } = resourceStatusOn(node, { id });
-      return state !== "on" || changing;
+      return state !== "on" || changing || isStillStarting(id, node);
     });
   const online = nodes.filter(({ standing }) => standing === "online");
   if (online.every((node) => missingOn(node).length > 0)) return [];
   const active = nodesWithActiveUnitMember(unit, nodes);
+  // The checks of all nodes can restart together, and one of them fails first.
+  const isAnyProven = online.some((node) =>
+    missingOn(node).length === 0 &&
+    ids.every((id) => node.resources?.[id]?.check?.state !== "pending")
+  );
   return online.flatMap((node) => {
     const wouldMoveHere = active.length > 0 && !active.includes(node.name);
-    return missingOn(node).filter((id) => wouldMoveHere || isRecovering(id, node))
+    return missingOn(node)
+      .filter((id) =>
+        wouldMoveHere || isRecovering(id, node) || (isAnyProven && isStillStarting(id, node))
+      )
       .map((id) => ban(unit.name, node.name, `${id} is not running`, { kind: "soft" }));
   });
 };
+
+const isStillStarting = (id: ResourceId, { resources }: ClusterNodeState): boolean =>
+  resources?.[id]?.check?.isStarting === true;
 
 function isRecovering(id: ResourceId, node: ClusterNodeState): boolean {
   const { state } = resourceStatusOn(node, { id });

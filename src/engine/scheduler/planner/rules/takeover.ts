@@ -29,7 +29,17 @@ export function takeoverFlawsOf(
   return [
     ...ownFlawsOf(unit, node, state),
     ...beside.filter(({ kind }) => FLAWS[kind].refuses),
+    ...primariesOf(unit, state).flatMap(({ members }) => members)
+      .flatMap((member) => startingFlawOf(member, node) ?? []),
   ];
+}
+
+/** A prediction assumes that every start succeeds, but a stateless instance can show it first. */
+function startingFlawOf({ id, stateless }: ResourceConfig, node: ClusterNodeState): Flaw | null {
+  const { state, busy, check } = node.resources?.[id] ?? {};
+  const isStarting = state === "stopped" || busy === "start" || check?.isStarting;
+  if (!stateless || !isStarting) return null;
+  return { kind: "starting", resource: id, node: node.name, detail: check?.detail };
 }
 
 /** The unit's own flaw with which it would not work at all on the node, or null. */

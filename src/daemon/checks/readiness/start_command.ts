@@ -1,6 +1,15 @@
 /** Reads the command with which systemd starts a unit, whether or not the unit runs. */
-import { trustShellCode } from "../../daemon/mod.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { shellCommand } from "../../../base/mod.ts";
+import { trustShellCode } from "../probe/preflight_unit.ts";
+
+/** This host, or one that a command reaches by SSH. */
+export interface Shell {
+  /** Returns the standard output. */
+  run(script: string): Promise<string>;
+  succeeds(script: string): Promise<boolean>;
+  /** Returns null for a missing file. */
+  read(path: string): Promise<string | null>;
+}
 
 const unquote = (text: string): string => text.replace(/^(["'])(.*)\1$/, "$2");
 const wordsOf = (text: string): readonly string[] =>
@@ -13,10 +22,12 @@ const wordsOf = (text: string): readonly string[] =>
  * such an argument is split.
  */
 export async function readStartCommand(
-  host: RootShellHost,
+  host: Shell,
   unit: string,
 ): Promise<readonly string[]> {
-  const text = await host.run(sh`systemctl show -p ExecStart,Environment,EnvironmentFiles ${unit}`);
+  const text = await host.run(
+    `systemctl show -p ExecStart,Environment,EnvironmentFiles ${shellCommand([unit])}`,
+  );
   const [, path, argv = ""] =
     /^ExecStart=\{ path=(.*?) ; argv\[\]=(.*?) ; ignore_errors=/m.exec(text) ?? [];
   if (path === undefined) return [];
@@ -40,22 +51,3 @@ export async function readStartCommand(
       : [word.replaceAll(/\$\{(\w+)\}/g, (_, name) => valueOf(name))];
   return [path, ...argv.split(" ").slice(1).flatMap(expand)];
 }
-
-export interface GivenOption {
-  readonly words: readonly string[];
-  readonly value: string;
-}
-
-/** Finds the options in the forms `-f FILE`, `-fFILE`, `--file FILE` and `--file=FILE`. */
-export const optionsAmong = (
-  words: readonly string[],
-  names: readonly string[],
-): readonly GivenOption[] =>
-  words.flatMap((word, at) =>
-    names.flatMap((name): readonly GivenOption[] => {
-      const next = words[at + 1] ?? "-";
-      if (word === name) return next.startsWith("-") ? [] : [{ words: [word, next], value: next }];
-      const prefix = name.startsWith("--") ? `${name}=` : name;
-      return word.startsWith(prefix) ? [{ words: [word], value: word.slice(prefix.length) }] : [];
-    })
-  );

@@ -1,0 +1,150 @@
+/**
+ * `hb service add` for a virtual IP that the cluster already has: the service joins that address's
+ * group as a backend (`model/config/backends.ts`).
+ *
+ * The address must run beside every member, so a backend that cannot start would take it from the
+ * clients. The command therefore starts and tests the backend before it changes the configuration.
+ */
+import { addResourcesToGroup } from "../../config/mod.ts";
+import {
+  type GroupConfig,
+  healthCheckEndpoint,
+  mayDrain,
+  type Millis,
+  type ResourceConfig,
+  statelessClonesOf,
+} from "../../model/mod.ts";
+import type { ParsedArgs } from "../command.ts";
+import { parseTimeoutOption } from "../control/await_effect.ts";
+import type { CliIo } from "../io.ts";
+import { chooseBackendCheck } from "./backend_check.ts";
+import { discoverService } from "./choose_config.ts";
+import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { sendFinalRequest } from "./final_request.ts";
+import { generateResourceTable, resourceNameOf } from "./first_config.ts";
+import { Handover, undoHandovers } from "./handover.ts";
+import { type RootShellHost, sh } from "./host.ts";
+import {
+  type ClusterStatusConfigAndKeys,
+  prepareConfigCommitStep,
+  validateOnAllNodes,
+} from "./local_cluster.ts";
+import { pollUntilNoProblem, printTables, type SetupPlan, type SetupStep } from "./procedure.ts";
+import type { BackendRequest } from "./request.ts";
+import { getLoadedSystemdUnitOrFail, healthCheckEndpointOnVirtualIp } from "./services.ts";
+import { awaitServiceRespondingOnVip } from "./verify.ts";
+
+export async function planBackend(
+  request: BackendRequest,
+  cluster: ClusterStatusConfigAndKeys,
+  hosts: readonly RootShellHost[],
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<SetupPlan> {
+  const { service, group, address, vip } = request;
+  const existing = findBackend(request, cluster);
+  const finishWith = (backend: ResourceConfig) => async (timeout: Millis): Promise<void> => {
+    const { check } = membersOf(group, cluster)
+      .find((one) => healthCheckEndpointOnVirtualIp(one, [vip]) !== null) ?? {};
+    // The active node sends the request, because the firewall may admit only the clients.
+    const target = { vip, check, isRestricted: true };
+    await awaitServiceRespondingOnVip(target, [address, backend], hosts, timeout, io);
+    io.print([
+      `${backend.id} is a member of the group ${group.name}. hb has opened no port for it.`,
+      `To test a failover, run: hb drill ${group.name}`,
+    ]);
+  };
+  if (existing !== undefined) return { phases: [], finish: finishWith(existing) };
+
+  const check = await chooseBackendCheck(request, hosts, io);
+  const { options, readiness, notes } = await discoverService({ ...request, check }, hosts, io);
+  if (!options.stateless && mayDrain(address)) {
+    abortSetup(
+      `${address.id} drains its connections, so every service of ${group.name} must run on all ` +
+        `nodes. If ${service} writes no shared data, add --stateless. Otherwise give it its own ` +
+        "virtual IP",
+    );
+  }
+  const table = generateResourceTable(options, readiness).join("\n") + "\n";
+  const id = resourceNameOf(options);
+  const joined = addResourcesToGroup(group.name, [id])(cluster.text.replace(/\n?$/, "\n") + table);
+  const text = joined.ok ? joined.value : abortSetup(joined.problem);
+  const backend = parseConfigOrAbort(text).resources.find((one) => one.id === id)!;
+  printTables(table, notes, given, io);
+  const what = `add ${id} to the group ${group.name}`;
+  const commit = prepareConfigCommitStep(what, cluster, text, given, io, { isShown: true });
+  await validateOnAllNodes(cluster, text, given, io);
+
+  const { nodes, units } = cluster.snapshot;
+  const active = units.find(({ name }) => name === group.name)?.holder ??
+    abortSetup(`${group.name} is not running, so hb cannot test ${service} in it; see hb status`);
+  const runsOn = ({ name }: RootShellHost): boolean =>
+    options.stateless ? nodes.some((one) => one.name === name && !one.standby) : name === active;
+  const handovers = (await runAllAndAggregateSetupErrors(hosts, async (host) => {
+    const unit = await getLoadedSystemdUnitOrFail(host, service);
+    const keepsRunning = options.stateless || runsOn(host);
+    return unit.isEnabled || (unit.isActive && !keepsRunning)
+      ? [new Handover(host, unit, options.stateless, keepsRunning)]
+      : [];
+  })).flat();
+  const timeout = parseTimeoutOption(given, io) ?? 0;
+  return {
+    phases: [
+      handovers,
+      hosts.filter(runsOn).map((host) => planTrial(host, backend, timeout, io)),
+      [commit],
+    ],
+    recover: (begun) =>
+      undoHandovers(
+        handovers,
+        () => !begun.has(commit),
+        "make sure that hb config does not list it",
+      ),
+    finish: finishWith(backend),
+  };
+}
+
+function membersOf(
+  { name, members }: GroupConfig,
+  { config }: ClusterStatusConfigAndKeys,
+): readonly ResourceConfig[] {
+  const ids: readonly string[] = [
+    ...members,
+    ...statelessClonesOf(config, name).map(({ of }) => of),
+  ];
+  return config.resources.filter(({ id }) => ids.includes(id));
+}
+
+/** The member that an earlier run has added. */
+export const findBackend = (
+  { service, group }: BackendRequest,
+  cluster: ClusterStatusConfigAndKeys,
+): ResourceConfig | undefined =>
+  membersOf(group, cluster).find(({ agent }) =>
+    agent.class === "systemd" && agent.type === service
+  );
+
+function planTrial(
+  host: RootShellHost,
+  { agent: { type: unit }, check }: ResourceConfig,
+  timeout: Millis,
+  io: CliIo,
+): SetupStep {
+  const problem = async (): Promise<string | null> => {
+    if (!(await host.unit(unit)).isActive) {
+      host.fail(`${unit} has exited. For the cause, run there: journalctl -u ${unit}`);
+    }
+    const endpoint = check && healthCheckEndpoint(check);
+    if (!endpoint) return null;
+    const answer = await sendFinalRequest(host, { vip: endpoint.host, check, unit });
+    return answer.ok ? null : `${host.name} ${answer.problem}`;
+  };
+  return {
+    where: host.name,
+    what: `start ${unit} unless it runs, and test it`,
+    run: async () => {
+      await host.run(sh`systemctl start -- ${unit}`);
+      await pollUntilNoProblem(problem, timeout, io);
+    },
+  };
+}

@@ -1,0 +1,69 @@
+/** Chooses the health check of a backend. Clients do not reach it, so the check uses loopback. */
+import { findUnitPortsLazily } from "../../host/mod.ts";
+import type { CliIo } from "../io.ts";
+import { strongestOf, tryChecks } from "./check_trial.ts";
+import { abortSetup, runAllAndAggregateSetupErrors, SetupUsageError } from "./failure.ts";
+import { urlOfCheck } from "./first_config.ts";
+import type { RootShellHost } from "./host.ts";
+import type { BackendRequest, RequestedCheck } from "./request.ts";
+import { expectationFrom, requestStatuses } from "./seen_status.ts";
+import { getLoadedSystemdUnitOrFail } from "./services.ts";
+
+export async function chooseBackendCheck(
+  { service, check: given, choice, choosesKind }: BackendRequest,
+  all: readonly RootShellHost[],
+  io: CliIo,
+): Promise<RequestedCheck | null> {
+  const units = await runAllAndAggregateSetupErrors(
+    all,
+    (host) => getLoadedSystemdUnitOrFail(host, service),
+  );
+  if (given === null && choice === undefined) return null;
+  const hosts = all.filter((_, at) => units[at]?.isActive);
+  const sockets = (await runAllAndAggregateSetupErrors(hosts, async ({ runUtility }) => {
+    const found = await findUnitPortsLazily(service, runUtility, { withLoopback: true });
+    return found.ok ? found.value.filter(({ protocol }) => protocol === "tcp") : [];
+  })).flat();
+  const ports = [...new Set(sockets.map(({ port }) => port))];
+  const port = given?.port ?? (ports.length === 1 ? ports[0] : undefined);
+  if (port === undefined) {
+    throw new SetupUsageError(
+      `specify the TCP port of ${service} with --port, or use --check none` +
+        (ports.length > 1 ? `; it listens on ${ports.join(", ")}` : ""),
+    );
+  }
+  const bound = sockets.filter((one) => one.port === port).map(({ address }) => address);
+  const address = loopbackAmong(bound) ?? abortSetup(
+    `${service} listens on ${[...new Set(bound)].join(", ")} port ${port}, so hb cannot check ` +
+      "each node's instance. Make it listen on 127.0.0.1, or use --check none",
+  );
+  const check: RequestedCheck = { kind: "tcp", ...given, port, address };
+  if (check.kind === "http") {
+    const page = { http: urlOfCheck(address, check), host: check.page?.host };
+    // A backend that does not run yet has no stock page, so its page must answer with a success.
+    const { accepted = [] } = await expectationFrom(await requestStatuses(hosts, page), []);
+    return { ...check, accepted };
+  }
+  if (!choosesKind || check.isDefault) return check;
+  const trials = hosts.length === 0
+    ? []
+    : await tryChecks({ hosts, vip: address, ports: [port], files: [] });
+  const best = strongestOf(trials);
+  if (best !== undefined) return { ...best.check, address };
+  const cause = trials[0]?.text ?? `${service} is stopped, so hb could send no request`;
+  io.printError(
+    `Warning: weak health check: ${cause}. The check of TCP port ${port} passes even if ${service} ` +
+      "responds with errors. If it speaks HTTP, add --check http, or name a fast page with --url",
+  );
+  return check;
+}
+
+/** A stopped service has no socket yet. */
+function loopbackAmong(bound: readonly string[]): string | undefined {
+  const isIpv4 = bound.length === 0 || bound.some((one) => ["127.0.0.1", "0.0.0.0"].includes(one));
+  return isIpv4
+    ? "127.0.0.1"
+    : bound.some((one) => ["::1", "::"].includes(one))
+    ? "::1"
+    : undefined;
+}

@@ -1,0 +1,178 @@
+/** Tests a proxy whose check needs an application of the same group, and instances that start slowly. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
+import { asResourceId, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
+import { checkNodeCanTakeOver } from "../../../../src/views/status/http/health_endpoints.ts";
+import { statusWarningsOf } from "../../../../src/views/status/mod.ts";
+import { hb } from "../../cli/simulated_cluster.ts";
+import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
+
+const BAD_GATEWAY: HealthCheckResult = { verdict: "failed", cause: "status", detail: "status 502" };
+const NOT_FOUND: HealthCheckResult = { ...BAD_GATEWAY, detail: "status 404", isClientError: true };
+const REFUSED: HealthCheckResult = { verdict: "failed", cause: "refused", detail: "refused" };
+const WARM_UP = 13_000;
+
+const checkOn = (port: number): string =>
+  `check = { http = "http://127.0.0.1:${port}/", interval = "500ms" }`;
+
+interface Layout {
+  readonly members?: string;
+  readonly stateless?: boolean;
+  readonly checksShop?: boolean;
+  readonly more?: readonly string[];
+}
+
+/** shop listens `warmUp` after its start. Until then, nginx responds with 502. */
+class Site extends ServiceRig {
+  warmUp = WARM_UP;
+  readonly #startedAt = new Map<NodeName, number>();
+
+  constructor({ members = "vip nginx shop", stateless = true, checksShop = true, more }: Layout) {
+    const keys = (unit: string) => [
+      `agent = "ocf:heartbeat:${unit}"`,
+      `stateless = ${stateless}`,
+    ];
+    super({
+      nodes: 2,
+      groups: [`web: ${members} prefer n1`],
+      resource: {
+        vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
+        nginx: [...keys("nginx"), checkOn(80)],
+        ...members.includes("shop") &&
+          { shop: [...keys("Dummy"), ...checksShop ? [checkOn(8000)] : []] },
+      },
+      more: ['[defaults.timeouts]\nstart = "110s"', ...more ?? []],
+    });
+    this.agent = (node, { action, resource }) => {
+      if (action === "start" && resource.id === "shop") this.#startedAt.set(node, this.now);
+      return null;
+    };
+    this.check = (node, id) => this.listens(node) ? null : id === "shop" ? REFUSED : BAD_GATEWAY;
+  }
+
+  listens(node: NodeName): boolean {
+    return this.runsOn(node).includes("shop") &&
+      this.now - (this.#startedAt.get(node) ?? 0) >= this.warmUp;
+  }
+
+  serves(): boolean {
+    return this.nodesRunning("vip").some((node) => this.listens(node));
+  }
+
+  failures(): number {
+    return this.status().snapshot.units.flatMap(({ resources }) => resources)
+      .flatMap(({ on }) => on).reduce((sum, { failcount }) => sum + failcount, 0);
+  }
+
+  settle(): this {
+    this.boot().during(WARM_UP + 5000);
+    assertMatch(this.nagios(), /^CLUSTER OK/);
+    return this;
+  }
+}
+
+const LAYOUTS: readonly Layout[] = ["vip nginx shop", "vip shop nginx"].flatMap((members) =>
+  [true, false].map((checksShop) => ({ members, checksShop }))
+);
+
+Deno.test("in any order of stateless members, the address arrives once the application listens", () => {
+  for (const layout of LAYOUTS) {
+    const site = new Site(layout).boot();
+    const waited = site.until(() => site.nodesRunning("vip").length > 0, WARM_UP);
+    assert(waited !== null && site.serves(), JSON.stringify(layout));
+    site.during(5000);
+    assertEquals(site.failures(), 0);
+  }
+});
+
+Deno.test("a single proxy lets a later member start, also in a failover", () => {
+  for (const checksShop of [true, false]) {
+    const site = new Site({ stateless: false, checksShop }).settle();
+    site.cutPower(n1, "the test");
+    assertLess(site.until(() => site.serves(), MINUTE) ?? Infinity, WARM_UP + 3000);
+    assertEquals(site.during(MINUTE), []);
+  }
+});
+
+Deno.test("an explicit order still waits for the check", () => {
+  const site = new Site({ more: ['[[order]]\nfirst = "nginx"\nthen = "shop"'] });
+  site.check = (_, id) => id === "nginx" ? REFUSED : null;
+  assertEquals(site.boot().nodesRunning("shop"), []);
+  site.check = () => null;
+  site.during(2000);
+  assertEquals(site.nodesRunning("shop"), [n1, n2]);
+});
+
+Deno.test("a restart of the application fails neither a request nor the proxy", async () => {
+  for (const layout of LAYOUTS) {
+    const site = new Site(layout).settle();
+    assertMatch(await hb(site, n1, "restart shop --no-wait"), /^\[0\]/);
+    let errors = 0;
+    for (let step = 0; step < 500; step++) {
+      site.run(100);
+      if (site.nodesRunning("vip").length > 0 && !site.serves()) errors += 1;
+      if (!site.names.some((node) => site.listens(node))) errors += 1;
+    }
+    assertEquals(site.actions.filter((one) => one.startsWith("start shop")).length, 2);
+    assertEquals([errors, site.failures()], [0, 0], JSON.stringify(layout));
+  }
+});
+
+Deno.test("a proxy that fails beside a settled application loses the address at once", () => {
+  const site = new Site({ checksShop: false }).settle();
+  site.check = (node) => node === n1 ? BAD_GATEWAY : null;
+  assertEquals(site.during(1500), ["stop vip n1", "start vip n2"]);
+});
+
+Deno.test("a standby is not ready until its instances have started, but sends no alert", async () => {
+  const site = new Site({}).settle();
+  await hb(site, n2, "standby n2");
+  await hb(site, n2, "online n2 --no-wait");
+  site.during(7000);
+  assertMatch(site.nagios(), /^CLUSTER WARN: Failover at risk: .* is still starting on n2/);
+  assertEquals(statusWarningsOf(site.status()).map(({ inProgress }) => inProgress), [true]);
+  assert(checkNodeCanTakeOver(site.status(n2), null).some(({ problem }) => problem !== null));
+  site.during(WARM_UP);
+  assertMatch(site.nagios(), /^CLUSTER OK/);
+});
+
+Deno.test("hb online waits for the instances, and succeeds even if it cannot confirm them", async () => {
+  const site = new Site({}).settle();
+  await hb(site, n2, "standby n2");
+  assertMatch(await hb(site, n2, "online n2"), /^\[0\] n2 is online[^\n]* after 1\d[.\d]* s\s*$/);
+  assert(site.listens(n2));
+  await hb(site, n2, "standby n2");
+  site.warmUp = Infinity;
+  assertMatch(
+    await hb(site, n2, "online n2 --timeout 5s"),
+    /^\[0\] n2 is online[^]*Warning: not confirmed: nginx is still starting on n2 .*status 502/,
+  );
+});
+
+Deno.test("after a cold start, a missing page keeps the address from clients only briefly", () => {
+  const site = new Site({ members: "vip nginx" });
+  site.check = () => NOT_FOUND;
+  site.boot().during(4000);
+  assertEquals(site.nodesRunning("vip"), [n1]);
+  assertMatch(site.nagios(), /^CLUSTER (WARN|CRIT)/);
+  assertEquals(site.during(3 * MINUTE), []);
+  assertMatch(site.nagios(), /^CLUSTER CRIT/);
+});
+
+Deno.test("a server that responds with 404 while it starts has not failed", () => {
+  const site = new Site({ members: "vip nginx" });
+  site.check = () => NOT_FOUND;
+  site.boot().during(40_000);
+  site.check = () => null;
+  site.during(2000);
+  assertEquals(site.failures(), 0);
+  assertMatch(site.nagios(), /^CLUSTER OK/);
+});
+
+Deno.test("the first start avoids the preferred node if only that node lacks the page", () => {
+  const site = new Site({ members: "vip nginx" });
+  site.host(n2).running.add(asResourceId("nginx"));
+  site.check = (node) => node === n1 ? NOT_FOUND : null;
+  site.boot().during(4000);
+  assertEquals(site.nodesRunning("vip"), [n2]);
+});
