@@ -10,19 +10,33 @@ import { SITE_NAME } from "../hosts/sites.ts";
 import { enableSsh } from "../hosts/ssh_access.ts";
 import { Client } from "../services/client.ts";
 import { unpack } from "../services/packages.ts";
-import { CERTIFICATE, KEY, type Server, SERVERS, SHOP_PORT } from "./servers.ts";
+import {
+  BLOG,
+  CERTIFICATE,
+  DOCUMENT_ROOT,
+  KEY,
+  SECOND,
+  type Server,
+  SERVERS,
+  SHOP_PORT,
+} from "./servers.ts";
 import { hasDefaultTimers, type Shape } from "./shapes.ts";
 
 /** Long enough for a busy machine. */
 export const DEADTIME_SECONDS = 6;
 
-/** Prints each site's page and the certificate's subject, or curl's errors. */
-const VISIT = `curl -q -sSk --stderr - --noproxy '*' --connect-to "::$address:" -w '\\n%{certs}' \
-  http://${SITE_NAME}/ https://${SITE_NAME}/ http://${SITE_NAME}:${SHOP_PORT}/ |
+type Part = "app" | "blog" | "wiki";
+
+/**
+ * Prints each site's page and the certificates' subjects, or curl's errors. The second service keeps
+ * its own address.
+ */
+const VISIT = `curl -q -sSk --stderr - --noproxy '*' -w '\\n%{certs}' \
+  --connect-to "${SITE_NAME}::$address:" --connect-to "${SERVICE_ADDRESS}::$address:" $(cat urls) |
   grep -E '^[a-z0-9]+ page$|^Subject:|<title>|^curl:' | sed 's/^Subject:.*= *//'`;
 
 const ZONE = `<zone><service name="ssh"/>${
-  [80, 443, SHOP_PORT].map((port) => `<port port="${port}" protocol="tcp"/>`).join("")
+  [80, 443, SHOP_PORT, BLOG.port].map((port) => `<port port="${port}" protocol="tcp"/>`).join("")
 }</zone>\n`;
 
 const PAGER = `#!/bin/sh
@@ -36,6 +50,7 @@ export class Cluster {
   readonly #client: Client;
   #page = 0;
   #certificate = 0;
+  readonly #parts = new Set<Part>();
 
   constructor(private readonly lab: BootedLab, readonly shape: Shape) {
     this.server = SERVERS[shape.server];
@@ -55,6 +70,7 @@ export class Cluster {
     }));
     await this.onAll(`sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf; rm -f /etc/rc?.d/K*
       firewall-cmd --reload
+      mkdir -p ${DOCUMENT_ROOT}; echo home page >${DOCUMENT_ROOT}/index.html
       ${this.server.install ?? ""}
       cp -a /etc/${this.unit} /opt/packaged`);
     await this.editPage(first);
@@ -117,8 +133,45 @@ export class Cluster {
 
   /** Writes the sites' file, by default with the page that clients must get. */
   writeSites(node: BootedHost, page = `www${this.#page}`): Promise<void> {
-    const { file, sites, siteOn } = this.server;
-    return node.write(file, sites(page) + siteOn(SHOP_PORT, "shop"));
+    const { file, sites, siteOn, blog } = this.server;
+    const more = siteOn(SHOP_PORT, "shop") + (this.#parts.has("blog") ? blog : "");
+    return node.write(file, sites(page, this.#parts.has("app")) + more);
+  }
+
+  /** Clients must get the part's page from the end of this step. */
+  setPart(part: Part, isPresent: boolean): void {
+    if (isPresent) this.#parts.add(part);
+    else this.#parts.delete(part);
+  }
+
+  /** Each URL, with the page and the certificate that clients must get. */
+  #expectedPages(): Readonly<Record<string, string>> {
+    const www = `www${this.#page} page`;
+    const has = (part: Part): boolean => this.#parts.has(part);
+    return {
+      [`http://${SITE_NAME}/`]: www,
+      [`https://${SITE_NAME}/`]: `${www}, certificate${this.#certificate}`,
+      [`http://${SITE_NAME}:${SHOP_PORT}/`]: "shop page",
+      [`http://${SERVICE_ADDRESS}/`]: has("app") ? "app page" : "home page",
+      ...has("blog") && { [`https://${SITE_NAME}:${BLOG.port}/`]: "blog page, blog" },
+      ...has("wiki") && { [`http://${SECOND.address}:${SECOND.port}/`]: "wiki page" },
+    };
+  }
+
+  async withoutFailedRequest(work: () => Promise<unknown>): Promise<void> {
+    const flag = `${this.#client.directory}/watching`;
+    await Deno.writeTextFile(flag, "");
+    const requests = this.#client.run(`while [ -e watching ]; do
+      curl -q -fsS --stderr - --noproxy '*' -m 5 -o /dev/null http://${SERVICE_ADDRESS}/ || true
+      sleep 0.1
+    done`);
+    try {
+      await work();
+    } finally {
+      await Deno.remove(flag);
+      await requests;
+    }
+    assertEquals((await requests).output.trim(), "", "a request has failed");
   }
 
   /** Writes a new page, which clients must get from the end of this step. */
@@ -142,8 +195,9 @@ export class Cluster {
   }
 
   async awaitSites(when: string, address = SERVICE_ADDRESS): Promise<void> {
-    const www = `www${this.#page} page`;
-    const expected = [www, www, `certificate${this.#certificate}`, "shop page"].join(", ");
+    const pages = this.#expectedPages();
+    await Deno.writeTextFile(`${this.#client.directory}/urls`, Object.keys(pages).join("\n"));
+    const expected = Object.values(pages).join(", ");
     let received = "";
     const isServed = async (): Promise<boolean> => {
       received = (await this.#client.request(address)).output.trim().split(/\s*\n\s*/).join(", ");

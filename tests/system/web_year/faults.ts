@@ -1,7 +1,7 @@
 /** Faults that have ended when their step returns, or that hb ends itself. */
 import { sleepMillis } from "../../../src/cli/demo/lab/until.ts";
 import { DEADTIME_SECONDS } from "./cluster.ts";
-import { deployInVain, inOrder, restorePage, runsServer, sh, type Step } from "./step.ts";
+import { deployInVain, inOrder, isActive, restorePage, runsServer, sh, type Step } from "./step.ts";
 
 export const FAULTS: Readonly<Record<string, Step>> = {
   "power-loss": { play: (cluster, node) => cluster.losePower(node) },
@@ -10,6 +10,7 @@ export const FAULTS: Readonly<Record<string, Step>> = {
       await Promise.all(cluster.nodes.map((node) => node.powerOff()));
       await Promise.all(cluster.nodes.map((node) => cluster.boot(node)));
     },
+    appliesTo: isActive,
   },
   "link-failure": {
     async play(cluster, node) {

@@ -1,6 +1,7 @@
 /** Mistakes that lie in wait: most harm no client until the next failover, reload or restart. */
 import { eventually } from "../../support/eventually.ts";
-import { CERTIFICATE, KEY, SHOP_PORT } from "./servers.ts";
+import { APP_ENV, BACKEND } from "./growth.ts";
+import { CERTIFICATE, DOCUMENT_ROOT, KEY, SHOP_PORT } from "./servers.ts";
 import {
   type Action,
   copyFiles,
@@ -8,6 +9,7 @@ import {
   deployInVain,
   editPage,
   inOrder,
+  isActive,
   isStandby,
   type Mistake,
   onAll,
@@ -109,6 +111,28 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
     cause: /www\.pem/,
     undo: sh(`mv /opt/key ${KEY}`),
   },
+  "missing-root": {
+    play: sh(`mv ${DOCUMENT_ROOT} /srv/moved`),
+    appliesTo: (shape, role) => shape.server !== "haproxy" && runsServer(shape, role),
+    noticedIn: IMMEDIATELY,
+    disqualifies: true,
+    cause: /status 40[34]|health check of/,
+    undo: sh(`mv /srv/moved ${DOCUMENT_ROOT}`),
+  },
+  "deploy-wrong-root": {
+    play: inOrder(sh(`sed -i 's|${DOCUMENT_ROOT}|/srv/hoem|' $file`), deployInVain, restorePage),
+    appliesTo: ({ server, mode }, role) =>
+      server !== "haproxy" && mode === "stateless" && role === "active",
+    noticedIn: IMMEDIATELY,
+  },
+  "broken-backend": {
+    growth: BACKEND,
+    play: sh(`rm ${APP_ENV}`),
+    appliesTo: isStandby,
+    noticedIn: VERIFICATION,
+    cause: /app\.env/,
+    undo: sh(`touch ${APP_ENV}`),
+  },
   "stray-edit": { play: writeWrongPage, noticedIn: COMPARISON },
   "undeployed-edit": {
     play: inOrder(editPage, reload),
@@ -122,6 +146,7 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
   },
 
   "conflicting-edits": {
+    appliesTo: isStandby,
     play: inOrder(deploy, onPeer(writeWrongPage), editPage, deployInVain),
     noticedIn: COMPARISON,
     hasCorrectFiles: true,
@@ -161,6 +186,7 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
     noticedIn: SCAN,
   },
   "rejection-after-renewal": {
+    appliesTo: isActive,
     play: inOrder(deploy, renew, copyFiles, onAll(reload), deployBrokenPages, restorePage),
     noticedIn: COMPARISON,
     hasCorrectFiles: true,

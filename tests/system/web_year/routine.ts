@@ -6,6 +6,7 @@ import {
   deploy,
   editPage,
   inOrder,
+  isActive,
   isStandby,
   onAll,
   onPeer,
@@ -24,7 +25,7 @@ const waitAMinute = sh("sleep 65");
 
 export const ROUTINE: Readonly<Record<string, Routine>> = {
   "move": { play: sh("hb move web $node"), appliesTo: isStandby },
-  "drill": { play: sh("hb drill web --yes") },
+  "drill": { play: sh("hb drill web --yes"), appliesTo: isActive },
   "patch": {
     play: inOrder(sh("hb standby $node"), reboot, sh("hb online $node")),
     removesNode: true,
@@ -37,11 +38,17 @@ export const ROUTINE: Readonly<Record<string, Routine>> = {
   "deploy": { play: inOrder(editPage, deploy) },
   "renew": { play: inOrder(renew, deploy) },
   "undo": { play: inOrder(writeWrongPage, deploy, onPeer(sh("hb deploy $unit --undo --yes"))) },
-  "edit-everywhere": { play: inOrder(editPage, copyFiles, onAll(reload), waitAMinute) },
-  "renew-everywhere": { play: inOrder(renew, copyFiles, onAll(reload), waitAMinute) },
+  "edit-everywhere": {
+    play: inOrder(editPage, copyFiles, onAll(reload), waitAMinute),
+    appliesTo: isActive,
+  },
+  "renew-everywhere": {
+    play: inOrder(renew, copyFiles, onAll(reload), waitAMinute),
+    appliesTo: isStandby,
+  },
 
   "reload-service": { play: sh("hb reload $unit --if-running") },
-  "restart-service": { play: sh("hb restart $unit") },
+  "restart-service": { play: sh("hb restart $unit"), appliesTo: isActive },
   "rotate-logs": { play: reload, appliesTo: runsServer },
   "update-server": { play: sh("systemctl daemon-reload; systemctl try-restart $unit") },
   "update-systemd": { play: sh("systemctl daemon-reexec; systemctl restart systemd-journald") },
@@ -53,12 +60,12 @@ export const ROUTINE: Readonly<Record<string, Routine>> = {
     removesNode: true,
   },
   "upgrade-hb": { play: sh("/opt/hb check; /opt/hb install; systemctl reload hb") },
-  "rotate-key": { play: sh("hb key rotate --yes") },
+  "rotate-key": { play: sh("hb key rotate --yes"), appliesTo: isStandby },
   "change-config": {
     play: inOrder(
       sh(`hb set cluster.deadtime ${DEADTIME_SECONDS + 1}s`),
       onPeer(sh("hb config rollback")),
     ),
   },
-  "report": { play: sh('cd "$(mktemp -d)"; hb report') },
+  "report": { play: sh('cd "$(mktemp -d)"; hb report'), appliesTo: isActive },
 };

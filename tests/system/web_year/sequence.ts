@@ -5,10 +5,11 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Shape } from "./shapes.ts";
 import { FAULTS } from "./faults.ts";
+import { GROWTH } from "./growth.ts";
 import { judgeFault, judgeMistake, judgeRoutine } from "./judge.ts";
 import { MISTAKES, SLOW, UNOBSERVABLE } from "./mistakes.ts";
 import { ROUTINE } from "./routine.ts";
-import { type Mistake, ROLES, type Step } from "./step.ts";
+import { type Action, type Mistake, ROLES, type Step } from "./step.ts";
 
 /** A step on the node that has one role. */
 export interface Turn {
@@ -30,8 +31,16 @@ const turnsOf = <Kind extends Step>(
   Object.entries(steps).flatMap(([name, step]) =>
     ROLES.filter((role) => step.appliesTo?.(shape, role) ?? true).map((role): Turn => ({
       name: `${name}:${role}`,
-      seconds: secondsOf(step),
-      play: async (cluster) => judge(step, cluster, await cluster[role]()),
+      seconds: secondsOf(step) + (step.growth ? 60 : 0),
+      async play(cluster) {
+        const change = async (action?: Action): Promise<void> => {
+          if (action === undefined) return;
+          await judgeRoutine({ play: action }, cluster, await cluster.active());
+        };
+        await change(step.growth?.add);
+        await judge(step, cluster, await cluster[role]());
+        await change(step.growth?.remove);
+      },
     }))
   );
 
@@ -47,6 +56,7 @@ function draw(turns: readonly Turn[], count: number, random: Random): readonly T
 const kindsOf = (shape: Shape): Readonly<Record<string, readonly Turn[]>> => ({
   routine: turnsOf(shape, ROUTINE, judgeRoutine),
   faults: turnsOf(shape, FAULTS, judgeFault),
+  growth: turnsOf(shape, GROWTH, judgeFault),
   mistakes: turnsOf(shape, MISTAKES, judgeMistake),
 });
 

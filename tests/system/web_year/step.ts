@@ -8,7 +8,15 @@ export type Role = typeof ROLES[number];
 
 export type Action = (cluster: Cluster, node: BootedHost) => Promise<unknown>;
 
+/** An addition to the site. */
+export interface Growth {
+  readonly add: Action;
+  readonly remove: Action;
+}
+
 export interface Step {
+  /** It is added before the step, and removed afterwards. */
+  readonly growth?: Growth;
   readonly play: Action;
   /** Without it, the step applies to every shape and role. */
   readonly appliesTo?: (shape: Shape, role: Role) => boolean;
@@ -59,6 +67,7 @@ export const reload: Action = sh("systemctl try-reload-or-restart $unit");
 export const deploy: Action = sh("hb deploy $unit --yes");
 export const deployInVain: Action = sh("! hb deploy $unit --yes");
 
+export const isActive = (_: Shape, role: Role): boolean => role === "active";
 export const isStandby = (_: Shape, role: Role): boolean => role === "standby";
 export const runsServer = ({ mode }: Shape, role: Role): boolean =>
   mode === "stateless" || role === "active";
