@@ -86,7 +86,7 @@ import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { OpenedStateDirectory, StateDirectoryWriter } from "../state/state.ts";
 import { StatusHttpServer } from "../http/status_endpoint.ts";
 import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
-import { AutoRejoin } from "../databases/pgsql/auto_rejoin.ts";
+import { DutyRunner } from "../databases/pgsql/duty_runner.ts";
 import { Databases } from "../databases/databases.ts";
 import { serviceStateOf } from "../vip/drain_view.ts";
 import { Drainer } from "../vip/drainer.ts";
@@ -119,7 +119,7 @@ export class Daemon {
   readonly #notifier: NotifyScriptDispatcher;
   readonly #conditions: ConditionWatcher;
   readonly #incidents: IncidentWatcher;
-  readonly #autoRejoin: AutoRejoin;
+  readonly #duties: DutyRunner;
   readonly #databases: Databases;
   readonly #external: ExternalCheckScheduler | null;
   /**
@@ -273,7 +273,7 @@ export class Daemon {
       report: (event) => this.#report(event),
       log: (text) => this.#logger.warning(text),
     });
-    this.#autoRejoin = new AutoRejoin(paths.socket, {
+    this.#duties = new DutyRunner(paths.socket, {
       config: () => this.#config,
       snapshot: () => this.#driver.snapshot(),
       request: (request) => this.#driver.post({ kind: "request", id: 0, request, wall: wallNow() }),
@@ -440,7 +440,7 @@ export class Daemon {
     this.#unloadedFile.start();
     this.#conditions.start();
     this.#incidents.start();
-    this.#autoRejoin.configure();
+    this.#duties.configure();
     this.#databases.configure();
     this.#nodeHistory.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
@@ -607,7 +607,7 @@ export class Daemon {
     this.#notifier.configure(config);
     this.#external?.configure(config);
     this.#nodeHistory.configure(config);
-    this.#autoRejoin.configure();
+    this.#duties.configure();
     this.#databases.configure();
     this.#configured = this.#configured.then(() => this.#configureStatus(config));
   }
@@ -639,7 +639,7 @@ export class Daemon {
     this.#unloadedFile.close();
     this.#conditions.close();
     this.#incidents.close();
-    this.#autoRejoin.close();
+    this.#duties.close();
     this.#databases.close();
     this.#events.flush();
     this.#nodeHistory.close();

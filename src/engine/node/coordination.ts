@@ -42,7 +42,7 @@ interface Parts extends NodeStateParts {
   readonly manualStarts: ManualStarts;
   readonly attributes: TransientAttributes;
   readonly removed: RemovedResources;
-  readonly replicas: Pick<Replicas, "outdated" | "positions">;
+  readonly replicas: Pick<Replicas, "verdicts" | "positions">;
   readonly safeguards: Safeguards;
   readonly transactions: Pick<ConfigTransactions, "isBehind" | "installationOn">;
   readonly wall: Pick<WallClock, "at">;
@@ -134,7 +134,7 @@ export class Coordination {
     const wallSeconds = Math.floor(wall.at(now) / 1000);
     const known = { ...view, attributes };
     const data = {
-      outdatedReplicas: replicas.outdated(known, now),
+      outdatedReplicas: replicas.verdicts(known, now).flatMap(({ outdated }) => outdated),
       positions: replicas.positions(known, now),
     };
     return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds, ...data };

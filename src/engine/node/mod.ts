@@ -76,6 +76,8 @@ export {
   type SavedConfigState,
 } from "../reconfiguration/mod.ts";
 export { LocalLinkStateTracker } from "./messaging/own_links.ts";
+export type { PgsqlDuty } from "./replicas/duties.ts";
+export { isLockedOut, LOCK_FILE } from "./replicas/locked_out.ts";
 export * from "./saved_state.ts";
 export * from "./snapshot/snapshot.ts";
 export { buildUnitViews } from "./snapshot/unit_view.ts";

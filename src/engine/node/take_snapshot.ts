@@ -65,6 +65,7 @@ import type { DatagramInbox } from "./messaging/inbox.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 import type { LocalLinkStateTracker } from "./messaging/own_links.ts";
 import type { Outbox } from "./messaging/outbox.ts";
+import { dutiesOf } from "./replicas/duties.ts";
 import type { Replicas } from "./replicas/replicas.ts";
 import type { SettingExpiry } from "./settings/setting_expiry.ts";
 import type { StrayResourceTracker } from "./resources/strays.ts";
@@ -87,7 +88,7 @@ export interface SnapshotSources
   readonly links: Pick<LocalLinkStateTracker, "all">;
   readonly observations: Pick<ObservationTracker, "all" | "flaws">;
   readonly outbox: Pick<Outbox, "datagrams">;
-  readonly replicas: Pick<Replicas, "outdated" | "verified" | "unjoined" | "factsOn">;
+  readonly replicas: Pick<Replicas, "verdicts" | "verified" | "unjoined" | "factsOn">;
   readonly settingExpiry: Pick<SettingExpiry, "timeLeft" | "view">;
   readonly strays: Pick<StrayResourceTracker, "report">;
   readonly throttle: Pick<LoadThrottle, "view">;
@@ -130,13 +131,14 @@ export function takeSnapshot(
   const unacknowledged = sources.exemption.unacknowledged.filter(
     sources.runtimeSettings.unmanaged.here,
   );
-  const outdatedReplicas = sources.replicas.outdated(sources, now);
+  const verdicts = sources.replicas.verdicts(sources, now);
+  const outdatedReplicas = verdicts.flatMap(({ outdated }) => outdated);
   const verifiedReplicas = sources.replicas.verified(sources, now);
   const unjoinedClones = sources.replicas.unjoined(sources);
   const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
   const conditions =
     guard.run("the engine's warnings", () => conditionsOf(sources, resources, now)) ?? [];
-  return {
+  const snapshot: ClusterStatusSnapshot = {
     cluster: config.name,
     node: self,
     generation: sources.generation,
@@ -192,6 +194,8 @@ export function takeSnapshot(
       ...sources.inbox.counters(),
     },
   };
+  const duties = verdicts.flatMap((verdict) => dutiesOf(verdict, snapshot, config));
+  return duties.length > 0 ? { ...snapshot, duties } : snapshot;
 }
 
 /**

@@ -130,7 +130,6 @@ export {
   joinWithAnd,
 } from "./format.ts";
 export { describeDrain, describeDrainEnd, drainsOf } from "./warnings/drains.ts";
-export { pgsqlDutiesOf, type PgsqlDuty } from "./pgsql_duties.ts";
 export { describeStrayResource } from "./warnings/strays.ts";
 export { hasMixedVersions } from "./warnings/versions.ts";
 export {

@@ -11,24 +11,20 @@ import {
   type NodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
-import type {
-  ClusterStatusSnapshot,
-  NodeView,
-  ResourceStatusOnNode,
-  ResourceView,
-  UnitView,
+import {
+  type ClusterStatusSnapshot,
+  isNodeUp,
+  type NodeView,
+  type ResourceStatusOnNode,
+  type ResourceView,
+  type UnitView,
 } from "../../engine/node/mod.ts";
 
 /** The node that took the snapshot. */
 export const localNodeOf = (snapshot: ClusterStatusSnapshot): NodeView | undefined =>
   snapshot.nodes.find(({ name }) => name === snapshot.node);
 
-/**
- * True for the local node, and for a peer whose heartbeats are arriving. False for a peer that has
- * never sent a heartbeat, even during the startup grace period (`initdead`).
- */
-export const isNodeUp = ({ standing, because }: NodeView): boolean =>
-  standing !== "offline" && (because === "heard" || because === "self");
+export { isNodeUp };
 
 export function reachesNoPingNode({ pings }: NodeView): boolean {
   const results = Object.values(pings);

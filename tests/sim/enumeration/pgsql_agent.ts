@@ -14,7 +14,7 @@ import {
   type NodeName,
   type ResourceId,
 } from "../../../src/model/mod.ts";
-import { pgsqlDutiesOf, promotedNodesOf } from "../../../src/views/status/mod.ts";
+import { promotedNodesOf } from "../../../src/views/status/mod.ts";
 import { Violation } from "../checks/violation.ts";
 import { DatabaseAgent } from "./database_agent.ts";
 import type { Obstacle } from "./exemptions.ts";
@@ -218,16 +218,18 @@ export class PgsqlAgent extends DatabaseAgent {
     for (const node of site.connected.filter((one) => this.#locked.has(one))) {
       const isWaiting = site.absent.some((one) => one === this.#standbys.get(node));
       const status = !this.replicas.runsOn(node) || isWaiting ? site.statusOn(node) : undefined;
-      for (const duty of status ? pgsqlDutiesOf(status, site.fileOn(node)) : []) {
+      for (
+        const duty of status?.duties?.filter((one) => one.node === node && one.isAutomatic) ?? []
+      ) {
         cluster.note(node, `automatic ${duty.kind}`);
         if (duty.kind === "detach") this.#streamedAt.delete(duty.standby);
         else if (duty.kind === "unlock" || this.#rewind(node)) {
           this.#locked.delete(node);
           if (duty.kind === "unlock" && duty.hasStaleMark) {
             this.#marks.delete(node);
-            this.setAttribute(node, node, `${duty.resource.id}-data-status`, null, "forever");
+            this.setAttribute(node, node, `${duty.resource}-data-status`, null, "forever");
           }
-          this.request(node, { kind: "cleanup", resource: duty.resource.id, node });
+          this.request(node, { kind: "cleanup", resource: duty.resource, node });
         }
       }
     }

@@ -36,6 +36,7 @@ import { dataNodesOf, Instances, type View } from "./instances.ts";
 import { KnownRecords } from "./known_records.ts";
 import { Recorder, type RecorderParts } from "./recorder.ts";
 import { without } from "./survivors.ts";
+import type { Verdict } from "./verdict.ts";
 import { isProven } from "./verification.ts";
 
 /** True for a clone with one primary, whose other instances copy its data. */
@@ -86,9 +87,14 @@ export class Replicas {
     );
   }
 
-  /** The replicas that need an administrator's consent to be promoted. */
-  outdated(view: View, now: Instant): readonly OutdatedReplica[] {
-    return view.units.filter(hasReplicas).flatMap((clone) => this.#outdatedIn(clone, view, now));
+  /** A clone that `hasReplicas` does not protect may promote any instance. */
+  verdicts(view: View, now: Instant): readonly Verdict[] {
+    const eligible = dataNodesOf(view.config);
+    return view.units.filter(({ clone }) => clone?.meta.promotable).map((clone) =>
+      hasReplicas(clone)
+        ? this.#verdictOn(clone, view, now)
+        : { unit: clone.name, eligible, outdated: [], winners: [] }
+    );
   }
 
   /** The standbys that are proven to have every commit that this node acknowledged as primary. */
@@ -131,14 +137,15 @@ export class Replicas {
     );
   }
 
-  #outdatedIn(clone: Unit, view: View, now: Instant): readonly OutdatedReplica[] {
+  #verdictOn(clone: Unit, view: View, now: Instant): Verdict {
     const { name: unit } = clone;
     const stored = replicaRecordOf(view.settings, clone, view.definitions);
     const record = stored &&
       without(...this.#instances.afterFailure(clone, stored, view, now), stored.writtenAt);
     const database = databaseOf(clone.members);
     const election = database && this.#electionOf(database, record, view, now);
-    return dataNodesOf(view.config).flatMap((node): OutdatedReplica | [] => {
+    const nodes = dataNodesOf(view.config);
+    const outdated = nodes.flatMap((node): OutdatedReplica | [] => {
       if (isDataLossAccepted(view.settings, unit, node, record)) return [];
       const exclusion = record && this.#exclusionOf(node, clone, record, view, now);
       const candidate = election?.candidates.find((one) => one.node === node);
@@ -151,6 +158,10 @@ export class Replicas {
       const isBetter = database.memory !== null && outranksCurrent(candidate, election);
       return exclusion && !isBetter ? { unit, node, ...exclusion } : [];
     });
+    const eligible = nodes.filter((node) => !outdated.some((one) => one.node === node));
+    const beaten = outdated.filter(({ cause }) => cause === "unknown");
+    const winners = eligible.filter((node) => beaten.some((one) => one.objection?.rival === node));
+    return { unit, eligible, outdated, winners };
   }
 
   /** Why the record excludes the node, whatever data it has. */

@@ -44,6 +44,7 @@ import type {
 } from "../../reconfiguration/mod.ts";
 import type { UnitSplitBrainRecord } from "../../settings/mod.ts";
 import type { ResourceStartReadinessStatus } from "../readiness/view.ts";
+import type { PgsqlDuty } from "../replicas/duties.ts";
 
 export type { ArbiterLeaseStatus } from "../../arbiter/mod.ts";
 
@@ -121,6 +122,8 @@ export interface ClusterStatusSnapshot {
   readonly outdatedReplicas?: readonly OutdatedReplica[];
   /** The standbys that are proven to have every commit that this node acknowledged as primary. */
   readonly verifiedReplicas?: readonly Pick<OutdatedReplica, "unit" | "node">[];
+  /** What the nodes must do for their PostgreSQL instances. Absent if nothing is due. */
+  readonly duties?: readonly PgsqlDuty[];
   /** The Redis clones in which this node has never been the primary or a current replica. */
   readonly unjoinedClones?: readonly UnitName[];
   readonly links: readonly LinkView[];
@@ -452,3 +455,10 @@ export interface ResourceStatusOnNode {
   /** Recent operations, oldest first. */
   readonly history: readonly FinishedOperationReport[];
 }
+
+/**
+ * True for the local node, and for a peer whose heartbeats are arriving. False for a peer that has
+ * never sent a heartbeat, even during the startup grace period (`initdead`).
+ */
+export const isNodeUp = ({ standing, because }: NodeView): boolean =>
+  standing !== "offline" && (because === "heard" || because === "self");

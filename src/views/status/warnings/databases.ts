@@ -5,11 +5,11 @@ import {
   type Condition,
   conditionOf,
   type DatabaseReport,
+  dataStatusName,
   isPgsql,
   type NodeName,
 } from "../../../model/mod.ts";
 import { allReportedResources, isNodeUp, type ReportedResource } from "../queries.ts";
-import { markOn } from "./former_primaries.ts";
 
 export interface DatabaseInstance extends ReportedResource {
   readonly facts: DatabaseReport;
@@ -99,7 +99,9 @@ function describeMissingData(
 ): string | null {
   const { resource, here, facts: { copy }, primary } = instance;
   // PostgreSQL's agent marks the nodes that need the data. Redis copies its primary by itself.
-  if (!copy || !primary?.copy || markOn(here.node, instance, snapshot) === undefined) return null;
+  const mark = snapshot.nodes.find(({ name }) => name === here.node)
+    ?.attributes.permanent[dataStatusName(resource.id)];
+  if (!copy || !primary?.copy || mark === undefined) return null;
   if (!["empty", "unrelated"].includes(compareCopies(copy, primary.copy))) return null;
   return `Database missing: the data directory of ${resource.id} on ${here.node} does not contain ` +
     `the primary's database. Mount its volume, or run there: hb rejoin ${resource.id} --base-backup`;

@@ -1,6 +1,5 @@
 /** A promotable database whose primary is n1. The test supplies the reports of its probes. */
 import type { DatabaseReport, NodeName } from "../../../../src/model/mod.ts";
-import { pgsqlDutiesOf } from "../../../../src/views/status/mod.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 export const REDIS = ['agent = "ocf:heartbeat:redis"', 'monitor = "1s"'];
@@ -37,7 +36,7 @@ export class Pair extends ServiceRig {
   }
 
   get duties(): readonly string[] {
-    return pgsqlDutiesOf(this.status().snapshot, this.config).map(({ kind }) => kind);
+    return automaticDuties(this, n1);
   }
 
   killPrimary(): readonly string[] {
@@ -52,3 +51,7 @@ export class Pair extends ServiceRig {
       node === n1 && action === "start" ? { kind: "exited", status: 1, output, notes: [] } : null;
   }
 }
+
+export const automaticDuties = (rig: ServiceRig, node: NodeName): readonly string[] =>
+  (rig.status(node).snapshot.duties ?? []).filter((one) => one.node === node && one.isAutomatic)
+    .map(({ kind }) => kind);

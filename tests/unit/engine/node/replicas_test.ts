@@ -3,9 +3,9 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { ResourceAgentOperation } from "../../../../src/engine/executor/mod.ts";
 import { nextRecord } from "../../../../src/engine/node/replicas/next_record.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { pgsqlDutiesOf } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { hb, isolateNode } from "../../cli/simulated_cluster.ts";
+import { automaticDuties } from "./database_pair.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
@@ -430,8 +430,8 @@ function mark(rig: ServiceRig, at: NodeName, node: NodeName, value: string): voi
 }
 
 Deno.test("a former primary is rewound automatically unless it committed alone in a partition", () => {
-  for (const ranAlone of [false, true]) {
-    const rig = cluster({ ...shapeOf(2, `auto_rejoin = true\n${FENCING}`), resource: SYNC });
+  for (const [ranAlone, isOn] of [[false, true], [true, true], [false, false]]) {
+    const rig = cluster({ ...shapeOf(2, `auto_rejoin = ${isOn}\n${FENCING}`), resource: SYNC });
     mark(rig, n1, n2, "STREAMING|SYNC");
     isolateNode(rig, n1);
     if (ranAlone) mark(rig, n1, n2, "DISCONNECT");
@@ -442,11 +442,8 @@ Deno.test("a former primary is rewound automatically unless it committed alone i
     failStarts(rig, n1, "ocf-exit-reason:You have to remove PGSQL.lock");
     rig.start(n1);
     rig.during(1500);
-    const duties = pgsqlDutiesOf(rig.status().snapshot, rig.config).map(({ kind }) => kind);
-    assertEquals(duties, ranAlone ? [] : ["rejoin"]);
+    assertEquals(automaticDuties(rig, n1), isOn && !ranAlone ? ["rejoin"] : []);
     assertMatch(rig.nagios(), ranAlone ? /has newer data: n1/ : /not rejoined/);
-    const unset = clusterConfig({ ...shapeOf(2, FENCING), resource: SYNC });
-    assertEquals(pgsqlDutiesOf(rig.status().snapshot, unset), []);
   }
 });
 

@@ -1,5 +1,9 @@
-/** Performs the duties of `auto_rejoin` (`views/status/pgsql_duties.ts`), outside the engine. */
-import type { AdminOrAgentRequest, ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+/** Performs this node's automatic duties (`engine/node/replicas/duties.ts`). */
+import type {
+  AdminOrAgentRequest,
+  ClusterStatusSnapshot,
+  PgsqlDuty,
+} from "../../../engine/node/mod.ts";
 import { describeProgramFailure, runProgram } from "../../../host/process/program.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
@@ -18,7 +22,6 @@ import {
   rejoinMutexOf,
   type ResourceId,
 } from "../../../model/mod.ts";
-import { pgsqlDutiesOf, type PgsqlDuty } from "../../../views/status/mod.ts";
 import { ownCommand } from "../../agent/tools.ts";
 
 const POLL: Millis = 1000;
@@ -31,19 +34,19 @@ const ENV = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin" };
 const DETACH =
   "select pg_terminate_backend(pid) from pg_stat_replication where application_name = lower(:'node')";
 
-export interface AutoRejoinHost {
+export interface DutyRunnerHost {
   readonly config: () => ClusterConfig;
   readonly snapshot: () => ClusterStatusSnapshot;
   readonly request: (request: AdminOrAgentRequest) => void;
   readonly log: (level: "info" | "warning", text: string) => void;
 }
 
-export class AutoRejoin {
+export class DutyRunner {
   readonly #task = new PeriodicTask(() => this.#poll(), "auto_rejoin");
   readonly #backoffs = new Map<string, { readonly delay: Millis; readonly until: Instant }>();
   readonly #shown = new Set<ResourceId>();
 
-  constructor(private readonly socket: string, private readonly daemon: AutoRejoinHost) {}
+  constructor(private readonly socket: string, private readonly daemon: DutyRunnerHost) {}
 
   /** Call this at the start, and after each change of the configuration. */
   configure(): void {
@@ -58,14 +61,15 @@ export class AutoRejoin {
     const config = this.daemon.config();
     const isOn = config.clones.some(({ meta }) => meta.promotable) &&
       config.resources.some(({ agent }) => isPgsql(agent));
-    const duties = isOn ? pgsqlDutiesOf(this.daemon.snapshot(), config) : [];
+    const { node, duties: all = [] } = isOn ? this.daemon.snapshot() : {};
+    const duties = all.filter((duty) => duty.node === node && duty.isAutomatic);
     for (const id of this.#shown) {
-      if (!duties.some(({ resource }) => resource.id === id)) this.#show(id, null);
+      if (!duties.some(({ resource }) => resource === id)) this.#show(id, null);
     }
     // The next duty needs a new snapshot.
     for (const duty of duties) {
       const isDue = (this.#backoffs.get(keyOf(duty))?.until ?? 0) <= bootNow();
-      if (!isDue || await this.#isRejoining(duty.resource.id)) continue;
+      if (!isDue || await this.#isRejoining(duty.resource)) continue;
       await this.#perform(duty);
       break;
     }
@@ -82,7 +86,7 @@ export class AutoRejoin {
   }
 
   async #perform(duty: PgsqlDuty): Promise<void> {
-    const { kind, resource: { id } } = duty;
+    const { kind, resource: id } = duty;
     const [what, [program = "", ...args]] = this.#commandFor(duty);
     this.daemon.log("info", `Automatic ${kind} started: ${id}: ${what}`);
     if (kind === "rejoin") this.#show(id, REJOIN_RUNNING);
@@ -115,7 +119,8 @@ export class AutoRejoin {
   }
 
   #commandFor(duty: PgsqlDuty): readonly [what: string, command: readonly string[]] {
-    const { id, params } = duty.resource;
+    const id = duty.resource;
+    const params = this.daemon.config().resources.find((one) => one.id === id)?.params ?? {};
     const { owner, psql, host, port } = pgsqlServerOf(params);
     const asOwner = (...words: string[]): readonly string[] => [
       "/usr/bin/env",
@@ -160,6 +165,6 @@ const UNLOCK = '[ ! -s "$1" ] || { cat "$1"; exit 1; }; rm -f "$1"';
 
 const TEST_MUTEX = '[ ! -e "$0" ] || flock -n "$0" true';
 
-const keyOf = ({ kind, resource }: PgsqlDuty): string => `${kind} ${resource.id}`;
+const keyOf = ({ kind, resource }: PgsqlDuty): string => `${kind} ${resource}`;
 
 const oneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, "; ");

@@ -1,5 +1,5 @@
 /** Recognizes a former PostgreSQL primary that its agent refuses to start. */
-import type { ResourceStatusOnNode } from "../../engine/node/mod.ts";
+import type { ResourceStatusOnNode } from "../snapshot/snapshot.ts";
 
 export const LOCK_FILE = "PGSQL.lock";
 
