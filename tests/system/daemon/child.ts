@@ -10,6 +10,7 @@ import {
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { LinkManager } from "../../../src/daemon/link/links.ts";
 import { PingNodeMonitor } from "../../../src/daemon/ping/pings.ts";
+import { missingVipRestorer } from "../../../src/daemon/vip/vip.ts";
 import {
   type AgentAction,
   asNodeName,
@@ -41,6 +42,8 @@ export type ChildCommand =
   }
   | { readonly kind: "links"; readonly links: readonly LinkConfig[]; readonly self: NodeName }
   | { readonly kind: "send"; readonly text: string; readonly to: NodeName | null }
+  /** Permits periodic gratuitous ARP, as the engine does while it holds the lease. */
+  | { readonly kind: "lease" }
   | { readonly kind: "counters" }
   | { readonly kind: "pings"; readonly pings: readonly PingConfig[] };
 
@@ -160,6 +163,9 @@ async function execute(
       return links.configure(command.links, command.self);
     case "send":
       return links.send(new TextEncoder().encode(command.text), command.to, undefined);
+    case "lease":
+      Object.assign(missingVipRestorer, { supervisor: { mayClaim: () => true } });
+      return null;
     case "counters":
       return links.counters();
     case "pings":

@@ -211,6 +211,7 @@ namespaceTest(
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using one = new NamespaceChild(spaces, "host1");
     const params = { address: "10.9.0.100", interface: "eth0", garp_refresh: "1s" };
+    await one.ask({ kind: "lease" });
     await ask(one, "start", params);
     await spaces.sh([`ip netns exec host3 timeout 5 python3 -c '${PROXY_ARP}' || [ $? = 124 ]`]);
     assertEquals((await ask(one, "monitor", params)).notes, []);

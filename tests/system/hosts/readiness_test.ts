@@ -71,6 +71,7 @@ hostScenario(
       assertMatch(output, pattern, `${settings}: ${output}`);
       return output;
     };
+    await n2.shell("mkdir -p /etc/systemd/system/nginx.service.d");
     await expectWith("User=absent", /n2 would fail to start nginx: the user absent/);
     await expectWith("SupplementaryGroups=absent", /the group absent/);
     await expectWith("WorkingDirectory=/srv/absent", /the working directory \/srv\/absent/);

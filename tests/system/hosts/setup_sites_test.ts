@@ -92,7 +92,8 @@ async function clusterSite(pair: Pair, site: Site): Promise<void> {
   await serve(pair, site);
   const { code, output } = await pair.setup(options);
   assertEquals(code, 0, output);
-  for (const part of site.plan) assertStringIncludes(output, part);
+  const file = await pair.nodes[0].shell("cat /etc/hb/cluster.toml");
+  for (const part of site.plan) assertStringIncludes(file, part);
   assertEquals(output.includes("weak health check"), site.isWeak ?? false, output);
   await pair.awaitStatuses("the status is OK", (all) => all.every(({ code }) => code === 0));
   await expectExit(pair.setup(options), 0, /No changes are needed/);

@@ -181,12 +181,16 @@ bareHostScenario(
     await expectExit(
       hb(n1, `setup n1 n2 ${WEB} --insecure --yes`),
       0,
-      /preflight = \["nginx", "-t"\]/,
-      /compare = \["\/etc\/nginx", "\/etc\/site\.crt", "\/etc\/site\.key"\]/,
       /correct files, run: hb deploy nginx --force\s*$/,
       /files differ between the nodes: \/etc\/site\.crt, \/etc\/site\.key\. /,
       /nginx listens on 443\/tcp, 8443\/tcp, 9443\/tcp\n/,
       /9443\/tcp, which firewalld blocks on n1, n2/,
+    );
+    await expectExit(
+      n1.hb("config"),
+      0,
+      /preflight = \["nginx", "-t"\]/,
+      /compare = \["\/etc\/nginx", "\/etc\/site\.crt", "\/etc\/site\.key"\]/,
     );
     await until("a node serves", EVENTUAL_TIMEOUT_MS, async () => /^n\d$/.test(await page(8443)));
     const [active, standby] = await page(443) === "n1" ? [n1, n2] : [n2, n1];

@@ -95,7 +95,7 @@ export const SITES: Readonly<Record<string, Site>> = {
       `listen 443 ssl; ssl_verify_client on; ssl_client_certificate ${PEM}; ${CERTIFICATE} ${FORWARD}`,
     ),
     request: `--cert wiki.pem ${HTTPS}`,
-    plan: [HTTPS_CHECK, "404, 400]"],
+    plan: [HTTPS_CHECK, "400]"],
     opened: "443/tcp",
     isWeak: true,
   },
