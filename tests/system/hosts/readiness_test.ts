@@ -72,7 +72,7 @@ hostScenario(
       return output;
     };
     await n2.shell("mkdir -p /etc/systemd/system/nginx.service.d");
-    await expectWith("User=absent", /n2 would fail to start nginx: the user absent/);
+    await expectWith("User=absent", /n2 would fail to start web-service: the user absent/);
     await expectWith("SupplementaryGroups=absent", /the group absent/);
     await expectWith("WorkingDirectory=/srv/absent", /the working directory \/srv\/absent/);
     await expectWith("EnvironmentFile=/etc/absent", /the environment file \/etc\/absent/);
@@ -86,7 +86,7 @@ hostScenario(
       ]
     ) await expectWith(harmless, /^CLUSTER OK/);
 
-    await n1.shell(`hb set resource.nginx.preflight '["nginx", "-t"]'`);
+    await n1.shell(`hb set resource.web-service.preflight '["nginx", "-t"]'`);
     await n2.shell("cd /etc/nginx; cp nginx.conf new.conf; echo mistyped >>nginx.conf");
     const moved = "ExecStartPre=\nExecStart=\nExecStart=/usr/sbin/nginx -c /etc/nginx/new.conf";
     const warning = await expectWith(moved, /tests other files than its unit starts/);

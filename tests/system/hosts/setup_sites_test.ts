@@ -101,7 +101,7 @@ async function clusterSite(pair: Pair, site: Site): Promise<void> {
     assertEquals(ports.match(/\d+\/tcp/g)?.join(" ") ?? "", site.opened);
   }
   const { standby } = pair;
-  await standby.shell(/hb move \S+/.exec(output)![0]);
+  await standby.shell(`hb move ${/hb drill (\S+)/.exec(output)![1]}`);
   const page = await pair.client.run(
     `curl -qksS --noproxy '*' --connect-to ::${SERVICE_ADDRESS}: ${site.request}`,
   );

@@ -37,7 +37,7 @@ export async function setUp(pair: Pair): Promise<void> {
   console.log(output);
   assertEquals(code, 0);
   assert(await pair.client.isServed(), "hb setup has succeeded, but the client is not served");
-  pair.group = /hb move (\S+)/.exec(output)?.[1] ?? "";
+  pair.group = /hb drill (\S+)/.exec(output)?.[1] ?? "";
   await pair.awaitHealthy();
   // After a failed attempt, the health check has already decided where the virtual IP is.
   const { active } = pair;
