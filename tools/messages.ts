@@ -256,6 +256,11 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "Mount the data volume, or take a " +
     "[base backup](../operate/postgresql.md#rejoin-a-former-primary).",
   ],
+  database_agent_failing: [
+    ["Database agent failing"],
+    "The [server answers](../operate/replicas.md#if-the-agent-fails), so hb keeps it running. " +
+    "The message has the cause.",
+  ],
   database_full: [["Database full"]],
   database_limit_lowered: [
     ["Database cannot restart"],

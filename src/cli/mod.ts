@@ -30,6 +30,7 @@
  * delay the daemon's first heartbeat.
  */
 import { findClosestSpelling, ok } from "../base/mod.ts";
+import { PGSQL_LOGIN_OPTION } from "../model/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { printInternalError } from "./bug.ts";
 import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
@@ -206,6 +207,10 @@ async function withCalledName(
 
 /** Parses the arguments, runs the named hb command and returns its exit status. */
 async function runCommand(args: readonly string[], io: CliIo): Promise<number> {
+  if (args[0] === PGSQL_LOGIN_OPTION) {
+    io.print(await (await import("../daemon/mod.ts")).runPgsqlLoginLazily(args.slice(1)));
+    return ExitCode.done;
+  }
   const [name, ...rest] = joinSubcommand(spellOutName(args));
   if (name === undefined) {
     io.printError(await overview());

@@ -56,6 +56,7 @@ export {
   runAgentOperationLazily,
   runFenceOperationLazily,
   runLocalHealthCheckLazily,
+  runPgsqlLoginLazily,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";
 export { runDaemon } from "./core/run_daemon.ts";
@@ -68,8 +69,10 @@ export {
 } from "./checks/readiness/drbd_handlers.ts";
 export {
   preflightShellCode,
+  TRUST_FUNCTIONS,
   trustShellCode,
   unassignedAddresses,
   wasPreflightRefused,
 } from "./checks/probe/preflight_unit.ts";
 export { readStartCommand } from "./checks/readiness/start_command.ts";
+export { adviseOnPerl } from "./agent/tools.ts";

@@ -5,6 +5,7 @@ import type * as fences from "./fence/run_fence.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as files from "./checks/observe/files.ts";
 import type * as checks from "./checks/probe/local_check.ts";
+import type * as login from "./databases/pgsql/pgsql_login.ts";
 import type * as units from "./checks/strays/units.ts";
 
 export const runAgentOperationLazily: typeof agents.runAgentOperation = async (...args) =>
@@ -33,3 +34,6 @@ export const findActiveOrEnabledUnitsLazily: typeof units.findActiveOrEnabledSys
 
 export const runLocalHealthCheckLazily: typeof checks.runLocalHealthCheck = async (...args) =>
   await (await import("./checks/probe/local_check.ts")).runLocalHealthCheck(...args);
+
+export const runPgsqlLoginLazily: typeof login.runPgsqlLogin = async (...args) =>
+  await (await import("./databases/pgsql/pgsql_login.ts")).runPgsqlLogin(...args);

@@ -107,8 +107,9 @@ export const CONDITIONS = {
   replication_unverified: warning("partition", "Correct the cause in the message"),
   replication_unprotected: warning("partition", "Correct the setting in the message"),
   database_missing: warning("partition", "Mount the volume, or take a base backup"),
+  database_agent_failing: warning("partition", "Correct the cause in the message"),
   database_full: warning("partition", "Close idle connections, or raise the limit"),
-  database_limit_lowered: warning("partition", "Restart the servers by hand, in maintenance"),
+  database_limit_lowered: warning("partition", "Finish the change with: hb restart CLONE"),
   wal_unarchived: warning("partition", "Archive the kept files, and delete their directory"),
   former_primary_newer: warning("partition", "Copy the node's data directory to a safe place"),
   former_primary_locked: warning(

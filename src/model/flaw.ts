@@ -11,7 +11,7 @@ export interface Flaw {
   readonly node: NodeName;
   /** For ping flaws: how many more ping nodes the best node reaches. */
   readonly missing?: number;
-  /** The closed port, or the last result of a check. */
+  /** The closed port, the last result of a check, or what hinders a promotion. */
   readonly detail?: string;
   /** A node without this flaw. */
   readonly better?: NodeName;
@@ -64,7 +64,7 @@ const OLD_FILES: Texts = {
 };
 
 const TABLE = {
-  // These three rank no node; see `engine/scheduler/planner/rules/takeover.ts`.
+  // These four rank no node; see `engine/scheduler/planner/rules/takeover.ts`.
   starting: {
     warns: true,
     text: (id, node, { detail }) =>
@@ -72,6 +72,12 @@ const TABLE = {
         detail === undefined ? "" : ` (health check: ${detail})`
       }`,
     remedy: (_, node) => `wait, or fix the cause on ${node}`,
+  },
+  hindered: {
+    warns: true,
+    refuses: true,
+    text: (id, node, { detail }) => `a promotion of ${id} on ${node} would fail, because ${detail}`,
+    remedy: fixCause,
   },
   failedOut: { warns: true, isFatal: true, ...FAILURE },
   checkWorse: {

@@ -56,3 +56,16 @@ export const REJOIN_RUNNING = "running";
 
 /** `hb rejoin` holds an flock on this file, which distinguishes its ban from an abandoned one. */
 export const rejoinMutexOf = (socket: string, id: ResourceId): string => `${socket}.rejoin-${id}`;
+
+/** The transient node attribute by which `hb restart` asks a node to restart its server in place. */
+export const restartAttributeName = (id: ResourceId): string => `restart-${id}`;
+
+/** That attribute's values before and during the restart. Any other is the reason for a failure. */
+export const RESTART = { due: "due", running: "running" } as const;
+
+/** The first argument with which the daemon runs its own executable, to attempt a login. */
+export const PGSQL_LOGIN_OPTION = "--internal-pgsql-login";
+
+export const describeLoweredLimits = (names: readonly string[]): string =>
+  `PostgreSQL's files lower ${names.join(", ")}, and the agent starts every server as a standby, ` +
+  'which refuses that. See "Change a parameter" in docs/operate/postgresql.md';

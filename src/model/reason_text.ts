@@ -1,6 +1,6 @@
 /** Formats a reason as a clause that can follow "because" or a colon. */
 import { describeFlaw } from "./flaw.ts";
-import { describeBan, formatClearBanCommand } from "./state/ban.ts";
+import { describeBan, describeEndOfBan } from "./state/ban.ts";
 import type { ClusterDecisionReason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
 import { describeOutdatedReplica, outdatedReplicaRemedy } from "./state/outdated_replica.ts";
@@ -87,7 +87,7 @@ const FORMATTERS: {
     `over. Run hb status on ${node} for the cause`,
   noQuorum: ({ policy }) => `this partition has no quorum (no_quorum = ${policy})`,
   bestToPromote: ({ of }) => `it is the best promotion candidate of ${of}`,
-  runtimeBan: ({ ban }) => `${describeBan(ban.resource, ban)} (${formatClearBanCommand(ban)})`,
+  runtimeBan: ({ ban }) => `${describeBan(ban.resource, ban)} (${describeEndOfBan(ban)})`,
   otherPromoted: ({ of }) => `another instance of ${of} will be promoted`,
   notice: ({ when, operation, of }) => `${when}-${operation} of ${of}`,
   reload: ({ resource }) => `reloadable parameters of ${resource} have changed`,

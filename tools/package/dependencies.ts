@@ -28,5 +28,6 @@ export const RECOMMENDED: readonly Dependency[] = [
   ["curl", "curl"], // hb setup's trial of an HTTPS check
   ["openssh-clients", "openssh-client"], // commands that act on other nodes
   ["openssl", "openssl"], // the expiry warning, and libssl for insecure checks
+  ["perl-interpreter", null], // the fast tools of OCF agents
   ["logrotate", "logrotate"], // /etc/logrotate.d/hb
 ];

@@ -36,7 +36,7 @@ import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.t
 import { CONTROL_SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
-import { NODE_NAME_FILE } from "../../daemon/mod.ts";
+import { adviseOnPerl, NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
 import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
 import type { CliIo } from "../io.ts";
@@ -127,7 +127,11 @@ export const checkCommand: Command = {
       if (errors.length === 0) io.print(riskLines(promises));
       conditionAlertAdvice(parsed.config).forEach((line) => io.print(line));
       mailServerAdvice(parsed.config).forEach((line) => io.print(line));
-      if (node !== null) (await journalAdvice(parsed.config, io)).forEach((line) => io.print(line));
+      if (node !== null) {
+        const host = io.hostFacts(parsed.config.keysFile);
+        const perl = adviseOnPerl(parsed.config, (path) => host.fileExists(path));
+        [...await journalAdvice(parsed.config, io), ...perl].forEach((line) => io.print(line));
+      }
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, io);
         io.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);

@@ -2,12 +2,15 @@
 import {
   describeOutdatedReplica,
   findOutdatedReplica,
+  type Millis,
   spellNodeName,
   type UnitName,
 } from "../../model/mod.ts";
 import { promotedNodesOf, type StatusDocument } from "../../views/status/mod.ts";
-import type { Command } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
+import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
+import type { CliIo } from "../io.ts";
 import { resolveResourceOperand } from "../target.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
@@ -15,6 +18,8 @@ import {
   FAILED_BECAUSE_RESOURCE_REMOVED,
   statusDependentCommand,
 } from "./await_effect.ts";
+
+const JOIN_WITHIN: Millis = 15_000;
 
 export const acceptDataLossCommand: Command = {
   name: "accept-data-loss",
@@ -32,7 +37,8 @@ export const acceptDataLossCommand: Command = {
     { name: "yes", help: "State that you accept the loss of acknowledged writes" },
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: statusDependentCommand(({ operands: [name = "", typed = ""], flags }, before, io) => {
+  run: statusDependentCommand(async (given, before, io) => {
+    const { operands: [name = "", typed = ""], flags } = given;
     const node = spellNodeName(typed, before.snapshot.nodes);
     const unit = resolveResourceOperand(name, before)?.unit.name ?? name as UnitName;
     const what = `promote ${unit} on ${node}`;
@@ -49,6 +55,7 @@ export const acceptDataLossCommand: Command = {
       );
       return ExitCode.usage;
     }
+    await awaitJoin(node, before, given, io);
     return {
       what,
       path: "/control/accept-data-loss",
@@ -58,6 +65,22 @@ export const acceptDataLossCommand: Command = {
     };
   }),
 };
+
+/** After a boot, `hb fence confirm` names this command a few seconds before the node is online. */
+async function awaitJoin(
+  node: string,
+  { snapshot }: StatusDocument,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<void> {
+  const end = io.now() + JOIN_WITHIN;
+  while (snapshot.nodes.some(({ name, standing }) => name === node && standing === "pending")) {
+    await io.pause(500);
+    const status = await fetchDaemonStatus(given, io);
+    if (!status.ok || io.now() >= end) return;
+    ({ snapshot } = status.value);
+  }
+}
 
 function progressOf(name: UnitName, { snapshot }: StatusDocument): ControlRequestProgress {
   const unit = snapshot.units.find((one) => one.name === name);

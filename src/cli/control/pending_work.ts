@@ -2,7 +2,7 @@
  * Finds the cluster's running and planned work, so that a waiting command can give up once the
  * cluster is idle.
  */
-import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
+import { type ClusterState, isPgsql, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import {
   computePlan,
   initialScheduleInput,
@@ -16,6 +16,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { describeOperationsInProgress } from "../target.ts";
+import { restartRequestsIn } from "./database_restart.ts";
 
 /**
  * The cluster's status (`document`) and the planner's input (`state`), taken at the same moment.
@@ -42,6 +43,7 @@ export function describeFirstPendingOperation(
   const resources = units.flatMap((unit) => unit.resources).filter(({ id }) => matters(id));
   const [operation] = describeOperationsInProgress(resources, document);
   if (operation !== undefined) return operation;
+  if (restartRequestsIn({ resources }, document).length > 0) return "a restart";
   // A node that is not online stops its service after the drain.
   const drain = drainsOf(document.snapshot).find(({ node, resource }) =>
     matters(resource) && nodes.some(({ name, standing }) => name === node && standing !== "online")
@@ -111,8 +113,8 @@ const isMembershipChanging = ({ document: { snapshot } }: StatusAndPlannerInput)
 
 /**
  * Returns the extra time to wait for a promotion, or 0 if no running promotable clone lacks a
- * promoted instance. The extra time is two monitor intervals, because the clone's agent may still
- * set a promotion score.
+ * promoted instance. The clone's agent may still set a promotion score within two monitors, and
+ * PostgreSQL's needs those of its election as well.
  */
 function promotionDelay(
   { document: { snapshot }, state }: StatusAndPlannerInput,
@@ -126,8 +128,9 @@ function promotionDelay(
   const ids = new Set(
     unpromoted.flatMap(({ resources }) => resources.map(({ id }) => stripInstanceSuffix(id))),
   );
-  const monitors = state?.config.resources.flatMap(({ id, monitors }) =>
-    ids.has(id) ? monitors : []
-  );
-  return 2 * Math.max(0, ...(monitors ?? []).map(({ interval }) => interval));
+  const delays = state?.config.resources.flatMap(({ id, agent, params, monitors }) => {
+    const election = isPgsql(agent) ? Number(params["xlog_check_count"]) || 3 : 0;
+    return ids.has(id) ? monitors.map(({ interval }) => (2 + election) * interval) : [];
+  });
+  return Math.max(0, ...delays ?? []);
 }

@@ -9,7 +9,7 @@ import {
 } from "../../views/status/mod.ts";
 import { describeFirstHealthCheckInState } from "./check_outcome.ts";
 import { progressIfDraining } from "./drain_progress.ts";
-import { findRestartObstacle } from "./restart_obstacle.ts";
+import { awaitSamples, progressInPlace, restartRequestsIn } from "./database_restart.ts";
 import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
@@ -87,7 +87,9 @@ export const restartCommand: Command = {
   details: "hb stops dependent resources first and starts them again afterwards.\n\n" +
     "The instances of a stateless service restart in turn, the active one last. Its virtual IP\n" +
     "moves away with a drain, and returns. If an instance does not recover, the others keep running.\n" +
-    "The timeout does not include the drain, and starts again after it.",
+    "The timeout does not include the drain, and starts again after it.\n\n" +
+    "The servers of an ocf:heartbeat:pgsql clone restart in turn and keep their roles, unless one\n" +
+    "of them does not answer, or a resource other than a virtual IP depends on the clone.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand(async (given, before, io) => {
@@ -101,12 +103,8 @@ export const restartCommand: Command = {
       const text = `Cannot restart ${name}: it is not running${why}`;
       return { what: `restart ${name}`, code: ExitCode.couldNot, text };
     }
-    const obstacle = target && await findRestartObstacle(target, before, given, io);
-    if (obstacle) {
-      const text = `Cannot restart ${name}: ${obstacle}`;
-      return { what: `restart ${name}`, code: ExitCode.couldNot, text };
-    }
-    let isRolling = false;
+    if (target !== null) await awaitSamples(target, before, io);
+    let [isRolling, isInPlace] = [false, false];
     return {
       ...buildResourceControlRequest(name, "restart"),
       asked: `restart requested for ${name}`,
@@ -114,6 +112,11 @@ export const restartCommand: Command = {
       needsChecks: true,
       outlastsDrain: true,
       judge: (document) => {
+        const now = resolveResourceOperand(name, document);
+        isInPlace ||= now !== null && restartRequestsIn(now, document).length > 0;
+        if (now !== null && isInPlace) {
+          return progressInPlace(now, before, document) ?? restarted(now, document);
+        }
         isRolling ||= turnOf(name, document) !== undefined;
         return judgeRestart(name, before, document, isRolling);
       },
@@ -215,14 +218,14 @@ function judgeRestart(
     if (hadPrimary && promotedNodesOf(target, document.snapshot).length === 0) {
       return { kind: "waiting", what: target.unit.blocked ?? "no instance is promoted yet" };
     }
-    return {
-      kind: "done",
-      text: `${name} has restarted`,
-      more: [describeRunning(target, document)],
-    };
+    return restarted(target, document);
   }
   return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
 }
+
+const restarted = (target: ResourceOperand, document: StatusDocument): ControlRequestProgress => (
+  { kind: "done", text: `${target.name} has restarted`, more: [describeRunning(target, document)] }
+);
 
 /** The instances that a rolling restart did not reach, if it reached any. */
 function sparedInstances(

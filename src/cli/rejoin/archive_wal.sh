@@ -10,7 +10,7 @@ for marker in pg_wal/archive_status/*.ready; do
   name=$(basename "$marker" .ready)
   [ -f "pg_wal/$name" ] || continue
   command=$(printf %s "$template" | sed "s|%%|\n|g; s|%p|pg_wal/$name|g; s|%f|$name|g; s|\n|%|g")
-  if [ -n "$command" ] && timeout 300 sh -c "$command" >&2; then
+  if [ -n "$command" ] && timeout 60 sh -c "$command" >&2; then
     mv "$marker" "${marker%.ready}.done"
     continue
   fi

@@ -3,11 +3,13 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView, ResourceStatusOnNode } from "../../engine/node/mod.ts";
 import {
   dataStatusName,
+  describeOutdatedReplica,
   findOutdatedReplica,
   includesCopy,
   isPgsql,
   type NodeName,
   type ResourceConfig,
+  standbyRemedy,
   type UnitName,
   UNKNOWN_COPY,
 } from "../../model/mod.ts";
@@ -26,6 +28,8 @@ export interface LocalReplica {
   readonly primary: NodeName;
   /** True if it streams from the primary, and the clone has the synchronous standby it needs. */
   readonly replicates: boolean;
+  /** The setting of the running standby with which a promotion would lose commits, or null. */
+  readonly whyUnfit: string | null;
   /** Why it may have acknowledged commits that the primary lacks, or null. */
   readonly whyNewer: string | null;
   /** True if the primary's server has kept running since it was this node's synchronous standby. */
@@ -70,10 +74,11 @@ export function findLocalReplica(
   const clone = target.unit.name;
   const isSync = resource.params["rep_mode"] === "sync";
   const statusOf = (one: NodeView): string => one.attributes.transient[`${view.id}-status`] ?? "";
-  const replicates = here.state === "started" &&
+  const outdated = findOutdatedReplica(snapshot, clone, node);
+  const replicates = here.state === "started" && !outdated?.objection?.isBesidePrimary &&
     /^HS:(sync|async|potential)$/.test(statusOf(local)) &&
     (!isSync || snapshot.nodes.some((one) => statusOf(one) === "HS:sync"));
-  const whyNewer = findOutdatedReplica(snapshot, clone, node)?.cause === "diverged"
+  const whyNewer = outdated?.cause === "diverged"
     ? "an outdated replica was promoted"
     : local.attributes.permanent[dataStatusName(view.id)] === "LATEST"
     ? `its ${view.id}-data-status is LATEST`
@@ -93,6 +98,9 @@ export function findLocalReplica(
     here,
     primary: primary.node,
     replicates,
+    whyUnfit: outdated?.objection?.setting === undefined
+      ? null
+      : `${describeOutdatedReplica(outdated)}; ${standbyRemedy(outdated)}`,
     whyNewer,
     isVerified,
     isIncluded,

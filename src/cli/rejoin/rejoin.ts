@@ -95,10 +95,10 @@ class Rejoin {
   async run(): Problem {
     const found = await this.#find();
     if (!found.ok) return found.problem;
-    const { here: { node }, primary, replicates, resource } = found.value;
+    const { here: { node }, primary, replicates, resource, whyUnfit } = found.value;
     if (replicates) {
       this.io.print(`${this.name} on ${node} already replicates from ${primary}`);
-      return null;
+      return whyUnfit;
     }
     const shell = await this.io.openRootShell(null);
     if (!shell.ok) return shell.problem;
@@ -177,7 +177,7 @@ class Rejoin {
     this.io.print(
       `${this.name} on ${found.value.here.node} replicates from ${found.value.primary}`,
     );
-    return null;
+    return found.value.whyUnfit;
   }
 
   async #await(

@@ -15,7 +15,9 @@ import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
 import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
+import { SU_WRAPPER } from "./su_wrapper.ts";
 import { SYSTEMCTL_WRAPPER } from "./systemctl_wrapper.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { hasSystemd } from "../../host/facts/host.ts";
@@ -40,6 +42,17 @@ const SYSTEM_PROGRAMS: readonly string[] = [
 const X_OK = 1;
 
 const PERL = "/usr/bin/perl";
+
+/** The agents of promotable clones call the tools in every monitor. */
+export const adviseOnPerl = (
+  { clones }: ClusterConfig,
+  exists: (path: string) => boolean = (path) => statOrNull(path) !== null,
+): readonly string[] =>
+  !clones.some(({ meta }) => meta.promotable) || exists(PERL) ? [] : [
+    "Perl is missing, so each call of an agent to crm_attribute needs about ten times as much " +
+    "processor time, and a monitor may time out under load. Run: dnf install perl-interpreter, " +
+    "and restart hb",
+  ];
 
 /** The directories and the control socket that agents need. */
 export interface AgentRuntimePaths {
@@ -72,6 +85,8 @@ export function installPacemakerToolsForAgents(
   if (wrapper.ok && hasSystemd()) {
     link(wrapper.value, `${directory}/systemctl`);
   }
+  const su = installClient(SU_WRAPPER, [directory, fallback]);
+  if (su.ok) link(su.value, `${directory}/su`);
   return client.ok ? [] : [
     `Cannot install the tool client for resource agents: ${client.problem}. Agents run ${target} ` +
     "for each call instead, which is slower, and systemd may stop their units before hb. Make one of these directories writable and " +

@@ -78,7 +78,7 @@ import {
 import { feedSystemdWatchdog, notifySystemd } from "../log/systemd.ts";
 import { createHostPowerControl, selfFenceHost } from "../fence/panic.ts";
 import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
-import { verifyCrmAttributeIsRunnable } from "../agent/tools.ts";
+import { adviseOnPerl, verifyCrmAttributeIsRunnable } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceOperationRunner } from "../fence/run_fence.ts";
 import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";
@@ -278,6 +278,7 @@ export class Daemon {
       snapshot: () => this.#driver.snapshot(),
       request: (request) => this.#driver.post({ kind: "request", id: 0, request, wall: wallNow() }),
       log: (level, text) => this.#logger[level](text),
+      pgsql: (id) => this.#databases.pgsql(id),
     });
     this.#databases = new Databases(self, {
       config: () => this.#config,
@@ -465,6 +466,7 @@ export class Daemon {
 
   async #testTools(): Promise<void> {
     if (!this.#config.resources.some(({ agent }) => agent.class === "ocf")) return;
+    for (const advice of adviseOnPerl(this.#config)) this.#logger.warning(advice);
     const problem = await verifyCrmAttributeIsRunnable(this.paths.tools);
     if (problem !== null) this.#logger.warning(problem);
   }

@@ -1,15 +1,12 @@
 /** Watches this node's replicated databases, and guards the operations of their agents. */
-import {
-  OCF,
-  type RawAgentRunResult,
-  type ResourceAgentOperation,
-} from "../../engine/executor/mod.ts";
+import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {
   type ClusterConfig,
   databaseOf,
   type DatabaseReports,
   isPgsql,
+  isRedis,
   isUniqueClone,
   isWitness,
   type NodeName,
@@ -21,8 +18,11 @@ import { type DatabaseInstance, databaseInstancesOf } from "../../views/status/m
 import type { RunAgent } from "../agent/run_agent.ts";
 import type { LocalDatabase, LocalHost } from "./local_database.ts";
 import { LocalPgsql } from "./pgsql/local_pgsql.ts";
+import { PgsqlServer } from "./pgsql/pgsql_server.ts";
 import { runPgsql } from "./pgsql/run_pgsql.ts";
 import { LocalRedis } from "./redis/local_redis.ts";
+import { RedisServer } from "./redis/redis_server.ts";
+import { SecondOpinion } from "./second_opinion.ts";
 
 export interface DatabasesHost {
   readonly config: () => ClusterConfig;
@@ -34,6 +34,7 @@ export interface DatabasesHost {
 export class Databases {
   #resources: readonly ResourceConfig[] = [];
   readonly #databases = new Map<ResourceId, LocalDatabase>();
+  readonly #opinion = new SecondOpinion((text) => this.daemon.warn(text));
 
   constructor(private readonly self: NodeName, private readonly daemon: DatabasesHost) {}
 
@@ -61,23 +62,27 @@ export class Databases {
 
   /** Wraps an operation of any agent. */
   async around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
-    const { action, resource: { id, agent } } = operation;
+    const { id, agent, params } = operation.resource;
+    if (!isPgsql(agent) && !isRedis(agent)) return await run();
     const database = this.#databases.get(id);
-    if (database === undefined) {
-      const host = { warn: this.daemon.warn, delaysFailover: (): boolean => false };
-      return await (isPgsql(agent) ? runPgsql(operation, run, host) : run());
-    }
     // The engine's step, which has ordered the operation, must end before a snapshot or a report.
     await Promise.resolve();
-    const outcome = await database.around(operation, run);
-    if (action !== "monitor" || outcome.kind !== "exited" || outcome.status !== OCF.error) {
-      return outcome;
-    }
-    // A server that says "too many clients" is alive, and serves the clients that it has.
-    const here = await database.isFull(outcome.output) ? this.#instanceOf(id)?.here : undefined;
-    return here?.state === "started"
-      ? { ...outcome, status: here.promoted ? OCF.promoted : OCF.success }
-      : outcome;
+    const host = { warn: this.daemon.warn, delaysFailover: (): boolean => false };
+    const outcome = await (database?.around(operation, run) ??
+      (isPgsql(agent) ? runPgsql(operation, run, host) : run()));
+    // The instances of a unique clone have further IDs, and may share one server.
+    if (!this.daemon.config().resources.some((one) => one.id === id)) return outcome;
+    return await this.#opinion.review(operation, outcome, {
+      server: isPgsql(agent) ? new PgsqlServer(params) : new RedisServer(params),
+      isReplicated: database !== undefined,
+      isResponsive: database?.watch.facts.isPrimary !== undefined,
+    });
+  }
+
+  /** Undefined unless the resource is a replicated PostgreSQL. */
+  pgsql(id: ResourceId): LocalPgsql | undefined {
+    const database = this.#databases.get(id);
+    return database instanceof LocalPgsql ? database : undefined;
   }
 
   #hostOf(id: ResourceId): LocalHost {
@@ -86,6 +91,7 @@ export class Databases {
       params: () => this.#resourceOf(id)?.params ?? {},
       instance: () => this.#instanceOf(id),
       primary: () => this.#instanceOf(id)?.primary,
+      isAgentFailing: () => this.#opinion.isOverruled(id),
       onChange: () => this.#report(),
     };
   }

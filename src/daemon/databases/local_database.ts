@@ -9,13 +9,12 @@ import type { DatabaseWatch, WatchHost } from "./database_watch.ts";
 export interface LocalDatabase {
   readonly watch: DatabaseWatch;
   around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult>;
-  /** True if the monitor with this output failed only for lack of a connection slot. */
-  isFull(output: string): Promise<boolean>;
 }
 
 export interface LocalHost extends WatchHost {
   readonly config: () => ClusterConfig;
   readonly snapshot: () => ClusterStatusSnapshot;
   readonly instance: () => DatabaseInstance | undefined;
+  readonly isAgentFailing: () => boolean;
   readonly warn: (text: string) => void;
 }

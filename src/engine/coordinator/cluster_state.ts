@@ -30,6 +30,7 @@ export interface ClusterStateInputs {
   readonly quorum: boolean;
   readonly hadQuorum: boolean;
   readonly outdatedReplicas?: ClusterState["outdatedReplicas"];
+  readonly hinderedReplicas?: ClusterState["hinderedReplicas"];
   readonly positions?: ClusterState["positions"];
   /** The latest wall-clock time passed to the engine, in seconds since 1970. */
   readonly wallSeconds: number;
@@ -63,6 +64,7 @@ export const buildClusterState = (
     hadQuorum,
     wallSeconds,
     outdatedReplicas = [],
+    hinderedReplicas = [],
     positions = {},
   }: ClusterStateInputs,
   nodes: readonly ClusterNodeState[],
@@ -78,6 +80,7 @@ export const buildClusterState = (
   wishes: runtimeOverridesIn(settings),
   bans: bansInRuntimeSettings(settings, config),
   ...outdatedReplicas.length > 0 && { outdatedReplicas },
+  ...hinderedReplicas.length > 0 && { hinderedReplicas },
   ...Object.keys(positions).length > 0 && { positions },
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),

@@ -120,6 +120,10 @@ export function applyOperationResult(
     return { events: [], changesReport: true };
   }
   if (action === "probe" || action === "start") record.lockedOut = false;
+  const { agentProblem } = record;
+  if (isProbeOrMonitor || action === "start") {
+    record.agentProblem = outcome.kind === "exited" ? outcome.agentProblem : undefined;
+  }
   const proven = adjustResultOfUnavailableAgent(record, action, outcome, reported);
   const meaning = checkCrash(
     record,
@@ -161,7 +165,8 @@ export function applyOperationResult(
       ...failcount > before && action !== "probe" ? [buildFailCountEvent(record)] : [],
     ],
     changesReport: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
-      stateOf(record) !== state || record.verdict.status?.detail !== detail,
+      stateOf(record) !== state || record.verdict.status?.detail !== detail ||
+      record.agentProblem !== agentProblem,
   };
 }
 

@@ -112,6 +112,8 @@ export type RawAgentRunResult =
     readonly checkResult?: HealthCheckResult;
     /** True if a monitor found PostgreSQL stopped, and the agent's lock file exists. */
     readonly isLocked?: boolean;
+    /** Why the agent has failed, if `status` is what its database has shown instead. */
+    readonly agentProblem?: string;
     readonly restart?: UnitRestart;
   }
   | {

@@ -73,6 +73,7 @@ export interface ExecutorResourceState {
   backoff: RetryBackoff | null;
   interrupted?: ResourceReport["interrupted"];
   lockedOut?: ResourceReport["lockedOut"];
+  agentProblem?: ResourceReport["agentProblem"];
   stoppedByReboot?: ResourceReport["stoppedByReboot"];
   /** When the back-off after a failed promotion ends. `NEVER` until the instance runs again. */
   promotableAt: Instant | null;

@@ -72,6 +72,7 @@ export function resourceReportOf(
       (state === "stopped" || manualControl === MANUAL_CONTROL_UNMANAGED) && { manualControl },
     ...hasProvisionalFailure(record) && { provisional: true },
     ...record.lockedOut && { lockedOut: true },
+    ...record.agentProblem && state === "started" && { agentProblem: record.agentProblem },
     ...record.stoppedByReboot && state === "stopped" && { stoppedByReboot: true },
     ...record.interrupted && { interrupted: record.interrupted },
     ...record.isUnmonitored ? { manualControl: MANUAL_CONTROL_UNMONITORED } : {},

@@ -17,9 +17,11 @@ import {
   formatClearBanCommand,
   formatReasonClause,
   isMember,
+  isRejoinBan,
   type NodeName,
   type ResourceBan,
   safetyPolicyOf,
+  standbyRemedy,
   type Unit,
   worstFlaw,
 } from "../../model/mod.ts";
@@ -53,7 +55,9 @@ export function explainWhyUnitMustNotRunOnNode(
   return ban === undefined ? null : {
     node,
     reason: describeBan(ban.resource, ban),
-    remedy: `run: ${formatClearBanCommand(ban)}`,
+    remedy: isRejoinBan(ban)
+      ? `wait for its rejoin, or run on ${node}: hb rejoin ${ban.resource}`
+      : `run: ${formatClearBanCommand(ban)}`,
   };
 }
 
@@ -87,7 +91,8 @@ export function explainOutdatedReplica(
 ): FailoverObstacle | null {
   const replica = findOutdatedReplica(cluster, name, node);
   if (!replica || members.some(({ id }) => resources?.[id]?.state !== "started")) return null;
-  return { node, reason: describeOutdatedReplica(replica), remedy: CHECK_REPLICATION };
+  const remedy = standbyRemedy(replica) ?? CHECK_REPLICATION;
+  return { node, reason: describeOutdatedReplica(replica), remedy };
 }
 
 const CHECK_REPLICATION = "check its replication and its promotion score with: hb status -A";

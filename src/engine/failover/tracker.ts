@@ -143,7 +143,7 @@ const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverInput): Basis 
   view.definitions,
   view.settings,
   hasArbiter,
-  JSON.stringify(cluster.outdatedReplicas),
+  JSON.stringify([cluster.outdatedReplicas, cluster.hinderedReplicas]),
   // Time alone changes date rules, and ends the warning for a failed health check.
   Math.floor(cluster.now / (dependsOnDate(view.config) ? 60 : 600)),
   ...versions,

@@ -133,8 +133,10 @@ export class Coordination {
     const { replicas, attributes } = this.parts;
     const wallSeconds = Math.floor(wall.at(now) / 1000);
     const known = { ...view, attributes };
+    const verdicts = replicas.verdicts(known, now);
     const data = {
-      outdatedReplicas: replicas.verdicts(known, now).flatMap(({ outdated }) => outdated),
+      outdatedReplicas: verdicts.flatMap(({ outdated }) => outdated),
+      hinderedReplicas: verdicts.flatMap(({ hindered }) => hindered),
       positions: replicas.positions(known, now),
     };
     return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds, ...data };

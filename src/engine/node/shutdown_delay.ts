@@ -81,7 +81,7 @@ export class ShutdownDelay {
   }
 
   *#judge(view: View, now: Instant): Generator<void, Verdict> {
-    const { self, executor, lifecycle, replicas } = this.parts;
+    const { self, executor, lifecycle } = this.parts;
     const promoted = view.units.filter(({ members }) =>
       members.some(({ id }) => executor.reportOf(id, now)?.promoted)
     );
@@ -95,7 +95,9 @@ export class ShutdownDelay {
     for (const unit of promoted) {
       const candidates = after.nodes.filter(({ name, standing }) =>
         (standing === "online" || standing === "joining") && !isWitness(view.config, name) &&
-        !unit.members.some(({ id }) => replicas.factsOn(name)?.[id]?.isBroken)
+        !after.hinderedReplicas?.some(({ node, resource }) =>
+          node === name && unit.members.some(({ id }) => id === resource)
+        )
       );
       if (candidates.length === 0) continue;
       const verdict = yield* judge(request, standby, before, after, [unit]);

@@ -14,3 +14,4 @@ export { promotionPartsOf } from "./scores.ts";
 export { solve, solveInStages } from "./solve.ts";
 export type { Copy, Deferral, Schedule, ScorePart, Service, Step, Verdict } from "./terms.ts";
 export * from "./transition_plan.ts";
+export { parseScoreText } from "./score_text.ts";

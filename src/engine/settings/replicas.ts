@@ -78,7 +78,7 @@ export const setReplicaRecord: RuntimeSettingUpdater<[unit: UnitName, record: Re
   const stored = replicas.valueIn(settings, unit, record.primary);
   const textOf = (one: ReplicaRecord): string => {
     const { term, resource, definition, current, former, runs, reserve, startedAt } = one;
-    const lists = [current, former, reserve, one.verified, one.starts, one.floor];
+    const lists = [current, former, reserve, one.verified, one.starts, one.floor, one.received];
     return JSON.stringify([term, resource, definition, runs, startedAt, lists]);
   };
   return dataLoss.entriesIn(settings, unit).reduce(

@@ -1,5 +1,7 @@
 /** What the rules for replicas need from a database, so that none asks which database it is. */
 import type { NodeName, ResourceId } from "../names.ts";
+import type { Hindrance } from "../state/hindered_replica.ts";
+import type { Objection } from "../state/outdated_replica.ts";
 import type { DataCopy } from "./data_copy.ts";
 import type { DatabaseReport } from "./report.ts";
 
@@ -40,6 +42,10 @@ export interface Database {
   holdingOf(holder: Holder): Holding;
   /** Judges a replica beside its primary. Null leaves that to the general rule. */
   judge(primary: Holder, replica: Holder): ReplicaState | null;
+  /** Why a running replica, promoted now, would lack writes although its link may work. */
+  objectionTo(replica: Holder, primary: Holder | undefined): Objection | null;
+  /** Why its promotion would probably fail. */
+  hindranceOf(replica: Holder, primary: Holder): Hindrance | null;
   /** True if the primary shows that the replica has every acknowledged write. */
   verifies(primary: Holder, replica: Holder, wasVerified: boolean): boolean;
   /** Tells one start of the server from the next, whoever started it. */

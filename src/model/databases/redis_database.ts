@@ -1,6 +1,7 @@
 /** Interprets the reports of `ocf:heartbeat:redis` instances. */
 import { type AgentRef, formatAgentRef } from "../config/agent_ref.ts";
 import type { NodeName, ResourceId } from "../names.ts";
+import type { Hindrance } from "../state/hindered_replica.ts";
 import { compareCopies } from "./data_copy.ts";
 import type { Database, Holder, Holding, MemoryRules, Ranks, ReplicaState } from "./database.ts";
 import type { RedisReport } from "./report.ts";
@@ -61,6 +62,15 @@ export class RedisDatabase implements Database, MemoryRules {
     if (own.history === history) return own.isLinked ? "following" : "undecided";
     // It has yet to find the new primary, and is current if it has all that the primary began with.
     return fork === undefined || hasReached(fork, own) ? "undecided" : "away";
+  }
+
+  /** A replica with other data copies its primary by itself. */
+  objectionTo(): null {
+    return null;
+  }
+
+  hindranceOf(replica: Holder): Hindrance | null {
+    return reportOf(replica).isBroken ? { cause: "stalled" } : null;
   }
 
   /** Replication is asynchronous. */

@@ -14,6 +14,8 @@ import { DATA_COPY_SCHEMA } from "./data_copy.ts";
 
 const FLAG = v.optional(v.boolean());
 
+const LIMITS = v.record(v.string(), NUMBER);
+
 const COMMON = {
   /** Absent if the server does not answer. Its history and positions are then the last known. */
   isPrimary: FLAG,
@@ -46,6 +48,16 @@ const PGSQL = v.object({
   isLocked: FLAG,
   /** The limits that the files set below their running values. A standby refuses to start then. */
   lowered: v.optional(v.array(TEXT)),
+  /** The running values of the limits in which a standby must not be below its primary. */
+  limits: v.optional(LIMITS),
+  /** The limits that the next start would change. */
+  nextLimits: v.optional(LIMITS),
+  /** The setting at which this standby's recovery, and so its promotion, would end. */
+  recoveryTarget: v.optional(TEXT),
+  /** The same for the next start, which is always that of a standby. */
+  nextTarget: v.optional(TEXT),
+  /** The standby has a `recovery_min_apply_delay`. */
+  isDelayed: FLAG,
   /** A directory of WAL segments that `hb rejoin` could not archive. */
   unarchived: v.optional(TEXT),
   /** A value of `synchronous_commit` below `on` in spite of `rep_mode = "sync"`, and its scope. */

@@ -2,7 +2,8 @@
 import type { ClusterConfig } from "../config/cluster.ts";
 import * as v from "valibot";
 import { nodesLackingFeature } from "../features.ts";
-import type { NodeName } from "../names.ts";
+import type { NodeName, UnitName } from "../names.ts";
+import { rejoinBanId } from "../pgsql.ts";
 import { brandedNameSchema, type Infer } from "../schema.ts";
 import type { Unit } from "../config/unit.ts";
 
@@ -75,6 +76,13 @@ export const bansOfUnitOnNode = (
     banAppliesToNode(ban, node) &&
     (ban.resource === name || members.some(({ id }) => id === ban.resource))
   );
+
+/** `hb rejoin` lifts its ban itself. To clear it would start a server on unfinished data. */
+export const isRejoinBan = ({ id, resource, nodes: [node] }: ResourceBan): boolean =>
+  node !== undefined && id === rejoinBanId(resource as UnitName, node);
+
+export const describeEndOfBan = (ban: ResourceBan): string =>
+  isRejoinBan(ban) ? "until hb rejoin succeeds" : formatClearBanCommand(ban);
 
 export const formatClearBanCommand = (ban: ResourceBan): string =>
   `hb clear ${ban.resource} ${hasDefaultBanId(ban) ? ban.nodes.join() : `--id ${ban.id}`}`;

@@ -13,6 +13,7 @@ import type { UncleanReason } from "../reason.ts";
 import type { DispatchedActionName, ResourceReport } from "./report.ts";
 import type { AbsentNodeStopEvidence } from "./stop_evidence.ts";
 import type { ReplicaPositions } from "../databases/database.ts";
+import type { HinderedReplica } from "./hindered_replica.ts";
 import type { OutdatedReplica } from "./outdated_replica.ts";
 
 export interface ClusterState {
@@ -39,6 +40,7 @@ export interface ClusterState {
   readonly bans?: readonly ResourceBan[];
   /** The replicas that must not be promoted. Absent if there are none. */
   readonly outdatedReplicas?: readonly OutdatedReplica[];
+  readonly hinderedReplicas?: readonly HinderedReplica[];
   readonly positions?: ReplicaPositions;
   readonly moves: Readonly<Record<UnitName, PendingMoveTarget>>;
   /**

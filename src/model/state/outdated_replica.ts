@@ -10,6 +10,10 @@ const OBJECTION_SCHEMA = v.object({
   finding: v.picklist(["behind", "empty", "diverged", "unrelated", "unknown", "pending", "absent"]),
   /** The node with the other copy. The replica's own node stands for the record's floor. */
   rival: brandedNameSchema<NodeName>(),
+  /** The replica has the data, but this setting would end its promotion before the last write. */
+  setting: v.optional(v.string()),
+  /** The rival is the running primary, and waiting does not help. */
+  isBesidePrimary: v.optional(v.boolean()),
 });
 
 export interface Objection extends Infer<typeof OBJECTION_SCHEMA> {}
@@ -47,7 +51,10 @@ export function describeOutdatedReplica(replica: OutdatedReplica): string {
   } from ${primary}`;
 }
 
-function describeObjection(node: NodeName, { finding, rival }: Objection): string {
+function describeObjection(node: NodeName, { finding, rival, setting }: Objection): string {
+  if (setting !== undefined) {
+    return `${setting} is set on ${node}, so a promotion there would discard all later commits`;
+  }
   const other = rival === node ? "the last primary's data" : `the data on ${rival}`;
   const texts: Record<Objection["finding"], string> = {
     behind: `the data on ${node} is older than ${other}`,
@@ -65,11 +72,24 @@ function describeObjection(node: NodeName, { finding, rival }: Objection): strin
 export const isInferior = ({ node, objection }: OutdatedReplica): boolean =>
   objection?.finding === "empty" || (objection?.finding === "behind" && objection.rival !== node);
 
+/** True for a running standby that will not catch up by itself. */
+export const needsRepair = ({ objection }: OutdatedReplica): boolean =>
+  objection?.setting !== undefined || objection?.isBesidePrimary === true;
+
+/** How to make a running standby fit again. Null if it only needs time. */
+export function standbyRemedy({ unit, node, objection }: OutdatedReplica): string | null {
+  if (objection?.setting !== undefined) {
+    return `run ALTER SYSTEM RESET ${objection.setting} on every node, then: hb restart ${unit}`;
+  }
+  return objection?.isBesidePrimary ? `run on ${node}: hb rejoin ${unit} --base-backup` : null;
+}
+
 /** The two ways to get a primary if only outdated replicas are left. */
 export function outdatedReplicaRemedy(
-  { unit, node, primary, objection }: OutdatedReplica,
+  replica: OutdatedReplica,
   source?: OutdatedReplica,
 ): string {
+  const { unit, node, primary, objection } = replica;
   const accept = (one: NodeName): string => `hb accept-data-loss ${unit} ${one}`;
   const rival = objection?.rival ?? node;
   const isTie = ["diverged", "unrelated", "unknown"].includes(objection?.finding ?? "");
@@ -77,8 +97,9 @@ export function outdatedReplicaRemedy(
     return `To choose the data that remains, run: ${accept(node)}, or: ${accept(rival)}`;
   }
   const holder = rival === node ? primary : rival;
-  const repair = holder === node || holder === source?.node
-    ? `mount or recover the data on ${holder}`
-    : `bring ${unit} back on ${holder}`;
+  const repair = standbyRemedy(replica) ??
+    (holder === node || holder === source?.node
+      ? `mount or recover the data on ${holder}`
+      : `bring ${unit} back on ${holder}`);
   return `To keep these writes, ${repair}. To lose them, run: ${accept(node)}`;
 }

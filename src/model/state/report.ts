@@ -191,6 +191,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   interrupted: v.optional(v.picklist(["noLease", "rejoining", "earlier"])),
   /** True from a demotion that left PostgreSQL stopped and locked, until a cleanup or a probe. */
   lockedOut: v.optional(v.boolean()),
+  /** Why the agent of a database fails, although the server answers. */
+  agentProblem: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The resource ran here until a reboot, and maintenance has kept hb from starting it since. */
   stoppedByReboot: v.optional(v.boolean()),
   /** True from a failed promotion until its back-off ends. */

@@ -177,8 +177,4 @@ export {
 export { quorumOverrideCommand } from "./warnings/quorum_override.ts";
 export { describeChangedHostName } from "./warnings/host_name.ts";
 export { describeInternalError } from "./warnings/internal_errors.ts";
-export {
-  type DatabaseInstance,
-  databaseInstancesOf,
-  describeLoweredLimits,
-} from "./warnings/databases.ts";
+export { type DatabaseInstance, databaseInstancesOf } from "./warnings/databases.ts";

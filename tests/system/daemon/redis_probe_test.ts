@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { userInfo } from "node:os";
 import { RedisProbe } from "../../../src/daemon/databases/redis/redis_probe.ts";
+import { RedisServer } from "../../../src/daemon/databases/redis/redis_server.ts";
 import { statOrNull } from "../../../src/host/file/stat.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -63,7 +64,7 @@ Deno.test("the probe reads a dump's position, also of a stopped or restarted Red
         const { facts } = await probe.sample(params);
         return limit === 1 ? facts.isFull === true : facts.isPrimary === false;
       });
-      assertEquals(probe.rejections > 0, limit > 1, "the next answer counts the refusals");
+      assertEquals((await new RedisServer(params).ask())?.refusal, limit === 1 ? "full" : null);
     }
 
     if (Deno.uid() !== 0) return;

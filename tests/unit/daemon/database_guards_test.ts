@@ -67,23 +67,16 @@ Deno.test("a stop that fails or hangs counts only if no server process exists", 
   }
 });
 
-/** Runs one operation on the Redis of n1, whose agent exits with these statuses in turn. */
+/** Runs one operation on the Redis of n1. */
 async function runRedis(
   pair: Pair,
   facts: RedisReport,
   operation: Partial<ResourceAgentOperation>,
-  statuses = [0],
-  later: (readonly [facts: RedisReport, rejections: number])[] = [],
 ) {
-  let hasRun = false;
   const probe = {
-    sample() {
-      if (hasRun && later.length > 0) [facts, this.rejections] = later.shift()!;
-      return Promise.resolve({ facts, pause: Infinity });
-    },
+    sample: () => Promise.resolve({ facts, pause: Infinity }),
     noteStart: () => ({}),
     hasIgnoredDump: false,
-    rejections: 5,
   };
   const warnings: string[] = [];
   const redis = new LocalRedis("db" as ResourceId, {
@@ -92,18 +85,14 @@ async function runRedis(
     instance: () => undefined,
     primary: () => undefined,
     params: () => ({}),
+    isAgentFailing: () => false,
     onChange: () => {},
     warn: (text) => warnings.push(text.split(":")[0]!),
   }, probe);
   await redis.watch.refresh();
-  hasRun = true;
-  const outcome = await redis.around(
-    operation as ResourceAgentOperation,
-    () => Promise.resolve(exited(statuses.shift()!)),
-  );
-  const isFull = operation.action === "monitor" && await redis.isFull();
+  await redis.around(operation as ResourceAgentOperation, () => Promise.resolve(exited(0)));
   redis.watch.close();
-  return { outcome, warnings, isFull };
+  return { warnings };
 }
 
 Deno.test("a Redis demotion awaits the replicas, except after a lost lease", async () => {
@@ -114,32 +103,5 @@ Deno.test("a Redis demotion awaits the replicas, except after a lost lease", asy
   for (const isLocal of [true, undefined] as const) {
     const { warnings } = await runRedis(pair, facts, { action: "demote", isLocal });
     assertEquals(warnings, isLocal ? [] : ["Replica behind"]);
-  }
-});
-
-Deno.test("a failed Redis monitor is repeated once, and only if the server answers", async () => {
-  const pair = new Pair(REDIS);
-  for (
-    const [isPrimary, second, expected] of [[true, 8, 8], [true, 1, 1], [undefined, 8, 1]] as const
-  ) {
-    const { outcome } = await runRedis(pair, { isPrimary }, { action: "monitor" }, [1, second]);
-    assertEquals(outcome, exited(expected));
-  }
-});
-
-Deno.test("a Redis that was full during a failed monitor is excused, unless it has died", async () => {
-  const pair = new Pair(REDIS);
-  const [full, answers, dead] = [{ isFull: true }, { isPrimary: true }, {}];
-  for (
-    const [samples, ...expected] of [
-      [[[full, 5], [full, 5]], true, []],
-      [[[full, 5], [answers, 7]], true, ["Database full"]],
-      [[[answers, 6], [answers, 7]], true, ["Database full"]],
-      [[[answers, 5], [answers, 5]], false, []],
-      [[[answers, 6], [dead, 6]], false, []],
-    ] as const
-  ) {
-    const result = await runRedis(pair, answers, { action: "monitor" }, [1, 1], [...samples]);
-    assertEquals<unknown>([result.isFull, result.warnings], expected, JSON.stringify(samples));
   }
 });

@@ -70,3 +70,6 @@ export const unassignedAddresses = (detail: string): readonly string[] =>
   /Cannot assign requested address/i.test(detail)
     ? detail.match(/\d+(\.\d+){3}|(?<=\[)[\da-f:]+(?=\])/g) ?? []
     : [];
+
+/** Defines the shell function `is_trusted`. */
+export const TRUST_FUNCTIONS: string = TRUST;

@@ -1,52 +1,27 @@
-/** Performs this node's automatic duties (`engine/node/replicas/duties.ts`). */
-import type {
-  AdminOrAgentRequest,
-  ClusterStatusSnapshot,
-  PgsqlDuty,
-} from "../../../engine/node/mod.ts";
-import { describeProgramFailure, runProgram } from "../../../host/process/program.ts";
-import { bootNow } from "../../../host/system/clock.ts";
+/** Performs this node's automatic duties (`engine/node/replicas/duties.ts`), one at a time. */
+import type { PgsqlDuty } from "../../../engine/node/mod.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
-import {
-  type ClusterConfig,
-  dataStatusName,
-  formatMillis,
-  type Instant,
-  instantAfter,
-  isPgsql,
-  lockFileOf,
-  type Millis,
-  pgsqlServerOf,
-  REJOIN_RUNNING,
-  rejoinAttributeName,
-  rejoinMutexOf,
-  type ResourceId,
-} from "../../../model/mod.ts";
-import { ownCommand } from "../../agent/tools.ts";
+import { isPgsql, type Millis, type ResourceId } from "../../../model/mod.ts";
+import { AutoRejoin, type AutoRejoinHost } from "./auto_rejoin.ts";
+import type { LocalPgsql } from "./local_pgsql.ts";
+import { RestartDuty } from "./restart_duty.ts";
 
 const POLL: Millis = 1000;
-const FIRST_DELAY: Millis = 5000;
-const LONGEST_DELAY: Millis = 600_000;
-/** To end a rewind would leave the data unusable, so it gets far more time than it needs. */
-const TIMEOUTS = { rejoin: 86_400_000, unlock: 10_000, detach: 10_000 } as const;
-const ENV = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin" };
+const RECONNECT: Millis = 250;
+/** The score that the agent gives to the winner of its own election. */
+const ELECTED = "1000";
 
-const DETACH =
-  "select pg_terminate_backend(pid) from pg_stat_replication where application_name = lower(:'node')";
-
-export interface DutyRunnerHost {
-  readonly config: () => ClusterConfig;
-  readonly snapshot: () => ClusterStatusSnapshot;
-  readonly request: (request: AdminOrAgentRequest) => void;
-  readonly log: (level: "info" | "warning", text: string) => void;
+export interface DutyHost extends AutoRejoinHost {
+  readonly pgsql: (id: ResourceId) => LocalPgsql | undefined;
 }
 
 export class DutyRunner {
-  readonly #task = new PeriodicTask(() => this.#poll(), "auto_rejoin");
-  readonly #backoffs = new Map<string, { readonly delay: Millis; readonly until: Instant }>();
-  readonly #shown = new Set<ResourceId>();
+  readonly #task = new PeriodicTask(() => this.#poll(), "the duties of PostgreSQL");
+  readonly #rejoin: AutoRejoin;
 
-  constructor(private readonly socket: string, private readonly daemon: DutyRunnerHost) {}
+  constructor(socket: string, private readonly daemon: DutyHost) {
+    this.#rejoin = new AutoRejoin(socket, daemon);
+  }
 
   /** Call this at the start, and after each change of the configuration. */
   configure(): void {
@@ -58,113 +33,42 @@ export class DutyRunner {
   }
 
   async #poll(): Promise<Millis> {
-    const config = this.daemon.config();
-    const isOn = config.clones.some(({ meta }) => meta.promotable) &&
-      config.resources.some(({ agent }) => isPgsql(agent));
+    const { clones, resources } = this.daemon.config();
+    const isOn = clones.some(({ meta }) => meta.promotable) &&
+      resources.some(({ agent }) => isPgsql(agent));
     const { node, duties: all = [] } = isOn ? this.daemon.snapshot() : {};
     const duties = all.filter((duty) => duty.node === node && duty.isAutomatic);
-    for (const id of this.#shown) {
-      if (!duties.some(({ resource }) => resource === id)) this.#show(id, null);
-    }
+    this.#rejoin.forgetAllBut(duties);
     // The next duty needs a new snapshot.
     for (const duty of duties) {
-      const isDue = (this.#backoffs.get(keyOf(duty))?.until ?? 0) <= bootNow();
-      if (!isDue || await this.#isRejoining(duty.resource)) continue;
-      await this.#perform(duty);
-      break;
+      if (await this.#perform(duty)) return duty.kind === "reconnect" ? RECONNECT : POLL;
     }
     return isOn ? POLL : Infinity;
   }
 
-  /** True while an administrator's `hb rejoin` runs. */
-  async #isRejoining(id: ResourceId): Promise<boolean> {
-    const args = ["-c", TEST_MUTEX, rejoinMutexOf(this.socket, id)];
-    const outcome = await runProgram({ programs: ["/bin/sh"], args, env: ENV }, {
-      timeout: 10_000,
-    });
-    return outcome.kind === "exited" && outcome.status === 1;
-  }
-
-  async #perform(duty: PgsqlDuty): Promise<void> {
-    const { kind, resource: id } = duty;
-    const [what, [program = "", ...args]] = this.#commandFor(duty);
-    this.daemon.log("info", `Automatic ${kind} started: ${id}: ${what}`);
-    if (kind === "rejoin") this.#show(id, REJOIN_RUNNING);
-    const last = this.#backoffs.get(keyOf(duty));
-    const isRepeated = last !== undefined && bootNow() < last.until + LONGEST_DELAY;
-    const outcome = await runProgram({ programs: [program], args, env: ENV }, {
-      timeout: TIMEOUTS[kind],
-      ...kind === "detach" && { input: DETACH },
-    });
-    const problem = describeProgramFailure(outcome, "timed out");
-    // An unlock counts like a failure, or a server that keeps crashing would restart without a pause.
-    const grows = isRepeated && (problem !== null || kind === "unlock");
-    const delay = grows ? Math.min(LONGEST_DELAY, 2 * last.delay) : FIRST_DELAY;
-    this.#backoffs.set(keyOf(duty), { delay, until: instantAfter(bootNow(), delay) });
-    if (problem !== null) {
-      const text = `${oneLine(problem)}. hb retries after ${formatMillis(delay)}`;
-      this.daemon.log("warning", `Automatic ${kind} failed: ${id}: ${text}`);
-      return this.#show(id, text.slice(-1000));
-    }
-    if (duty.kind === "unlock") {
-      const { node } = this.daemon.snapshot();
-      if (duty.hasStaleMark) {
-        const name = dataStatusName(id);
-        this.daemon.request({ kind: "attribute", node, scope: "forever", name, value: null });
-      }
-      this.daemon.request({ kind: "cleanup", resource: id, node });
-    }
-    const output = kind === "rejoin" && outcome.kind === "exited" ? outcome.output : "";
-    this.daemon.log("info", oneLine(`Automatic ${kind} finished: ${id}\n${output}`));
-  }
-
-  #commandFor(duty: PgsqlDuty): readonly [what: string, command: readonly string[]] {
-    const id = duty.resource;
-    const params = this.daemon.config().resources.find((one) => one.id === id)?.params ?? {};
-    const { owner, psql, host, port } = pgsqlServerOf(params);
-    const asOwner = (...words: string[]): readonly string[] => [
-      "/usr/bin/env",
-      ...["runuser", "-u", owner, "--", ...words],
-    ];
+  /** Returns false if the duty must wait. */
+  async #perform(duty: PgsqlDuty): Promise<boolean> {
+    const { daemon } = this;
+    const { resource: id, node } = duty;
+    const server = daemon.pgsql(id);
     switch (duty.kind) {
-      case "rejoin":
-        return ["this node is a former primary", [
-          ...ownCommand(),
-          "rejoin",
-          id,
-          "--socket",
-          this.socket,
-        ]];
-      case "unlock":
-        return [
-          "no other node can be promoted, so hb deletes the agent's lock file",
-          asOwner("sh", "-c", UNLOCK, "sh", lockFileOf(params)),
-        ];
-      case "detach":
-        return [
-          `${duty.standby} is off, so hb ends its replication connection`,
-          asOwner(
-            psql,
-            ...["-XAtqw", "-v", "ON_ERROR_STOP=1", "-v", `node=${duty.standby}`, "-d", "template1"],
-            ...["-p", port, ...host ? ["-h", host] : []],
-          ),
-        ];
+      case "elect": {
+        daemon.log("info", `Standby elected: ${id} on ${node} has the data of every node`);
+        const name = `master-${id}`;
+        daemon.request({ kind: "attribute", node, scope: "reboot", name, value: ELECTED });
+        return true;
+      }
+      case "restart":
+        if (server) await new RestartDuty(id, daemon).perform(server);
+        return true;
+      case "cancel":
+        await new RestartDuty(id, daemon).cancel(duty.reason);
+        return true;
+      case "reconnect":
+        await server?.reconnect();
+        return true;
+      default:
+        return await this.#rejoin.attempt(duty);
     }
-  }
-
-  #show(id: ResourceId, value: string | null): void {
-    if (value === null) this.#shown.delete(id);
-    else this.#shown.add(id);
-    const [node, name] = [this.daemon.snapshot().node, rejoinAttributeName(id)];
-    this.daemon.request({ kind: "attribute", node, scope: "reboot", name, value });
   }
 }
-
-/** `hb rejoin` writes into the lock file while the data is unusable. */
-const UNLOCK = '[ ! -s "$1" ] || { cat "$1"; exit 1; }; rm -f "$1"';
-
-const TEST_MUTEX = '[ ! -e "$0" ] || flock -n "$0" true';
-
-const keyOf = ({ kind, resource }: PgsqlDuty): string => `${kind} ${resource}`;
-
-const oneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, "; ");

@@ -14,20 +14,52 @@ import type { RunAgent } from "../../agent/run_agent.ts";
 import { DatabaseWatch } from "../database_watch.ts";
 import type { LocalDatabase, LocalHost } from "../local_database.ts";
 import { PgsqlFreeze } from "./pgsql_freeze.ts";
-import { PgsqlProbe, saysFull } from "./pgsql_probe.ts";
+import { PgsqlProbe } from "./pgsql_probe.ts";
 import { visitProcesses } from "./pgsql_processes.ts";
+import { restartPgsql } from "./pgsql_restart.ts";
 import { runPgsql } from "./run_pgsql.ts";
 
 export class LocalPgsql implements LocalDatabase {
   readonly watch: DatabaseWatch;
   /** A stop has the parameters of its start, which the configuration may have replaced. */
   readonly #freezes = new WeakMap<object, PgsqlFreeze>();
+  /** The agent must not see a server that hb restarts, so the two take turns. */
+  #turn: Promise<unknown> = Promise.resolve();
+  #restart: AbortController | null = null;
 
   constructor(private readonly id: ResourceId, private readonly host: LocalHost) {
     this.watch = new DatabaseWatch(new PgsqlProbe(), host);
   }
 
-  async around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
+  around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
+    if (operation.action === "stop" || operation.action === "demote") this.#restart?.abort();
+    return this.#inTurn(() => this.#run(operation, run));
+  }
+
+  /** Restarts the server in its role. Returns the reason for a failure, or null. */
+  async restart(): Promise<string | null> {
+    const { signal } = this.#restart = new AbortController();
+    const problem = await restartPgsql(
+      this.host.params(),
+      (work) => this.#inTurn(async () => signal.aborted ? "hb must stop it" : await work(signal)),
+    );
+    this.#restart = null;
+    await this.watch.refresh();
+    return problem;
+  }
+
+  /** Makes a standby look for its primary now. */
+  async reconnect(): Promise<void> {
+    await visitProcesses(this.host.params(), "reconnect");
+  }
+
+  #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
+    const result = this.#turn.then(work);
+    this.#turn = result.catch(() => {});
+    return result;
+  }
+
+  async #run(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
     const { action } = operation;
     const isStarting = action === "start" || action === "promote";
     const guarded: RunAgent = isStarting
@@ -38,13 +70,11 @@ export class LocalPgsql implements LocalDatabase {
         warn: this.host.warn,
         delaysFailover: () => this.#delaysFailover(),
       }));
+    // The DC must know of a recovery target before it plans a promotion.
+    if (action === "start") await this.watch.refresh();
     return action === "monitor" && outcome.kind === "exited" && outcome.status === OCF.notRunning
       ? { ...outcome, isLocked: (await this.watch.refresh()).isLocked }
       : outcome;
-  }
-
-  isFull(output: string): Promise<boolean> {
-    return Promise.resolve(saysFull(output));
   }
 
   #freezeOf({ resource }: ResourceAgentOperation): PgsqlFreeze {

@@ -8,7 +8,9 @@ cd / || exit
 stat -c started:%Y -- "$data/postmaster.opts" 2>/dev/null
 if [ -e "$lock" ]; then echo locked:true; elif [ -x "${lock%/*}" ]; then echo locked:false; fi
 [ ! -d "$unarchived" ] || echo unarchived:true
-if ! { read -r pid <"$data/postmaster.pid" && kill -0 "${pid#-}"; } 2>/dev/null; then
+if { read -r pid <"$data/postmaster.pid" && kill -0 "${pid#-}"; } 2>/dev/null; then
+  echo running:true
+else
   "$bin/pg_controldata" "$data" 2>/dev/null |
     sed -nE 's/^Latest checkpoint( location|.s TimeLineID): */checkpoint:/p'
 fi
@@ -24,12 +26,15 @@ select 'position:' || (case when pg_is_in_recovery() then pg_last_wal_replay_lsn
   else pg_current_wal_flush_lsn() end - '0/0');
 select 'linked:true' from pg_stat_wal_receiver where status = 'streaming';
 select 'paused:' || case when pg_is_in_recovery() then pg_is_wal_replay_paused() end;
-select 'lowered:' || name from (
-  select distinct on (name) name, substring(setting from '^[0-9]+$')::numeric as wanted
-  from pg_file_settings where name in ('max_connections', 'max_locks_per_transaction',
-    'max_prepared_transactions', 'max_wal_senders', 'max_worker_processes')
-  order by name, seqno desc offset 0
-) files where wanted < current_setting(name)::numeric;
+select 'delayed:true' from pg_settings where name = 'recovery_min_apply_delay' and setting <> '0';
+select 'setting:' || json_build_array(name, setting,
+  case when source = 'command line' then setting else coalesce(wanted, boot_val) end)
+from pg_settings left join (
+  select distinct on (lower(name)) lower(name) as name, setting as wanted
+  from pg_file_settings order by lower(name), seqno desc
+) files using (name) where name ~ '^recovery_target(_(lsn|name|time|xid))?$' or name in (
+  'max_connections', 'max_locks_per_transaction', 'max_prepared_transactions', 'max_wal_senders',
+  'max_worker_processes');
 select 'commit:' || value || scope from (
   select current_setting('synchronous_commit'), ''
   union all select lower(split_part(one, '=', 2)), ' for a role or a database'

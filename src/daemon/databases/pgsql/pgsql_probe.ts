@@ -14,15 +14,13 @@ import {
 } from "../../../model/mod.ts";
 import { numberIn, type Params, type Probe, runAs, type Sample, valuesIn } from "../probe.ts";
 import { pgsqlCopyIn } from "./pgsql_copy.ts";
+import { PgsqlServer } from "./pgsql_server.ts";
+import { settingsIn } from "./pgsql_settings.ts";
 import COPY from "./pgsql_copy.sh" with { type: "text" };
 import SCRIPT from "./pgsql_probe.sh" with { type: "text" };
 
 /** The interval while a failover waits for the proof that a standby has caught up. */
 const EAGER: Millis = 500;
-
-/** psql shows no SQLSTATE for a refused connection. */
-export const saysFull = (output: string): boolean =>
-  /FATAL: +(53300: )?(sorry, too many clients|remaining connection slots are)/.test(output);
 
 export class PgsqlProbe implements Probe {
   /** The position at which each WAL sender, by process ID, was first seen to be synchronous. */
@@ -58,20 +56,23 @@ export class PgsqlProbe implements Probe {
     // A node that only votes may lack PostgreSQL.
     const isInstalled = outcome.kind !== "exited" || outcome.status !== EXIT_NO_SUCH_USER;
     this.#copy = isInstalled ? pgsqlCopyIn(output) : EMPTY_COPY;
-    return this.read(params, output, failure);
+    const answer = failure !== undefined && outcome.kind === "exited" && has(output, "running")
+      ? await new PgsqlServer(params).ask()
+      : null;
+    return this.read(params, output, failure, answer?.refusal === "full");
   }
 
-  read(params: Params, output: string, failure?: string): Sample {
+  read(params: Params, output: string, failure?: string, isFull = false): Sample {
     const files = { ...filesIn(output, params), copy: this.#copy, isLive: this.#isLive(output) };
     const [position, pause] = [numberIn(output, "position"), PGSQL_PROBE_INTERVAL];
     if (failure !== undefined || position === undefined) {
       this.#targets.clear();
-      return saysFull(output)
+      return isFull
         ? { facts: { ...files, isFull: true }, pause }
         : { facts: files, failure: failure ?? "the answer has no WAL position", pause };
     }
     const isPrimary = has(output, "primary");
-    const facts = { ...files, ...settingsIn(output, params), isPrimary, position };
+    const facts = { ...files, ...settingsIn(output, params, isPrimary), isPrimary, position };
     const standbys = standbysIn(output);
     const synchronized = this.#synchronized(standbys, position);
     if (!isPrimary) {
@@ -120,10 +121,4 @@ const filesIn = (output: string, params: Params): PgsqlReport => ({
   checkpoint: valuesIn(output, "checkpoint").toReversed().join(" ").slice(0, 40) || undefined,
   ...valuesIn(output, "locked").length > 0 && { isLocked: has(output, "locked") },
   ...has(output, "unarchived") && { unarchived: unarchivedWalOf(params) },
-});
-
-const settingsIn = (output: string, params: Params): PgsqlReport => ({
-  lowered: valuesIn(output, "lowered"),
-  conninfoFile: valuesIn(output, "conninfo")[0]?.slice(0, 200),
-  ...params["rep_mode"] === "sync" && { weakCommit: valuesIn(output, "commit")[0]?.slice(0, 200) },
 });

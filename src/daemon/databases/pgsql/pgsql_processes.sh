@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Inspects or signals the processes of the PostgreSQL server in a data directory.
-data=$1 task=$2
+data=$1 task=$2 bin=$3
 read -r postmaster <"$data/postmaster.pid" || exit
 # After a crash, the file may name another program.
 [ "$(readlink "/proc/$postmaster/cwd")" = "$(readlink -f -- "$data")" ] || exit
@@ -14,8 +14,33 @@ switches() {
     awk '/^State/ { runs = 1 } { sum += $2 } END { if (runs) print ""; else printf "%.0f\n", sum }'
 }
 
+# Prints the IDs of the processes whose title matches $1.
+titled() {
+  pattern=$1
+  shift
+  printf '%s/cmdline\n' "$@" | xargs grep -slE ": ($pattern)" | cut -d/ -f1
+}
+
 case $task in
   CONT | KILL) kill -s "$task" "$@" ;;
+  INT | QUIT) kill -s "$task" "$1" ;;
+  address)
+    echo "process:$1"
+    [ ! -e "$data/standby.signal" ] && [ ! -e "$data/recovery.conf" ] || echo standby:true
+    [ ! -d "$data/base/1" ] || echo data:true
+    # The lines are the port, the first socket directory, the first address, and the state.
+    sed -n '8{/^ready/q}; 8q1' "$data/postmaster.pid" || exit 0
+    sed -nE '4s/^/port:/p; 6s/^[*]$/localhost/; 5,6s/^./host:&/p' "$data/postmaster.pid"
+    ;;
+  # A standby otherwise waits for wal_retrieve_retry_interval.
+  reconnect) titled startup "$@" | xargs -r kill -s HUP ;;
+  # Only the archiver is killed, because its command would leave a partial file in the archive.
+  archiver)
+    [ -z "$(titled 'wal ?sender' "$@")" ] || exit 0
+    LC_ALL=C "$bin/pg_controldata" "$data" | grep -q 'state: *shut down' || exit 0
+    [ -n "$(find "$data/pg_wal/archive_status" -name '*.ready' ! -newermt '10 seconds ago')" ] || exit 0
+    for pid in $(titled archiver "$@"); do kill -s KILL "$pid" && echo killed:true; done
+    ;;
   activity)
     echo "postmaster:$(switches "$1")"
     echo "all:$(switches "$@")"
@@ -24,7 +49,7 @@ case $task in
     ;;
   recovery)
     sed -n '8s/^\([a-z]*\).*/status:\1/p' "$data/postmaster.pid"
-    printf '%s/cmdline\n' "$@" | xargs grep -slE ': (startup|checkpointer)' | while IFS=/ read -r pid _; do
+    for pid in $(titled 'startup|checkpointer' "$@"); do
       title=$(tr -d '\0' <"$pid/cmdline")
       case $title in
         *": startup"*)

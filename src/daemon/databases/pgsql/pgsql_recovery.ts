@@ -9,7 +9,7 @@ import type { RawAgentRunResult, ResourceAgentOperation } from "../../../engine/
 import { bootNow } from "../../../host/system/clock.ts";
 import { formatMillis, type Millis, millisBetween } from "../../../model/mod.ts";
 import type { RunAgent } from "../../agent/run_agent.ts";
-import { inspectDuring, visitProcesses } from "./pgsql_processes.ts";
+import { inspectDuring, isServerAbsent, visitProcesses } from "./pgsql_processes.ts";
 import { valuesIn } from "../probe.ts";
 
 export interface RecoveryHost {
@@ -36,8 +36,15 @@ export function awaitRecovery(
     isLogged = true;
     return Math.min(left, 1000);
   };
-  return inspectDuring(run({ extension }), async () => {
+  const patience = new AbortController();
+  // The agent would wait for a server that has exited during its promotion.
+  const needsServer = action === "promote" && params["restart_on_promote"] === undefined;
+  return inspectDuring(run({ extension, signal: patience.signal }), async () => {
     const output = await visitProcesses(params, "recovery");
+    if (needsServer && output === "" && await isServerAbsent(params)) {
+      host.warn(`Promotion failed: the server of ${id} has exited; see its log`);
+      return patience.abort();
+    }
     const titles = valuesIn(output, "startup");
     // A standby that has started replays forever, even if its agent cannot connect.
     const isAwaited = action === "promote" || valuesIn(output, "status").includes("starting");

@@ -1,7 +1,7 @@
 /** Runs an operation of any `ocf:heartbeat:pgsql` resource, also one that does not replicate. */
 import type { RawAgentRunResult, ResourceAgentOperation } from "../../../engine/executor/mod.ts";
 import type { RunAgent } from "../../agent/run_agent.ts";
-import { isServerAbsent } from "./pgsql_processes.ts";
+import { cutStuckArchiver, isServerAbsent } from "./pgsql_processes.ts";
 import { awaitRecovery, type RecoveryHost } from "./pgsql_recovery.ts";
 import { stopUnlessAbsent } from "./pgsql_stop.ts";
 
@@ -12,6 +12,13 @@ export function runPgsql(
 ): Promise<RawAgentRunResult> {
   const { action, resource: { id, params } } = operation;
   if (action === "start" || action === "promote") return awaitRecovery(operation, run, host);
+  if (action === "demote") {
+    return cutStuckArchiver(params, run(), () =>
+      host.warn(
+        `WAL archive stuck: hb has ended the archiver of ${id}, which delayed its demotion. ` +
+          "Check archive_command",
+      ));
+  }
   if (action !== "stop") return run();
   return stopUnlessAbsent(run, {
     isAbsent: () => isServerAbsent(params),

@@ -2,7 +2,6 @@
  * Lets the current replicas catch up before a demotion, because the agent promotes one without
  * waiting. A replica that does not catch up becomes outdated meanwhile, and is not promoted.
  */
-import { setTimeout } from "../../../host/system/timers.ts";
 import {
   findOutdatedReplica,
   RedisDatabase,
@@ -11,16 +10,16 @@ import {
 } from "../../../model/mod.ts";
 import { databaseInstancesOf } from "../../../views/status/mod.ts";
 import type { LocalHost } from "../local_database.ts";
+import { sleep } from "../probe.ts";
 
 /** The pauses add up to 8 s: the lag of a current replica, and the intervals of the probes. */
 const PAUSES = 40;
-const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 200));
 
 export async function awaitReplicas(
   id: ResourceId,
   report: RedisReport,
   host: Pick<LocalHost, "snapshot" | "warn">,
-  pause: () => Promise<void> = sleep,
+  pause: () => Promise<void> = () => sleep(200),
 ): Promise<void> {
   const database = new RedisDatabase(id);
   for (let left = PAUSES; report.isPrimary; left--) {

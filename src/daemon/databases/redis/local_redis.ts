@@ -4,7 +4,7 @@ import {
   type RawAgentRunResult,
   type ResourceAgentOperation,
 } from "../../../engine/executor/mod.ts";
-import type { ResourceId } from "../../../model/mod.ts";
+import type { Millis, ResourceId } from "../../../model/mod.ts";
 import type { RunAgent } from "../../agent/run_agent.ts";
 import { DatabaseWatch } from "../database_watch.ts";
 import type { LocalDatabase, LocalHost } from "../local_database.ts";
@@ -14,16 +14,17 @@ import { LostWrites } from "./lost_writes.ts";
 import { keepRedisFiles } from "./redis_files.ts";
 import { RedisProbe } from "./redis_probe.ts";
 
+/** An agent that cannot log in retries its demotion forever. The stop that follows needs no login. */
+const FAILING_DEMOTION: Millis = 3000;
+
 export class LocalRedis implements LocalDatabase {
   readonly watch: DatabaseWatch;
   readonly #lostWrites: LostWrites;
-  #rejectionsBeforeMonitor = 0;
 
   constructor(
     private readonly id: ResourceId,
     private readonly host: LocalHost,
-    private readonly probe: Probe & Pick<RedisProbe, "hasIgnoredDump" | "rejections"> =
-      new RedisProbe(host),
+    private readonly probe: Probe & Pick<RedisProbe, "hasIgnoredDump"> = new RedisProbe(host),
   ) {
     this.watch = new DatabaseWatch(probe, host);
     this.#lostWrites = new LostWrites(id, () => keepRedisFiles(host.params()), host.warn);
@@ -41,29 +42,14 @@ export class LocalRedis implements LocalDatabase {
     if (action === "demote" && !isLocal && watch.facts.isPrimary) {
       await awaitReplicas(this.id, await watch.refresh(), this.host);
     }
-    if (action === "monitor") this.#rejectionsBeforeMonitor = this.probe.rejections;
-    const outcome = await watch.during(action, run);
+    const signal = action === "demote" && this.host.isAgentFailing()
+      ? AbortSignal.timeout(FAILING_DEMOTION)
+      : undefined;
+    const outcome = await watch.during(action, () => run({ signal }));
     const hasFailed = outcome.kind === "exited" && outcome.status === OCF.error;
-    if (action === "monitor" && !hasFailed) return outcome;
     // The DC must have the new position before it plans the next step.
-    const { isPrimary } = await watch.refresh();
-    // A server that answers now may just have been full, which the agent's output does not show.
-    return action === "monitor" && isPrimary !== undefined
-      ? await watch.during(action, run)
-      : outcome;
-  }
-
-  async isFull(): Promise<boolean> {
-    const { isFull, isPrimary } = await this.watch.refresh();
-    if (isFull) return true;
-    // A slot may have become free since the agent was refused. Only the counter still shows that.
-    const hasRejected = this.probe.rejections > this.#rejectionsBeforeMonitor;
-    if (isPrimary === undefined || !hasRejected) return false;
-    this.host.warn(
-      `Database full: ${this.id} answers, but refused connections during a monitor, ` +
-        "so hb ignores that monitor's failure. Check maxclients",
-    );
-    return true;
+    if (action !== "monitor" || hasFailed) await watch.refresh();
+    return outcome;
   }
 
   async #keepFiles(): Promise<string | null> {

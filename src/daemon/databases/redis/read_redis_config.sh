@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Prints the user ID, and the settings that hb needs from the first of the files that exists. It
-# exits with 66 if none does. $1 is the directory in which Redis starts.
+# Prints the settings that hb needs from the first of the files that exists. It exits with 66 if
+# none does. $1 is the directory in which Redis starts.
 settings() {
   [ -r "$1" ] && [ "$2" -lt 8 ] || return
   sed -nE '/^[[:space:]]*(include|requirepass|dir|dbfilename|append[a-z]+)[[:space:]]/Ip' -- "$1" |
@@ -23,7 +23,6 @@ settings() {
 
 cd -- "$1" 2>/dev/null || cd / || exit
 shift
-echo "uid $(id -u)"
 for file; do [ ! -e "$file" ] || break; done
 case $(stat -c found -- "$file" 2>&1) in *'No such file or directory') exit 66 ;; esac
 settings "$file" 0

@@ -14,8 +14,9 @@ const WRITE = 'printf "%s\\n" "$2" >"$1.new" && sync -- "$1.new" && mv -fT -- "$
 const EXIT_NO_FILE = 66;
 
 export interface RedisConfig {
-  readonly uid: number;
   readonly password?: string;
+  /** The agent takes the quotes for a part of the password. */
+  readonly isPasswordQuoted: boolean;
   readonly isAppendOnly: boolean;
   /** An included file that hb cannot read may name other data files. */
   readonly isIncomplete: boolean;
@@ -47,7 +48,7 @@ export interface RedisFiles {
 
 export const runDirectoryOf = (params: Params): string => params["rundir"] || "/var/run/redis";
 
-const userOf = (params: Params): string => params["user"] || "redis";
+export const userOf = (params: Params): string => params["user"] || "redis";
 
 async function run(
   params: Params,
@@ -80,8 +81,8 @@ export async function readRedisConfig(params: Params): Promise<Result<RedisConfi
     }),
   );
   return ok({
-    uid: Number(settings.get("uid")),
     password: settings.get("requirepass"),
+    isPasswordQuoted: /^requirepass\s+["']/im.test(outcome.output),
     isAppendOnly: settings.get("appendonly")?.toLowerCase() === "yes",
     isIncomplete: settings.has("include"),
     directory: resolve(runDirectoryOf(params), settings.get("dir") ?? "."),

@@ -1,8 +1,9 @@
 /** Requests and reads Redis's INFO, on the socket that `ocf:heartbeat:redis` gives it. */
 import { openDescriptor } from "../../../host/file/new_file.ts";
 import { libc, O_PATH } from "../../../host/system/libc.ts";
-import { numberIn, type Params, valuesIn } from "../probe.ts";
-import { type RedisConfig, runDirectoryOf } from "./redis_files.ts";
+import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
+import { idsOf, numberIn, type Params, TIMEOUT, valuesIn } from "../probe.ts";
+import { runDirectoryOf, userOf } from "./redis_files.ts";
 
 export interface RedisInfo {
   /** Changes with each start of the server. */
@@ -18,8 +19,6 @@ export interface RedisInfo {
   /** A replica that loads a dump has already dropped its data. */
   readonly isLoading: boolean;
   readonly savedAt: number | undefined;
-  /** The connections that the server has refused because of `maxclients` or protected mode. */
-  readonly rejections: number;
   /** The append-only file. After a resynchronization, it has the old data until it is rewritten. */
   readonly log:
     | { readonly state: "off" | "rewriting" }
@@ -53,34 +52,48 @@ export function parseInfo(answer: string): RedisInfo | null {
       next === (position > 0 ? position + 1 : undefined),
     isLoading: text("loading") === "1",
     savedAt: number("rdb_last_save_time"),
-    rejections: number("rejected_connections") ?? 0,
     log: text("aof_enabled") === "1" ? log : { state: "off" },
   };
 }
 
+export const saysFull = (answer: string): boolean => answer.includes("-ERR max number of clients");
+
+/** Saves a lookup in each sample. */
+const UIDS = new Map<string, number | undefined>();
+
 /** Redis's user could link the path to another socket, so this pins the file and checks its owner. */
-async function connect(path: string, uid: number): Promise<Deno.UnixConn> {
+async function connect(path: string, user: string): Promise<Deno.UnixConn> {
   const fd = await openDescriptor(path, O_PATH);
   if (fd < 0) throw new Error(`cannot open ${path}`);
   try {
     const pinned = `/proc/self/fd/${fd}`;
-    if ((await Deno.stat(pinned)).uid !== uid) throw new Error(`${path} belongs to another user`);
+    const { uid } = await Deno.stat(pinned);
+    if (uid !== UIDS.get(user)) UIDS.set(user, (await idsOf(user))?.uid);
+    if (uid !== UIDS.get(user)) throw new Error(`${path} belongs to another user`);
     return await Deno.connect({ transport: "unix", path: pinned });
   } finally {
     libc().close(fd);
   }
 }
 
-export async function requestInfo(
+/** Returns the server's answer, or why there is none. */
+export async function requestInfo(params: Params, password: string | undefined): Promise<string> {
+  const done = new AbortController();
+  const request = exchange(params, password, done.signal).catch(String);
+  const answer = await awaitWithTimeout(TIMEOUT, request) ?? "timed out";
+  done.abort();
+  return answer;
+}
+
+async function exchange(
   params: Params,
-  { password, uid }: RedisConfig,
+  password: string | undefined,
   signal: AbortSignal,
 ): Promise<string> {
   const path = `${runDirectoryOf(params)}/${params["socket_name"] || "redis.sock"}`;
-  const connection = await connect(path, uid);
+  const connection = await connect(path, userOf(params));
   const login = password ? `AUTH ${JSON.stringify(password)}\r\n` : "";
-  const request =
-    `${login}INFO server\r\nINFO persistence\r\nINFO stats\r\nINFO replication\r\nQUIT\r\n`;
+  const request = `${login}INFO server\r\nINFO persistence\r\nINFO replication\r\nQUIT\r\n`;
   // A full server closes the connection at once, and its answer says so.
   await connection.write(new TextEncoder().encode(request)).catch(() => {});
   let answer = "";

@@ -1,10 +1,9 @@
 /** Builds the report of a Redis instance from its server's answer and its files. */
 import { ok } from "../../../base/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
-import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { lineageOf, type Millis, type RedisReport, UNKNOWN_COPY } from "../../../model/mod.ts";
 import type { LocalHost } from "../local_database.ts";
-import { type Params, type Probe, type Sample, TIMEOUT } from "../probe.ts";
+import { type Params, type Probe, type Sample } from "../probe.ts";
 import { dumpHeaderOf } from "./dump_header.ts";
 import { RedisCopies } from "./redis_copies.ts";
 import {
@@ -14,15 +13,13 @@ import {
   type RedisFiles,
   writeStamp,
 } from "./redis_files.ts";
-import { parseInfo, type RedisInfo, requestInfo } from "./redis_info.ts";
+import { parseInfo, type RedisInfo, requestInfo, saysFull } from "./redis_info.ts";
 import { type Dump, RedisPositions } from "./redis_positions.ts";
 import { parseStamp } from "./redis_stamp.ts";
 
 const INTERVAL: Millis = 1000;
 
 export class RedisProbe implements Probe {
-  /** `RedisInfo.rejections` of the last answer. */
-  rejections = 0;
   readonly #positions = new RedisPositions();
   readonly #copies = new RedisCopies();
   #config: RedisConfig | undefined;
@@ -50,16 +47,12 @@ export class RedisProbe implements Probe {
       this.#copies.disk = config.problem.isInstalled ? null : { file: null, stamp: null };
       return this.#withoutServer(config.problem.text);
     }
-    const done = new AbortController();
-    const request = requestInfo(params, config.value, done.signal).catch(String);
-    const answer = await awaitWithTimeout(TIMEOUT, request) ?? "timed out";
-    done.abort();
+    const answer = await requestInfo(params, config.value.password);
     const info = parseInfo(answer);
     // After `CONFIG SET appendonly`, an administrator is about to change the file too.
     const isSettled = info !== null && config.value.isAppendOnly === (info.log.state !== "off");
     this.#config = isSettled ? config.value : undefined;
     if (info !== null) {
-      this.rejections = info.rejections;
       return { facts: await this.#withServer(params, config.value, info), pause: INTERVAL };
     }
     this.#version = undefined;
@@ -68,7 +61,7 @@ export class RedisProbe implements Probe {
   }
 
   #withoutServer(answer: string): Sample {
-    const isFull = answer.includes("-ERR max number of clients");
+    const isFull = saysFull(answer);
     // The error for an unknown command repeats its arguments, which may be the password.
     const failure = answer.split(/[\r\n]|, with args/).find((line) => /^[^+$]/.test(line)) ??
       "no answer";

@@ -12,11 +12,15 @@ import {
   isPgsql,
   isSynchronousPgsql,
   type NodeName,
+  type PgsqlReport,
   rejoinBanId,
   type ResourceConfig,
   type ResourceId,
+  RESTART,
+  restartAttributeName,
   SYNCHRONOUS_STANDBY,
 } from "../../../model/mod.ts";
+import { parseScoreText } from "../../scheduler/mod.ts";
 import {
   type ClusterStatusSnapshot,
   isNodeUp,
@@ -25,6 +29,7 @@ import {
   type ResourceView,
 } from "../snapshot/snapshot.ts";
 import { isLockedOut } from "./locked_out.ts";
+import { restartOrder } from "./restart_order.ts";
 import type { Verdict } from "./verdict.ts";
 
 type Task =
@@ -36,7 +41,15 @@ type Task =
    */
   | { readonly kind: "unlock"; readonly hasStaleMark: boolean }
   /** This primary still waits for a standby whose node is known to be off. */
-  | { readonly kind: "detach"; readonly standby: NodeName };
+  | { readonly kind: "detach"; readonly standby: NodeName }
+  /** This standby has the data of every node, so the agent's slow election could only confirm it. */
+  | { readonly kind: "elect" }
+  /** It is this server's turn in a restart that keeps the roles. */
+  | { readonly kind: "restart" }
+  /** This standby's primary is restarting, and commits will wait for its connection. */
+  | { readonly kind: "reconnect" }
+  /** This server's turn cannot come any more. */
+  | { readonly kind: "cancel"; readonly reason: string };
 
 export type PgsqlDuty = Task & {
   readonly resource: ResourceId;
@@ -80,7 +93,8 @@ class PgsqlClone {
   dutyOf(here: ResourceStatusOnNode): PgsqlDuty | null {
     const task = this.#taskOf(here);
     if (task === null) return null;
-    const isAutomatic = this.#isManaged(here) && this.#isEnabled(task, here);
+    const isAutomatic = task.kind === "cancel" ||
+      (this.#isManaged(here) && this.#isEnabled(task, here));
     return { ...task, resource: this.view.id, node: here.node, isAutomatic };
   }
 
@@ -89,7 +103,9 @@ class PgsqlClone {
       promoted && state !== "stopped" &&
       this.#nodes.some((one) => one.name === node && isNodeUp(one))
     );
-    if (primary === undefined) return this.#unlock(here);
+    const restart = this.#restart(here, primary);
+    if (restart !== null) return restart;
+    if (primary === undefined) return this.#unlock(here) ?? this.#elect(here);
     return primary === here ? this.#detach() : this.#rejoin(here);
   }
 
@@ -104,7 +120,8 @@ class PgsqlClone {
   #isEnabled({ kind }: Task, { node, state, busy }: ResourceStatusOnNode): boolean {
     const { unit, winners } = this.verdict;
     const isOn = this.config.clones.some(({ name, meta }) => name === unit && meta.autoRejoin);
-    if (kind !== "unlock") return isOn;
+    if (kind === "rejoin" || kind === "detach") return isOn;
+    if (kind !== "unlock") return true;
     if (state !== "stopped" || busy !== null) return false;
     // hb itself keeps the standby from replacing a winner, so that needs no `auto_rejoin`.
     return winners.includes(node) || (isOn && isSynchronousPgsql(this.resource));
@@ -136,18 +153,71 @@ class PgsqlClone {
     if (this.#nodes.some((one) => one !== own && this.#mayTakeOver(one))) return null;
     // If the saved state was lost, the lock file is the only sign that the data may be old.
     const hasMarks = this.#nodes.some((one) => this.#markOn(one) !== undefined);
-    return this.verdict.winners.includes(own.name) || (hasMarks && this.#isElectable(own))
+    return this.verdict.winners.includes(own.name) || (hasMarks && this.#isCandidate(own))
       ? { kind: "unlock", hasStaleMark: !FIT_MARKS.includes(this.#markOn(own)) }
       : null;
   }
 
+  #elect({ node, state, busy }: ResourceStatusOnNode): Task | null {
+    const own = this.#nodes.find(({ name }) => name === node);
+    if (!own || !this.verdict.complete.includes(node) || !this.#isElectable(own)) return null;
+    const factsOn = ({ databases }: NodeView): PgsqlReport => databases?.[this.view.id] ?? {};
+    const isSettled = state === "started" && busy !== "start" && busy !== "stop" &&
+      factsOn(own).isPrimary === false && !this.#nodes.some((one) => factsOn(one).isPrimary) &&
+      !this.view.on.some((one) => one.busy === "promote");
+    const score = own.attributes.transient[`master-${this.view.id}`];
+    return isSettled && score !== undefined && parseScoreText(score, null) < 0
+      ? { kind: "elect" }
+      : null;
+  }
+
+  #restart(here: ResourceStatusOnNode, primary: ResourceStatusOnNode | undefined): Task | null {
+    const servers = this.view.on.filter((one) => one === here || one.state !== "stopped")
+      .map((instance) => {
+        const node = this.#nodes.find(({ name }) => name === instance.node);
+        const request = node?.attributes.transient[restartAttributeName(this.view.id)];
+        const isDue = request === RESTART.due;
+        return {
+          ...node?.databases?.[this.view.id],
+          instance,
+          node: instance.node,
+          request,
+          isDue,
+        };
+      });
+    const own = servers.find(({ instance }) => instance === here);
+    const first = servers.find(({ instance }) => instance === primary);
+    // The daemon reads no duty during a restart, so only an earlier daemon can have left this.
+    if (own?.request === RESTART.running) return { kind: "cancel", reason: "hb has restarted" };
+    const running = servers.find(({ request }) => request === RESTART.running);
+    if (running) {
+      return running === first && here.state === "started" ? { kind: "reconnect" } : null;
+    }
+    if (!own?.isDue) return null;
+    const isIntact = servers.every(({ instance, limits }) =>
+      instance.state === "started" && limits
+    );
+    if (!first || !isIntact || !this.#isManaged(here)) {
+      return { kind: "cancel", reason: "the state of the clone has changed" };
+    }
+    const order = restartOrder(first, servers.filter((one) => one !== first));
+    if (!order.ok) return { kind: "cancel", reason: order.problem };
+    return order.value[0] === here.node ? { kind: "restart" } : null;
+  }
+
   #mayTakeOver(node: NodeView): boolean {
-    if (node.standing === "offline" || !this.#isElectable(node)) return false;
+    if (node.standing === "offline" || !this.#isCandidate(node)) return false;
     const there = this.view.on.find((one) => one.node === node.name);
     if (node.standing !== "online" || there?.state !== "stopped" || there.busy !== null) {
       return true;
     }
     return this.#isAllowed(node) && there.lastFailure?.action !== "start";
+  }
+
+  /** A former primary that still has all data was never replaced, whatever its mark says. */
+  #isCandidate(node: NodeView): boolean {
+    const isLocked = this.view.on.some((one) => one.node === node.name && isLockedOut(one));
+    return this.#isElectable(node) || (isLocked && this.verdict.complete.includes(node.name));
   }
 
   #isElectable(node: NodeView): boolean {

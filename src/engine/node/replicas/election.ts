@@ -60,6 +60,13 @@ export function objectionTo(candidate: Candidate, election: Election): Objection
   return objection;
 }
 
+/** True if every node's copy is known, and the candidate has all their writes. */
+export function isComplete(candidate: Candidate, { candidates }: Election): boolean {
+  const [own] = withCopies([candidate]);
+  return own !== undefined && own.copy.kind === "data" &&
+    candidates.every(({ holding }) => "copy" in holding && includesCopy(own.copy, holding.copy));
+}
+
 /**
  * True if an outdated replica has more than all current ones, although their disks are intact. That
  * happens if the primary lost its memory.

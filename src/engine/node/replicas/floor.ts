@@ -53,7 +53,7 @@ function oldestOf({ served, primary, replicas }: Disks): DataCopy | undefined {
 }
 
 /** The copy without its ancestors, up to `end`. */
-function headOf(copy: DataCopy, end?: number): DataCopy {
+export function headOf(copy: DataCopy, end?: number): DataCopy {
   const [head] = lineageOf(copy);
   return copy.kind === "data" && head
     ? dataCopy({ history: head.history, end: end ?? head.end }, [], copy.identity)

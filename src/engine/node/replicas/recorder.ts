@@ -52,7 +52,7 @@ import {
 } from "./instances.ts";
 import { nextRecord, type ReplicaObservation } from "./next_record.ts";
 import { hasLasted, runOf, without } from "./survivors.ts";
-import { nextProof } from "./verification.ts";
+import { nextProof, nextReceived } from "./verification.ts";
 
 /** The time that a running replica gets to catch up, or its agent to withdraw the score. */
 const CATCH_UP: Millis = 10_000;
@@ -211,10 +211,17 @@ export class Recorder {
     const write = (record: ReplicaRecord | null): RuntimeSettingsByKey =>
       reviseReplicaRecord(settings, unit.name, self, record, self, 0);
     if (last.primary !== self) return last.current.includes(self) ? write(null) : settings;
-    if (own.runs === undefined || !own.current.includes(self)) return settings;
     const instance = this.instances.on(self, resourceOf(unit, own), now);
+    const isDemoting = instance?.state === "started" && instance.busy === "demote";
+    const database = databaseOf(unit.members);
+    if (database && own.verified && (own.received || isDemoting && this.#mayExclude(view, now))) {
+      const standbys = own.verified.map((node) => this.instances.holderOn(node, database, now));
+      const received = nextReceived(database, own, standbys);
+      if (received !== own.received) return write({ ...own, received });
+    }
+    if (own.runs === undefined || !own.current.includes(self)) return settings;
     const at = Math.floor(wall.at(now));
-    if (instance?.state === "started" && instance.busy === "demote") {
+    if (isDemoting) {
       const lagging = this.#mayExclude(view, now) ? this.#lagging(unit, own, now) : [];
       if (lagging.length > 0) return write(without(own, lagging, at));
     }

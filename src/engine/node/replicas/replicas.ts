@@ -6,13 +6,15 @@
  * the *current* replicas of each clone (`recorder.ts`). All others are *outdated*.
  *
  * The record describes the time of the last primary. `survivors.ts` corrects it for the instances
- * that have restarted since, and `election.ts` for the data that the databases have now.
+ * that have restarted since, and `election.ts` for the data that the databases have now. A running
+ * replica is also judged by its own report, because receiving a write is not enough to keep it.
  */
 import {
   type ClusterConfig,
   type Database,
   databaseOf,
   type DatabaseReports,
+  type HinderedReplica,
   type Holder,
   includesCopy,
   type InheritedLease,
@@ -31,7 +33,13 @@ import {
   replicaRecordBy,
   replicaRecordOf,
 } from "../../settings/mod.ts";
-import { type Candidate, type Election, objectionTo, outranksCurrent } from "./election.ts";
+import {
+  type Candidate,
+  type Election,
+  isComplete,
+  objectionTo,
+  outranksCurrent,
+} from "./election.ts";
 import { dataNodesOf, Instances, type View } from "./instances.ts";
 import { KnownRecords } from "./known_records.ts";
 import { Recorder, type RecorderParts } from "./recorder.ts";
@@ -93,7 +101,7 @@ export class Replicas {
     return view.units.filter(({ clone }) => clone?.meta.promotable).map((clone) =>
       hasReplicas(clone)
         ? this.#verdictOn(clone, view, now)
-        : { unit: clone.name, eligible, outdated: [], winners: [] }
+        : { unit: clone.name, eligible, outdated: [], hindered: [], complete: [], winners: [] }
     );
   }
 
@@ -143,25 +151,50 @@ export class Replicas {
     const record = stored &&
       without(...this.#instances.afterFailure(clone, stored, view, now), stored.writtenAt);
     const database = databaseOf(clone.members);
-    const election = database && this.#electionOf(database, record, view, now);
     const nodes = dataNodesOf(view.config);
+    const primary = database ? this.#primaryOf(database, nodes, now) : undefined;
+    const election = database && !primary ? this.#electionOf(database, record, nodes, now) : null;
     const outdated = nodes.flatMap((node): OutdatedReplica | [] => {
       if (isDataLossAccepted(view.settings, unit, node, record)) return [];
       const exclusion = record && this.#exclusionOf(node, clone, record, view, now);
       const candidate = election?.candidates.find((one) => one.node === node);
-      if (!election || !candidate) return exclusion ? { unit, node, ...exclusion } : [];
-      const objection = objectionTo(candidate, election);
-      if (objection !== null) {
+      const objection = database?.objectionTo(this.holderOn(node, database, now), primary) ??
+        (election && candidate && objectionTo(candidate, election));
+      if (objection) {
         const doubt: Exclusion = { cause: "unknown", primary: objection.rival, since: null };
         return { unit, node, ...exclusion ?? doubt, objection };
       }
-      const isBetter = database.memory !== null && outranksCurrent(candidate, election);
+      const isBetter = database?.memory && election && candidate &&
+        outranksCurrent(candidate, election);
       return exclusion && !isBetter ? { unit, node, ...exclusion } : [];
     });
     const eligible = nodes.filter((node) => !outdated.some((one) => one.node === node));
     const beaten = outdated.filter(({ cause }) => cause === "unknown");
-    const winners = eligible.filter((node) => beaten.some((one) => one.objection?.rival === node));
-    return { unit, eligible, outdated, winners };
+    const complete = election?.candidates.filter((one) => isComplete(one, election)) ?? [];
+    return {
+      unit,
+      eligible,
+      outdated,
+      hindered: database && primary ? this.#hindered(database, primary, nodes, now) : [],
+      complete: eligible.filter((node) => complete.some((one) => one.node === node)),
+      winners: eligible.filter((node) => beaten.some((one) => one.objection?.rival === node)),
+    };
+  }
+
+  #hindered(
+    database: Database,
+    primary: Holder,
+    nodes: readonly NodeName[],
+    now: Instant,
+  ): readonly HinderedReplica[] {
+    return nodes.flatMap((node) => {
+      const replica = this.holderOn(node, database, now);
+      if (node === primary.node || !replica.isStarted) return [];
+      const hindrance = this.#instances.on(node, database.id, now)?.agentProblem === undefined
+        ? database.hindranceOf(replica, primary)
+        : { cause: "agent" } as const;
+      return hindrance === null ? [] : { ...hindrance, resource: database.id, node };
+    });
   }
 
   /** Why the record excludes the node, whatever data it has. */
@@ -207,19 +240,20 @@ export class Replicas {
     return !("copy" in former && "copy" in present && includesCopy(present.copy, former.copy));
   }
 
-  /** Null while a primary runs, because its replicas then follow it. */
+  #primaryOf(database: Database, nodes: readonly NodeName[], now: Instant): Holder | undefined {
+    const node = nodes.find((one) => {
+      const { state, promoted, busy } = this.#instances.on(one, database.id, now) ?? {};
+      return promoted && state === "started" && busy !== "promote";
+    });
+    return node && this.holderOn(node, database, now);
+  }
+
   #electionOf(
     database: Database,
     record: ReplicaRecord | null,
-    { config }: View,
+    nodes: readonly NodeName[],
     now: Instant,
-  ): Election | null {
-    const nodes = dataNodesOf(config);
-    const hasPrimary = nodes.some((node) => {
-      const { state, promoted, busy } = this.#instances.on(node, database.id, now) ?? {};
-      return promoted && state === "started" && busy !== "promote";
-    });
-    if (hasPrimary) return null;
+  ): Election {
     const candidates = nodes.map((node): Candidate => {
       const holder = this.holderOn(node, database, now);
       return {

@@ -4,8 +4,9 @@
  * The proof concerns two running servers, not their nodes. The record names the start of each, and
  * the proof ends if either has started again: its files may have changed in between.
  */
-import { type Database, type Holder, includesCopy } from "../../../model/mod.ts";
+import { type Database, type DataCopy, type Holder, includesCopy } from "../../../model/mod.ts";
 import type { ReplicaRecord } from "../../settings/mod.ts";
+import { headOf } from "./floor.ts";
 
 type Proof = Pick<ReplicaRecord, "verified" | "starts" | "startedAt">;
 
@@ -43,7 +44,7 @@ function hasCaughtUp(database: Database, primary: Holder, replica: Holder): bool
 /** True if the proof in the record of `author` holds for the data that `replica` has now. */
 export function isProven(
   database: Database,
-  { current, verified = [], starts, startedAt, floor }: ReplicaRecord,
+  { current, verified = [], starts, startedAt, floor, received }: ReplicaRecord,
   author: Holder,
   replica: Holder,
 ): boolean {
@@ -51,7 +52,22 @@ export function isProven(
   if (starts === undefined || !current.includes(node) || !verified.includes(node)) return false;
   if (database.startOf(author) !== startedAt) return false;
   if (database.startOf(replica) !== starts[node]) return false;
-  // A snapshot with memory brings back old data without a start.
+  // A snapshot with memory brings back old data without a start, and a promotion can end early.
   const holding = database.holdingOf(replica);
-  return floor === undefined || !("copy" in holding) || includesCopy(holding.copy, floor);
+  return !("copy" in holding) ||
+    [floor, received].every((one) => one === undefined || includesCopy(holding.copy, one));
+}
+
+/** The next value of `received`. It only grows, and the standby's promotion ends that. */
+export function nextReceived(
+  database: Database,
+  { received }: ReplicaRecord,
+  standbys: readonly Holder[],
+): DataCopy | undefined {
+  return standbys.filter(({ report }) => report?.isPrimary === false)
+    .map((one) => database.holdingOf(one))
+    .flatMap((holding) =>
+      holding.kind === "live" && holding.copy.kind === "data" ? holding.copy : []
+    )
+    .reduce((most, copy) => most && includesCopy(most, copy) ? most : headOf(copy), received);
 }

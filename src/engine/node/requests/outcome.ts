@@ -5,6 +5,7 @@ import {
   isMember,
   isStartedAndNotStopping,
   isWitness,
+  needsRepair,
   type NodeName,
   type ResourceId,
   STOPPED_RESOURCE_REPORT,
@@ -109,5 +110,5 @@ export function whenReady(
       attributes: { ...node.attributes, ...Object.fromEntries(expected) },
     };
   });
-  return { ...cluster, nodes, outdatedReplicas: [] };
+  return { ...cluster, nodes, outdatedReplicas: cluster.outdatedReplicas?.filter(needsRepair) };
 }

@@ -19,6 +19,8 @@ import {
   recordSettingsAuthor,
   resourceHierarchyByName,
   type ResourceId,
+  RESTART,
+  restartAttributeName,
   type RuntimeSettingsByKey,
   type Unit,
   type UnitName,
@@ -59,6 +61,7 @@ import type { NodeEntries } from "../node_entries.ts";
 import type { Executor } from "../../executor/mod.ts";
 import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
+import { planRestartInPlace } from "./restart_in_place.ts";
 
 export interface AdminRequestContext extends OverrideParts, ActiveConfigWithRuntimeState {
   readonly attributes: TransientAttributes;
@@ -207,7 +210,9 @@ function acceptOne(
       const problem = node === null ? null : unknownNode(node, view);
       if (problem !== null) return problem;
       const name = request.kind === "maintenance" ? "" : request.name;
-      return acceptRuntimeSettingRequest(request, view, seconds) ?? refuse(unknownName(name, view));
+      const accepted = acceptRuntimeSettingRequest(request, view, seconds) ??
+        refuse(unknownName(name, view));
+      return accepted.ok && request.kind === "restart" && restartInPlace(name, view) || accepted;
     }
     case "fence": {
       const { node, action } = request;
@@ -259,6 +264,21 @@ const marksStandbyWithoutQuorum = (
  * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
  * transient one goes to `TransientAttributes`.
  */
+/** Each node finds its turn by these attributes (`engine/node/replicas/duties.ts`). */
+function restartInPlace(
+  name: string,
+  view: AdminRequestContext,
+): Result<RuntimeSettingsByKey, string> | null {
+  const plan = planRestartInPlace(name, view, view.snapshot());
+  if (!plan?.ok) return plan;
+  for (const node of plan.value.nodes) {
+    const attribute = restartAttributeName(plan.value.resource);
+    const problem = view.attributes.write(node, attribute, RESTART.due, true);
+    if (problem !== null) return refuse(problem);
+  }
+  return ok(view.settings);
+}
+
 function acceptAttribute(
   request: AttributeRequest,
   view: AdminRequestContext,

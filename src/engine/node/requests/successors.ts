@@ -11,8 +11,10 @@ import {
   formatReasonClause,
   formatScore,
   isWitness,
+  needsRepair,
   type NodeName,
   type ResourceId,
+  standbyRemedy,
   type Unit,
 } from "../../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
@@ -58,14 +60,16 @@ export class Successors {
   /** Why the node's replica must not be promoted now. */
   lagOf(unit: Unit, name: NodeName): string | null {
     if (!unit.clone?.meta.promotable) return null;
+    const replica = findOutdatedReplica(this.cluster, unit.name, name);
     const score = promotionScoreOf(unit, this.#node(name).attributes) ?? 0;
-    if (score < 0) {
+    if (score < 0 && !(replica && needsRepair(replica))) {
       return `its agent does not allow a promotion on ${name} (promotion score ${
         formatScore(score)
       }); check the replication`;
     }
-    const replica = findOutdatedReplica(this.cluster, unit.name, name);
-    return replica ? `${describeOutdatedReplica(replica)}; wait until it has caught up` : null;
+    if (replica === undefined) return null;
+    const remedy = standbyRemedy(replica) ?? "wait until it has caught up";
+    return `${describeOutdatedReplica(replica)}; ${remedy}`;
   }
 
   /** What the node still has to do before it can take over. */
@@ -97,6 +101,8 @@ export class Successors {
       if (standing !== "online" || excludes(name, from)) continue;
       const flaw = fatalFlawOf(unit, this.#node(name), cluster);
       if (flaw !== null) return this.#describe(flaw);
+      const replica = findOutdatedReplica(cluster, unit.name, name);
+      if (replica && needsRepair(replica)) return this.lagOf(unit, name);
       if (!sameConfig || outdated === "failed") return `${name} has a different configuration`;
       if (unfencing === "blocked") return `${name} has no access to the shared storage`;
       if (excludes(name, null)) return `the node attributes of ${name} exclude ${unit.name}`;

@@ -450,6 +450,8 @@ export interface ResourceStatusOnNode {
   readonly retry?: FailedResourceRetryStatus;
   /** True if a demotion has left PostgreSQL stopped, and its agent would refuse a start. */
   readonly lockedOut?: boolean;
+  /** Why the agent of a database fails, although the server answers. */
+  readonly agentProblem?: string;
   /** True if a reboot during maintenance has stopped the resource. */
   readonly stoppedByReboot?: boolean;
   /** Recent operations, oldest first. */

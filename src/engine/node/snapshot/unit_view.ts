@@ -198,11 +198,12 @@ function viewResource(
     const report = reports[id] ?? left.get(node)?.[id];
     if (report === undefined) return [];
     const { state, promoted, busy, failcount, lastFailure, failures, history } = report;
-    const { check, retry, lockedOut, stoppedByReboot } = report;
+    const { check, retry, lockedOut, stoppedByReboot, agentProblem } = report;
     const optional = {
       ...check && { check },
       ...retry && { retry },
       ...lockedOut && { lockedOut },
+      ...agentProblem && { agentProblem },
       ...stoppedByReboot && { stoppedByReboot },
     };
     return [{

@@ -8,6 +8,7 @@ import {
   type Condition,
   conditionOf,
   describeBan,
+  describeEndOfBan,
   formatClearBanCommand,
   type NodeName,
   nodesLackingFeature,
@@ -31,7 +32,7 @@ export const bansOfUnitAndItsMembers = (
 /** Describes a ban, with the command that lifts it. */
 export const describeBanWithClearCommand = (ban: ResourceBanView): string =>
   `${describeBan(ban.resource, ban)}${formatSettingExpirySuffix(ban.left)} (${
-    formatClearBanCommand(ban)
+    describeEndOfBan(ban)
   })`;
 
 /** One entry for each ban and each node that it applies to. */

@@ -6,10 +6,11 @@ import {
   conditionOf,
   type DatabaseReport,
   dataStatusName,
+  describeLoweredLimits,
   isPgsql,
   type NodeName,
 } from "../../../model/mod.ts";
-import { allReportedResources, isNodeUp, type ReportedResource } from "../queries.ts";
+import { allReportedResources, isNodeUp, type ReportedResource, upNodeNames } from "../queries.ts";
 
 export interface DatabaseInstance extends ReportedResource {
   readonly facts: DatabaseReport;
@@ -41,9 +42,17 @@ export function lagOf({ facts, primary }: DatabaseInstance): number | null {
   return Math.max(0, primary.position - facts.position);
 }
 
-export const describeLoweredLimits = (names: readonly string[]): string =>
-  `PostgreSQL's files lower ${names.join(", ")}, and the agent starts every server as a standby, ` +
-  'which refuses that. See "Change a parameter" in docs/operate/postgresql.md';
+export function warnOfFailingAgents(snapshot: ClusterStatusSnapshot): readonly Condition[] {
+  const up = upNodeNames(snapshot);
+  return allReportedResources(snapshot).flatMap(({ resource: { id }, here }) =>
+    here.agentProblem === undefined || !up.has(here.node) ? [] : conditionOf(
+      "database_agent_failing",
+      `Database agent failing: ${id} on ${here.node} answers, so hb keeps it running, but its ` +
+        `agent could neither start nor promote it: ${here.agentProblem}`,
+      { node: here.node, resource: id },
+    )
+  );
+}
 
 export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condition[] =>
   databaseInstancesOf(snapshot).flatMap((instance) => {
@@ -80,9 +89,13 @@ export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condi
 
 function describeWeakSettings(
   where: string,
-  { weakCommit, conninfoFile }: DatabaseReport,
+  { weakCommit, conninfoFile, recoveryTarget, nextTarget }: DatabaseReport,
 ): string | null {
+  const target = recoveryTarget ?? nextTarget;
   const causes = [
+    target &&
+    `${target} is set, so its next promotion would discard all later commits. Run there: ` +
+      `ALTER SYSTEM RESET ${target}${recoveryTarget ? ". Then restart it with hb restart" : ""}`,
     weakCommit &&
     `synchronous_commit is ${weakCommit}, so a failover can lose commits. Set it to on, or ` +
       'accept that with rep_mode = "async"',

@@ -37,7 +37,7 @@ import {
   unreachableNodeNames,
   warnOfQuorumOverride,
 } from "./quorum_override.ts";
-import { warnOfDatabases } from "./databases.ts";
+import { warnOfDatabases, warnOfFailingAgents } from "./databases.ts";
 import { warnOfDrains } from "./drains.ts";
 import { warnOfDifferences } from "./differences.ts";
 import { standbyReadinessWarnings } from "./readiness.ts";
@@ -96,6 +96,7 @@ export function statusWarningsOf(document: StatusDocument): readonly Condition[]
     () => warnOfLinks(snapshot),
     () => standbyReadinessWarnings(snapshot),
     () => warnOfDifferences(snapshot),
+    () => warnOfFailingAgents(snapshot),
     () => warnOfDatabases(snapshot),
     () => warnOfLockedFormerPgsqlPrimaries(snapshot),
     () => failoverReadinessWarnings(document),

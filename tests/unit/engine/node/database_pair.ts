@@ -1,5 +1,6 @@
 /** A promotable database whose primary is n1. The test supplies the reports of its probes. */
 import type { DatabaseReport, NodeName } from "../../../../src/model/mod.ts";
+import { copy } from "../../../support/data_copies.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 export const REDIS = ['agent = "ocf:heartbeat:redis"', 'monitor = "1s"'];
@@ -55,3 +56,13 @@ export class Pair extends ServiceRig {
 export const automaticDuties = (rig: ServiceRig, node: NodeName): readonly string[] =>
   (rig.status(node).snapshot.duties ?? []).filter((one) => one.node === node && one.isAutomatic)
     .map(({ kind }) => kind);
+
+export const live = (text: string) => ({ copy: copy(text), isLive: true });
+
+export function synchronousPair(keys?: string): Pair {
+  const pair = new Pair(PGSQL, 2, keys);
+  pair.tell(n2, { ...live("a50"), startedAt: 7 });
+  pair.tell(n1, { ...live("a50"), isPrimary: true, synchronized: ["n2"], startedAt: 5 });
+  pair.mark("STREAMING|SYNC");
+  return pair;
+}

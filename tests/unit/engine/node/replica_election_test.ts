@@ -5,7 +5,7 @@ import { Floor } from "../../../../src/engine/node/replicas/floor.ts";
 import type { DataCopy, Instant, NodeName } from "../../../../src/model/mod.ts";
 import { copy, files } from "../../../support/data_copies.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
-import { CLONE, Pair, PGSQL, REDIS } from "./database_pair.ts";
+import { CLONE, live, Pair, PGSQL, REDIS, synchronousPair } from "./database_pair.ts";
 import { n1, n2, ServiceRig } from "./service_rig.ts";
 
 function candidate(node: NodeName, text: string): Candidate {
@@ -78,16 +78,6 @@ Deno.test("the floor trails the oldest current disk by a minute", () => {
     assertEquals(last, copy(expected), `${second} s`);
   }
 });
-
-const live = (text: string) => ({ copy: copy(text), isLive: true });
-
-function synchronousPair(keys?: string): Pair {
-  const pair = new Pair(PGSQL, 2, keys);
-  pair.tell(n2, { ...live("a50"), startedAt: 7 });
-  pair.tell(n1, { ...live("a50"), isPrimary: true, synchronized: ["n2"], startedAt: 5 });
-  pair.mark("STREAMING|SYNC");
-  return pair;
-}
 
 Deno.test("a standby that is restored beside its primary does not lower the floor", () => {
   for (const [files, primaries] of [["a30", []], ["a60", [n2]]] as const) {

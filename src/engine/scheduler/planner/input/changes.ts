@@ -72,6 +72,7 @@ const REPORT: Readonly<Record<keyof ResourceReport, "plan" | "progress" | "displ
   reloadsTo: "progress",
   checkErrors: "display",
   stoppedByReboot: "display",
+  agentProblem: "display",
   history: "display",
   startedFor: "display",
   remark: "display",
@@ -103,6 +104,7 @@ const CLUSTER: Readonly<Record<Exclude<keyof ClusterState, "config" | "nodes">, 
   isFailbackDue: false,
   // It follows hb's own starts and stops, and its bans outrank a target.
   outdatedReplicas: false,
+  hinderedReplicas: false,
   positions: false,
 };
 

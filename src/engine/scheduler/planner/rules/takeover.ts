@@ -11,6 +11,7 @@ import {
   type ClusterNodeState,
   type ClusterState,
   colocatedUnits,
+  describeHindrance,
   type Flaw,
   FLAWS,
   INFINITY,
@@ -52,6 +53,11 @@ const ownFlawsOf = (unit: Unit, node: ClusterNodeState, state: ClusterState): re
     const kind = unrankedFlawOf(member, node, state);
     return kind === null ? [] : { kind, resource: member.id, node: node.name };
   }),
+  ...(state.hinderedReplicas ?? [])
+    .filter((one) => one.node === node.name && unit.members.some(({ id }) => id === one.resource))
+    .map((one): Flaw => (
+      { kind: "hindered", resource: one.resource, node: one.node, detail: describeHindrance(one) }
+    )),
 ];
 
 /** The planner moves clients only on more evidence than one check, and bans for a fail count. */
