@@ -12,6 +12,7 @@ import {
   shellCommand,
   shellProgram,
 } from "../../base/mod.ts";
+import { TRUST_FUNCTIONS } from "../../daemon/mod.ts";
 import type { RootShell } from "../../host/mod.ts";
 import {
   lockFileOf,
@@ -159,7 +160,12 @@ export class DataDirectory {
   #prepareDirectories(): Outcome {
     const { owner, data } = pgsqlServerOf(this.params);
     const tmpdir = lockFileOf(this.params).replace(/\/+[^/]*$/, "");
-    return this.#runAsRoot(PREPARE_DIRECTORIES, ["hb-rejoin", owner, data, tmpdir]);
+    return this.#runAsRoot(TRUST_FUNCTIONS + PREPARE_DIRECTORIES, [
+      "hb-rejoin",
+      owner,
+      data,
+      tmpdir,
+    ]);
   }
 
   #run(script: string): Outcome {

@@ -38,7 +38,11 @@ const OPTIONS = { needs: POSTGRES_REQUIRED_PROGRAMS, rootOnly: true } as const;
 interface Servers {
   /** Runs a script as the owner, in its home. */
   readonly owner: (script: string) => Promise<string>;
-  readonly rejoin: (tool: DataDirectory["tool"], mayDiscardCommits?: boolean) => Promise<string>;
+  readonly rejoin: (
+    tool: DataDirectory["tool"],
+    mayDiscardCommits?: boolean,
+    params?: Record<string, string>,
+  ) => Promise<string>;
   /** Leaves a former primary in `data` that crashed after the statement. */
   readonly diverge: (statement: string) => Promise<string>;
   readonly assertHasCommit: (data: string) => Promise<void>;
@@ -64,8 +68,11 @@ async function failOver(node: LabNode): Promise<Servers> {
   const rejoin = async (
     tool: DataDirectory["tool"],
     mayDiscardCommits = false,
+    params = {},
   ): Promise<string> => {
-    const result = await new DataDirectory(shell, PARAMS, tool).resynchronize(mayDiscardCommits);
+    const result = await new DataDirectory(shell, { ...PARAMS, ...params }, tool).resynchronize(
+      mayDiscardCommits,
+    );
     return result.ok ? result.value : `refused: ${result.problem}`;
   };
   const diverge = (statement: string): Promise<string> =>
@@ -254,3 +261,18 @@ scenario("a base backup restores an erased node, but needs its disk", OPTIONS, a
     await owner(`${START_STANDBY}; ${STOP}`);
   }
 });
+
+scenario(
+  "root creates no directory behind a link of the database's owner",
+  OPTIONS,
+  async (lab) => {
+    const node = lab.node(1);
+    const { owner, rejoin } = await failOver(node);
+    await node.shell("mount -t tmpfs -o mode=755 none /mnt");
+    await owner("ln -s /mnt 16");
+    const through = await rejoin("pg_basebackup", false, { pgdata: `${HOME}/16/data` });
+    assertMatch(through, /^refused: .*root does not control that path/s);
+    assertEquals(await node.shell("ls /mnt"), "");
+    assertMatch(await rejoin("pg_basebackup", false, { pgdata: "/mnt/data" }), /no old data/);
+  },
+);
