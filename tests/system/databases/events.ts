@@ -101,6 +101,18 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     risks: "lag",
     steps: "kill-data:n1",
   },
+  "primary-refuses-all": {
+    only: "pgsql",
+    fault: async (primary, standby, pair) => {
+      await follow(
+        primary,
+        `echo "session_preload_libraries = absent" >>$PGCONF/postgresql.conf
+        as_postgres $PGBIN/pg_ctl -s -D "$PGDATA" reload`,
+      );
+      await eventually("the standby is promoted", async () => await pair.primary() === standby);
+      await follow(primary, "sed -i /absent/d $PGCONF/postgresql.conf");
+    },
+  },
   "primary-reset": {
     fault: (primary, _, pair) => pair.crash(primary).then(() => pair.boot(primary, 5000)),
     risks: "lag",
@@ -165,13 +177,11 @@ export const EVENTS: Readonly<Record<string, Event>> = {
       for (const node of [primary, ...pair.replicasOf(primary)]) {
         await follow(node, `echo max_connections = ${limit} >>$PGCONF/postgresql.conf`);
       }
-      assertEquals((await primary.hb("restart", "db-cluster")).code, 1);
-      await hb(primary, "maintenance", "on");
+      await follow(primary, STEPS.restart);
       for (const node of [primary, ...pair.replicasOf(primary)]) {
-        await follow(node, STEPS.restartByHand);
         assertEquals(Number(await follow(node, show)), limit);
       }
-      await hb(primary, "maintenance", "off");
+      assert((await pair.serving())[0] === primary, "the restart has moved the primary");
     },
   },
   "full-server": {

@@ -26,6 +26,7 @@ const INSTALL = `mount -t tmpfs -o mode=755 none /var/lib
 install -d -o nobody /var/lib/redis ${REDIS_DATA}
 ln -s ${SERVER} /var/lib/redis/redis-server
 printf 'dir ${REDIS_DATA}\\nprotected-mode no\\nlogfile /var/lib/redis/log\\n' >/var/lib/redis/redis.conf
+echo 'user app on nopass ~* +@all' >>/var/lib/redis/redis.conf
 printf '10.77.0.1 n1\\n10.77.0.2 n2\\n10.77.0.3 n3\\n' | cat /etc/hosts - >/var/lib/hosts
 mount --bind /var/lib/hosts /etc/hosts`;
 
@@ -71,7 +72,8 @@ const ACTIONS: Readonly<Record<Action, string>> = {
   printLog: "cat /var/lib/redis/log",
 };
 
-const CLIENT = ["redis-cli", "-e", "-h", SERVICE_ADDRESS];
+/** The client has its own user, so that it outlasts a change of the password. */
+const CLIENT = ["redis-cli", "-e", "-h", SERVICE_ADDRESS, "--user", "app", "--pass", "any"];
 
 class SetWriter extends Writer {
   protected override insert(number: number): readonly string[] {

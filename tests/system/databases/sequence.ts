@@ -2,6 +2,7 @@
 import { assert } from "@std/assert";
 import { Random } from "../../../src/base/random.ts";
 import { DAMAGE_TRIALS } from "./damage.ts";
+import { DBA_TRIALS } from "./dba_work.ts";
 import { type Event, EVENTS } from "./events.ts";
 import type { Pair, Service } from "./pair.ts";
 import { REDIS_TRIALS } from "./redis_trials.ts";
@@ -19,7 +20,7 @@ function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T {
 export function parseEvent(name: string): { states: readonly State[]; event: Event | Trial } {
   const parts = name.split("+");
   const event = lookUp<Event | Trial>(
-    { ...EVENTS, ...REDIS_TRIALS, ...DAMAGE_TRIALS },
+    { ...EVENTS, ...REDIS_TRIALS, ...DAMAGE_TRIALS, ...DBA_TRIALS },
     parts.pop()!,
   );
   assert("fault" in event || parts.length === 0, `${name}: this event accepts no lasting state`);
@@ -39,6 +40,9 @@ export function expand(name: string, { service, dataNodes }: Pair): readonly str
   return Array.from({ length: Number(count) }, () => {
     if (dataNodes.length === 2 && random.chance(1 / 3)) {
       return random.pick(namesFor(service, DAMAGE_TRIALS));
+    }
+    if (dataNodes.length === 2 && random.chance(1 / 4)) {
+      return random.pick(namesFor(service, DBA_TRIALS));
     }
     if (random.chance(0.7)) return random.pick(namesFor(service, { ...EVENTS, ...REDIS_TRIALS }));
     const states = new Set([random.pick(namesFor(service, STATES))]);

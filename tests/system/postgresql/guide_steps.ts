@@ -13,12 +13,14 @@ export const STEPS = {
   switchover: step("Planned switchover"),
   rewind: step("Rejoin a former primary"),
   baseBackup: step("Rejoin a former primary", 1),
-  restartByHand: step("Change a parameter"),
+  restart: step("Change a parameter"),
   minorUpgrade: step("Minor upgrade"),
   backUp: step("Restore from a backup"),
   replaceData: step("Restore from a backup", 1),
   acceptLoss: step("Restore from a backup", 2),
   copyRestored: step("Restore from a backup", 3),
+  setTarget: step("Restore from a backup", 4),
+  removeTarget: step("Restore from a backup", 5),
   unlock: step("No node is promoted"),
 } as const;
 
