@@ -12,6 +12,7 @@ import {
   type NodeName,
   type ResourceConfig,
   type ResourceId,
+  stripInstanceSuffix,
   unitsOf,
 } from "../../model/mod.ts";
 import { type DatabaseInstance, databaseInstancesOf } from "../../views/status/mod.ts";
@@ -70,8 +71,8 @@ export class Databases {
     const host = { warn: this.daemon.warn, delaysFailover: (): boolean => false };
     const outcome = await (database?.around(operation, run) ??
       (isPgsql(agent) ? runPgsql(operation, run, host) : run()));
-    // The instances of a unique clone have further IDs, and may share one server.
-    if (!this.daemon.config().resources.some((one) => one.id === id)) return outcome;
+    // The instances of a unique clone may share one server.
+    if (stripInstanceSuffix(id) !== id) return outcome;
     return await this.#opinion.review(operation, outcome, {
       server: isPgsql(agent) ? new PgsqlServer(params) : new RedisServer(params),
       isReplicated: database !== undefined,

@@ -254,10 +254,18 @@ scenario("a base backup restores an erased node, but needs its disk", OPTIONS, a
     mount --bind fstab /etc/fstab`);
   assertMatch(await rejoin("pg_basebackup"), /^refused: .*data is not mounted/s);
   await node.shell(`umount /etc/fstab && test ! -e ${HOME}/data`);
-  for (const layout of [":", "install -d -o postgres data", "chmod 555 .", MOUNT_NEW_DISK]) {
+  for (
+    const layout of [
+      ":",
+      "install -d -o postgres data",
+      "chown root .; chmod 755 .",
+      MOUNT_NEW_DISK,
+    ]
+  ) {
     await node.shell(`cd ${HOME}; rm -rf data tmp; ${layout}`);
     assertMatch(await rejoin("pg_basebackup"), /^There was no old data/, layout);
-    assertEquals(await owner("chmod 755 .; ls tmp; find . -name '*.old-*'"), "");
+    await node.shell(`chown postgres ${HOME}`);
+    assertEquals(await owner("ls tmp; find . -name '*.old-*'"), "");
     await owner(`${START_STANDBY}; ${STOP}`);
   }
 });
