@@ -126,19 +126,23 @@ onPair("the first promotion keeps the commits since the base backup", "automatic
 
 onPair("a primary that is repaired during maintenance keeps serving", "automatic", async (pair) => {
   const [primary, standby] = await pair.ready();
-  // The agent's monitor connects to this database, and the client does not.
-  const admitMonitor = (admits: boolean) =>
-    follow(primary, `as_postgres psql -c 'alter database template1 allow_connections ${admits}'`);
+  // A missing library ends every new session. A mere refusal of the agent would be no failure.
+  const admit = (admits: boolean) =>
+    follow(
+      primary,
+      `echo "session_preload_libraries = '${admits ? "" : "absent"}'" >>$PGCONF/postgresql.conf
+      as_postgres $PGBIN/pg_ctl -s -D "$PGDATA" reload`,
+    );
   const servers = () =>
     Promise.all([primary, standby].map((node) => follow(node, `echo ${POSTMASTER}`)));
   const before = await servers();
 
   await follow(standby, "hb maintenance on");
-  await admitMonitor(false);
+  await admit(false);
   await primary.stop();
   primary.start();
   await eventually("the probe fails", async () => await failureOn(primary) === "probe");
-  await admitMonitor(true);
+  await admit(true);
   await eventually(
     "the node has joined",
     async () => Boolean((await primary.status())?.snapshot.coordinator),
