@@ -14,3 +14,4 @@ export * from "./random.ts";
 export * from "./result.ts";
 export * from "./shell_word.ts";
 export * from "./spelling.ts";
+export { matchesGlob } from "./glob.ts";

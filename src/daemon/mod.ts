@@ -76,3 +76,4 @@ export {
 } from "./checks/probe/preflight_unit.ts";
 export { readStartCommand } from "./checks/readiness/start_command.ts";
 export { adviseOnPerl } from "./agent/tools.ts";
+export { type FileList, pathsIn, readFileList } from "./checks/observe/file_list.ts";

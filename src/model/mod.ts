@@ -77,6 +77,7 @@ export * from "./config/single_instance.ts";
 export * from "./config/stateless.ts";
 export * from "./drain.ts";
 export * from "./known_services.ts";
+export * from "./host_files.ts";
 export * from "./pgsql.ts";
 export * from "./state/stray.ts";
 export * from "./config/quorum_config.ts";

@@ -1,5 +1,5 @@
 /**
- * Finds out which node has changed a file, and what the file was before.
+ * Finds out which node has changed a file.
  *
  * Two trees show that a file differs, but not which side is newer. Times do not either: the stock
  * files of a replacement host are the youngest. Each side is therefore compared with its *base*, the
@@ -87,48 +87,18 @@ export function hasOwnEdit(node: NodeFiles, other: NodeFiles, path: string): boo
 export const descendsFrom = (node: NodeFiles, other: NodeFiles, path: string): boolean =>
   standingOf(node, other, path) === "changed" && standingOf(other, node, path) === "same";
 
-/**
- * Returns the entry that the source had before its own edit, to which a rollback or an undo returns.
- * It is undefined if there is no such edit, or if no node has the earlier entry.
- */
-export function originOf(
-  source: Deployer,
-  peers: readonly NodeFiles[],
-  path: string,
-): Entry | null | undefined {
-  const origin = findOrigin(source, peers, path);
-  return origin === undefined || isSame(origin, entryOf(source, path)) ? undefined : origin;
-}
-
-function findOrigin(
-  source: Deployer,
-  peers: readonly NodeFiles[],
-  path: string,
-): Entry | null | undefined {
-  const [entry, base] = [entryOf(source, path), baseOf(source, path)];
-  // After an interruption, the peers have the edit because hb has brought it there.
-  const unfinished = peers.flatMap(({ record }) => record.revisions).findLast((one) =>
-    one.by === source.name && source.attempts.includes(one.stamp) && path in one.before &&
-    one.stamp > (source.record.received[source.name] ?? 0)
-  );
-  if (unfinished !== undefined) return unfinished.before[path];
-  const differing = peers.filter((peer) => !isSame(entry, entryOf(peer, path)));
-  if (isShared(source, peers, path) || (peers.length > 0 && differing.length === 0)) return entry;
-  const parent = differing.find((peer) => descendsFrom(source, peer, path));
-  if (parent !== undefined) return entryOf(parent, path);
-  if (base !== undefined) return base.entry;
-  // A peer whose files have never equalled the source's may have its package's defaults.
-  const twin = differing.find(({ name, shared }) =>
-    shared.has(source.name) && source.shared.has(name)
-  );
-  return twin && entryOf(twin, path);
-}
-
 /** An offline peer cannot confirm the version, but an error only keeps a file out of an undo. */
-function isShared(source: NodeFiles, peers: readonly NodeFiles[], path: string): boolean {
-  if (peers.length > 0) return peers.some((peer) => standingOf(source, peer, path) === "same");
-  return hasAttributesOf(entryOf(source, path), [baseOf(source, path)?.entry ?? null]) &&
-    source.shared.keys().some((name) =>
-      compareContent(source, path, sharedWith(source, name)) === "same"
+export function isStillShared(node: NodeFiles, peers: readonly NodeFiles[], path: string): boolean {
+  if (peers.length > 0) return peers.some((peer) => standingOf(node, peer, path) === "same");
+  return hasAttributesOf(entryOf(node, path), [baseOf(node, path)?.entry ?? null]) &&
+    node.shared.keys().some((name) =>
+      compareContent(node, path, sharedWith(node, name)) === "same"
     );
 }
+
+/** True if another tool has changed the file on two nodes since its last deployment. */
+export const wasSharedAfterBase = (node: NodeFiles, path: string): boolean =>
+  node.shared.keys().map((name) => sharedWith(node, name)).some((shared) =>
+    compareContent(node, path, shared) === "changed" &&
+    shared?.hashes.get(path) !== hashOf(baseOf(node, path)?.entry ?? null)
+  );

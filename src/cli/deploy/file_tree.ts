@@ -17,7 +17,7 @@ import {
   listSelectedFiles,
   MAX_TOTAL_BYTES,
 } from "../../host/mod.ts";
-import type { Infer } from "../../model/mod.ts";
+import { type Infer, isHostFile } from "../../model/mod.ts";
 import { type RootShellHost, sh } from "../setup/host.ts";
 import { FILE_FUNCTIONS, runDetached } from "./script.ts";
 
@@ -48,12 +48,12 @@ export interface FileTree {
   readonly selected: ReadonlySet<string>;
   /** The targets that are left out, because another user's link leads to them. */
   readonly foreign: readonly string[];
+  /** The leftovers that are left out. */
+  readonly unused: readonly string[];
   /** A limit that left files out, or null. */
   readonly limit: string | null;
 }
 
-/** A link into these directories is copied without its target, which belongs to the host. */
-export const HOST_OWNED = /^\/(usr(?!\/local\/)|dev|proc|run|sys)\//;
 /** The kernel's limit on nested symbolic links; see path_resolution(7). */
 const MAX_LINKS = 40;
 const FIELDS = 9;
@@ -65,6 +65,7 @@ export const prefixesOf = (path: string): readonly string[] =>
 export async function readFileTree(
   host: RootShellHost,
   selection: FileSelection,
+  isUnused: (path: string) => boolean = () => false,
 ): Promise<FileTree> {
   const listed = await listSelectedFiles(selection, host.runUtility);
   if (!listed.ok) host.fail(listed.problem);
@@ -72,7 +73,11 @@ export async function readFileTree(
   const known = new Map<string, Entry>();
   const selected = new Set<string>();
   const foreign = new Set<string>();
-  let pending = listed.value.paths.map((path) => ({ path: resolve(path), linkedBy: "root" }));
+  const unused = listed.value.paths.filter(isUnused);
+  let pending = listed.value.paths.filter((path) => !unused.includes(path)).map((path) => ({
+    path: resolve(path),
+    linkedBy: "root",
+  }));
   for (let links = 0; pending.length > 0 && links <= MAX_LINKS; links += 1) {
     const unknown = pending.flatMap(({ path }) => prefixesOf(path)).filter((path) =>
       !known.has(path)
@@ -95,9 +100,8 @@ export async function readFileTree(
       selected.add(end.path);
       if (end.type !== "l") return [];
       const target = resolve(dirname(end.path), end.content + path.slice(end.path.length));
-      return HOST_OWNED.test(target) && !above.has(end.path)
-        ? []
-        : [{ path: target, linkedBy: user }];
+      // Such a link is copied without its target.
+      return isHostFile(target) && !above.has(end.path) ? [] : [{ path: target, linkedBy: user }];
     });
   }
   const paths = new Set([...selected].flatMap(prefixesOf).toSorted());
@@ -109,6 +113,7 @@ export async function readFileTree(
     entries,
     selected,
     foreign: [...foreign.difference(selected)],
+    unused,
     limit: listed.value.limit,
   };
 }

@@ -121,12 +121,12 @@ keep_copy() {
   [ -L "$journal/old/$1" ] || [ ! -f "$journal/old/$1" ] || cat "$journal/old/$1" >"$2"
 }
 
-# prune DIRECTORY COUNT: keeps the last entries.
+# prune DIRECTORY COUNT: keeps the last entries, and each one that may have an only copy.
 prune() {
   count=$2
   set -- "$1"/*
   while [ $# -gt "$count" ]; do
-    rm -r "$1"
+    [ ! -e "$1/.expires" ] || [ -e "$1/reapply" ] || rm -r "$1"
     shift
   done
 }

@@ -75,12 +75,13 @@ export class Journal {
     ]);
   }
 
-  /** Copies the replaced files to `directory`, and prunes its older siblings. */
-  async keepCopies(directory: string): Promise<void> {
+  /** Copies the replaced files to `directory`, and prunes its older siblings that may expire. */
+  async keepCopies(directory: string, mayExpire: boolean): Promise<void> {
     const copies = this.#files.flatMap(({ path, old }, at) =>
       old?.type === "f" ? [["keep_copy", `${at}`, directory + path]] : []
     );
-    await this.#run([...copies, ["prune", dirname(directory), `${KEPT_REVISIONS}`]]);
+    const mark = [mayExpire && copies.length > 0 ? "touch" : "rm", "-f", `${directory}/.expires`];
+    await this.#run([...copies, mark, ["prune", dirname(directory), `${KEPT_REVISIONS}`]]);
   }
 
   async close(): Promise<void> {

@@ -1,21 +1,24 @@
 /** Works out what a deployment or an undo would change on each node. */
+import type { ResourceId } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { formatEventTime } from "../inspect/event_file.ts";
 import type { CliIo } from "../io.ts";
 import { abortSetup, runAllAndAggregateSetupErrors } from "../setup/failure.ts";
 import type { RootShellHost } from "../setup/host.ts";
+import type { NodePlan } from "./draft.ts";
 import { differsFromBase } from "./edits.ts";
 import { prefixesOf, readEntries } from "./file_tree.ts";
-import { type NodePlan, planMerge, planUndo } from "./merge.ts";
+import { planMerge } from "./merge.ts";
 import {
   copiesRootOf,
   type DeploymentRecord,
-  mergeRevisions,
   readAttempts,
   readRecord,
+  type Revision,
 } from "./record.ts";
 import { runPreflight, type Service } from "./service.ts";
 import { readNodeFiles, surveyNodes } from "./survey.ts";
+import { entryToUndo, planUndo } from "./undo.ts";
 import type { Exception, Options } from "./verdict.ts";
 
 export interface Proposal {
@@ -40,6 +43,7 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
   const survey = await surveyNodes(own, others, resource, config);
   const { source, peers } = survey;
   io.print(`Deploying ${survey.paths.join(", ")}`);
+  for (const line of survey.skipped) io.print(line);
   for (const warning of survey.warnings) io.printError(`Warning: ${warning}`);
   await runPreflight(own, service);
   const stamp = nextStamp([source, ...peers].map(({ record }) => record), source.attempts, io);
@@ -62,6 +66,11 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
     "Newer files on",
     `To keep them, run hb deploy ${resource.id} there. To replace them, add --force`,
   );
+  const issued = describe(
+    "issued",
+    "A real certificate on",
+    `This node has only a generated one. Run hb deploy ${resource.id} there`,
+  );
   const unlisted = describe(
     "unlisted",
     "Files outside compare differ on",
@@ -72,7 +81,7 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
     survey.untrusted,
     "A file that another user can change names them. Add them to compare or compare_exclude",
   );
-  return { stamp, plans, problems: [...newer, ...unlisted, ...untrusted], conflicts };
+  return { stamp, plans, problems: [...newer, ...issued, ...unlisted, ...untrusted], conflicts };
 };
 
 export const proposeUndo: Propose = async (own, others, { resource, config }, options, io) => {
@@ -81,15 +90,10 @@ export const proposeUndo: Propose = async (own, others, { resource, config }, op
     async (host) => ({ host, record: await readRecord(host, resource.id) }),
   );
   const records = read.map(({ record }) => record);
-  const revision = mergeRevisions(records.flatMap(({ revisions }) => revisions))
-    .find(({ isUndone }) => !isUndone) ??
-    abortSetup(
-      `There is no recorded deployment of ${resource.id} to undo. A first deployment to a node whose ` +
-        "files have always differed cannot be undone. That node keeps its replaced files in " +
-        copiesRootOf(resource.id),
-    );
-  const time = formatEventTime(revision.stamp * 1000).slice(0, 19);
-  io.print(`Undoing the deployment from ${revision.by} at ${time}`);
+  const last = entryToUndo(records);
+  if (!last.ok) return abortSetup(whyNoUndo(last.problem, resource.id));
+  const revision = last.value;
+  io.print(`Undoing the deployment ${nameOf(revision)}`);
   const paths = Object.keys(revision.before).flatMap(prefixesOf);
   const nodes = await runAllAndAggregateSetupErrors(
     read,
@@ -108,6 +112,16 @@ export const proposeUndo: Propose = async (own, others, { resource, config }, op
   if (edited.length > 0 && !options.isForced) abortSetup(edited.join("\n"));
   return { stamp, plans, problems: [], conflicts: [] };
 };
+
+const nameOf = ({ by, stamp }: Revision): string =>
+  `from ${by} at ${formatEventTime(stamp * 1000).slice(0, 19)}`;
+
+const whyNoUndo = (last: Revision | null, id: ResourceId): string =>
+  last === null
+    ? `There is no recorded deployment of ${id} to undo`
+    : `The last deployment, ${nameOf(last)}, cannot be undone. Another tool has changed its ` +
+      "files, or they have differed since the set-up. Edit them, and deploy again. Each node " +
+      `keeps the files that hb has replaced in ${copiesRootOf(id)}`;
 
 const problemOf = (title: string, paths: readonly string[], remedy: string): readonly string[] =>
   paths.length === 0 ? [] : [`${title}: ${formatAbbreviatedList(paths)}. ${remedy}`];

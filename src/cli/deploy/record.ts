@@ -4,11 +4,13 @@
  * A *stamp* identifies a deployment: its time in seconds, raised above all known stamps.
  */
 import * as v from "valibot";
+import { isWithin } from "../../base/mod.ts";
 import {
   DEPLOYMENT_RECEIPT,
   deploymentDirectoryOf,
   type Infer,
   parseJson,
+  type ResourceConfig,
   type ResourceId,
   VERSION_VECTOR_SCHEMA,
 } from "../../model/mod.ts";
@@ -29,7 +31,10 @@ const REVISION = v.object({
   before: v.record(v.string(), v.nullable(ENTRY_SCHEMA)),
   isUndone: v.boolean(),
 });
-/** A deployment that changed files, with their previous entries. It is the same on all nodes. */
+/**
+ * An entry of the history, which is the same on all nodes: a deployment that has changed a base.
+ * `before` has the files that its undo restores, and omits those of other tools.
+ */
 export interface Revision extends Infer<typeof REVISION> {}
 
 export const RECORD_SCHEMA = v.object({
@@ -57,13 +62,16 @@ export async function readRecord(host: RootShellHost, id: ResourceId): Promise<D
 
 export async function writeRecord(
   host: RootShellHost,
-  id: ResourceId,
+  { id, compare = [] }: ResourceConfig,
   record: DeploymentRecord,
 ): Promise<void> {
   const [directory, { format, received }] = [deploymentDirectoryOf(id), record];
   await host.run(sh`umask 077; mkdir -p ${directory}`);
   await host.write(`${directory}/record.json`, JSON.stringify(record), "600");
-  const receipt = JSON.stringify({ format, received });
+  const named = Object.entries(record.versions).flatMap(([path, { entry }]) =>
+    entry === null || compare.some((root) => isWithin(path, root)) ? [] : path
+  );
+  const receipt = JSON.stringify({ format, received, ...named.length > 0 && { named } });
   await host.write(`${directory}/${DEPLOYMENT_RECEIPT.name}`, receipt, "600");
 }
 

@@ -9,7 +9,7 @@ import type { SetupPlan, SetupStep } from "../setup/procedure.ts";
 import { fetchClusterStatusViaHost } from "../setup/verify.ts";
 import { inverseOf } from "./changes.ts";
 import { Journal, RECOVERY, refuseOpenJournal } from "./journal.ts";
-import type { NodePlan } from "./merge.ts";
+import type { NodePlan } from "./draft.ts";
 import { describePlan } from "./preview.ts";
 import { proposeDeployment, proposeUndo } from "./proposal.ts";
 import { noteAttempt } from "./record.ts";
@@ -75,7 +75,7 @@ export async function planRollout(
 const hostOf = (node: NodeName, hosts: readonly RootShellHost[]): RootShellHost =>
   hosts.find(({ name }) => name === node) as RootShellHost;
 
-type Work = Pick<Request, "changes" | "edits" | "record">;
+type Work = Pick<Request, "changes" | "edits" | "hasOnlyCopy" | "record">;
 type State = Reply["outcome"] | "rejected" | "unknown";
 
 class Rollout {
@@ -114,8 +114,8 @@ class Rollout {
       await noteAttempt(hostOf(by, this.hosts), this.service.resource.id, stamp);
     }
     if (plan === this.#waiting) this.#waiting = null;
-    const { changes, edits, record } = plan;
-    const reply = await this.#request(plan, { changes, edits, record });
+    const { changes, edits, hasOnlyCopy, record } = plan;
+    const reply = await this.#request(plan, { changes, edits, hasOnlyCopy, record });
     const { outcome, failed, lines, isRejected = failed === "health check" } = reply;
     const keepsFiles = isRejected && outcome === "restored" && changes.length === 0;
     this.#note(plan, keepsFiles ? "rejected" : outcome);
@@ -152,7 +152,14 @@ class Rollout {
       const script = reapplyScriptOf(this.service, this.common.stamp);
       await new Journal(hostOf(name, this.hosts), edits).writeScript(script);
     }
-    const work = { changes, edits: [], record, reloads, isUndo: true };
+    const work = {
+      changes,
+      edits: [],
+      hasOnlyCopy: edits.length > 0,
+      record,
+      reloads,
+      isUndo: true,
+    };
     const { outcome, failed, lines } = await this.#request(plan, work);
     const isReverted = failed === null && changes.length > 0;
     this.#note(plan, isReverted ? "reverted" : outcome === "damaged" ? outcome : "rejected");

@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { shellCommand } from "../../base/mod.ts";
 import {
+  DIFFERED,
   type NodeName,
   parseJson,
   type ResourceId,
@@ -20,7 +21,7 @@ export interface Shared {
   readonly hashes: ReadonlyMap<string, string>;
 }
 
-/** False for a large file, of which the daemon saves only the size. */
+/** False for a mark, and for a large file, of which the daemon saves only the size. */
 export const isDigest = (hash: string): boolean => /^[\da-f]{64}$/.test(hash);
 
 export const hashOf = (entry: Entry | null): string | undefined =>
@@ -44,7 +45,7 @@ export async function readShared(
     const hashes = new Map(saved.hashes);
     const targets = await readFields(host, `realpath -mz -- ${shellCommand([...hashes.keys()])}`);
     const resolved = saved.hashes.map(([path, hash], at) => {
-      const target = targets[at] ?? path;
+      const target = hash === DIFFERED ? path : targets[at] ?? path;
       // A link may lead to another file by now.
       return [target, hashes.get(target) ?? hash] as const;
     });

@@ -1,9 +1,10 @@
 /** Reads the files and the records of the nodes, without changing them. */
 import { isWithin } from "../../base/mod.ts";
 import { dirname } from "node:path";
-import { clusterMountsLazily } from "../../daemon/mod.ts";
+import { clusterMountsLazily, type FileList, pathsIn, readFileList } from "../../daemon/mod.ts";
 import { type FileSelection, findUnloaded, hashFiles } from "../../host/mod.ts";
 import { CERTBOT_BOOKKEEPING, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
+import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { runAllAndAggregateSetupErrors } from "../setup/failure.ts";
 import type { RootShellHost } from "../setup/host.ts";
 import { readAddresses } from "../setup/inventory.ts";
@@ -13,12 +14,12 @@ import type { NodeFiles } from "./edits.ts";
 import {
   type Entries,
   type Entry,
+  type FileTree,
   prefixesOf,
   readEntries,
   readFileTree,
   withContents,
 } from "./file_tree.ts";
-import { findNamedFiles, isKnownServer } from "./named_files.ts";
 import { type DeploymentRecord, readAttempts, readRecord } from "./record.ts";
 import { readShared } from "./shared.ts";
 import { certbotDirectoryOf, type Peer, type Source } from "./verdict.ts";
@@ -28,6 +29,8 @@ export interface Survey {
   readonly peers: readonly Peer[];
   /** The paths of `compare`, and the other files that the configuration names. */
   readonly paths: readonly string[];
+  /** Describes the files that hb leaves out on purpose. */
+  readonly skipped: readonly string[];
   readonly warnings: readonly string[];
   /** The named files that differ, but that hb may not copy, because another user named them. */
   readonly untrusted: readonly string[];
@@ -45,10 +48,13 @@ export async function surveyNodes(
     (host) => clusterMountsLazily(config.resources, host.runUtility),
   )).flat();
   const select = (paths: readonly string[]): FileSelection => ({ paths, exclude, mounts });
-  const { listed, unlisted, excluded, untrusted, pairs } = await sortNamedFiles(own, resource);
+  const list = await fileListOn(own, resource);
+  const { listed, unlisted } = await selectPaths(own, list, compare);
   const selection = select([...listed, ...unlisted]);
-  const tree = await readFileTree(own, selection);
-  const core = unlisted.length === 0 ? tree : await readFileTree(own, select(listed));
+  const treeOf = (host: RootShellHost, some: FileSelection): Promise<FileTree> =>
+    readFileTree(host, some, list.isUnused);
+  const tree = await treeOf(own, selection);
+  const core = unlisted.length === 0 ? tree : await treeOf(own, select(listed));
   if (core.selected.size === 0) own.fail(`there are no files in ${compare.join(", ")}`);
   if (tree.foreign.length > 0) {
     own.fail(
@@ -62,14 +68,14 @@ export async function surveyNodes(
   const selected = new Set([...tree.selected, ...deployed.filter((path) => !remaining.has(path))]);
   const extras = await runAllAndAggregateSetupErrors(
     others,
-    (host) => findExtras(own, tree.selected, host, selection),
+    async (host) => findExtras(own, tree.selected, await treeOf(host, selection)),
   );
   const paths = [...tree.entries.keys(), ...selected, ...extras.flat()];
   const source: Source = {
     ...await readNodeFiles(own, tree.entries, record, resource, config),
     selected,
     unlisted: tree.selected.difference(core.selected),
-    pairs,
+    pairs: list.files.flatMap(({ path, certificate }) => certificate ? [[path, certificate]] : []),
     attempts: await readAttempts(own, id),
     loaded: await findLoaded(own, resource, paths, tree.entries),
   };
@@ -84,18 +90,28 @@ export async function surveyNodes(
     refuseOtherTypes(host, peer, source);
     return { ...peer, extras: new Set(extras[at]) };
   });
-  const skipped = await findDiffering([own, ...others], { paths: excluded, exclude: [], mounts });
+  const excluded = await findDiffering(
+    [own, ...others],
+    { paths: pathsIn(list, "excluded"), exclude: [], mounts },
+  );
   return {
     source,
     peers,
     paths: selection.paths,
+    skipped: [
+      ...describeSkipped("the host's own files", pathsIn(list, "host")),
+      ...describeSkipped("leftovers that the server does not load", tree.unused),
+    ],
     warnings: [
       ...tree.limit === null ? [] : [tree.limit],
-      ...skipped.map((path) => `${path} differs between the nodes, but is in compare_exclude`),
+      ...excluded.map((path) => `${path} differs between the nodes, but is in compare_exclude`),
     ],
-    untrusted: await findDiffering([own, ...others], select(untrusted)),
+    untrusted: await findDiffering([own, ...others], select(pathsIn(list, "untrusted"))),
   };
 }
+
+const describeSkipped = (what: string, paths: readonly string[]): readonly string[] =>
+  paths.length === 0 ? [] : [`Skipping ${what}: ${formatAbbreviatedList(paths)}`];
 
 export async function readNodeFiles(
   host: RootShellHost,
@@ -140,38 +156,26 @@ const readOwnAddresses = async (
   (await readAddresses(host)).map(({ address }) => address)
     .filter((address) => !configuredVirtualIps(config).includes(address));
 
-type SortedFiles =
-  & Record<"listed" | "unlisted" | "excluded" | "untrusted", readonly string[]>
-  & Pick<Source, "pairs">;
+export const fileListOn = (host: RootShellHost, resource: ResourceConfig): Promise<FileList> =>
+  readFileList(host, resource, async () => {
+    const { agent } = resource;
+    return agent.class === "systemd" ? (await readServerCommand(host, agent.type)).argv : [];
+  });
 
 /** The key of a listed certificate counts as listed, because neither works without the other. */
-async function sortNamedFiles(
+async function selectPaths(
   host: RootShellHost,
-  { agent, preflight = [], compare = [], compareExclude }: ResourceConfig,
-): Promise<SortedFiles> {
-  const command = isKnownServer(preflight)
-    ? preflight
-    : agent.class === "systemd"
-    ? (await readServerCommand(host, agent.type)).argv
-    : [];
-  const all = await findNamedFiles(host, command, compare);
-  const ways = all.flatMap(({ path }) => prefixesOf(path));
-  const entries = await readEntries(host, ways, compareExclude);
-  const isExcluded = (path: string): boolean =>
-    prefixesOf(path).some((one) => entries.get(one)?.isExcluded);
-  const isListed = (path: string): boolean =>
-    compare.some((root) => isWithin(path, root)) && !isExcluded(path);
-  const outside = all.filter(({ path }) =>
-    entries.has(path) && !isListed(path) && !isExcluded(path)
+  list: FileList,
+  compare: readonly string[],
+): Promise<Record<"listed" | "unlisted", readonly string[]>> {
+  const entries = await readEntries(host, pathsIn(list, "named"));
+  const { keys = [], others = [] } = Object.groupBy(
+    list.files.filter(({ path, place }) => place === "named" && entries.has(path)),
+    ({ certificate = "" }) => pathsIn(list, "compare").includes(certificate) ? "keys" : "others",
   );
-  const trusted = outside.filter(({ isTrusted }) => isTrusted);
-  const keys = trusted.filter(({ certificate }) => certificate && isListed(certificate));
   return {
-    pairs: all.flatMap(({ path, certificate }) => certificate ? [[path, certificate]] : []),
     listed: [...compare, ...keys.map(({ path }) => path)],
-    unlisted: trusted.filter((one) => !keys.includes(one)).map(({ path }) => path),
-    excluded: all.map(({ path }) => path).filter(isExcluded),
-    untrusted: outside.filter((one) => !trusted.includes(one)).map(({ path }) => path),
+    unlisted: others.map(({ path }) => path),
   };
 }
 
@@ -192,10 +196,8 @@ async function findDiffering(
 async function findExtras(
   own: RootShellHost,
   selected: ReadonlySet<string>,
-  host: RootShellHost,
-  selection: FileSelection,
+  theirs: FileTree,
 ): Promise<readonly string[]> {
-  const theirs = await readFileTree(host, selection);
   const ours = await readEntries(own, [...theirs.selected]);
   const extras = new Set<string>();
   for (const path of theirs.entries.keys()) {

@@ -37,6 +37,8 @@ export const REQUEST_SCHEMA = v.object({
   changes: v.array(CHANGE_SCHEMA),
   /** The changes that are already on the disk. Only a rejection reverts them. */
   edits: v.array(CHANGE_SCHEMA),
+  /** hb deletes old copies of replaced files only if this is false. 0.7.0 omits it. */
+  hasOnlyCopy: v.optional(v.boolean()),
   record: RECORD_SCHEMA,
 });
 export interface Request extends Infer<typeof REQUEST_SCHEMA> {}
@@ -85,7 +87,7 @@ export class Transaction {
   }
 
   async #deploy(journal: Journal): Promise<Reply["outcome"]> {
-    const { host, service, request: { reloads, stamp, record }, io } = this;
+    const { host, service, request: { reloads, stamp, record, hasOnlyCopy, isUndo }, io } = this;
     const runs = possiblyActiveNodesOf(service.target, service.status.snapshot).includes(host.name);
     const before = reloads && runs ? await watchCheck(service, 0, io) : null;
     await journal.install();
@@ -98,8 +100,12 @@ export class Transaction {
       await this.#check(before?.verdict === "passed", loadTime);
     }
     this.#step = "copy";
-    await journal.keepCopies(copiesDirectoryOf(service, stamp));
-    await writeRecord(host, service.resource.id, record);
+    const copies = copiesDirectoryOf(service, stamp);
+    await journal.keepCopies(copies, hasOnlyCopy === false);
+    if (hasOnlyCopy && !isUndo) {
+      this.#lines.push(`the replaced files stay in ${copies} until you delete them`);
+    }
+    await writeRecord(host, service.resource, record);
     await journal.close();
     return doubt === null ? "done" : "inconclusive";
   }
@@ -159,7 +165,7 @@ export class Transaction {
       await this.#reloadOldFiles();
       if (!this.#isRejected) return false;
       await new Journal(host, edits).writeScript(reapplyScriptOf(service, stamp));
-      await revert.keepCopies(copiesDirectoryOf(service, stamp));
+      await revert.keepCopies(copiesDirectoryOf(service, stamp), false);
       await revert.close();
       return true;
     });

@@ -14,6 +14,8 @@ import {
   hasOwnEdit,
   type NodeFiles,
 } from "./edits.ts";
+import type { Entry } from "./file_tree.ts";
+import { isGenerated, mayBeGenerated } from "./generated.ts";
 
 export interface Source extends Deployer {
   readonly selected: ReadonlySet<string>;
@@ -43,6 +45,8 @@ export type Exception =
   | "removed"
   | "extra"
   | "local"
+  | "generated"
+  | "issued"
   | "ignored";
 export type Verdict = "equal" | "send" | Exception;
 
@@ -79,10 +83,12 @@ function judgeFile(path: string, source: Source, peer: Peer, options: Options): 
   if (ours === null && !peer.extras.has(path)) return "ignored";
   if (ours === null && !options.deletes) return "extra";
   if (options.isForced) return "send";
+  const stock = judgeGenerated(path, source, peer);
+  if (stock !== null) return stock;
+  if (descendsFrom(source, peer, path)) return "send";
   if (baseOf(peer, path) === undefined) {
     return theirs !== null && source.unlisted.has(path) ? "unlisted" : "send";
   }
-  if (descendsFrom(source, peer, path)) return "send";
   const [isOurEdit, isTheirEdit] = [hasOwnEdit(source, peer, path), hasOwnEdit(peer, source, path)];
   if (!isTheirEdit && !hasMissed(path, source, peer)) return "send";
   const isOursChanged = isOurEdit || baseOf(source, path) === undefined;
@@ -94,6 +100,21 @@ function judgeFile(path: string, source: Source, peer: Peer, options: Options): 
   if (isBookkeeping) return "ignored";
   return theirs === null && !isTheirEdit && !isOurEdit ? "removed" : "newer";
 }
+
+/** A generated certificate and its key replace no other, unless the two nodes have shared one. */
+function judgeGenerated(path: string, source: Source, peer: Peer): Verdict | null {
+  const certificate = withPartners(path, source).find(mayBeGenerated);
+  if (certificate === undefined || !peer.present.has(certificate)) return null;
+  const [isOurs, isTheirs] = [source, peer].map((node) =>
+    isGenerated(certificate, textOf(entryOf(node, certificate)))
+  );
+  if (isOurs !== isTheirs) return isOurs ? "issued" : "send";
+  const wasCommon = certificate in peer.record.versions || descendsFrom(source, peer, certificate);
+  return isOurs && !wasCommon ? "generated" : null;
+}
+
+const textOf = (entry: Entry | null): string =>
+  entry?.type === "f" ? Buffer.from(entry.content, "base64").toString() : "";
 
 function hasMissed(path: string, source: Source, peer: Peer): boolean {
   const [ours, theirs] = [baseOf(source, path), baseOf(peer, path)];
@@ -111,9 +132,7 @@ const LISTEN_DIRECTIVE = /(?:^|[\s;{<])(?:listen|bind|VirtualHost)[ \t]+([^;>\n]
  * pass the preflight there, because hb sets ip_nonlocal_bind.
  */
 export function isLocal(path: string, node: NodeFiles, other: NodeFiles): boolean {
-  const entry = entryOf(node, path);
-  if (entry?.type !== "f") return false;
-  const text = Buffer.from(entry.content, "base64").toString();
+  const text = textOf(entryOf(node, path));
   return listensOn(text, node.addresses) && !listensOn(text, other.addresses);
 }
 

@@ -1,8 +1,10 @@
 /** Chooses `compare` and `compare_exclude` for a known service, and reports the files that differ. */
 import { isWithin, ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
+import { pathsIn, readFileList } from "../../daemon/mod.ts";
 import { type FileSelection, hashFiles } from "../../host/mod.ts";
 import type { ResourceConfig } from "../../model/mod.ts";
-import { findNamedFiles } from "../deploy/named_files.ts";
+import { isGenerated, mayBeGenerated } from "../deploy/generated.ts";
+import { fileListOn } from "../deploy/survey.ts";
 import { listensOn } from "../deploy/verdict.ts";
 import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
@@ -29,12 +31,17 @@ export async function chooseComparedPaths(
   { test, paths: roots, perHost }: Configuration,
   warn: (text: string) => void,
 ): Promise<Record<"compare" | "compareExclude", readonly string[]>> {
-  const named = await runAllAndAggregateSetupErrors(
+  const resource = { preflight: test, compare: roots, compareExclude: perHost };
+  const lists = await runAllAndAggregateSetupErrors(
     hosts,
-    (host) => findNamedFiles(host, test, roots),
+    (host) => readFileList(host, resource, () => Promise.resolve([])),
   );
-  const outside = named.flat().filter(({ isTrusted }) => isTrusted).map(({ path }) => path)
-    .filter((path) => !roots.some((root) => isWithin(path, root)));
+  const generated = await findGenerated(hosts, lists.flatMap((list) => pathsIn(list, "named")));
+  const outside = lists.flatMap(({ files }) => files)
+    .filter(({ path, place, certificate = path }) =>
+      place === "named" && !generated.has(certificate)
+    )
+    .map(({ path }) => path);
   const candidates = [...new Set([...roots, ...outside])].filter((path, _, all) =>
     !all.some((root) => root !== path && isWithin(path, root))
   );
@@ -60,6 +67,19 @@ export async function chooseComparedPaths(
   return { compare: paths, compareExclude: [...perHost, ...patterns] };
 }
 
+/** The certificates that each host has generated for itself, or has yet to. They may differ. */
+async function findGenerated(
+  hosts: readonly RootShellHost[],
+  paths: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const generated = new Set(paths.filter(mayBeGenerated));
+  for (const path of generated) {
+    const texts = await runAllAndAggregateSetupErrors(hosts, (host) => host.read(path));
+    if (texts.some((text) => text !== null && !isGenerated(path, text))) generated.delete(path);
+  }
+  return generated;
+}
+
 /**
  * Omits the paths that no node has, such as another distribution's directory or HAProxy's optional
  * key. The status would warn of those permanently.
@@ -81,17 +101,21 @@ done`;
 /** Returns the last lines of a set-up: the files that differ, and the command that copies them. */
 export async function adviseOnDifferences(
   hosts: readonly RootShellHost[],
-  resources: readonly Pick<ResourceConfig, "id" | "compare" | "compareExclude">[],
+  resources: readonly ResourceConfig[],
 ): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const { id, compare: paths, compareExclude: exclude = [] } of resources) {
-    if (paths === undefined) continue;
+  for (const resource of resources) {
+    const { id, compare: paths, compareExclude: exclude = [] } = resource;
+    if (paths === undefined || hosts[0] === undefined) continue;
     const found = await findDifferences(hosts, { paths, exclude, mounts: [] });
     if (!found.ok) lines.push(`Warning: files not compared: ${found.problem}`);
-    else if (found.value.length > 0) {
-      const removal = found.value.some(({ isMissing }) => isMissing) ? " --delete" : "";
+    if (!found.ok || found.value.length === 0) continue;
+    const { isUnused } = await fileListOn(hosts[0], resource);
+    const differences = found.value.filter(({ path }) => !isUnused(path));
+    if (differences.length > 0) {
+      const removal = differences.some(({ isMissing }) => isMissing) ? " --delete" : "";
       lines.push(
-        `Warning: ${describe(found.value)}. ${id} may behave differently after a failover.`,
+        `Warning: ${describe(differences)}. ${id} may behave differently after a failover.`,
         "If a file must differ, add it to compare_exclude first (hb config edit).",
         `On the node with the correct files, run: hb deploy ${id} --force${removal}`,
       );

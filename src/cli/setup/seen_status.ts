@@ -70,17 +70,19 @@ async function chooseReference(
 
 type Page = Parameters<typeof probeHttp>[2];
 
-/** Requests the page from each host's own server. A host without a response is omitted. */
+/** Requests the page from each host's own server, or from an address. A host without a response is omitted. */
 export async function requestStatuses(
   hosts: readonly RootShellHost[],
   page: Page,
+  address?: string,
 ): Promise<readonly SeenStatus[]> {
   const endpoint = healthCheckEndpoint(page);
   if (endpoint === null) return [];
-  const loopback = { ...endpoint, host: endpoint.host.includes(":") ? "::1" : "127.0.0.1" };
+  const loopback = endpoint.host.includes(":") ? "::1" : "127.0.0.1";
+  const server = { ...endpoint, host: address ?? loopback };
   const found = await runAllAndAggregateSetupErrors(hosts, async (host) => {
-    const { status } = await probeHttp(host, loopback, page) ??
-      await probeHttps(host, loopback, page) ?? {};
+    const { status } = await probeHttp(host, server, page) ??
+      await probeHttps(host, server, page) ?? {};
     return status === undefined || status === TOO_MANY_REQUESTS ? [] : [{ host, status }];
   });
   return found.flat();
@@ -93,13 +95,17 @@ export async function requestStatuses(
 export async function narrowCheck(
   hosts: readonly RootShellHost[],
   { id, check, compare = [] }: ResourceConfig,
+  vip: string,
   io: CliIo,
 ): Promise<void> {
-  const seen = check === undefined ? [] : await requestStatuses(hosts, check);
+  if (check === undefined) return;
+  const own = await requestStatuses(hosts, check);
+  // A server may listen only on the virtual IP.
+  const seen = own.length > 0 ? own : await requestStatuses(hosts.slice(0, 1), check, vip);
   const { accepted, doubt, lacking } = await expectationFrom(seen, compare);
   if (accepted === undefined || seen[0] === undefined) {
     return io.printError(
-      `Warning: weak health check: hb could not request the page of ${id} on loopback, so the ` +
+      `Warning: weak health check: hb could not request the page of ${id}, so the ` +
         "check also accepts 401, 403 and 404. For the remedy, run: hb check",
     );
   }

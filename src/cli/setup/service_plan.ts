@@ -6,6 +6,7 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { acceptsMissingPage, PAGE_ERRORS } from "../check/http_statuses.ts";
+import { recordDeploymentZero } from "../deploy/deployment_zero.ts";
 import type { CliIo } from "../io.ts";
 import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";
 import { requestedResources } from "./choose_config.ts";
@@ -108,9 +109,10 @@ export async function planService(
         ].join("\n"));
       });
       if (hasNewCheck && resource && acceptsMissingPage(resource.check)) {
-        await narrowCheck(runners, resource, io);
+        await narrowCheck(runners, resource, request.vip, io);
       }
       await finishPorts();
+      if (differences.length > 0) await recordEqualFiles(runners, resources, io);
       const udp = request.ports.filter(({ port, protocol }) =>
         protocol === "udp" && (target.check?.dns === undefined || port !== target.port)
       );
@@ -155,4 +157,18 @@ async function describeListeners(
     return ports === "" ? [] : [`On ${host.name}, ${service} listens on ${ports}`];
   }));
   return results.flatMap((one) => one.status === "fulfilled" ? one.value : []);
+}
+
+/** The cluster runs by now, so a failure is no reason to abort. */
+async function recordEqualFiles(
+  hosts: readonly RootShellHost[],
+  resources: readonly ResourceConfig[],
+  io: CliIo,
+): Promise<void> {
+  for (const resource of resources.filter(({ compare }) => compare !== undefined)) {
+    await recordDeploymentZero(hosts, resource).catch((error) => {
+      if (!(error instanceof SetupAbortedError)) throw error;
+      io.printError(`Warning: the first hb deploy cannot be undone: ${error.message}`);
+    });
+  }
 }

@@ -19,11 +19,16 @@ const BEARER = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/gi;
  */
 const URL_PATH = /(\bhttps?:\/\/[^\s/?"'\\]+)[/?][^\s"'\\]+/g;
 
-export function redactSecretsInFreeText(text: string, secrets: readonly string[]): string {
+/** @param harmless matches the scheme and the host of the URLs whose paths stay. */
+export function redactSecretsInFreeText(
+  text: string,
+  secrets: readonly string[],
+  harmless?: RegExp,
+): string {
   // Redact the longest secrets first, because one may contain another.
   return redactSecretsInText(text, secrets.toSorted((one, other) => other.length - one.length))
     .replace(IN_ADDRESS, "$1****@")
-    .replace(URL_PATH, "$1/****")
+    .replace(URL_PATH, (whole, origin: string) => harmless?.test(origin) ? whole : `${origin}/****`)
     .replace(BEARER, "$1 ****")
     .split("\n")
     .map((line) => redactSecretsInText(line, findSecretsInParams({ line })))

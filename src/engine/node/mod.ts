@@ -54,6 +54,7 @@ export {
   type AdmittedPorts,
   type ClientFirewall,
   type ComparedFiles,
+  type FileMatch,
   type Listener,
   NOTHING_OBSERVED,
   type ObservedHost,

@@ -25,7 +25,7 @@ import {
   PeerConfigMismatchTracker,
 } from "../reconfiguration/mod.ts";
 import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
-import type { ComparedFiles } from "./readiness/host_facts.ts";
+import type { ComparedFiles, FileMatch } from "./readiness/host_facts.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination, type FailoverInput } from "./coordination.ts";
@@ -182,7 +182,7 @@ export class Node {
     return mayClaimAddress(this.#parts, id, this.#expected, now);
   }
 
-  compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, boolean> {
+  compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, FileMatch> {
     return this.#parts.observations.compareFiles(files);
   }
 

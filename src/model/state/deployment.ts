@@ -36,7 +36,12 @@ export const deploymentDirectoryOf = (resource: ResourceId, state = STATE_DIRECT
 /** The small file in that directory from which the daemon reads the node's version vector. */
 export const DEPLOYMENT_RECEIPT = {
   name: "received.json",
-  schema: v.object({ format: v.literal(1), received: VERSION_VECTOR_SCHEMA }),
+  schema: v.object({
+    format: v.literal(1),
+    received: VERSION_VECTOR_SCHEMA,
+    /** The deployed files outside `compare`. */
+    named: v.optional(v.array(v.string())),
+  }),
 } as const;
 
 /**
@@ -48,6 +53,12 @@ export const SHARED_FILES_SCHEMA = v.object({
   received: VERSION_VECTOR_SCHEMA,
   hashes: v.array(v.tuple([v.string(), v.string()])),
 });
+
+/** In place of a hash: the path differed at the set-up. */
+export const DIFFERED = "differed";
+
+/** In place of a hash: the file was once equal, but a deployment may have changed it since. */
+export const ONCE_EQUAL = "once equal";
 
 export const sharedFilesPathOf = (resource: ResourceId, peer: NodeName, state?: string): string =>
   `${deploymentDirectoryOf(resource, state)}/shared/${peer}.json`;

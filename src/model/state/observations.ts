@@ -42,6 +42,8 @@ const FILE_DIGESTS = v.object({
   basis: LENGTH_LIMITED_NAME_SCHEMA,
   /** One digest for each bucket. A file's path determines its bucket. */
   buckets: v.array(LENGTH_LIMITED_NAME_SCHEMA),
+  /** The node omits unused leftovers if all its peers do. Releases up to 0.7.0 hash them. */
+  omitsLeftovers: v.optional(v.boolean()),
   /** The node lacks a deployment, and that is no longer in progress. */
   isBehind: v.optional(v.boolean()),
   /** The deployments whose files the node has. Absent if that is unknown, as with hb 0.5.0. */
@@ -50,7 +52,12 @@ const FILE_DIGESTS = v.object({
   differing: v.array(v.object({
     bucket: WHOLE_NUMBER_SCHEMA,
     files: v.nullable(
-      v.array(v.object({ path: LENGTH_LIMITED_TEXT_SCHEMA, digest: LENGTH_LIMITED_NAME_SCHEMA })),
+      v.array(v.object({
+        path: LENGTH_LIMITED_TEXT_SCHEMA,
+        digest: LENGTH_LIMITED_NAME_SCHEMA,
+        /** This node has never seen the file equal, so that a difference may be intended. */
+        mayDiffer: v.optional(v.boolean()),
+      })),
     ),
   })),
 });
@@ -61,6 +68,8 @@ export const OBSERVATIONS_SCHEMA = v.object({
   /** A port is omitted if its state is unknown. */
   firewall: v.array(FIREWALL_VERDICT),
   files: v.array(FILE_DIGESTS),
+  /** The files outside `compare` that a server's configuration names. Absent if empty. */
+  namedFiles: v.optional(v.array(FILE_DIGESTS)),
   /** Describes each file or program that a key needs and the host lacks. Absent if empty. */
   missing: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
   /** Describes each limit or error that left the observations incomplete. */

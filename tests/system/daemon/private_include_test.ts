@@ -1,6 +1,6 @@
 /** Follows the includes of a configuration as root, as `hb deploy` and `hb setup` do. */
 import { assert, assertEquals } from "@std/assert";
-import { findNamedFiles } from "../../../src/cli/deploy/named_files.ts";
+import { findNamedFiles } from "../../../src/daemon/checks/observe/named_files.ts";
 import { RootShellHost } from "../../../src/cli/setup/host.ts";
 import { openRootShell } from "../../../src/host/process/root_shell.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
@@ -15,7 +15,7 @@ Deno.test({
     const root = await Deno.makeTempDir({ dir: "/tmp" });
     const named = async (mode: string): Promise<string> => {
       await host.run(`chmod ${mode} ${root}/main`);
-      return (await findNamedFiles(host, ["nginx", "-c", `${root}/main`], []))
+      return (await findNamedFiles(host, ["nginx", "-c", `${root}/main`], [])).files
         .map(({ path, isTrusted }) => path.replace(`${root}/`, "") + (isTrusted ? "" : "?")).join();
     };
     try {

@@ -1,102 +1,6 @@
 /** Tests which files `hb deploy` replaces, over sequences of edits, absences and deployments. */
 import { assertEquals } from "@std/assert";
-import type { Entry } from "../../../src/cli/deploy/file_tree.ts";
-import { type NodePlan, planMerge, planUndo } from "../../../src/cli/deploy/merge.ts";
-import type { DeploymentRecord } from "../../../src/cli/deploy/record.ts";
-import { hashOf, type Shared } from "../../../src/cli/deploy/shared.ts";
-import { asNodeName, isAheadOf, type NodeName } from "../../../src/model/mod.ts";
-
-const ROOT = "/etc";
-let clock = 0;
-
-const entryOf = (path: string, type: string, text: string): Entry => ({
-  ...{ path, type, content: btoa(text), size: text.length, modified: ++clock },
-  ...{ mode: 0o644, owner: "root:root", label: "", isExcluded: false },
-});
-
-class Host {
-  readonly name: NodeName;
-  readonly addresses: readonly string[];
-  readonly present = new Map([[ROOT, entryOf(ROOT, "d", "")]]);
-  readonly attempts: number[] = [];
-  readonly shared = new Map<NodeName, Shared>();
-  readonly isCompared = (): boolean => true;
-  loaded = new Set<string>();
-  /** The files that a rejection of the last deployment would have set aside. */
-  edits: readonly string[] = [];
-  record: DeploymentRecord = { format: 1, received: {}, versions: {}, revisions: [] };
-
-  constructor(number: number, files: Readonly<Record<string, string>> = { a: "1", b: "1" }) {
-    [this.name, this.addresses] = [asNodeName(`n${number}`), [`10.0.0.${number}`]];
-    this.write(files);
-  }
-
-  write(files: Readonly<Record<string, string | null>>): this {
-    for (const [name, text] of Object.entries(files)) {
-      const path = `${ROOT}/${name}`;
-      if (text === null) this.present.delete(path);
-      else this.present.set(path, entryOf(path, "f", text));
-    }
-    return this;
-  }
-
-  get files(): Readonly<Record<string, string>> {
-    const files = [...this.present.values()].filter(({ type }) => type === "f");
-    return Object.fromEntries(
-      files.map((one) => [one.path.slice(ROOT.length + 1), atob(one.content)]),
-    );
-  }
-
-  isBehind(other: Host): boolean {
-    return isAheadOf(other.record.received, this.record.received);
-  }
-
-  /** Returns the reasons for which the peers keep files. `halfway` omits this node's own step. */
-  deploy(peers: readonly Host[], flag?: "delete" | "force" | "halfway"): readonly string[] {
-    const selected = new Set([...this.present.keys(), ...Object.keys(this.record.versions)]);
-    const plans = planMerge(
-      { ...this, selected, unlisted: new Set(), pairs: [[`${ROOT}/key`, `${ROOT}/cert`]] },
-      peers.map((one) => ({
-        ...one,
-        extras: new Set(one.present.keys()).difference(this.present),
-      })),
-      ++clock,
-      { deletes: flag === "delete", isForced: flag === "force" },
-    );
-    const kept = plans.flatMap(({ kept }) => [...kept.values()]);
-    if (kept.includes("conflict")) return kept;
-    this.attempts.push(clock);
-    for (const host of flag === "halfway" ? peers : [this, ...peers]) host.apply(plans);
-    return kept;
-  }
-
-  undo(peers: readonly Host[]): void {
-    const revision = this.record.revisions.find(({ isUndone }) => !isUndone)!;
-    const plans = planUndo(revision, [this, ...peers], this.name, ++clock);
-    for (const host of [this, ...peers]) host.apply(plans);
-  }
-
-  apply(plans: readonly NodePlan[]): void {
-    const { changes, edits, record } = plans.find(({ node }) => node.name === this.name)!;
-    for (const { path, wanted } of changes) {
-      if (wanted === null) this.present.delete(path);
-      else this.present.set(path, wanted);
-    }
-    this.record = record;
-    this.edits = edits.map(({ path }) => path.slice(ROOT.length + 1));
-  }
-}
-
-/** Another tool changes the hosts alike, and their daemons notice that the files are equal. */
-function share(hosts: readonly Host[], files: Readonly<Record<string, string | null>> = {}): void {
-  for (const host of hosts) {
-    const entries = [...host.write(files).present.values()].filter(({ type }) => type === "f");
-    const hashes = new Map(entries.map((one) => [one.path, hashOf(one)!]));
-    for (const peer of hosts.filter((one) => one !== host)) {
-      host.shared.set(peer.name, { received: host.record.received, hashes });
-    }
-  }
-}
+import { Host, ROOT, setUp, share, STOCK_CERTIFICATE, STOCK_KEY } from "./deploy_hosts.ts";
 
 function pair(): readonly [Host, Host] {
   const [n1, n2] = [new Host(1), new Host(2)];
@@ -290,7 +194,7 @@ Deno.test("an edit stays revertible after an interruption has made the nodes equ
 Deno.test("a first deployment returns to the peer's files only if the nodes were once equal", () => {
   const [serving, fresh] = [new Host(1), new Host(2, { a: "stock" })];
   serving.deploy([fresh]);
-  assertEquals([serving.edits, serving.record.revisions, fresh.files], [[], [], serving.files]);
+  assertEquals([serving.edits, serving.undo([fresh]), fresh.files], [[], false, serving.files]);
   const [n1, n2] = [new Host(1), new Host(2)];
   share([n1, n2]);
   n1.write({ a: "2", c: "1" }).deploy([n2]);
@@ -312,4 +216,64 @@ Deno.test("a large file, of which the daemon saves only the size, is no conflict
   assertEquals([n1.write({ a: "2" }).deploy([n2]), n2.files.a], [[], "2"]);
   n2.write({ a: "3" });
   assertEquals(n1.deploy([n2]), ["newer"]);
+});
+
+Deno.test("an undo does not pass over a deployment of another tool's files, but over a reload", () => {
+  const [n1, n2] = pair();
+  n1.write({ a: "2" }).deploy([n2]);
+  n1.write({ a: "3" }).deploy([n2]);
+  n1.deploy([n2]);
+  assertEquals([n1.undo([n2]), n2.files.a], [true, "2"]);
+  for (const host of [n1, n2]) host.write({ b: "2" });
+  n1.deploy([n2]);
+  assertEquals([n1.undo([n2]), n2.files], [false, { a: "2", b: "2" }]);
+});
+
+Deno.test("a first undo restores the files that were equal at the set-up, and no others", () => {
+  const [n1, n2] = [
+    new Host(1, { a: "1", b: "site", stray: "1" }),
+    new Host(2, { a: "1", b: "stock" }),
+  ];
+  setUp([n1, n2]);
+  n1.write({ a: "2", c: "1" }).deploy([n2]);
+  n1.undo([n2]);
+  for (const host of [n1, n2]) assertEquals(host.files, { a: "1", b: "site", stray: "1" });
+});
+
+Deno.test("with no peer online, an undo does not revert another tool's change of the edited file", () => {
+  const [n1, n2] = pair();
+  share([n1, n2], { a: "2" });
+  n1.write({ a: "3" }).deploy([]);
+  assertEquals([n1.undo([]), n1.files.a], [false, "3"]);
+});
+
+Deno.test("a generated certificate replaces no other unasked, and a real one replaces it", async () => {
+  const root = await Deno.makeTempDir();
+  const issue = async (name: string, subject: string, ...signer: string[]) => {
+    const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes".split(" ");
+    const args = ["req", "-x509", ...key, "-subj", subject, "-keyout", `${name}.key`, "-out", name];
+    await new Deno.Command("openssl", { args: [...args, ...signer], cwd: root }).output();
+    return { [STOCK_CERTIFICATE]: await Deno.readTextFile(`${root}/${name}`), [STOCK_KEY]: name };
+  };
+  try {
+    const selfSigned = await issue("ca", "/CN=n1");
+    await issue("sscg", "/O=Unspecified/CN=ca");
+    const generated = await issue("n2", "/CN=n2", "-CA", "sscg", "-CAkey", "sscg.key");
+    const real = await issue("real", "/CN=www", "-CA", "ca", "-CAkey", "ca.key");
+    for (
+      const [ours, theirs, flag, kept] of [
+        [selfSigned, generated, undefined, "generated"],
+        [generated, real, undefined, "issued"],
+        [real, generated, undefined, undefined],
+        [generated, selfSigned, "force", undefined],
+      ] as const
+    ) {
+      const [n1, n2] = [new Host(1, ours), new Host(2, theirs)];
+      for (const _ of [1, 2]) assertEquals(n1.deploy([n2], flag), kept ? [kept, kept] : []);
+      assertEquals(n2.files, kept ? theirs : ours);
+      if (kept === "generated") assertEquals(n2.isBehind(n1), false);
+    }
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
 });

@@ -1,5 +1,5 @@
 /** Runs the scripts of `hb deploy` in a real shell. Each node's files are in its own directory. */
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import type { NodeView } from "../../../src/engine/node/mod.ts";
@@ -305,10 +305,17 @@ test("prints no secret", async (c) => {
     'set $api_key "hush4";',
     "proxy_pass http://user:hush5@app;",
     "alice:$apr1$hush6",
+    "bob:$6$salt$hushhushhushhushhushhush",
+    "proxy_pass https://hooks.example.org/hush;",
     "requirepass hush7",
     '"hush0123456789abcdef0123" client;',
   ];
-  const visible = ["proxy_pass http://app;", "ssl_certificate_key /etc/tls/www.key;"];
+  const visible = [
+    "proxy_pass http://app/api/;",
+    "return 301 https://$host$request_uri;",
+    "rewrite ^/a(.*) https://$host/$1$is_args$args;",
+    "ssl_certificate_key /etc/tls/www.key;",
+  ];
   await Deno.writeTextFile(`${c.root}/n1/conf/main`, [...lines, ...visible].join("\n"));
   await c.on(
     "n1",
@@ -390,7 +397,7 @@ test("keeps a newer file unless forced, saves a private copy, and can undo", asy
   await c.deploy("nginx", "--yes", "--undo", "--force");
   await c.deploy("nginx", "--yes", "--undo");
   assertEquals(await everywhere(c, "ls conf; cat conf/main"), "main theirs, main theirs, main old");
-  assertMatch((await c.deploy("nginx", "--yes", "--undo")).output, /no recorded deployment/);
+  assertMatch((await c.deploy("nginx", "--yes", "--undo")).output, /cannot be undone/);
 });
 
 test("does not replace a file that was edited after the comparison", async (c) => {
@@ -437,4 +444,25 @@ test("changes no node if two nodes have changed the same file", async (c) => {
   const files = await everywhere(c, "cat conf/main");
   assertEquals([code, calls, files], [1, "preflight n1", "ours, old, theirs"]);
   assertEquals((await c.deploy("nginx", "--dry-run")).code, 0);
+});
+
+test("deletes old copies, but never one that no other node had", async (c) => {
+  c.third = { witness: true };
+  await c.on("n2", "echo only here >conf/main");
+  assertMatch((await c.deploy("nginx", "--yes")).output, /replaced files stay in .* until you/);
+  for (const version of [1, 2, 3, 4, 5, 6]) {
+    await c.on("n1", `echo ${version} >conf/main`);
+    assertNotMatch((await c.deploy("nginx", "--yes")).output, /replaced files stay/);
+  }
+  assertEquals(
+    await c.on("n2", "echo $(cat $(find state -name main | sort))"),
+    "only here 1 2 3 4 5\n",
+  );
+});
+
+test("skips and names the leftovers that no server would load", async (c) => {
+  await c.on("n1", "cd conf; mkdir a.d; touch main.rpmnew .main.swp a.d/site~");
+  const { output } = await c.deploy("nginx", "--yes");
+  assertMatch(output, /Skipping leftovers .*main\.rpmnew/);
+  assertEquals(await c.on("n2", "find conf -type f | sort"), "conf/a.d/site~\nconf/main\n");
 });

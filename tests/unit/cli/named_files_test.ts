@@ -1,7 +1,7 @@
 /** Reads the configurations of web servers from a temporary directory, with a real shell. */
 import { assertEquals } from "@std/assert";
 import { dirname } from "node:path";
-import { findNamedFiles } from "../../../src/cli/deploy/named_files.ts";
+import { readFileList } from "../../../src/daemon/checks/observe/file_list.ts";
 import { RootShellHost } from "../../../src/cli/setup/host.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
 
@@ -27,7 +27,7 @@ const CASES: readonly (readonly [string, Readonly<Record<string, string>>, strin
     "a/main": 'ServerRoot "@"\nIncludeOptional none/*.conf\ninclude conf.d',
     "conf.d/ssl": `SSLCertificateFile /a.crt\nSSLCertificateKeyFile \\\n a.key
       SSLCertificateFile /etc/pki/tls/certs/localhost.crt\nSSLCertificateChainFile /chain`,
-  }, "a/main, conf.d/ssl, /a.crt, a.key</a.crt, /chain"],
+  }, "a/main, conf.d/ssl, /a.crt, a.key</a.crt, /etc/pki/tls/certs/localhost.crt, /chain"],
   [
     "haproxy -c -f @/main -f @/more",
     {
@@ -37,6 +37,14 @@ const CASES: readonly (readonly [string, Readonly<Record<string, string>>, strin
     },
     "main, /tls/a.pem, /tls/a.pem.key</tls/a.pem, list, /tls/b.pem, /tls/b.pem.key</tls/b.pem, more/b.cfg, /paths.map",
   ],
+  ["named-checkconf @/named.conf", {
+    "named.conf": `options { directory "@/var"; dump-file "dump"; }; include "@/zones";
+      logging { channel a { file "log"; }; }; zone "." IN { type hint; file "named.ca"; };`,
+    zones: `zone "a" { type master; file "a.zone"; allow-update { none; }; }; // include "no";
+      zone "b" { type slave; masters { 192.0.2.1; }; file "b.zone"; };
+      zone "c" { type primary; file "c.zone"; update-policy local; };
+      /* zone "d" { type master; file "d.zone"; }; */`,
+  }, "named.conf, zones, var/a.zone"],
   [
     "lighttpd -f @/main",
     { main: 'ssl.pemfile="/a.crt"\nssl.privkey = "/a.key"' },
@@ -53,17 +61,43 @@ for (const [command, files, expected] of CASES) {
         await Deno.writeTextFile(`${root}/${name}`, text.replaceAll("@", root));
       }
       await host.run(`chmod -R a+rwX ${root}`);
-      const found = await findNamedFiles(host, command.replaceAll("@", root).split(" "), []);
+      const words = command.replaceAll("@", root).split(" ");
+      const list = await readFileList(host, {}, () => Promise.resolve(words));
+      const found = list.files.filter(({ place }) => place !== "host");
       const names = found.map(({ path, certificate }) =>
         certificate ? `${path}<${certificate}` : path
       );
       assertEquals(names.join(", ").replaceAll(`${root}/`, ""), expected);
       assertEquals(
         found.filter(({ isTrusted }) => isTrusted),
-        found.filter(({ path }) => /\/(main|nginx\.conf|b\.cfg)$/.test(path)),
+        found.filter(({ path }) => /\/(main|(nginx|named)\.conf|b\.cfg)$/.test(path)),
       );
     } finally {
       await Deno.remove(root, { recursive: true });
     }
   });
 }
+
+Deno.test("a leftover is unused unless an include matches it, and an exclusion covers a tree", async () => {
+  const root = await Deno.makeTempDir();
+  try {
+    await Deno.writeTextFile(
+      `${root}/main`,
+      "include conf.d/*.conf; include enabled/*; ssl_dhparam /own/a/dh; ssl_crl /b.local;",
+    );
+    const resource = {
+      preflight: ["nginx", "-c", `${root}/main`],
+      compareExclude: ["/ow?", "*.local"],
+    };
+    const { isUnused, files } = await readFileList(host, resource, () => Promise.resolve([]));
+    const names =
+      "main.rpmnew conf.d/a.conf~ conf.d/a.bak enabled/a~ enabled/.a.swp enabled/a.dpkg-old";
+    assertEquals(
+      names.split(" ").filter((name) => isUnused(`${root}/${name}`)),
+      ["main.rpmnew", "conf.d/a.conf~", "enabled/.a.swp"],
+    );
+    assertEquals(files.slice(1).map(({ place }) => place), ["excluded", "excluded"]);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
+});

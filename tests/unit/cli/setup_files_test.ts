@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { adviseOnDifferences, chooseComparedPaths } from "../../../src/cli/setup/compared_paths.ts";
 import { RootShellHost } from "../../../src/cli/setup/host.ts";
-import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
+import { asNodeName, type ResourceConfig } from "../../../src/model/mod.ts";
 import { fakeShell } from "./fake_shell.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -38,7 +38,8 @@ async function choose(...trees: readonly Files[]) {
       { test: [], paths: [SITE], perHost: ["rndc.key"] },
       (text) => warnings.push(text),
     );
-    warnings.push(...await adviseOnDifferences(hosts, [{ id: asResourceId("site"), ...keys }]));
+    const resource = { id: "site", agent: { class: "lsb", type: "site" }, ...keys };
+    warnings.push(...await adviseOnDifferences(hosts, [resource as ResourceConfig]));
     return { ...keys, warnings: warnings.join("\n") };
   } finally {
     await Deno.remove(parent, { recursive: true });
@@ -66,4 +67,8 @@ Deno.test("hb setup excludes a file only if it listens on each node's own addres
   for (const other of [{}, { "own[1]": "listen 80;" }, own(1)] as readonly Files[]) {
     assertEquals((await choose(own(1), other)).compareExclude, ["rndc.key"]);
   }
+});
+
+Deno.test("hb setup does not warn of a package's leftover", async () => {
+  assertEquals((await choose({ a: "", "a.rpmnew": "" }, { a: "" })).warnings, "");
 });

@@ -1,4 +1,4 @@
-/** Hashes the files that each resource lists in `compare`. */
+/** Hashes the files of each resource's list (`file_list.ts`). */
 import { getOrInsertComputed, type Result } from "../../../base/mod.ts";
 import type { ComparedFiles, ObservedHost } from "../../../engine/node/mod.ts";
 import {
@@ -6,15 +6,18 @@ import {
   DEPLOYMENT_RECEIPT,
   deploymentDirectoryOf,
   FILE_SYSTEM_AGENT,
+  type Infer,
   mountPointOf,
   parseJson,
   type ResourceConfig,
   type ResourceId,
-  type VersionVector,
 } from "../../../model/mod.ts";
 import { type FileHashes, hashFiles } from "../../../host/file/file_hashes.ts";
 import { NO_SUCH_FILE_MESSAGE, readText } from "../../../host/file/text_file.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
+import { pathsIn } from "./file_list.ts";
+import { fileListOf } from "./local_file_list.ts";
+import { readOnceEqual } from "./shared_files.ts";
 
 /** Each resource adds about 200 bytes to the node's report. */
 const MAX_RESOURCES = 32;
@@ -35,8 +38,9 @@ export async function hashComparedFiles(
     const read = () => hashFiles({ paths, exclude, mounts }, run);
     return { selection, ...await getOrInsertComputed(results, selection, read) };
   };
-  for (const { id, compare = [], compareExclude = [] } of listing.slice(0, MAX_RESOURCES)) {
-    const received = await readReceived(id);
+  for (const resource of listing.slice(0, MAX_RESOURCES)) {
+    const { id, compare = [], compareExclude = [] } = resource;
+    const { received, named: deployed = [] } = await readReceipt(id) ?? {};
     const result = await hash(compare, compareExclude.concat(...compare.map(certbotBookkeepingIn)));
     if (!result.ok) {
       fileGaps.push(`the files of ${id}: ${result.problem}`);
@@ -46,8 +50,23 @@ export async function hashComparedFiles(
     const all = await hash(compare, compareExclude);
     const legacy = all.ok && all.selection !== selection &&
       { resource: id, selection: all.selection, hashes: all.value.hashes };
-    files.push({ resource: id, selection, hashes, received, ...legacy && { legacy } });
-    if (limit !== null) fileGaps.push(`all files of ${id}: ${limit}`);
+    const own: ComparedFiles = { resource: id, selection, hashes, received };
+    const list = await fileListOf(resource, hashes, run);
+    const used = new Map([...hashes].filter(([path]) => !list.ok || !list.value.isUnused(path)));
+    const paths = list.ok ? pathsIn(list.value, "named") : [];
+    const outside = paths.length > 0 ? await hash(paths, compareExclude) : null;
+    const named = outside?.ok && {
+      ...{ resource: id, selection, hashes: outside.value.hashes },
+      common: new Set([...deployed, ...await readOnceEqual(id)]),
+    };
+    files.push({
+      ...own,
+      ...legacy && { legacy },
+      ...used.size < hashes.size && { inUse: { ...own, hashes: used } },
+      ...named && { named },
+    });
+    const gap = limit ?? (list.ok ? null : list.problem);
+    if (gap !== null) fileGaps.push(`all files of ${id}: ${gap}`);
   }
   return { files, fileGaps };
 }
@@ -55,17 +74,21 @@ export async function hashComparedFiles(
 const certbotBookkeepingIn = (path: string): readonly string[] =>
   /\/letsencrypt\/*$/.test(path) ? CERTBOT_BOOKKEEPING.map((name) => `*/letsencrypt/${name}`) : [];
 
-/** Returns the deployments that this node has received, or undefined if the file is unreadable. */
-async function readReceived(id: ResourceId): Promise<VersionVector | undefined> {
+/** Returns the deployments that this node has received, or null if the file is unreadable. */
+async function readReceipt(
+  id: ResourceId,
+): Promise<Infer<typeof DEPLOYMENT_RECEIPT.schema> | null> {
   const { name, schema } = DEPLOYMENT_RECEIPT;
   const text = await readText(`${deploymentDirectoryOf(id)}/${name}`);
-  if (!text.ok) return text.problem === NO_SUCH_FILE_MESSAGE ? {} : undefined;
-  return parseJson(schema, text.value)?.received;
+  if (text.ok) return parseJson(schema, text.value);
+  return text.problem === NO_SUCH_FILE_MESSAGE ? { format: 1, received: {} } : null;
 }
 
 /** True if a deployment has arrived since the files were hashed. */
 export async function hasNewDeployment(files: readonly ComparedFiles[]): Promise<boolean> {
-  const now = await Promise.all(files.map(({ resource }) => readReceived(resource)));
+  const now = await Promise.all(
+    files.map(async (one) => (await readReceipt(one.resource))?.received),
+  );
   return JSON.stringify(now) !== JSON.stringify(files.map(({ received }) => received));
 }
 

@@ -1,18 +1,68 @@
 /** Saves this node's hashes whenever they equal a peer's. `SHARED_FILES_SCHEMA` gives the reason. */
 import { basename, dirname } from "node:path";
-import type { ComparedFiles } from "../../../engine/node/mod.ts";
+import type { ComparedFiles, FileMatch } from "../../../engine/node/mod.ts";
 import { writeFileDurably } from "../../../host/file/durable_file.ts";
+import { readText } from "../../../host/file/text_file.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
-import { type Millis, type NodeName, sharedFilesPathOf } from "../../../model/mod.ts";
+import {
+  deploymentDirectoryOf,
+  DIFFERED,
+  type Infer,
+  isAheadOf,
+  type Millis,
+  type NodeName,
+  ONCE_EQUAL,
+  parseJson,
+  type ResourceId,
+  SHARED_FILES_SCHEMA,
+  sharedFilesPathOf,
+} from "../../../model/mod.ts";
 
 const INTERVAL: Millis = 2000;
 
-/** Returns each online peer that can be compared, and true if it has the same files. */
-export type CompareFiles = (files: ComparedFiles) => ReadonlyMap<NodeName, boolean>;
+/** Returns the result for each online peer that can be compared. */
+export type CompareFiles = (files: ComparedFiles) => ReadonlyMap<NodeName, FileMatch>;
+
+type Saved = Infer<typeof SHARED_FILES_SCHEMA>;
+
+async function readSaved(path: string): Promise<Saved | null> {
+  const text = await readText(path);
+  return text.ok ? parseJson(SHARED_FILES_SCHEMA, text.value) : null;
+}
+
+/** The paths that have ever been equal on this node and a peer, and are still in its list. */
+export async function readOnceEqual(id: ResourceId): Promise<readonly string[]> {
+  const directory = `${deploymentDirectoryOf(id)}/shared`;
+  const entries = await Array.fromAsync(Deno.readDir(directory)).catch(() => []);
+  const all = await Promise.all(entries.map(({ name }) => readSaved(`${directory}/${name}`)));
+  return all.flatMap((saved) => saved?.hashes ?? [])
+    .flatMap(([path, hash]) => hash === DIFFERED ? [] : path);
+}
+
+/**
+ * The files in `compare` are saved together, so that a missing path shows a missing file. Those
+ * outside it are saved one by one, because some of them may differ permanently.
+ */
+function nextSaved(
+  last: Saved | null,
+  { received = {}, hashes, named }: ComparedFiles,
+  { isEqual, equalNamed }: FileMatch,
+): Saved | null {
+  if (!isEqual && last === null) return null;
+  const next: Saved = isEqual || last === null
+    ? { format: 1, received, hashes: [...hashes] }
+    : last;
+  const hasDeployed = isAheadOf(next.received, last?.received ?? {});
+  const earlier = (last?.hashes ?? [])
+    .filter(([path, hash]) => named?.hashes.has(path) && hash !== DIFFERED)
+    .map(([path, hash]): [string, string] => [path, hasDeployed ? ONCE_EQUAL : hash]);
+  const equal = [...named?.hashes ?? []].filter(([path]) => equalNamed.includes(path));
+  return { ...next, hashes: [...new Map([...next.hashes, ...earlier, ...equal])] };
+}
 
 export class SharedFiles {
   #files: readonly ComparedFiles[] = [];
-  /** The paths that have been handled since the files were hashed. */
+  /** The results that have been handled since the files were hashed. */
   #handled = new Set<string>();
   /** The content of each path, or null after a failed write. */
   readonly #saved = new Map<string, string | null>();
@@ -38,12 +88,13 @@ export class SharedFiles {
   async save(): Promise<Millis> {
     const handled = this.#handled;
     for (const files of this.#files) {
-      const { resource, received, hashes } = files;
-      for (const [peer, isEqual] of received === undefined ? [] : this.compare(files)) {
-        const path = sharedFilesPathOf(resource, peer, this.stateDirectory);
-        if (!isEqual || handled.has(path)) continue;
-        handled.add(path);
-        await this.#write(path, JSON.stringify({ format: 1, received, hashes: [...hashes] }));
+      for (const [peer, match] of files.received === undefined ? [] : this.compare(files)) {
+        const path = sharedFilesPathOf(files.resource, peer, this.stateDirectory);
+        const key = `${path} ${match.isEqual} ${match.equalNamed.length}`;
+        if (handled.has(key)) continue;
+        handled.add(key);
+        const next = nextSaved(await readSaved(path), files, match);
+        if (next !== null) await this.#write(path, JSON.stringify(next));
       }
     }
     return this.#files.length === 0 ? Infinity : INTERVAL;

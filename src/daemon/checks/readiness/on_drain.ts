@@ -55,5 +55,5 @@ async function hasPendingEdit(
   if ((await findUnloaded(agent, compare, "trees", run))?.length === 0) return false;
   const own = (await hashComparedFiles(resources, run)).files.find((one) => one.resource === id);
   const peers = own === undefined ? [] : [...compareFiles(own).values()];
-  return peers.length > 0 && !peers.includes(true);
+  return peers.length > 0 && !peers.some(({ isEqual }) => isEqual);
 }

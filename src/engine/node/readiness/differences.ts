@@ -72,11 +72,15 @@ export function differencesOf(
     return openOn === undefined ? [] : [{ resource, protocol, port, zone, openOn }];
   });
   const earlier = nodes.slice(0, nodes.findIndex(([name]) => name === node));
-  const differentFiles = findFileDifferences(
-    node,
-    own.files,
-    earlier.map(([name, { files }]) => [name, files]),
-  );
+  const differentFiles = [
+    ...findFileDifferences(node, own.files, earlier.map(([name, { files }]) => [name, files])),
+    // Without its name, hb cannot tell whether a named file may differ.
+    ...findFileDifferences(
+      node,
+      own.namedFiles ?? [],
+      earlier.map(([name, { namedFiles = [] }]) => [name, namedFiles]),
+    ).filter(({ path }) => path !== null),
+  ];
   // A node of 0.6.0 reports only that its files have differed for some time.
   const isPending = (id: ResourceId): boolean =>
     own.files.some((one) => one.resource === id && !one.isBehind && one.differing.length === 0);

@@ -73,9 +73,9 @@ export class FileComparison {
     const gaps: string[] = [];
     let room = LIST_BUDGET;
     const files = own.map((compared): FileDigests => {
-      const { resource, legacy = compared } = compared;
+      const { resource } = compared;
       const others = peers.filter((peer) => peer.resource === resource);
-      const chosen = [compared, ...others].every(({ received }) => received) ? compared : legacy;
+      const chosen = variantFor(others, compared);
       const { basis, buckets, list } = getOrInsertComputed(
         this.#summaries,
         chosen,
@@ -102,7 +102,8 @@ export class FileComparison {
         return [{ bucket, files: room < 0 ? null : files }];
       });
       const equal = comparable.filter((peer) => peer.buckets.join() === buckets.join());
-      const digests = { resource, basis, buckets, differing, ...this.#credit(compared, equal) };
+      const credit = this.#credit(compared, equal);
+      const digests = { resource, basis, buckets, differing, omitsLeftovers: true, ...credit };
       // A deployment includes only the nodes that were online when it began.
       const wasApart = count > last.count || !peersBefore.has(resource);
       const isBehind = findMissedDeployments([digests], others).length > 0 &&
@@ -114,11 +115,32 @@ export class FileComparison {
 
   /** True if a peer has the same files. Undefined if it reports no digests that are comparable. */
   equals(own: ComparedFiles, theirs: readonly FileDigests[]): boolean | undefined {
-    const key = this.#key;
-    if (key === null) return undefined;
-    const { basis, buckets } = getOrInsertComputed(this.#summaries, own, () => summarize(own, key));
-    const peer = theirs.find((one) => one.resource === own.resource && one.basis === basis);
-    return peer && peer.buckets.join() === buckets.join();
+    const { summary, peer } = this.#beside(own, theirs) ?? {};
+    return peer && peer.buckets.join() === summary?.buckets.join();
+  }
+
+  /** The files that a peer has too: those of its equal buckets, and of its lists. */
+  equalPaths(own: ComparedFiles, theirs: readonly FileDigests[]): readonly string[] {
+    const { summary, peer } = this.#beside(own, theirs) ?? {};
+    return summary?.buckets.flatMap((digest, bucket) => {
+      const listed = byPath(peer?.differing.find((one) => one.bucket === bucket)?.files ?? []);
+      return summary.list(bucket)
+        .filter((one) =>
+          peer?.buckets[bucket] === digest || listed.get(one.path)?.digest === one.digest
+        )
+        .map(({ path }) => path);
+    }) ?? [];
+  }
+
+  #beside(
+    own: ComparedFiles,
+    theirs: readonly FileDigests[],
+  ): { readonly summary: Summary; readonly peer: FileDigests | undefined } | null {
+    const [key, same] = [this.#key, theirs.filter(({ resource }) => resource === own.resource)];
+    if (key === null) return null;
+    const files = same.every(({ omitsLeftovers }) => omitsLeftovers) ? own.inUse ?? own : own;
+    const summary = getOrInsertComputed(this.#summaries, files, () => summarize(files, key));
+    return { summary, peer: same.find(({ basis }) => basis === summary.basis) };
   }
 
   /**
@@ -139,7 +161,13 @@ export class FileComparison {
   }
 }
 
-function summarize({ selection, hashes }: ComparedFiles, key: ClusterKey): Summary {
+/** Selects the files as the oldest peer does. */
+function variantFor(peers: readonly FileDigests[], own: ComparedFiles): ComparedFiles {
+  if (![own, ...peers].every(({ received }) => received)) return own.legacy ?? own;
+  return peers.every(({ omitsLeftovers }) => omitsLeftovers) ? own.inUse ?? own : own;
+}
+
+function summarize({ selection, hashes, common }: ComparedFiles, key: ClusterKey): Summary {
   const digests = new ConfigDigests([key]);
   const digestOf = (text: string): string => digests.ofFiles(text).slice(0, 8);
   const paths = Map.groupBy([...hashes.keys()].toSorted(), bucketOf);
@@ -156,6 +184,7 @@ function summarize({ selection, hashes }: ComparedFiles, key: ClusterKey): Summa
         (paths.get(bucket) ?? []).map((path) => ({
           path: truncateWithEllipsis(path, MAX_PATH_LENGTH),
           digest: digestOf(lineOf(path)),
+          ...common?.has(path) === false && { mayDiffer: true },
         }))),
   };
 }
@@ -208,7 +237,8 @@ export function findFileDifferences(
         }
         const [here, there] = [byPath(files), byPath(listed)];
         return [...new Set([...here.keys(), ...there.keys()])]
-          .filter((path) => here.get(path) !== there.get(path))
+          .filter((path) => here.get(path)?.digest !== there.get(path)?.digest)
+          .filter((path) => [here, there].some((one) => one.has(path) && !one.get(path)?.mayDiffer))
           .map((path) => {
             const missingOn = !here.has(path) ? node : there.has(path) ? null : other;
             return { resource, path, other, missingOn };
@@ -224,5 +254,5 @@ export function findFileDifferences(
   });
 }
 
-const byPath = (files: NonNullable<FileList>): ReadonlyMap<string, string> =>
-  new Map(files.map(({ path, digest }) => [path, digest]));
+const byPath = (files: NonNullable<FileList>): ReadonlyMap<string, NonNullable<FileList>[number]> =>
+  new Map(files.map((file) => [file.path, file]));

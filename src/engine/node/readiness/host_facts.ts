@@ -38,6 +38,19 @@ export interface ComparedFiles {
   readonly received?: VersionVector;
   /** The files that hb 0.5.0 selects, if it selects more. That version reports no `received`. */
   readonly legacy?: ComparedFiles;
+  /** The same without the leftovers that the server does not load, if there are any. */
+  readonly inUse?: ComparedFiles;
+  /** The files outside `compare` that the server's configuration names, if there are any. */
+  readonly named?: ComparedFiles;
+  /** In `named`: the files that were once equal or deployed. Any other may differ on purpose. */
+  readonly common?: ReadonlySet<string>;
+}
+
+/** The result of a comparison with one peer. */
+export interface FileMatch {
+  /** The peer has the same files in `compare`. */
+  readonly isEqual: boolean;
+  readonly equalNamed: readonly string[];
 }
 
 export interface ObservedHost {

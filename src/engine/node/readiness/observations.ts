@@ -28,7 +28,12 @@ import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import { flawsAmong } from "./differences.ts";
 import { FileComparison } from "./file_comparison.ts";
-import { type ComparedFiles, NOTHING_OBSERVED, type ObservedHost } from "./host_facts.ts";
+import {
+  type ComparedFiles,
+  type FileMatch,
+  NOTHING_OBSERVED,
+  type ObservedHost,
+} from "./host_facts.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
 
 const MAX_PORTS = 64;
@@ -62,6 +67,7 @@ export class ObservationTracker {
   /** The resources that have listened on this node since the daemon started. */
   readonly #served = new Set<ResourceId>();
   readonly #files = new FileComparison();
+  readonly #namedFiles = new FileComparison();
   readonly #virtualIps = new Map<ResourceId, readonly VirtualIp[]>();
   readonly #seen = new Map<NodeName, Observations | undefined>();
   readonly #openPorts = new Map<NodeName, Observations>();
@@ -103,15 +109,14 @@ export class ObservationTracker {
     return this.#flaws;
   }
 
-  /** Returns each online peer that can be compared, and true if it has these files. */
-  compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, boolean> {
+  /** Returns the result for each online peer that can be compared. */
+  compareFiles(own: ComparedFiles): ReadonlyMap<NodeName, FileMatch> {
     return new Map(
       this.membership.names.filter((node) => node !== this.self).flatMap((node) => {
-        const isEqual = this.#files.equals(
-          files,
-          this.#peerReport(node)?.observations?.files ?? [],
-        );
-        return isEqual === undefined ? [] : [[node, isEqual] as const];
+        const { files = [], namedFiles = [] } = this.#peerReport(node)?.observations ?? {};
+        const isEqual = this.#files.equals(own, files);
+        const equalNamed = own.named ? this.#namedFiles.equalPaths(own.named, namedFiles) : [];
+        return isEqual === undefined ? [] : [[node, { isEqual, equalNamed }] as const];
       }),
     );
   }
@@ -156,11 +161,18 @@ export class ObservationTracker {
       key,
       now,
     );
+    const { files: namedFiles } = this.#namedFiles.update(
+      files.flatMap(({ resource, named }) => named && mayRun(resource) ? named : []),
+      peers.flatMap(({ observations }) => observations?.namedFiles ?? []),
+      key,
+      now,
+    );
     const isTruncated = Math.max(ports.length, firewall.length) > MAX_PORTS;
     this.#publish({
       ports: ports.slice(0, MAX_PORTS),
       firewall: firewall.slice(0, MAX_PORTS),
       files: compared.files,
+      ...namedFiles.length > 0 && { namedFiles },
       missing: (missing.ok ? missing.value : [])
         .filter(({ resource }) => resource === undefined || mayRun(resource))
         .map(({ message }) => message),

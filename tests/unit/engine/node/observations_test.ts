@@ -3,6 +3,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import {
   type ClientFirewall,
+  type ComparedFiles,
   type Listener,
   NOTHING_OBSERVED,
   type ObservedHost,
@@ -484,4 +485,37 @@ Deno.test("a mere difference of files allows a planned move", async () => {
     const { rig } = history(new Cluster().store(n1, NEW_FILES, { n1: 2 }));
     assertMatch(await hb(rig, n1, "move web"), /^\[0\]/);
   }
+});
+
+const KEY: ClusterKey = { id: "1", secret: new Uint8Array(32) };
+
+const filesOf = (files: Readonly<Record<string, string>>) => (
+  { resource: nginx, selection: "/etc", hashes: new Map(Object.entries(files)), received: {} }
+);
+
+Deno.test("a named file warns only if it was once equal, and its neighbours can become so", () => {
+  const cluster = new Cluster();
+  // These two paths share a bucket.
+  const own = (node: NodeName, certificate: string, common: string[]) => ({
+    ...filesOf(OLD_FILES),
+    named: { ...filesOf({ "/tls/a": node, "/tls/q": certificate }), common: new Set(common) },
+  });
+  for (const node of [n1, n2]) cluster.observe(node, { files: [own(node, "1", [])] });
+  assertEquals(cluster.wait(200).warnings(), "");
+  assertEquals(
+    cluster.rig.daemons.get(n1)!.node.compareFiles(own(n1, "1", [])).get(n2),
+    { isEqual: true, equalNamed: ["/tls/q"] },
+  );
+  cluster.observe(n1, { files: [own(n1, "2", ["/tls/q"])] });
+  assertMatch(cluster.wait(20).warnings(), /^Files differ: .tls.q differs between n1 and n2\. /);
+});
+
+Deno.test("an unused leftover causes no warning, but is still hashed for an older node", () => {
+  const own = { ...filesOf({ ...OLD_FILES, "/etc/a~": "0" }), inUse: filesOf(OLD_FILES) };
+  const cluster = new Cluster().observe(n1, { files: [own] }).store(n2, OLD_FILES, {});
+  assertEquals(cluster.wait(200).warnings(), "");
+  const digestsOf = (files: ComparedFiles, peers: readonly FileDigests[]): FileDigests =>
+    new FileComparison().update([files], peers, KEY, 0 as Instant).files[0]!;
+  const older = { ...digestsOf({ ...own, inUse: undefined }, []), omitsLeftovers: undefined };
+  assertEquals(digestsOf(own, [older]).buckets, older.buckets);
 });

@@ -11,7 +11,7 @@ read_configuration() (
     for file in "$path" "$path"/*; do
       [ -f "$file" ] || continue
       printf '%s\0' "$file"
-      "$@" "$file" | tr -d '\0'
+      "$@" "$file" 2>/dev/null | tr -d '\0'
       printf '\0'
     done
   done

@@ -1,8 +1,9 @@
 /**
- * Finds the file names in the configuration of a web server or proxy. It evaluates no variable and
+ * Finds the file names in the configuration of a server. It evaluates no variable and
  * no condition, so it skips a name with a variable, and includes one in a disabled block.
  */
 import { dirname, resolve } from "node:path";
+import { parseBind } from "./zone_files.ts";
 
 /** An `include` is read as configuration, and a `list` as HAProxy's list of certificates. */
 export type Role = "include" | "list" | "certificate" | "key" | "data";
@@ -20,6 +21,8 @@ export interface Dialect {
   /** The usual main files. */
   readonly mains: readonly string[];
   readonly fileOption: string;
+  /** The server's syntax test names the file without that option. */
+  readonly takesOperand?: true;
   readonly rootOption?: string;
   readonly rootOf: (main: string) => string;
   readonly parse: (text: string, bases: Bases) => readonly Reference[];
@@ -125,10 +128,20 @@ const HAPROXY: Dialect = {
     ),
 };
 
+const BIND: Dialect = {
+  mains: ["/etc/named.conf", "/etc/bind/named.conf"],
+  fileOption: "-c",
+  takesOperand: true,
+  rootOf: dirname,
+  parse: parseBind,
+};
+
 /** By the name of the program. */
 export const DIALECTS: ReadonlyMap<string, Dialect> = new Map([
   ...["nginx", "openresty"].map((name) => [name, NGINX] as const),
   ...["httpd", "apache2", "apachectl", "apache2ctl"].map((name) => [name, HTTPD] as const),
   ["haproxy", HAPROXY],
   ["lighttpd", LIGHTTPD],
+  ["named", BIND],
+  ["named-checkconf", BIND],
 ]);

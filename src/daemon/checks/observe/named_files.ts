@@ -1,11 +1,10 @@
 /** Derives the files that a server's configuration names: includes, certificates and keys. */
-import { optionsAmong } from "../../model/mod.ts";
 import { basename, dirname, resolve } from "node:path";
-import { shellCommand, shellProgram } from "../../base/mod.ts";
-import { trustShellCode } from "../../daemon/mod.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import { shellCommand, shellProgram } from "../../../base/mod.ts";
+import { optionsAmong } from "../../../model/mod.ts";
+import { trustShellCode } from "../probe/preflight_unit.ts";
+import type { Shell } from "../readiness/start_command.ts";
 import { type Dialect, DIALECTS, parseCertificateList, type Reference } from "./directives.ts";
-import { HOST_OWNED } from "./file_tree.ts";
 import NAMED_FILES from "./named_files.sh" with { type: "text" };
 
 export interface NamedFile {
@@ -17,9 +16,16 @@ export interface NamedFile {
   readonly certificate?: string;
 }
 
-/** The trust stores, and the certificates and keys that each host generates for itself. */
-const PER_HOST =
-  /snakeoil|^\/etc\/(pki\/tls\/\w+\/localhost\.|pki\/ca-trust\/|pki\/tls\/cert\.pem|crypto-policies\/)|\/certs\/ca-(bundle|certificates)\./;
+export interface NamedFiles {
+  readonly files: readonly NamedFile[];
+  /** The names as the configuration has them, with their wildcards. */
+  readonly patterns: readonly string[];
+}
+
+export interface FailingShell extends Shell {
+  fail(problem: string): never;
+}
+
 const MAX_FILES = 2000;
 
 export const isKnownServer = ([program = ""]: readonly string[]): boolean =>
@@ -30,12 +36,14 @@ export const isKnownServer = ([program = ""]: readonly string[]): boolean =>
  * @param roots the directories that may hold the main file, if the command names none.
  */
 export async function findNamedFiles(
-  host: RootShellHost,
+  host: FailingShell,
   command: readonly string[],
   roots: readonly string[],
-): Promise<readonly NamedFile[]> {
+): Promise<NamedFiles> {
   const dialect = DIALECTS.get(basename(command[0] ?? ""));
-  if (dialect === undefined) return [];
+  // The names in a configuration for a chroot are not the host's.
+  const isConfined = dialect?.takesOperand && command.includes("-t");
+  if (dialect === undefined || isConfined) return { files: [], patterns: [] };
   const [root] = valuesOf(dialect.rootOption, command);
   const bases = new Map(root === undefined ? [] : [["root", root]]);
   const found = new Map<string, NamedFile>();
@@ -60,12 +68,15 @@ export async function findNamedFiles(
       }
     }
   };
-  const given = valuesOf(dialect.fileOption, command)
+  const operands = dialect.takesOperand
+    ? command.slice(1).filter((one) => /\.conf$/.test(one))
+    : [];
+  const given = [...new Set([...valuesOf(dialect.fileOption, command), ...operands])]
     .map((file) => resolve(root ?? valuesOf("-p", command)[0] ?? "/", file));
   for (const pattern of given.length > 0 ? given : defaultMains(dialect, command, roots)) {
     if (given.length > 0 || found.size === 0) await follow({ role: "include", pattern }, true);
   }
-  return [...found.values()].filter(({ path }) => !HOST_OWNED.test(path) && !PER_HOST.test(path));
+  return { files: [...found.values()], patterns: [...patterns, ...found.keys()] };
 }
 
 const valuesOf = (option: string | undefined, words: readonly string[]): readonly string[] =>
@@ -94,7 +105,7 @@ function certificateOf(key: Reference, all: readonly Reference[]): string | unde
 }
 
 async function readMatches(
-  host: RootShellHost,
+  host: FailingShell,
   pattern: string,
   isTrusted: boolean,
 ): Promise<readonly (readonly [string, string])[]> {

@@ -1,0 +1,55 @@
+/**
+ * The one list of a resource's files, which the daemon compares and `hb deploy` copies: those in
+ * `compare`, and those that the server's configuration *names* outside of it.
+ */
+import { basename } from "node:path";
+import { isWithin, matchesGlob } from "../../../base/mod.ts";
+import { isHostFile, type ResourceConfig } from "../../../model/mod.ts";
+import { type FailingShell, findNamedFiles, isKnownServer, type NamedFile } from "./named_files.ts";
+
+/** Where a file that the configuration names stands in the list. Only the first two are in it. */
+export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";
+
+export interface FileList {
+  readonly files: readonly (NamedFile & { readonly place: Place })[];
+  /** True for a package's or an editor's leftover that the server does not load. */
+  readonly isUnused: (path: string) => boolean;
+}
+
+type Resource = Pick<ResourceConfig, "preflight" | "compare" | "compareExclude">;
+
+const LEFTOVER = /(\.(rpm(new|save|orig)|(dpkg|ucf)-[a-z]+)|~|\/\.[^/]+\.sw[a-p]|\/\.?#[^/]*)$/;
+/** A server whose configuration hb cannot read may load every file of such a directory. */
+const DROP_IN = /(\.d|-enabled)\/[^/.][^/]*$/;
+
+/** @param startCommand is called only if the preflight does not name the server. */
+export async function readFileList(
+  host: FailingShell,
+  { preflight = [], compare = [], compareExclude = [] }: Resource,
+  startCommand: () => Promise<readonly string[]>,
+): Promise<FileList> {
+  const command = isKnownServer(preflight) ? preflight : await startCommand();
+  const { files, patterns } = await findNamedFiles(host, command, compare);
+  const placeOf = ({ path, isTrusted }: NamedFile): Place => {
+    if (isExcluded(path, compareExclude)) return "excluded";
+    if (compare.some((root) => isWithin(path, root))) return "compare";
+    return isHostFile(path) ? "host" : isTrusted ? "named" : "untrusted";
+  };
+  const isLoaded = (path: string): boolean =>
+    files.length === 0
+      ? DROP_IN.test(path)
+      : patterns.some((one) => matchesGlob(one, path, true) || isWithin(path, one));
+  return {
+    files: files.map((file) => ({ ...file, place: placeOf(file) })),
+    isUnused: (path) => LEFTOVER.test(path) && !isLoaded(path),
+  };
+}
+
+export const pathsIn = ({ files }: FileList, place: Place): readonly string[] =>
+  files.flatMap((one) => one.place === place ? one.path : []);
+
+/** A pattern without a slash applies to each name on the way, as in `find -name`. */
+const isExcluded = (path: string, patterns: readonly string[]): boolean =>
+  path !== "" &&
+  (patterns.some((one) => matchesGlob(one, one.includes("/") ? path : basename(path))) ||
+    isExcluded(path.replace(/\/?[^/]*$/, ""), patterns));
