@@ -53,6 +53,8 @@ function splitWords(source: string, begun: number, firstLine: number): readonly 
   for (let at = begun; at < source.length; at++) {
     const character = source[at] ?? "";
     if (character === "\n") [line, lineStart] = [line + 1, at + 1];
+    // `splitCrmCommands` has left these two characters in place of a continuation.
+    if (quote !== null && (character === "\n" || source.startsWith(" \n", at))) continue;
     if (quote === null && /\s/.test(character)) {
       if (word !== null) words.push(word);
       word = null;

@@ -35,6 +35,8 @@ interface Device extends FenceDeviceTargets {
   readonly element: XmlElement;
   /** The nodes that may use the device, or null if no constraint restricts it. */
   readonly users: Users | null;
+  /** No parameter names its targets. Pacemaker would ask the plugin, which hb cannot do here. */
+  readonly isUnlisted: boolean;
 }
 
 interface Users {
@@ -62,11 +64,19 @@ export function convertFenceDevices(
   const names = new CibIdToNameMap();
   for (const device of devices) {
     const { users } = device;
+    const isInTopology = levels.of(device).keys().some((level) =>
+      levels.statementsFor(device, level).length > 0
+    );
+    const isUndecided = !isInTopology && mayFenceOneNode(device, devices);
+    if (isUndecided) {
+      configuration.reportStatements("left", configuration.of(device.element, "type"), UNDECIDED);
+    }
     for (const [level, targets] of levels.of(device)) {
       const table = configuration.task.draft.table("[[fence]]");
       configuration.set(table, "name", names.make(device.id), device.element, "id");
       writeDevice(configuration, table, device, { action, targets });
-      writeNodes(configuration, table, device, targets, nodes);
+      if (isUndecided) table.set("nodes", [], UNDECIDED);
+      else writeNodes(configuration, table, device, targets, nodes);
       const origin = levels.statementsFor(device, level);
       if (level > 1 && origin.length > 0) configuration.setBy(table, "level", level, origin);
       else if (level > 1) table.set("level", level, "Pacemaker tries the devices in turn");
@@ -91,6 +101,23 @@ export function convertFenceDevices(
   }
   const ids = devices.flatMap(({ id, element }) => [id, ...parentIdsOf(configuration, element)]);
   return new Set(ids);
+}
+
+const UNDECIDED =
+  "list the nodes that this device can fence; stonith -t TYPE PARAMETERS -l prints them";
+
+/**
+ * True for one of several cluster-glue plugins without a host list. Each may switch one fixed
+ * machine whichever node it is asked to fence. A `fence_` agent gets its target as a plug instead.
+ */
+function mayFenceOneNode(device: Device, all: readonly Device[]): boolean {
+  const isPlugin = ({ element, isUnlisted }: Device): boolean => {
+    const agent = fenceAgentOf(element);
+    return isUnlisted && /^(external\/|stonith:)/.test(agent) && !isSbdAgent(agent);
+  };
+  const isAlike = (other: Device): boolean =>
+    other !== device && fenceAgentOf(other.element) === fenceAgentOf(device.element);
+  return isPlugin(device) && device.plugs.size > 1 && all.some(isAlike);
 }
 
 /**
@@ -127,7 +154,8 @@ function devicesIn(
     const values = new Map(pairs.map(({ name, value }) => [name, value]));
     const { id = "" } = element.attributes;
     const users = usersOf(configuration, id, nodes);
-    const plugs = [...plugsOf(fenceAgentOf(whole), values, nodes)].filter(([node]) =>
+    const { plugs: listed, isUnlisted } = plugsOf(fenceAgentOf(whole), values, nodes);
+    const plugs = [...listed].filter(([node]) =>
       // A node never fences itself. If a node is the only one that may use the device, omit it from
       // the device's targets.
       users === null || users.names.some((name) => name !== node)
@@ -140,6 +168,7 @@ function devicesIn(
       pairs,
       plugs: new Map(plugs),
       users: isOnlyItself ? null : users,
+      isUnlisted,
     }];
   });
 }
@@ -223,7 +252,7 @@ function plugsOf(
   agent: string,
   values: ReadonlyMap<string, string>,
   nodes: readonly PacemakerNode[],
-): ReadonlyMap<string, string> {
+): Pick<Device, "plugs" | "isUnlisted"> {
   const plug = fixedPlugOfFenceDevice(agent, values);
   const map = new Map(
     // A backslash escapes a separator in the plug's name.
@@ -237,7 +266,10 @@ function plugsOf(
     .flatMap((name) => known.find((each) => each.toLowerCase() === name) ?? []);
   const owner = findNodeMatchingPlugName(plug ?? "", known);
   const fenced = named.length > 0 ? named : owner === null ? known : [owner];
-  return new Map(fenced.map((name) => [name, plug ?? map.get(name.toLowerCase()) ?? name]));
+  return {
+    plugs: new Map(fenced.map((name) => [name, plug ?? map.get(name.toLowerCase()) ?? name])),
+    isUnlisted: named.length === 0 && owner === null,
+  };
 }
 
 /** Returns the name of a fence agent in cluster.toml. */

@@ -233,3 +233,32 @@ for (const type of ["fence_sbd", "external/sbd"]) {
     assertMatch(remarks, /left: sbd uses the watchdog/);
   });
 }
+
+Deno.test("the targets of several plugins without a host list are left to the administrator", () => {
+  const device = (name: string, agent = "external/onehost", more = ""): string =>
+    `primitive off-${name} stonith:${agent} params server_id=${name} ${more}\n`;
+  const undecided = (crm: string): number =>
+    linesOf(`node 3: n3\n${crm}`).filter((line) => line === "nodes = []").length;
+  assertEquals(undecided(device("n1") + device("n2") + device("n3")), 3);
+  assertEquals(
+    undecided(
+      device("n1", "external/ipmi", "hostname=n1.example") +
+        device("n2", "external/ipmi", "hostname=n2"),
+    ),
+    1,
+  );
+  assertEquals(undecided(device("all")), 0);
+  assertEquals(undecided(device("a", "fence_virsh") + device("b", "fence_virsh")), 0);
+  assertEquals(
+    undecided(`${device("n1") + device("n2")}fencing_topology n1: off-n1 n2: off-n2 n3: off-n2\n`),
+    0,
+  );
+  const apart = (name: string): string =>
+    `${device(name)}location l-${name} off-${name} -inf: ${name}\n`;
+  assertEquals(linesOf(apart("n1") + apart("n2")).includes("nodes = []"), false);
+});
+
+Deno.test("a continued line inside a quoted crm value is joined", () => {
+  const text = `${NODES}primitive a ocf:heartbeat:Dummy params state="one\\\ntwo"\n`;
+  assertEquals(configOf({ name: "a.crm", text }).resources[0]?.params["state"], "onetwo");
+});
