@@ -74,6 +74,6 @@ export {
   unassignedAddresses,
   wasPreflightRefused,
 } from "./checks/probe/preflight_unit.ts";
-export { readStartCommand } from "./checks/readiness/start_command.ts";
-export { adviseOnPerl } from "./agent/tools.ts";
+export { readStartCommand } from "./checks/observe/start_command.ts";
+export { adviseOnPerl } from "./agent/perl.ts";
 export { type FileList, pathsIn, readFileList } from "./checks/observe/file_list.ts";

@@ -1,9 +1,10 @@
 /** Follows a restart in which PostgreSQL's servers keep their roles. */
-import { PGSQL_PROBE_INTERVAL, RESTART, restartAttributeName } from "../../model/mod.ts";
+import { PGSQL_PROBE_INTERVAL, RESTART } from "../../model/mod.ts";
 import { databaseInstancesOf, type StatusDocument } from "../../views/status/mod.ts";
 import type { CliIo } from "../io.ts";
 import type { ResourceOperand } from "../target.ts";
 import type { ControlRequestProgress } from "./await_effect.ts";
+import { restartRequestsIn } from "./restart_requests.ts";
 
 const serversOf = ({ resources }: ResourceOperand, { snapshot }: StatusDocument) =>
   databaseInstancesOf(snapshot).filter(({ resource }) =>
@@ -19,16 +20,6 @@ export async function awaitSamples(
   if (!serversOf(target, document).some(({ facts }) => facts.lowered)) return;
   await io.pause(1.5 * PGSQL_PROBE_INTERVAL);
 }
-
-/** The value of each node's request for a restart. */
-export const restartRequestsIn = (
-  { resources }: Pick<ResourceOperand, "resources">,
-  { snapshot }: StatusDocument,
-): readonly { readonly node: string; readonly value: string }[] =>
-  snapshot.nodes.flatMap(({ name: node, attributes }) =>
-    resources.flatMap(({ id }) => attributes.transient[restartAttributeName(id)] ?? [])
-      .map((value) => ({ node, value }))
-  );
 
 /** Null once all servers have started again. */
 export function progressInPlace(

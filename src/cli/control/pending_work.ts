@@ -16,7 +16,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { describeOperationsInProgress } from "../target.ts";
-import { restartRequestsIn } from "./database_restart.ts";
+import { restartRequestsIn } from "./restart_requests.ts";
 
 /**
  * The cluster's status (`document`) and the planner's input (`state`), taken at the same moment.

@@ -9,7 +9,8 @@ import {
 } from "../../views/status/mod.ts";
 import { describeFirstHealthCheckInState } from "./check_outcome.ts";
 import { progressIfDraining } from "./drain_progress.ts";
-import { awaitSamples, progressInPlace, restartRequestsIn } from "./database_restart.ts";
+import { awaitSamples, progressInPlace } from "./database_restart.ts";
+import { restartRequestsIn } from "./restart_requests.ts";
 import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,

@@ -15,8 +15,8 @@ import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
 import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
-import type { ClusterConfig } from "../../model/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
+import { PERL } from "./perl.ts";
 import { SU_WRAPPER } from "./su_wrapper.ts";
 import { SYSTEMCTL_WRAPPER } from "./systemctl_wrapper.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
@@ -40,19 +40,6 @@ const SYSTEM_PROGRAMS: readonly string[] = [
 
 /** The mode of access(2) that tests for execute permission. */
 const X_OK = 1;
-
-const PERL = "/usr/bin/perl";
-
-/** The agents of promotable clones call the tools in every monitor. */
-export const adviseOnPerl = (
-  { clones }: ClusterConfig,
-  exists: (path: string) => boolean = (path) => statOrNull(path) !== null,
-): readonly string[] =>
-  !clones.some(({ meta }) => meta.promotable) || exists(PERL) ? [] : [
-    "Perl is missing, so each call of an agent to crm_attribute needs about ten times as much " +
-    "processor time, and a monitor may time out under load. Run: dnf install perl-interpreter, " +
-    "and restart hb",
-  ];
 
 /** The directories and the control socket that agents need. */
 export interface AgentRuntimePaths {

@@ -78,7 +78,8 @@ import {
 import { feedSystemdWatchdog, notifySystemd } from "../log/systemd.ts";
 import { createHostPowerControl, selfFenceHost } from "../fence/panic.ts";
 import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
-import { adviseOnPerl, verifyCrmAttributeIsRunnable } from "../agent/tools.ts";
+import { adviseOnPerl } from "../agent/perl.ts";
+import { verifyCrmAttributeIsRunnable } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceOperationRunner } from "../fence/run_fence.ts";
 import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";

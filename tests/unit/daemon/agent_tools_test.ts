@@ -1,7 +1,7 @@
 /** Tests the installation of the tools that resource agents call, such as crm_attribute. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { adviseOnPerl } from "../../../src/daemon/agent/perl.ts";
 import {
-  adviseOnPerl,
   installPacemakerToolsForAgents,
   verifyCrmAttributeIsRunnable,
 } from "../../../src/daemon/agent/tools.ts";

@@ -3,30 +3,8 @@
  * no condition, so it skips a name with a variable, and includes one in a disabled block.
  */
 import { dirname, resolve } from "node:path";
+import type { Bases, Dialect, Reference, Role } from "./dialect.ts";
 import { parseBind } from "./zone_files.ts";
-
-/** An `include` is read as configuration, and a `list` as HAProxy's list of certificates. */
-export type Role = "include" | "list" | "certificate" | "key" | "data";
-
-export interface Reference {
-  readonly role: Role;
-  /** An absolute path, which may contain wildcards. */
-  readonly pattern: string;
-}
-
-/** The directories for relative names: `root`, and others under the directive that sets them. */
-export type Bases = Map<string, string>;
-
-export interface Dialect {
-  /** The usual main files. */
-  readonly mains: readonly string[];
-  readonly fileOption: string;
-  /** The server's syntax test names the file without that option. */
-  readonly takesOperand?: true;
-  readonly rootOption?: string;
-  readonly rootOf: (main: string) => string;
-  readonly parse: (text: string, bases: Bases) => readonly Reference[];
-}
 
 const TOKEN = /"(?:\\.|[^"\\\n])*"|'[^'\n]*'|#.*|[\n;{}]|(?:\$\{\w+\}|[^\s;{}])+/g;
 

@@ -9,7 +9,7 @@ import {
   millisBetween,
   type ResourceConfig,
 } from "../../../model/mod.ts";
-import { readStartCommand } from "../readiness/start_command.ts";
+import { readStartCommand } from "./start_command.ts";
 import { type FileList, readFileList } from "./file_list.ts";
 import type { FailingShell } from "./named_files.ts";
 

@@ -3,8 +3,9 @@ import { basename, dirname, resolve } from "node:path";
 import { shellCommand, shellProgram } from "../../../base/mod.ts";
 import { optionsAmong } from "../../../model/mod.ts";
 import { trustShellCode } from "../probe/preflight_unit.ts";
-import type { Shell } from "../readiness/start_command.ts";
-import { type Dialect, DIALECTS, parseCertificateList, type Reference } from "./directives.ts";
+import type { Shell } from "./start_command.ts";
+import type { Dialect, Reference } from "./dialect.ts";
+import { DIALECTS, parseCertificateList } from "./directives.ts";
 import NAMED_FILES from "./named_files.sh" with { type: "text" };
 
 export interface NamedFile {

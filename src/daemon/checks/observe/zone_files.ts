@@ -1,6 +1,6 @@
 /** Finds the includes and the zone files in BIND's configuration. */
 import { resolve } from "node:path";
-import type { Dialect, Reference } from "./directives.ts";
+import type { Dialect, Reference } from "./dialect.ts";
 
 const COMMENT = /("[^"]*")|\/\*.*?\*\/|(?:\/\/|#)[^\n]*/gs;
 /** A zone's block, with up to two levels of inner blocks. */

@@ -42,7 +42,10 @@ case $step in
   # Only `restart` repeats the options of the last start. It also starts a stopped server.
   launch)
     "$bin/pg_ctl" -s -D "$data" -l "$logfile" -W restart >/dev/null 2>&1 || fail "pg_ctl has failed"
-    for _ in $(seq 100); do [ -s "$data/postmaster.pid" ] && exit || sleep 0.05; done
+    for _ in $(seq 100); do
+      [ ! -s "$data/postmaster.pid" ] || exit 0
+      sleep 0.05
+    done
     fail "it does not start; see $logfile"
     ;;
   await)

@@ -44,7 +44,7 @@ import type {
 } from "../../reconfiguration/mod.ts";
 import type { UnitSplitBrainRecord } from "../../settings/mod.ts";
 import type { ResourceStartReadinessStatus } from "../readiness/view.ts";
-import type { PgsqlDuty } from "../replicas/duties.ts";
+import type { PgsqlDuty } from "./duty.ts";
 
 export type { ArbiterLeaseStatus } from "../../arbiter/mod.ts";
 
