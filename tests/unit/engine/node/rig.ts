@@ -50,11 +50,15 @@ export class Rig extends SimulatedCluster {
       const step = daemon.node.step.bind(daemon.node);
       daemon.node.step = (input, now) => {
         const effects = step(input, now);
-        this.steps.push({ name, input, now, effects });
+        this.noteStep({ name, input, now, effects });
         return effects;
       };
     }
     super.deliver(name, daemon, input);
+  }
+
+  protected noteStep(step: RecordedStep): void {
+    this.steps.push(step);
   }
 
   /** Delivers an input to the daemon on the node `name`. */

@@ -1,4 +1,5 @@
 /** A simulated cluster in which a test decides the results of the agents and the health checks. */
+import { fail } from "@std/assert";
 import type {
   RawAgentRunResult,
   ResourceAgentOperation,
@@ -14,7 +15,7 @@ import { nagiosResultOf, type StatusDocument } from "../../../../src/views/statu
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
-import { Rig } from "./rig.ts";
+import { type RecordedStep, Rig } from "./rig.ts";
 import { FailoverTracker } from "../../../../src/engine/failover/mod.ts";
 
 export const [n1, n2, n3] = ["n1", "n2", "n3"].map(asNodeName) as [NodeName, NodeName, NodeName];
@@ -66,23 +67,24 @@ export class ServiceRig extends Rig {
   }
 
   override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
-    const first = this.steps.length;
     super.deliver(name, daemon, input.kind === "agentFinished" ? this.#judged(name, input) : input);
-    for (const step of this.steps.slice(first)) {
-      for (const effect of step.effects) {
-        if (effect.kind !== "runAgent" || !effect.operation.attempt) continue;
-        this.#checked.set(`${step.name} ${effect.operation.id}`, effect.operation.resource.id);
-      }
+  }
+
+  protected override noteStep(step: RecordedStep): void {
+    super.noteStep(step);
+    for (const effect of step.effects) {
+      if (effect.kind !== "runAgent" || !effect.operation.attempt) continue;
+      this.#checked.set(`${step.name} ${effect.operation.id}`, effect.operation.resource.id);
     }
   }
 
   #judged(name: NodeName, input: EngineInput & { kind: "agentFinished" }): EngineInput {
     const { outcome } = input;
     const key = `${name} ${input.operation}`;
-    const resource = this.#checked.get(key) ?? "";
+    const resource = this.#checked.get(key);
     this.#checked.delete(key);
     const checkResult = outcome.kind === "exited" && outcome.checkResult?.verdict === "passed" &&
-      this.check(name, resource);
+      this.check(name, resource ?? fail(`no check has begun as ${key}`));
     return {
       ...input,
       outcome: checkResult ? { ...outcome, checkResult } : outcome,
