@@ -4,6 +4,9 @@
  *
  * The requester fetches one datagram at a time and pauses between them. A transfer therefore cannot
  * fill a socket's queue and delay heartbeats. A node runs at most one transfer per peer at a time.
+ *
+ * Events stay on their node until someone asks, because replicating them would add traffic during a
+ * failover.
  */
 import { Buffer } from "node:buffer";
 import { deflateRawSync, inflateRawSync } from "node:zlib";

@@ -1,4 +1,9 @@
-/** Watches this node's replicated databases, and guards the operations of their agents. */
+/**
+ * Watches this node's replicated databases, and guards the operations of their agents.
+ *
+ * It kills a failed PostgreSQL server that is frozen, extends the timeout of a recovery that makes
+ * progress, and keeps the Redis files that a resynchronization would destroy.
+ */
 import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {

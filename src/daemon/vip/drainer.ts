@@ -21,6 +21,9 @@
  * - Only a marked stop, or a start during an open drain, waits for `nft`. A takeover from a dead
  *   node or service never does.
  * - A loss of quorum ends that wait.
+ *
+ * The engine knows little of this. The planner only marks the stops that may drain, and omits the
+ * service's stop meanwhile (`engine/scheduler/waits.ts`).
  */
 import { addressesOfVipResources, parseDrainTime } from "../../config/mod.ts";
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";

@@ -10,6 +10,8 @@
  * not stopped since. Immediately before it adds an address, it checks that the engine still allows
  * it. If not, the repair is abandoned, because the address may be moving to another node. A monitor
  * then reports the address as missing.
+ *
+ * That check is a read-only query, so a repair causes no report and no plan.
  */
 import { type Instant, type Millis, millisBetween, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";

@@ -4,6 +4,8 @@
  * All resources share one timer. It restarts on every change that could make a node more attractive
  * for a resource. Resources therefore do not fail back to a node that keeps failing. The timer also
  * restarts when a new DC is elected.
+ *
+ * A timer for each resource would need a second plan, to find those that want to move.
  */
 import {
   type ClusterConfig,

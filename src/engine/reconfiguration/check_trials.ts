@@ -7,6 +7,8 @@
  * If a failure proves nothing about the new check, the node only warns. For example, the current
  * check may be failing too. Otherwise, hb would refuse a rollback during the outage that the
  * rollback should end.
+ *
+ * The trial is part of the vote, so every command that changes the configuration gets it.
  */
 import * as v from "valibot";
 import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";

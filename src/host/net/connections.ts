@@ -3,6 +3,8 @@
  *
  * A client that waits on an idle connection sends nothing, so it never learns that the address has
  * moved. The kernel can send the reset only while the host still has the address.
+ *
+ * Only a planned stop resets connections. A stop after a loss of quorum has a deadline.
  */
 import { type Millis, millisBetween } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";

@@ -1,6 +1,8 @@
 /**
  * Scans this host for the systemd units, virtual IPs and services of cluster resources. The engine
  * decides which of them are strays, that is, active or enabled outside of hb's control.
+ *
+ * A stray only causes a warning; hb does not stop it.
  */
 import type { Result } from "../../../base/mod.ts";
 import {

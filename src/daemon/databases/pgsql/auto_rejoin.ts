@@ -1,4 +1,8 @@
-/** Performs the duties of `auto_rejoin`, and repeats one that has failed after a growing delay. */
+/**
+ * Performs the duties of `auto_rejoin`, and repeats one that has failed after a growing delay.
+ *
+ * It starts `hb rejoin` as a child process, so that both paths have the same refusals.
+ */
 import type {
   AdminOrAgentRequest,
   ClusterStatusSnapshot,

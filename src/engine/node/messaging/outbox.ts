@@ -4,6 +4,9 @@
  *
  * A report normally carries only the changes since the previous report. A peer that misses one
  * requests the full report.
+ *
+ * A full report can take hundreds of datagrams, so a node ignores a request that was sent before
+ * its previous answer arrived.
  */
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";

@@ -1,6 +1,8 @@
 /**
  * Computes the keepalived state (such as MASTER or BACKUP) that `[[notify]]` scripts receive. The
  * input is this node's view of the cluster status.
+ *
+ * The scripts run outside the engine, so one can neither fail nor delay a resource.
  */
 import {
   carrierLossAttributeName,

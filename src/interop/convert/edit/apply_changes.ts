@@ -5,6 +5,8 @@
  * are edited. If hb cannot represent a setting, all the changes are rejected. If a setting has no
  * effect or a different effect in hb, the result includes a note for the user. The caller validates
  * the resulting file.
+ *
+ * A round trip through a whole CIB would lose the comments and hb's own keys.
  */
 import type { XmlElement } from "../../cib/mod.ts";
 import {
