@@ -8,8 +8,8 @@ import { fetchActiveConfig } from "../config_file.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { RootShellHost } from "../setup/host.ts";
-import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS } from "../setup/procedure.ts";
+import { RootShellHost } from "../ssh/host.ts";
+import { PROCEDURE_OPTIONS, runProcedure } from "../ssh/procedure.ts";
 import { resolveResourceOperand, type ResourceOperand } from "../target.ts";
 import { serveTransaction } from "./remote.ts";
 import { planRollout } from "./rollout.ts";
@@ -40,7 +40,7 @@ export const deployCommand: Command = {
     { name: "force", help: "Also replace files that are newer on another node" },
     { name: "undo", help: "Undo the last deployment on all nodes" },
     { name: "here", isInternal: true, help: "Run one node's step from JSON on standard input" },
-    ...SETUP_PROCEDURE_OPTIONS.filter(({ name }) => name !== "timeout"),
+    ...PROCEDURE_OPTIONS.filter(({ name }) => name !== "timeout"),
   ],
   run: async (given, io) => {
     const [name = ""] = given.operands;
@@ -73,7 +73,7 @@ export const deployCommand: Command = {
 
 function deploy(service: Service, given: ParsedArgs, io: CliIo): Promise<ExitCode> {
   const { nodes, offline } = selectNodes(service.target, service.status, io);
-  return runSetupProcedure(
+  return runProcedure(
     "deploy",
     nodes.map((node) => node === service.status.madeBy ? io.hostname() : node),
     async (connect) => {

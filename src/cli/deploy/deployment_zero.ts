@@ -3,7 +3,7 @@
  * shared versions, which the daemon would save only once all files are equal.
  */
 import { DIFFERED, type ResourceConfig, sharedFilesPathOf } from "../../model/mod.ts";
-import { type RootShellHost, sh } from "../setup/host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import { isSame } from "./changes.ts";
 import { type Entries, readFileTree, withContents } from "./file_tree.ts";
 import { hashOf } from "./shared.ts";

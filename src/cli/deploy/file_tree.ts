@@ -18,7 +18,7 @@ import {
   MAX_TOTAL_BYTES,
 } from "../../host/mod.ts";
 import { type Infer, isHostFile } from "../../model/mod.ts";
-import { type RootShellHost, sh } from "../setup/host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import { FILE_FUNCTIONS, runDetached } from "./script.ts";
 
 export const ENTRY_SCHEMA = v.object({

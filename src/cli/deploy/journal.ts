@@ -6,7 +6,7 @@
 import { dirname } from "node:path";
 import { shellCommand } from "../../base/mod.ts";
 import { DEPLOYMENT_JOURNAL as JOURNAL } from "../../model/mod.ts";
-import { type RootShellHost, sh } from "../setup/host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import { type Change, isSame, parentsFirst } from "./changes.ts";
 import { type Entry, readEntries, withContents } from "./file_tree.ts";
 import { KEPT_REVISIONS } from "./record.ts";

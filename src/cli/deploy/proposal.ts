@@ -3,8 +3,8 @@ import type { ResourceId } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { formatEventTime } from "../inspect/event_file.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, runAllAndAggregateSetupErrors } from "../setup/failure.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import type { NodePlan } from "./draft.ts";
 import { differsFromBase } from "./edits.ts";
 import { prefixesOf, readEntries } from "./file_tree.ts";
@@ -85,17 +85,17 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
 };
 
 export const proposeUndo: Propose = async (own, others, { resource, config }, options, io) => {
-  const read = await runAllAndAggregateSetupErrors(
+  const read = await runAllOrAbort(
     [own, ...others],
     async (host) => ({ host, record: await readRecord(host, resource.id) }),
   );
   const records = read.map(({ record }) => record);
   const last = entryToUndo(records);
-  if (!last.ok) return abortSetup(whyNoUndo(last.problem, resource.id));
+  if (!last.ok) return abortProcedure(whyNoUndo(last.problem, resource.id));
   const revision = last.value;
   io.print(`Undoing the deployment ${nameOf(revision)}`);
   const paths = Object.keys(revision.before).flatMap(prefixesOf);
-  const nodes = await runAllAndAggregateSetupErrors(
+  const nodes = await runAllOrAbort(
     read,
     async ({ host, record }) =>
       readNodeFiles(host, await readEntries(host, paths), record, resource, config),
@@ -109,7 +109,7 @@ export const proposeUndo: Propose = async (own, others, { resource, config }, op
       "They were edited after the deployment. To replace them, add --force",
     )
   );
-  if (edited.length > 0 && !options.isForced) abortSetup(edited.join("\n"));
+  if (edited.length > 0 && !options.isForced) abortProcedure(edited.join("\n"));
   return { stamp, plans, problems: [], conflicts: [] };
 };
 

@@ -14,7 +14,7 @@ import {
   type ResourceId,
   VERSION_VECTOR_SCHEMA,
 } from "../../model/mod.ts";
-import { type RootShellHost, sh } from "../setup/host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import { ENTRY_SCHEMA } from "./file_tree.ts";
 
 export const KEPT_REVISIONS = 5;

@@ -6,7 +6,7 @@ import type { ParsedArgs } from "../command.ts";
 import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { RootShellHost, sh } from "../setup/host.ts";
+import { RootShellHost, sh } from "../ssh/host.ts";
 import type { Service } from "./service.ts";
 import {
   type Reply,

@@ -3,9 +3,9 @@ import { companionsOf, type NodeName } from "../../model/mod.ts";
 import { countWithNoun, joinWithAnd } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, runAllAndAggregateSetupErrors, SetupAbortedError } from "../setup/failure.ts";
-import type { RootShellHost } from "../setup/host.ts";
-import type { SetupPlan, SetupStep } from "../setup/procedure.ts";
+import { abortProcedure, ProcedureAbortedError, runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
+import type { ProcedurePlan, ProcedureStep } from "../ssh/procedure.ts";
 import { fetchClusterStatusViaHost } from "../setup/verify.ts";
 import { inverseOf } from "./changes.ts";
 import { Journal, RECOVERY, refuseOpenJournal } from "./journal.ts";
@@ -29,10 +29,10 @@ export async function planRollout(
   offline: readonly NodeName[],
   given: ParsedArgs,
   io: CliIo,
-): Promise<SetupPlan> {
+): Promise<ProcedurePlan> {
   const { status: { madeBy: by }, resource: { id, preflight } } = service;
   if (preflight === undefined) io.printError(`Warning: ${id} has no preflight to test its files`);
-  await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  await runAllOrAbort(hosts, async (host) => {
     const { madeBy } = await fetchClusterStatusViaHost(host);
     if (madeBy !== host.name) host.fail(`this name leads to the node ${madeBy}`);
     await refuseOpenJournal(host);
@@ -50,7 +50,7 @@ export async function planRollout(
     io.tabulate(describePlan(plan, plans.map(({ node }) => node.present)));
   }
   if (conflicts.length > 0) {
-    if (!flags.has("dry-run")) abortSetup(conflicts.join("\n"));
+    if (!flags.has("dry-run")) abortProcedure(conflicts.join("\n"));
     io.printError(conflicts.map((one) => `Warning: ${one}`));
   }
   const rollout = new Rollout(service, hosts, { format: 1, stamp, by, isUndo, reloads }, given, io);
@@ -68,7 +68,7 @@ export async function planRollout(
   return {
     phases: steps.map((step) => [step]),
     outcome,
-    finish: () => failure === "" ? io.print(outcome()) : abortSetup(failure),
+    finish: () => failure === "" ? io.print(outcome()) : abortProcedure(failure),
   };
 }
 
@@ -93,7 +93,7 @@ class Rollout {
     private readonly io: CliIo,
   ) {}
 
-  stepFor(plan: NodePlan): SetupStep {
+  stepFor(plan: NodePlan): ProcedureStep {
     const { id, preflight, check } = this.service.resource;
     const count = plan.changes.length;
     this.#note(plan, "restored");
@@ -120,7 +120,7 @@ class Rollout {
     const keepsFiles = isRejected && outcome === "restored" && changes.length === 0;
     this.#note(plan, keepsFiles ? "rejected" : outcome);
     if (isRejected) await this.#revertAll();
-    if (failed !== null) abortSetup(lines.join("\n"));
+    if (failed !== null) abortProcedure(lines.join("\n"));
     this.#print(lines);
     this.#done.push(plan);
   }
@@ -139,7 +139,7 @@ class Rollout {
     try {
       await this.#revert(plan, reloads);
     } catch (error) {
-      if (!(error instanceof SetupAbortedError)) throw error;
+      if (!(error instanceof ProcedureAbortedError)) throw error;
       this.io.printError(`Cannot restore the old files on ${plan.node.name}: ${error.message}`);
     }
   }

@@ -1,7 +1,7 @@
 /** Runs the shell scripts of `hb deploy` on a node. */
 import { shellProgram } from "../../base/mod.ts";
 import type { ShellScriptResult } from "../../host/mod.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import FILES from "./files.sh" with { type: "text" };
 
 export const FILE_FUNCTIONS: string = shellProgram(FILES);

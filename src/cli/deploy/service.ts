@@ -19,7 +19,7 @@ import type { ParsedArgs } from "../command.ts";
 import { type Reload, reloadAndVerify } from "../control/verified_reload.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
-import { type RootShellHost, sh } from "../setup/host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import { configuredVirtualIps } from "../setup/services.ts";
 import { resolveResourceOperand, type ResourceOperand } from "../target.ts";
 

@@ -11,7 +11,7 @@ import {
   sharedFilesPathOf,
   type VersionVector,
 } from "../../model/mod.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { type Entry, readFields } from "./file_tree.ts";
 
 export interface Shared {

@@ -5,8 +5,8 @@ import { clusterMountsLazily, type FileList, pathsIn, readFileList } from "../..
 import { type FileSelection, findUnloaded, hashFiles } from "../../host/mod.ts";
 import { CERTBOT_BOOKKEEPING, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
-import { runAllAndAggregateSetupErrors } from "../setup/failure.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { readAddresses } from "../setup/inventory.ts";
 import { configuredVirtualIps } from "../setup/services.ts";
 import { readServerCommand } from "../setup/server_command.ts";
@@ -43,7 +43,7 @@ export async function surveyNodes(
   config: ClusterConfig,
 ): Promise<Survey> {
   const { id, compare = [], compareExclude: exclude = [] } = resource;
-  const mounts = (await runAllAndAggregateSetupErrors(
+  const mounts = (await runAllOrAbort(
     [own, ...others],
     (host) => clusterMountsLazily(config.resources, host.runUtility),
   )).flat();
@@ -66,7 +66,7 @@ export async function surveyNodes(
   const deployed = Object.keys(record.versions).filter((path) => record.versions[path]?.entry);
   const remaining = await readEntries(own, deployed);
   const selected = new Set([...tree.selected, ...deployed.filter((path) => !remaining.has(path))]);
-  const extras = await runAllAndAggregateSetupErrors(
+  const extras = await runAllOrAbort(
     others,
     async (host) => findExtras(own, tree.selected, await treeOf(host, selection)),
   );
@@ -79,7 +79,7 @@ export async function surveyNodes(
     attempts: await readAttempts(own, id),
     loaded: await findLoaded(own, resource, paths, tree.entries),
   };
-  const peers = await runAllAndAggregateSetupErrors([...others.entries()], async ([at, host]) => {
+  const peers = await runAllOrAbort([...others.entries()], async ([at, host]) => {
     const peer = await readNodeFiles(
       host,
       await readEntries(host, paths),
@@ -185,7 +185,7 @@ async function findDiffering(
   selection: FileSelection,
 ): Promise<readonly string[]> {
   if (selection.paths.length === 0) return [];
-  const [ours = [], ...theirs] = await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  const [ours = [], ...theirs] = await runAllOrAbort(hosts, async (host) => {
     const found = await hashFiles(selection, host.runUtility);
     return found.ok ? found.value.hashes : host.fail(found.problem);
   });

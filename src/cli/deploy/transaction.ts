@@ -21,8 +21,8 @@ import type { ParsedArgs } from "../command.ts";
 import { describeUnverified, type Reload } from "../control/verified_reload.ts";
 import { postToDaemon } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
-import { SetupAbortedError } from "../setup/failure.ts";
-import type { RootShellHost } from "../setup/host.ts";
+import { ProcedureAbortedError } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { CHANGE_SCHEMA, inverseOf } from "./changes.ts";
 import { Journal } from "./journal.ts";
 import { copiesRootOf, RECORD_SCHEMA, writeRecord } from "./record.ts";
@@ -189,7 +189,7 @@ export class Transaction {
     try {
       return await step();
     } catch (error) {
-      if (!(error instanceof SetupAbortedError)) throw error;
+      if (!(error instanceof ProcedureAbortedError)) throw error;
       this.#lines.push(error.message);
       return null;
     }

@@ -25,8 +25,8 @@ import {
 } from "../../model/mod.ts";
 import { withHostChecks } from "../check/agent.ts";
 import type { CliIo } from "../io.ts";
-import { type RootShellHost, sh } from "./host.ts";
-import type { SetupStep } from "./procedure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 
 const TIMEOUT_SECONDS = 20;
 /** The exit statuses of timeout(1), after SIGTERM and after SIGKILL. */
@@ -36,7 +36,7 @@ export function planAgentValidation(
   host: RootShellHost,
   config: ClusterConfig,
   io: Pick<CliIo, "agentHost" | "printError">,
-): readonly SetupStep[] {
+): readonly ProcedureStep[] {
   const resources = resourcesToValidate(config);
   if (resources.length === 0) return [];
   const environment = { ...io.agentHost(host.name), cluster: config.name };

@@ -11,9 +11,9 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { SetupAbortedError } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
-import { explainInvalidDestination, openRootShellsOnHosts } from "./procedure.ts";
+import { ProcedureAbortedError } from "../ssh/failure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
+import { explainInvalidDestination, openRootShellsOnHosts } from "../ssh/procedure.ts";
 
 export const alertTestCommand: Command = {
   name: "alert test",
@@ -129,7 +129,7 @@ async function testOverSsh(
     else io.printError(stderr.trim().split("\n"));
     return { node: host.name, hasPassed: status === 0 };
   } catch (error) {
-    if (!(error instanceof SetupAbortedError)) throw error;
+    if (!(error instanceof ProcedureAbortedError)) throw error;
     io.printError(error.message.split(/\r?\n/));
     return { node: null, hasPassed: false };
   } finally {

@@ -19,17 +19,22 @@ import { parseTimeoutOption } from "../control/await_effect.ts";
 import type { CliIo } from "../io.ts";
 import { chooseBackendCheck } from "./backend_check.ts";
 import { discoverService } from "./choose_config.ts";
-import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { sendFinalRequest } from "./final_request.ts";
 import { generateResourceTable, resourceNameOf } from "./first_config.ts";
 import { Handover, undoHandovers } from "./handover.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import {
   type ClusterStatusConfigAndKeys,
   prepareConfigCommitStep,
   validateOnAllNodes,
 } from "./local_cluster.ts";
-import { pollUntilNoProblem, printTables, type SetupPlan, type SetupStep } from "./procedure.ts";
+import {
+  pollUntilNoProblem,
+  printTables,
+  type ProcedurePlan,
+  type ProcedureStep,
+} from "../ssh/procedure.ts";
 import type { BackendRequest } from "./request.ts";
 import { getLoadedSystemdUnitOrFail, healthCheckEndpointOnVirtualIp } from "./services.ts";
 import { awaitServiceRespondingOnVip } from "./verify.ts";
@@ -40,7 +45,7 @@ export async function planBackend(
   hosts: readonly RootShellHost[],
   given: ParsedArgs,
   io: CliIo,
-): Promise<SetupPlan> {
+): Promise<ProcedurePlan> {
   const { service, group, address, vip } = request;
   const existing = findBackend(request, cluster);
   const finishWith = (backend: ResourceConfig) => async (timeout: Millis): Promise<void> => {
@@ -59,7 +64,7 @@ export async function planBackend(
   const check = await chooseBackendCheck(request, hosts, io);
   const { options, readiness, notes } = await discoverService({ ...request, check }, hosts, io);
   if (!options.stateless && mayDrain(address)) {
-    abortSetup(
+    abortProcedure(
       `${address.id} drains its connections, so every service of ${group.name} must run on all ` +
         `nodes. If ${service} writes no shared data, add --stateless. Otherwise give it its own ` +
         "virtual IP",
@@ -68,7 +73,7 @@ export async function planBackend(
   const table = generateResourceTable(options, readiness).join("\n") + "\n";
   const id = resourceNameOf(options);
   const joined = addResourcesToGroup(group.name, [id])(cluster.text.replace(/\n?$/, "\n") + table);
-  const text = joined.ok ? joined.value : abortSetup(joined.problem);
+  const text = joined.ok ? joined.value : abortProcedure(joined.problem);
   const backend = parseConfigOrAbort(text).resources.find((one) => one.id === id)!;
   printTables(table, notes, given, io);
   const what = `add ${id} to the group ${group.name}`;
@@ -77,10 +82,12 @@ export async function planBackend(
 
   const { nodes, units } = cluster.snapshot;
   const active = units.find(({ name }) => name === group.name)?.holder ??
-    abortSetup(`${group.name} is not running, so hb cannot test ${service} in it; see hb status`);
+    abortProcedure(
+      `${group.name} is not running, so hb cannot test ${service} in it; see hb status`,
+    );
   const runsOn = ({ name }: RootShellHost): boolean =>
     options.stateless ? nodes.some((one) => one.name === name && !one.standby) : name === active;
-  const handovers = (await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  const handovers = (await runAllOrAbort(hosts, async (host) => {
     const unit = await getLoadedSystemdUnitOrFail(host, service);
     const keepsRunning = options.stateless || runsOn(host);
     return unit.isEnabled || (unit.isActive && !keepsRunning)
@@ -129,7 +136,7 @@ function planTrial(
   { agent: { type: unit }, check }: ResourceConfig,
   timeout: Millis,
   io: CliIo,
-): SetupStep {
+): ProcedureStep {
   const problem = async (): Promise<string | null> => {
     if (!(await host.unit(unit)).isActive) {
       host.fail(`${unit} has exited. For the cause, run there: journalctl -u ${unit}`);

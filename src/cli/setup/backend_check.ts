@@ -2,9 +2,9 @@
 import { findUnitPortsLazily } from "../../host/mod.ts";
 import type { CliIo } from "../io.ts";
 import { strongestOf, tryChecks } from "./check_trial.ts";
-import { abortSetup, runAllAndAggregateSetupErrors, SetupUsageError } from "./failure.ts";
+import { abortProcedure, ProcedureUsageError, runAllOrAbort } from "../ssh/failure.ts";
 import { urlOfCheck } from "./first_config.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import type { BackendRequest, RequestedCheck } from "./request.ts";
 import { expectationFrom, requestStatuses } from "./seen_status.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
@@ -14,26 +14,26 @@ export async function chooseBackendCheck(
   all: readonly RootShellHost[],
   io: CliIo,
 ): Promise<RequestedCheck | null> {
-  const units = await runAllAndAggregateSetupErrors(
+  const units = await runAllOrAbort(
     all,
     (host) => getLoadedSystemdUnitOrFail(host, service),
   );
   if (given === null && choice === undefined) return null;
   const hosts = all.filter((_, at) => units[at]?.isActive);
-  const sockets = (await runAllAndAggregateSetupErrors(hosts, async ({ runUtility }) => {
+  const sockets = (await runAllOrAbort(hosts, async ({ runUtility }) => {
     const found = await findUnitPortsLazily(service, runUtility, { withLoopback: true });
     return found.ok ? found.value.filter(({ protocol }) => protocol === "tcp") : [];
   })).flat();
   const ports = [...new Set(sockets.map(({ port }) => port))];
   const port = given?.port ?? (ports.length === 1 ? ports[0] : undefined);
   if (port === undefined) {
-    throw new SetupUsageError(
+    throw new ProcedureUsageError(
       `specify the TCP port of ${service} with --port, or use --check none` +
         (ports.length > 1 ? `; it listens on ${ports.join(", ")}` : ""),
     );
   }
   const bound = sockets.filter((one) => one.port === port).map(({ address }) => address);
-  const address = loopbackAmong(bound) ?? abortSetup(
+  const address = loopbackAmong(bound) ?? abortProcedure(
     `${service} listens on ${[...new Set(bound)].join(", ")} port ${port}, so hb cannot check ` +
       "each node's instance. Make it listen on 127.0.0.1, or use --check none",
   );

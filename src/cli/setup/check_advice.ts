@@ -1,6 +1,6 @@
 /** Tells the administrator if the health check of `hb setup` does not test an HTTPS site. */
 import { healthCheckEndpoint, isCheapToRestart, type ResourceConfig } from "../../model/mod.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { probeHttp } from "./probes.ts";
 import { isUsualTlsPort } from "./request.ts";
 

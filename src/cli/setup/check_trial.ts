@@ -7,9 +7,9 @@
  */
 import { shellCommand } from "../../base/mod.ts";
 import { PAGE_ERRORS, statusesWith } from "../check/http_statuses.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
 import { urlOfCheck } from "./first_config.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { type HttpProbeResult, probeHttp, probeHttps } from "./probes.ts";
 import { isUsualTlsPort, type RequestedCheck } from "./request.ts";
 import { expectationFrom } from "./seen_status.ts";
@@ -93,7 +93,7 @@ async function readServerNames({ hosts: [host], files }: TrialSite): Promise<rea
 }
 
 async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> {
-  const results = await runAllAndAggregateSetupErrors(site.hosts, async (host) => {
+  const results = await runAllOrAbort(site.hosts, async (host) => {
     const response = await request(host, site, check);
     const result = response?.result ?? "no trial, because curl is missing";
     return { host, name: host.name, response, result };

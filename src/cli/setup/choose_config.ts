@@ -13,14 +13,14 @@ import type { CliIo } from "../io.ts";
 import { resolveCheck } from "./client_check.ts";
 import { chooseDataLayout } from "./data_layout.ts";
 import { isServiceHealthy, readEarlierAttempt } from "./earlier_attempt.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
 import {
   generateInitialConfig,
   type InitialConfigNode,
   resourceNameOf,
   urlOfCheck,
 } from "./first_config.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import {
   abortForExistingCluster,
   abortIfHbRunsOrHasSavedState,
@@ -176,7 +176,7 @@ async function existingConfig(
   const isRequested = (config: ClusterConfig | null): boolean =>
     config?.name === request.name && requestedResources(request, config) !== null &&
     hasSameNodes(config.nodes, all, witness);
-  await runAllAndAggregateSetupErrors(all, (one) => {
+  await runAllOrAbort(all, (one) => {
     if (one.configText === null) abortIfHbRunsOrHasSavedState(one);
     else if (!isRequested(parseConfig(one.configText, DEFAULT_CONFIG_PATH).config)) {
       abortForExistingCluster(one, `${DEFAULT_CONFIG_PATH} does not match these arguments`);
@@ -202,7 +202,7 @@ async function discoverConfig(
     serviceHosts(all, witness),
     io,
   );
-  const members = await runAllAndAggregateSetupErrors(
+  const members = await runAllOrAbort(
     all,
     async (inventory): Promise<InitialConfigNode> => {
       const { host, addresses } = inventory;

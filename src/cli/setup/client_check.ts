@@ -2,8 +2,8 @@
 import { quoteShellArgument, shellCommand } from "../../base/mod.ts";
 import { knownServiceOf, scriptCommand } from "../../model/mod.ts";
 import { mariadbChecksFor } from "../check/mariadb_checks.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { chooseReplicaCheck } from "./replica_check.ts";
 import type { RequestedCheck, SetupCommandOptions } from "./request.ts";
 
@@ -54,7 +54,7 @@ export async function findClient(
   const client = knownServiceOf(service)?.client;
   if (client === undefined) return `hb knows no client for ${service}`;
   const { user } = client;
-  const found = await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  const found = await runAllOrAbort(hosts, async (host) => {
     const { output } = await host.runUtility(
       scriptCommand("hb-client", client.check, service, port),
     );

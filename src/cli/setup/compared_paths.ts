@@ -6,8 +6,8 @@ import type { ResourceConfig } from "../../model/mod.ts";
 import { isGenerated, mayBeGenerated } from "../deploy/generated.ts";
 import { fileListOn } from "../deploy/survey.ts";
 import { listensOn } from "../deploy/verdict.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { readAddresses } from "./inventory.ts";
 
 /** The number of files that one warning names. */
@@ -32,7 +32,7 @@ export async function chooseComparedPaths(
   warn: (text: string) => void,
 ): Promise<Record<"compare" | "compareExclude", readonly string[]>> {
   const resource = { preflight: test, compare: roots, compareExclude: perHost };
-  const lists = await runAllAndAggregateSetupErrors(
+  const lists = await runAllOrAbort(
     hosts,
     (host) => readFileList(host, resource, () => Promise.resolve([])),
   );
@@ -74,7 +74,7 @@ async function findGenerated(
 ): Promise<ReadonlySet<string>> {
   const generated = new Set(paths.filter(mayBeGenerated));
   for (const path of generated) {
-    const texts = await runAllAndAggregateSetupErrors(hosts, (host) => host.read(path));
+    const texts = await runAllOrAbort(hosts, (host) => host.read(path));
     if (texts.some((text) => text !== null && !isGenerated(path, text))) generated.delete(path);
   }
   return generated;
@@ -91,7 +91,7 @@ async function existingOf(
   const script = `for compared in ${shellCommand(paths)}; do
   [ -e "$compared" ] || printf '%s\\0' "$compared"
 done`;
-  const absent = await runAllAndAggregateSetupErrors(
+  const absent = await runAllOrAbort(
     hosts,
     async (host) => (await host.run(script)).split("\0"),
   );
@@ -165,7 +165,7 @@ async function findDifferences(
  * If only some versions do, the others may be the packaged file, which an exclusion would hide.
  */
 async function isLocalEverywhere(hosts: readonly RootShellHost[], path: string): Promise<boolean> {
-  const nodes = await runAllAndAggregateSetupErrors(hosts, async (host) => ({
+  const nodes = await runAllOrAbort(hosts, async (host) => ({
     text: await host.read(path) ?? "",
     addresses: (await readAddresses(host)).map(({ address }) => address),
   }));

@@ -1,8 +1,8 @@
 /** Decides from the place of a service's data on which nodes it runs. hb itself copies no data. */
 import { findDataPlaces, isSharedPath } from "../check/data_places.ts";
 import { isCheapToRestart, serviceKindOf } from "../../model/mod.ts";
-import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { dataChoices, type SetupCommandOptions } from "./request.ts";
 
 export interface DataLayout extends Pick<SetupCommandOptions, "stateless" | "preferred"> {
@@ -16,7 +16,7 @@ export async function chooseDataLayout(
   hosts: readonly RootShellHost[],
 ): Promise<DataLayout> {
   if (service === null) return { stateless, notes: [] };
-  const units = await runAllAndAggregateSetupErrors(
+  const units = await runAllOrAbort(
     hosts,
     async (host) => ({ ...await host.unit(service), name: host.name }),
   );
@@ -40,7 +40,7 @@ export async function chooseDataLayout(
       ),
     ]);
   }
-  const places = await runAllAndAggregateSetupErrors(
+  const places = await runAllOrAbort(
     hosts,
     (host) => findDataPlaces(service, host.runUtility),
   );
@@ -58,7 +58,7 @@ export async function chooseDataLayout(
         `${service} will run on every node, as with --stateless, because its queue is ${where}.`,
       ], true);
     }
-    abortSetup([
+    abortProcedure([
       `${service} keeps its data ${where}. hb copies no data, so clients would lose their writes ` +
       "in a move.",
       ...dataChoices(service),

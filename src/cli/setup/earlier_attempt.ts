@@ -9,8 +9,8 @@ import {
 import { acceptsMissingPage } from "../check/http_statuses.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { generateInitialConfig, HTTP_COMMENT, type InitialConfigNode } from "./first_config.ts";
-import { type RootShellHost, sh } from "./host.ts";
-import type { SetupStep } from "./procedure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
 import { checkOfUrl, type SetupCommandOptions } from "./request.ts";
 import { fetchClusterSnapshotViaHost } from "./verify.ts";
@@ -103,7 +103,7 @@ export async function isServiceHealthy(observer: RootShellHost): Promise<boolean
 }
 
 /** Returns the step that replaces the health check of the running cluster with that of `text`. */
-export function planCheckCorrection(host: RootShellHost, text: string): SetupStep {
+export function planCheckCorrection(host: RootShellHost, text: string): ProcedureStep {
   const file = `${DEFAULT_CONFIG_PATH}.setup`;
   return {
     where: "cluster",

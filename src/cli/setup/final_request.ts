@@ -7,7 +7,7 @@ import {
   knownServiceOf,
   scriptCommand,
 } from "../../model/mod.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { canPingAddress } from "./network.ts";
 import { canConnectOverTcp, probeDns, probeHttp, probeHttps, probeSmtp } from "./probes.ts";
 

@@ -5,9 +5,9 @@ import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { strongestOf, type TrialSite, tryChecks } from "./check_trial.ts";
 import { requestedCheckOf } from "./earlier_attempt.ts";
-import { abortSetup, runAllAndAggregateSetupErrors, SetupUsageError } from "./failure.ts";
+import { abortProcedure, ProcedureUsageError, runAllOrAbort } from "../ssh/failure.ts";
 import { urlOfCheck } from "./first_config.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { distinctPorts, readUnitPorts, type ServicePort, tcpPortsOf } from "./listeners.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import type { RequestedCheck, SetupRequest } from "./request.ts";
@@ -39,7 +39,7 @@ export async function fitRequest(
   ) {
     return { ...fitted, check: { ...check, accepted: kept.accepted } };
   }
-  const units = await runAllAndAggregateSetupErrors(hosts, (host) => host.unit(service));
+  const units = await runAllOrAbort(hosts, (host) => host.unit(service));
   const seen = await requestStatuses(hosts.filter((_, at) => units[at]?.isActive), page);
   const { doubt, ...expected } = await expectationFrom(seen, filesOf(service));
   return { ...fitted, check: { ...check, ...expected }, weakness: fitted.weakness ?? doubt };
@@ -73,7 +73,7 @@ async function fitPortAndKind(
     ? await chooseCheck(request, server, io)
     : choosePort(service, server);
   if (check === null) {
-    throw new SetupUsageError(
+    throw new ProcedureUsageError(
       `specify the TCP port of ${service} with --port, or use --check none` +
         (server.ports.length > 1 ? `; it listens on ${server.ports.join(", ")}` : ""),
     );
@@ -117,7 +117,7 @@ async function inspectServer(
   service: string,
   all: readonly RootShellHost[],
 ): Promise<Server> {
-  const units = await runAllAndAggregateSetupErrors(all, async (host) => {
+  const units = await runAllOrAbort(all, async (host) => {
     await getLoadedSystemdUnitOrFail(host, service);
     return await readUnitPorts(host, service);
   });
@@ -130,7 +130,7 @@ async function inspectServer(
   const ports: number[] = [];
   const onLoopback: number[] = [];
   for (const port of wanted) {
-    const bound = await runAllAndAggregateSetupErrors(
+    const bound = await runAllOrAbort(
       hosts,
       (host) => listeningAddressesOnPort(host, "tcp", port),
     );
@@ -173,7 +173,7 @@ async function chooseCheck(
   const best = strongestOf(trials);
   const fault = trials.find(({ outcome }) => outcome === "faulty");
   if (fault && best?.outcome !== "redirected") {
-    abortSetup(
+    abortProcedure(
       `${service} would fail its health check: ${fault.text}. Fix the service, name another page ` +
         "with --url, or use --check tcp",
     );

@@ -6,8 +6,8 @@ import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { planAgentValidation } from "./agent_validation.ts";
-import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import {
   abortForExistingCluster,
   abortIfHbRunsOrHasSavedState,
@@ -17,7 +17,7 @@ import {
 } from "./inventory.ts";
 import { abortIfVirtualIpsInUse, findHostAddressInSameSubnet } from "./network.ts";
 import { announcePorts, planPorts, printPorts } from "./ports.ts";
-import { pollUntilNoProblem, type SetupPlan, type SetupStep } from "./procedure.ts";
+import { pollUntilNoProblem, type ProcedurePlan, type ProcedureStep } from "../ssh/procedure.ts";
 import {
   groupStepsIntoPhases,
   isWitnessHost,
@@ -49,18 +49,17 @@ export async function planSetupFromClusterToml(
   starts: boolean,
   connect: () => Promise<readonly RootShellHost[]>,
   io: CliIo,
-): Promise<SetupPlan> {
+): Promise<ProcedurePlan> {
   const { text, config } = await readConfigFile(file, io);
   const supplied = await readKeysBeside(file, config, io);
   const hosts = await connect();
   requireAllNodes(hosts, config, file);
-  const all = await runAllAndAggregateSetupErrors(
+  const all = await runAllOrAbort(
     hosts,
     starts ? inspectSetupHost : collectHostInventory,
   );
-  const copies =
-    (await runAllAndAggregateSetupErrors(all, (one) => planReplacement(one, all, text, config)))
-      .flat();
+  const copies = (await runAllOrAbort(all, (one) => planReplacement(one, all, text, config)))
+    .flat();
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io, supplied);
   const files = { text, config, keys };
   const nodes = all.filter(({ host }) => !isWitnessHost(host, config));
@@ -80,7 +79,7 @@ export async function planSetupFromClusterToml(
       phases: [
         copies,
         ports.steps,
-        (await runAllAndAggregateSetupErrors(stopped, (one) => planHbInstallation(one, files)))
+        (await runAllOrAbort(stopped, (one) => planHbInstallation(one, files)))
           .flat(),
         validation,
       ],
@@ -89,7 +88,7 @@ export async function planSetupFromClusterToml(
     };
   }
   if (!all.some(({ isRunning }) => isRunning)) await requireFreeAddresses(nodes, config);
-  const provisions = await runAllAndAggregateSetupErrors(
+  const provisions = await runAllOrAbort(
     all,
     (one) => planHostProvisioning(one, files),
   );
@@ -118,10 +117,10 @@ async function readConfigFile(
   io: CliIo,
 ): Promise<{ readonly text: string; readonly config: ClusterConfig }> {
   const text = await io.readFile(file);
-  if (!text.ok) abortSetup(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) abortProcedure(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
   const lines = problems.map((problem) => formatConfigProblem(problem));
-  if (config === null) abortSetup(lines.join("\n"));
+  if (config === null) abortProcedure(lines.join("\n"));
   lines.forEach((line) => io.printError(line));
   return { text: text.value, config };
 }
@@ -139,15 +138,17 @@ async function readKeysBeside(
   const name = keysFile.slice(keysFile.lastIndexOf("/") + 1);
   const path = `${directory}${name}`;
   const names = await io.namesIn(directory);
-  if (!names.ok) abortSetup(`Cannot read ${directory}: ${names.problem}`);
+  if (!names.ok) abortProcedure(`Cannot read ${directory}: ${names.problem}`);
   if (!names.value.includes(name)) {
     io.print(`There is no ${path}; using the hosts' key, or a new key if they have none`);
     return null;
   }
   const text = await io.readFile(path);
-  if (!text.ok) abortSetup(`Cannot read ${path}: ${text.problem}`);
+  if (!text.ok) abortProcedure(`Cannot read ${path}: ${text.problem}`);
   const { keys, problems } = parseKeysFile(text.value, path);
-  if (keys === null) abortSetup(problems.map((problem) => formatConfigProblem(problem)).join("\n"));
+  if (keys === null) {
+    abortProcedure(problems.map((problem) => formatConfigProblem(problem)).join("\n"));
+  }
   io.print(`Using the keys in ${path}`);
   return text.value;
 }
@@ -165,7 +166,7 @@ function requireAllNodes(
     all.map(({ name }) => name).sort().join(", ")
   );
   if (found !== wanted) {
-    abortSetup(
+    abortProcedure(
       `${file} has the nodes ${wanted}, but the hosts are named ${found} (uname -n). ` +
         "List one host for each node, or correct the names",
     );
@@ -182,7 +183,7 @@ function planReplacement(
   all: readonly HostInspectionResult[],
   text: string,
   { name }: ClusterConfig,
-): readonly SetupStep[] {
+): readonly ProcedureStep[] {
   const { host, configText } = inventory;
   if (configText === null) abortIfHbRunsOrHasSavedState(inventory);
   if (configText === null || configText === text) return [];
@@ -206,7 +207,7 @@ async function requireFreeAddresses(
   config: ClusterConfig,
 ): Promise<void> {
   const vips = configuredVirtualIps(config);
-  await runAllAndAggregateSetupErrors(nodes, ({ host, addresses }) => {
+  await runAllOrAbort(nodes, ({ host, addresses }) => {
     const own = addresses.find(({ address }) => vips.includes(address));
     if (own) host.fail(`the virtual IP ${own.address} is already in use on this host`);
   });
@@ -214,7 +215,7 @@ async function requireFreeAddresses(
     vips,
     (vip) => nodes.find((one) => findHostAddressInSameSubnet(one, vip)) ?? nodes[0],
   );
-  await runAllAndAggregateSetupErrors(
+  await runAllOrAbort(
     [...probes],
     ([from, some]) => from && abortIfVirtualIpsInUse(some, from.host),
   );

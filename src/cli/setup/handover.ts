@@ -5,16 +5,16 @@
  * Undoing every handover is unsafe: a daemon on any host may start the service, now or after a
  * reboot. A single-instance service is therefore restored only if no daemon can manage it.
  */
-import { runAllAndAggregateSetupErrors, SetupAbortedError } from "./failure.ts";
-import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
+import { ProcedureAbortedError, runAllOrAbort } from "../ssh/failure.ts";
+import { type RootShellHost, sh, type SystemdUnitState } from "../ssh/host.ts";
 import { hasSavedState, type HostInspectionResult } from "./inventory.ts";
-import type { SetupStep } from "./procedure.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 
 /** Unlike the unit's state, this also reads the runlevel links of an init script. */
 export const isEnabledAtBoot = async (host: RootShellHost, unit: string): Promise<boolean> =>
   (await host.run(sh`systemctl is-enabled -- ${unit} || true`)).trim() === "enabled";
 
-export class Handover implements SetupStep {
+export class Handover implements ProcedureStep {
   readonly where: string;
   readonly what: string;
   /** The shell commands that undo the step. Empty until it has begun. */
@@ -48,7 +48,7 @@ export class Handover implements SetupStep {
 /** From this exit status on, a signal or a lost connection ended the command. */
 const ABORTED = 128;
 
-export class DaemonStart implements SetupStep {
+export class DaemonStart implements ProcedureStep {
   readonly where: string;
   readonly what: string = "enable and start hb";
   /** `issued` includes a start with an unknown result. */
@@ -78,9 +78,9 @@ export async function withdrawDaemons(
   if (starts.some(({ state }) => state === "issued")) return false;
   const failed = starts.filter(({ state }) => state === "failed").map(({ host }) => host);
   const hasRun = async (): Promise<boolean> =>
-    (await runAllAndAggregateSetupErrors(failed, hasSavedState)).includes(true);
+    (await runAllOrAbort(failed, hasSavedState)).includes(true);
   if (await hasRun()) return false;
-  await runAllAndAggregateSetupErrors(failed, (host) => host.run("systemctl disable --now hb"));
+  await runAllOrAbort(failed, (host) => host.run("systemctl disable --now hb"));
   // systemd retries a failed start, which may have succeeded in the meantime.
   return !await hasRun();
 }
@@ -101,7 +101,7 @@ export async function undoHandovers(
   try {
     if (kept.length > 0 && await withdraw()) kept = [];
   } catch (error) {
-    if (!(error instanceof SetupAbortedError)) throw error;
+    if (!(error instanceof ProcedureAbortedError)) throw error;
     lines.push(`Cannot disable hb: ${error.message}`);
   }
   for (const { host, undo } of begun.filter((one) => !kept.includes(one))) {

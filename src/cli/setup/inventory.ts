@@ -2,7 +2,7 @@
 import { STATE_DIRECTORY } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 
 export const DELETE_HB_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
 

@@ -7,15 +7,15 @@ import { type Command, DEFAULT_CONFIG_PATH } from "../command.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import {
   pollUntilNoProblem,
-  runSetupProcedure,
-  SETUP_PROCEDURE_OPTIONS,
-  type SetupPlan,
-  type SetupStep,
-} from "./procedure.ts";
+  PROCEDURE_OPTIONS,
+  type ProcedurePlan,
+  type ProcedureStep,
+  runProcedure,
+} from "../ssh/procedure.ts";
 import {
   FINAL_KEY_ROTATION_ROUND,
   keyRotationRoundOfKeysFile,
@@ -38,13 +38,13 @@ export const keyRotateCommand: Command = {
     { args: "", purpose: "Rotate the key from a cluster node" },
     { args: "admin@node1 admin@node2", purpose: "Rotate the key from a workstation, using sudo" },
   ],
-  options: SETUP_PROCEDURE_OPTIONS,
+  options: PROCEDURE_OPTIONS,
   run: async (given, io) => {
     const timeout = parseTimeoutOption(given, io);
     if (timeout === null) return ExitCode.usage;
     const local = given.operands.length === 0 ? await fetchDaemonStatus(given, io) : null;
     if (local?.ok === false) return printCommandFailure(local.problem, io);
-    return await runSetupProcedure(
+    return await runProcedure(
       "key rotate",
       local?.value.snapshot.nodes.map(({ name }) => name) ?? given.operands,
       async (connect) => await planRotation(await connect(), timeout, io),
@@ -72,8 +72,8 @@ async function planRotation(
   hosts: readonly RootShellHost[],
   timeout: Millis,
   io: CliIo,
-): Promise<SetupPlan> {
-  const files = await runAllAndAggregateSetupErrors(hosts, (host) => readKeysFile(host, hosts));
+): Promise<ProcedurePlan> {
+  const files = await runAllOrAbort(hosts, (host) => readKeysFile(host, hosts));
   const [marked] = files.flatMap(({ text }) => newKeyOfUnfinishedRotation(text) ?? []);
   const newKey = marked ?? generateClusterKey(io.randomBytes);
   io.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
@@ -83,7 +83,7 @@ async function planRotation(
   const phases = ROUNDS.flatMap((what, index) => {
     const round = index + 1;
     if (round < first) return [];
-    const steps = files.map((file): SetupStep => ({
+    const steps = files.map((file): ProcedureStep => ({
       where: file.host.name,
       what: `${what}, and reload hb`,
       run: async () => {
@@ -129,7 +129,7 @@ async function readKeysFile(
     host.fail(`its cluster has the nodes ${nodes.join(", ")}; list exactly these hosts`);
   }
   const obstacle = obstacleIn(status);
-  if (obstacle !== null) abortSetup(obstacle);
+  if (obstacle !== null) abortProcedure(obstacle);
   const config = parseConfigOrAbort(await host.read(DEFAULT_CONFIG_PATH) ?? "");
   if (config.heartbeat !== null) host.fail("Heartbeat 3 mode signs with Heartbeat's authkeys file");
   const path = config.keysFile;
@@ -164,7 +164,7 @@ async function verifyRound(
   timeout: Millis,
   io: CliIo,
 ): Promise<void> {
-  await runAllAndAggregateSetupErrors(files, async (file) => {
+  await runAllOrAbort(files, async (file) => {
     const { host, path } = file;
     await pollUntilNoProblem(
       async () => {

@@ -13,11 +13,11 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { defineEditCommand } from "../config/edit_command.ts";
 import type { CliIo } from "../io.ts";
 import {
-  abortSetup,
+  abortProcedure,
   parseConfigOrAbort,
-  runAllAndAggregateSetupErrors,
-  unwrapOrAbortSetup,
-} from "./failure.ts";
+  runAllOrAbort,
+  unwrapOrAbort,
+} from "../ssh/failure.ts";
 import { type InspectedHostAddress, readAddresses } from "./inventory.ts";
 import {
   fetchClusterStatusConfigAndKeys,
@@ -29,10 +29,10 @@ import { planLinkPorts, type ServiceNode } from "./ports.ts";
 import {
   type Connect,
   pollUntilNoProblem,
-  runSetupProcedure,
-  SETUP_PROCEDURE_OPTIONS,
-  type SetupPlan,
-} from "./procedure.ts";
+  PROCEDURE_OPTIONS,
+  type ProcedurePlan,
+  runProcedure,
+} from "../ssh/procedure.ts";
 import { configuredVirtualIps } from "./services.ts";
 import { fetchClusterSnapshotViaHost } from "./verify.ts";
 
@@ -51,11 +51,11 @@ export const linkAddCommand: Command = {
     { args: "eth1", purpose: "Add a second link" },
     { args: "eth1 node1 admin@node2", purpose: "Link only these two nodes, using sudo" },
   ],
-  options: SETUP_PROCEDURE_OPTIONS,
+  options: PROCEDURE_OPTIONS,
   run: (given, io) => {
     const [name = "", ...hosts] = given.operands;
     const plan = (connect: Connect) => planLink(name, connect, given, io);
-    return runSetupProcedure("link add", hosts, plan, given, io);
+    return runProcedure("link add", hosts, plan, given, io);
   },
 };
 
@@ -86,14 +86,14 @@ async function planLink(
   connect: Connect,
   given: ParsedArgs,
   io: CliIo,
-): Promise<SetupPlan> {
+): Promise<ProcedurePlan> {
   if (name.length > MAX_INTERFACE_NAME) {
-    abortSetup(`An interface name has at most ${MAX_INTERFACE_NAME} characters; see: ip link`);
+    abortProcedure(`An interface name has at most ${MAX_INTERFACE_NAME} characters; see: ip link`);
   }
   const cluster = await fetchClusterStatusConfigAndKeys(given, io);
   const vips = configuredVirtualIps(cluster.config);
   const hosts = await connect(cluster.config.nodes.map((node) => node.name));
-  const nodes = await runAllAndAggregateSetupErrors(hosts, async (host): Promise<ServiceNode> => {
+  const nodes = await runAllOrAbort(hosts, async (host): Promise<ServiceNode> => {
     await requireClusterNode(host, cluster);
     const addresses = await readAddresses(host);
     return { host, addresses: addresses.filter(({ address }) => !vips.includes(address)) };
@@ -106,7 +106,7 @@ async function planLink(
   const byNode = (some: readonly LinkEnd[], key: "interface" | "address") =>
     Object.fromEntries(some.map(({ host, end }) => [host.name, end[key]]));
   const different = ends.filter(({ end }) => end.interface !== name);
-  const text = existing ? cluster.text : unwrapOrAbortSetup(
+  const text = existing ? cluster.text : unwrapOrAbort(
     insertTomlItem(["link"], {
       kind: "ucast",
       interface: name,
@@ -123,7 +123,7 @@ async function planLink(
   const commit = existing
     ? []
     : [prepareConfigCommitStep(`add link ${link.name} (${places})`, cluster, text, given, io)];
-  const ports = await runAllAndAggregateSetupErrors(
+  const ports = await runAllOrAbort(
     ends,
     (end) => planLinkPorts(end, config, link),
   );
@@ -143,14 +143,16 @@ function findEnds(name: string, nodes: readonly ServiceNode[], local: string): r
     node.addresses.filter((end) => end.interface === name).map((end) => ({ ...node, end }))
   );
   const first = named.find(({ host }) => host.name === local) ?? named[0] ??
-    abortSetup(`No node has an address on ${name}. Assign one on each node, and bring ${name} up`);
+    abortProcedure(
+      `No node has an address on ${name}. Assign one on each node, and bring ${name} up`,
+    );
   const ends = nodes.flatMap((node) => {
     const end = node.host === first.host
       ? first.end
       : findHostAddressInSameSubnet(node, first.end.address);
     return end === undefined ? [] : { ...node, end };
   });
-  return ends.length > 1 ? ends : abortSetup(
+  return ends.length > 1 ? ends : abortProcedure(
     `Only ${first.host.name} has an address in the subnet of ${first.end.address}/` +
       `${first.end.prefix}. Assign one on another node, and bring its interface up`,
   );
@@ -169,7 +171,7 @@ function findExisting(
   const link = used.find((one) => one !== undefined);
   if (link === undefined || used.every((one) => one === link)) return link;
   const others = ends.filter((_, at) => used[at] !== link).map(({ host }) => host.name);
-  return abortSetup(
+  return abortProcedure(
     `The link ${link.name} already uses this network, without ${joinWithAnd(others)}. Extend it ` +
       `with hb config edit, or first run: hb link remove ${link.name}`,
   );

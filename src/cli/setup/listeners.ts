@@ -2,7 +2,7 @@
 import type { FirewallProtocol } from "../../config/mod.ts";
 import { findUnitPortsLazily } from "../../host/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 
 export interface ServicePort {
   readonly port: number;

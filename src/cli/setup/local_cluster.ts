@@ -11,9 +11,9 @@ import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { describeIntroducedFenceConflicts } from "../config/fence_guard.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, parseConfigOrAbort } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
-import type { SetupStep } from "./procedure.ts";
+import { abortProcedure, parseConfigOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 import type { ClusterConfigAndKeys } from "./provision.ts";
 
 export interface ClusterStatusConfigAndKeys extends ClusterConfigAndKeys {
@@ -27,7 +27,7 @@ export async function fetchStatusFromLocalDaemon(
   const status = await fetchDaemonStatus(given, io, RECHECK_FAILOVER_STATUS_URL_PATH);
   return status.ok
     ? status.value
-    : abortSetup(`${status.problem.text}\nRun this command as root on a running cluster node`);
+    : abortProcedure(`${status.problem.text}\nRun this command as root on a running cluster node`);
 }
 
 export const fetchSnapshotFromLocalDaemon = async (
@@ -45,23 +45,25 @@ export async function fetchClusterStatusConfigAndKeys(
 ): Promise<ClusterStatusConfigAndKeys> {
   const snapshot = await fetchSnapshotFromLocalDaemon(given, io);
   if (!snapshot.quorum.held) {
-    abortSetup(
+    abortProcedure(
       "This node has no quorum. Use a node that has quorum, or start the offline nodes\n" +
         "If they are lost permanently, run hb fence confirm NODE for each. If quorum does not " +
         "return, remove them with hb apply FILE --without-quorum",
     );
   }
   if (snapshot.revisions === undefined) {
-    abortSetup("This daemon does not support configuration transactions; upgrade all nodes first");
+    abortProcedure(
+      "This daemon does not support configuration transactions; upgrade all nodes first",
+    );
   }
   if (snapshot.config.next !== null) {
-    abortSetup("Another configuration change is pending; see hb status");
+    abortProcedure("Another configuration change is pending; see hb status");
   }
   const text = await fetchConfigText(given, io, "loaded");
-  if (!text.ok) abortSetup(text.problem.text);
+  if (!text.ok) abortProcedure(text.problem.text);
   const config = parseConfigOrAbort(text.value);
   const keys = await io.readFile(config.keysFile);
-  if (!keys.ok) abortSetup(`Cannot read ${config.keysFile}: ${keys.problem}`);
+  if (!keys.ok) abortProcedure(`Cannot read ${config.keysFile}: ${keys.problem}`);
   return { snapshot, text: text.value, config, keys: keys.value };
 }
 
@@ -76,12 +78,12 @@ export function prepareConfigCommitStep(
   given: ParsedArgs,
   io: CliIo,
   { isShown = false }: { readonly isShown?: boolean } = {},
-): SetupStep {
+): ProcedureStep {
   const config = parseConfigOrAbort(text);
   const { problem, together, atOnce } = diffConfigs(cluster.config, config);
-  if (problem !== null) abortSetup(problem);
+  if (problem !== null) abortProcedure(problem);
   const conflicts = describeIntroducedFenceConflicts(cluster.config, config);
-  if (conflicts.length > 0) abortSetup(conflicts.join("\n"));
+  if (conflicts.length > 0) abortProcedure(conflicts.join("\n"));
   const warningsOf = (one: string): ReadonlySet<string> =>
     new Set(parseConfig(one, "").problems.map(({ message }) => message));
   const changes = [...together, ...atOnce].map((line) => `  ${line}`);
@@ -107,7 +109,7 @@ export function prepareConfigCommitStep(
         given,
         io,
       );
-      if (status !== ExitCode.done) abortSetup("The configuration change did not complete");
+      if (status !== ExitCode.done) abortProcedure("The configuration change did not complete");
     },
   };
 }
@@ -127,7 +129,7 @@ export async function validateOnAllNodes(
     ...{ login: null, force: false, withoutQuorum: false, dryRun: true },
   };
   const result = await commitConfigChange(request, io.now() + VALIDATION_LIMIT, given, io);
-  if (result.kind !== "validated" && result.kind !== "active") abortSetup(result.why);
+  if (result.kind !== "validated" && result.kind !== "active") abortProcedure(result.why);
 }
 
 const VALIDATION_LIMIT: Millis = 30_000;

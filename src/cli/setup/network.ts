@@ -1,8 +1,8 @@
 /** Discovers and tests the network of the hosts. */
 import { isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { HostInspectionResult, InspectedHostAddress } from "./inventory.ts";
 
 /** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
@@ -61,7 +61,7 @@ export async function abortIfVirtualIpsInUse(
 ): Promise<void> {
   const probes = addresses.map((address) => sh`probe ${address} &`);
   const answers = await from.run([PROBE_ADDRESS, ...probes, "wait"].join("\n"));
-  await runAllAndAggregateSetupErrors(answers.split("\n").filter((line) => line !== ""), (line) => {
+  await runAllOrAbort(answers.split("\n").filter((line) => line !== ""), (line) => {
     const mac = /lladdr (\S+)/.exec(line)?.[1];
     from.fail(
       `the virtual IP ${line.split(" ")[0]} is already in use${
@@ -89,7 +89,7 @@ export async function findGatewayToUseAsPingNode(
   if (all.some(({ addresses }) => addresses.some(({ address }) => address === gateway))) {
     return refuse(`the gateway ${gateway} is a cluster node`);
   }
-  const failed = (await runAllAndAggregateSetupErrors(
+  const failed = (await runAllOrAbort(
     all,
     async ({ host }) => await canPingAddress(host, gateway) ? [] : [host.name],
   ))

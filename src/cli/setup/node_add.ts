@@ -22,9 +22,9 @@ import { waitUntilClusterIsIdle } from "../control/await_idle.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, parseConfigOrAbort, unwrapOrAbortSetup } from "./failure.ts";
+import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
 import { undoHandovers } from "./handover.ts";
-import { RootShellHost, sh } from "./host.ts";
+import { RootShellHost, sh } from "../ssh/host.ts";
 import {
   abortForExistingCluster,
   DELETE_HB_STATE_SCRIPT,
@@ -48,11 +48,11 @@ import {
 } from "./network.ts";
 import { planPorts, printPorts } from "./ports.ts";
 import {
-  runSetupProcedure,
-  SETUP_PROCEDURE_OPTIONS,
-  type SetupPlan,
-  type SetupStep,
-} from "./procedure.ts";
+  PROCEDURE_OPTIONS,
+  type ProcedurePlan,
+  type ProcedureStep,
+  runProcedure,
+} from "../ssh/procedure.ts";
 import { planHostProvisioning } from "./provision.ts";
 import { awaitNodesJoined, CHECK_GRACE, describeUnready, hasNodeJoinedCluster } from "./verify.ts";
 
@@ -70,9 +70,9 @@ export const nodeAddCommand: Command = {
     { args: "node3", purpose: "Add a node that can run resources" },
     { args: "admin@node3 --witness", purpose: "Add a third vote, using sudo" },
   ],
-  options: [{ name: "witness", help: "Add a node that only votes" }, ...SETUP_PROCEDURE_OPTIONS],
+  options: [{ name: "witness", help: "Add a node that only votes" }, ...PROCEDURE_OPTIONS],
   run: (given, io) =>
-    runSetupProcedure(
+    runProcedure(
       "node add",
       given.operands,
       async (connect) => {
@@ -90,7 +90,7 @@ async function planAddition(
   inventory: HostInspectionResult,
   given: ParsedArgs,
   io: CliIo,
-): Promise<SetupPlan> {
+): Promise<ProcedurePlan> {
   const { host } = inventory;
   const witness = given.flags.has("witness");
   const listed = cluster.snapshot.nodes.find(({ name }) => name === host.name);
@@ -117,10 +117,8 @@ async function planAddition(
     : placeholderFor(host.name, cluster.text);
   const added = listed
     ? cluster.text
-    : unwrapOrAbortSetup(addNodeToConfig(host.name, witness, ends)(cluster.text));
-  const text = fenceDevice === null
-    ? added
-    : unwrapOrAbortSetup(addPlaceholder(fenceDevice)(added));
+    : unwrapOrAbort(addNodeToConfig(host.name, witness, ends)(cluster.text));
+  const text = fenceDevice === null ? added : unwrapOrAbort(addPlaceholder(fenceDevice)(added));
   const config = parseConfigOrAbort(text);
   const reset = await planReset(inventory, cluster, text);
   const { prepare, release, start } = await planHostProvisioning(
@@ -175,10 +173,10 @@ async function planPortsOfNewNode(
   config: ClusterConfig,
   { node: local, nodes }: ClusterStatusSnapshot,
   io: CliIo,
-): Promise<readonly SetupStep[]> {
+): Promise<readonly ProcedureStep[]> {
   const { name } = added.host;
   if (!(await added.host.unit("firewalld")).isActive) return [];
-  const shell = unwrapOrAbortSetup(await io.openRootShell(null));
+  const shell = unwrapOrAbort(await io.openRootShell(null));
   try {
     const host = new RootShellHost(local, shell);
     const isModel = nodes.some((node) => node.name === local && !node.witness) && local !== name;
@@ -293,7 +291,7 @@ async function findEnds(
   };
   const links = config.links.filter((link) => link.kind !== "serial").map((link) => ({
     link,
-    peer: peerOn(link) ?? abortSetup(
+    peer: peerOn(link) ?? abortProcedure(
       `${node} has no address on the link ${link.name}; run the command on a node that has one`,
     ),
   }));
@@ -331,7 +329,7 @@ async function planReset(
   inventory: HostInspectionResult,
   { config, keys }: ClusterStatusConfigAndKeys,
   text: string,
-): Promise<readonly SetupStep[]> {
+): Promise<readonly ProcedureStep[]> {
   const { host, configText, hasState, isRunning } = inventory;
   const ownKeys = await host.read(config.keysFile);
   if (ownKeys !== null && ownKeys !== keys) {

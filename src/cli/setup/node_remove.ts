@@ -13,12 +13,12 @@ import { isNodeKnownStopped } from "../check/against.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import {
-  abortSetup,
+  abortProcedure,
   parseConfigOrAbort,
-  SetupAbortedError,
-  unwrapOrAbortSetup,
-} from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+  ProcedureAbortedError,
+  unwrapOrAbort,
+} from "../ssh/failure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import {
   type ClusterStatusConfigAndKeys,
@@ -29,11 +29,11 @@ import {
 } from "./local_cluster.ts";
 import {
   pollUntilNoProblem,
-  runSetupProcedure,
-  SETUP_PROCEDURE_OPTIONS,
-  type SetupPlan,
-  type SetupStep,
-} from "./procedure.ts";
+  PROCEDURE_OPTIONS,
+  type ProcedurePlan,
+  type ProcedureStep,
+  runProcedure,
+} from "../ssh/procedure.ts";
 import { wouldKeepQuorum } from "./votes.ts";
 import { hasNodeJoinedCluster } from "./verify.ts";
 import { isUnitUnableToFailOver } from "../../engine/failover/mod.ts";
@@ -57,12 +57,12 @@ export const nodeRemoveCommand: Command = {
       name: "no-ssh",
       help: "Only change the configuration; the node must be stopped or confirmed off",
     },
-    ...SETUP_PROCEDURE_OPTIONS,
+    ...PROCEDURE_OPTIONS,
   ],
   run: (given, io) => {
     const [name = ""] = given.operands;
     const destinations = given.flags.has("no-ssh") ? [] : [given.values.get("host") ?? name];
-    return runSetupProcedure(
+    return runProcedure(
       "node remove",
       destinations,
       (connect) => planRemoval(name, connect, given, io),
@@ -77,16 +77,16 @@ async function planRemoval(
   connect: () => Promise<readonly RootShellHost[]>,
   given: ParsedArgs,
   io: CliIo,
-): Promise<SetupPlan> {
+): Promise<ProcedurePlan> {
   const cluster = await fetchClusterStatusConfigAndKeys(given, io);
   const node = requireRemovable(name, await fetchStatusFromLocalDaemon(given, io));
-  const text = unwrapOrAbortSetup(removeNodeFromConfig(name)(cluster.text));
+  const text = unwrapOrAbort(removeNodeFromConfig(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
-    if (!(error instanceof SetupAbortedError && isNodeKnownStopped(node))) throw error;
-    return abortSetup(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
+    if (!(error instanceof ProcedureAbortedError && isNodeKnownStopped(node))) throw error;
+    return abortProcedure(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
   });
   if (host !== undefined) await requireIdentity(host, node, cluster);
-  else if (!isNodeKnownStopped(node)) abortSetup(`${name} is still running hb; omit --no-ssh`);
+  else if (!isNodeKnownStopped(node)) abortProcedure(`${name} is still running hb; omit --no-ssh`);
   else {
     io.printError(
       `Warning: Split brain possible: ${name} keeps its configuration and key, and may start the ` +
@@ -103,7 +103,7 @@ async function planRemoval(
     finish: async (timeout) => {
       for (const unit of moving) {
         const problem = await waitUntilClusterIsIdle(timeout, unit.name, given, io);
-        if (problem !== null) abortSetup(`${name} was removed, but ${problem}`);
+        if (problem !== null) abortProcedure(`${name} was removed, but ${problem}`);
       }
       const config = parseConfigOrAbort(text);
       io.print([
@@ -123,16 +123,16 @@ const isSafelyStopped = (node: NodeView): boolean =>
 function requireRemovable(name: string, { snapshot, failover }: StatusDocument): NodeView {
   const { nodes, units } = snapshot;
   const node = nodes.find((one) => one.name === name) ??
-    abortSetup(
+    abortProcedure(
       `There is no node ${name}${formatSpellingSuggestion(name, nodes.map((one) => one.name))}`,
     );
   if (name === snapshot.node) {
-    abortSetup(`${name} is this node; run the command on a node that stays`);
+    abortProcedure(`${name} is this node; run the command on a node that stays`);
   }
   if (isSafelyStopped(node)) return node;
   if (!hasNodeJoinedCluster(node)) {
-    if (node.because === "heard") abortSetup(`${name} is ${node.standing}; see hb status`);
-    abortSetup(
+    if (node.because === "heard") abortProcedure(`${name} is ${node.standing}; see hb status`);
+    abortProcedure(
       `${name} is ${node.standing} and may still run ${node.mayRun?.join(", ") ?? "hb"}. ` +
         "Start hb on it, or make sure that it is powered off and run:\n" +
         `  hb fence confirm ${name} --yes\n  hb node remove ${name} --no-ssh`,
@@ -142,16 +142,18 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
     unmanagedLabelOf(resource, [node.name], snapshot) === "maintenance"
   );
   if (unmonitored !== undefined && !node.witness) {
-    abortSetup(
+    abortProcedure(
       `${unmonitored.id} is in maintenance mode, so hb neither monitors nor stops it on ` +
         `${name}. End the maintenance first; see hb status`,
     );
   }
   const others = nodes.filter((one) => one !== node && hasNodeJoinedCluster(one));
   const differing = others.find(({ sameConfig }) => sameConfig === false);
-  if (differing) abortSetup(`${differing.name} has a different configuration; see hb status`);
+  if (differing) abortProcedure(`${differing.name} has a different configuration; see hb status`);
   if (!wouldKeepQuorum(others, snapshot)) {
-    abortSetup(`The cluster would lose quorum without ${name}; bring the other nodes online first`);
+    abortProcedure(
+      `The cluster would lose quorum without ${name}; bring the other nodes online first`,
+    );
   }
   for (
     const unit of units.filter((one) =>
@@ -161,16 +163,16 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
     if (
       [unit, ...unit.resources].some((one) => unmanagedLabelOf(one, [node.name], snapshot) !== null)
     ) {
-      abortSetup(`${unit.name} is unmanaged and would keep running on ${name}`);
+      abortProcedure(`${unit.name} is unmanaged and would keep running on ${name}`);
     }
     if (!failover) {
-      abortSetup(
+      abortProcedure(
         `The failover readiness of ${unit.name} is not known; first run: hb standby ${name}`,
       );
     }
     const entry = failover.units.find((one) => one.unit === unit.name && one.from === name);
     if (entry !== undefined && (isUnitUnableToFailOver(entry) || entry.state === "pinned")) {
-      abortSetup(
+      abortProcedure(
         `No other node is ready to run ${unit.name}; see hb status, or run: hb stop ${unit.name}`,
       );
     }
@@ -211,7 +213,7 @@ function retire(
   { config }: ClusterStatusConfigAndKeys,
   given: ParsedArgs,
   io: CliIo,
-): readonly SetupStep[] {
+): readonly ProcedureStep[] {
   const hasNotLeft = async (): Promise<string | null> => {
     const node = (await fetchSnapshotFromLocalDaemon(given, io)).nodes.find(({ name }) =>
       name === host.name

@@ -4,7 +4,7 @@ import { optionsAmong } from "../../model/mod.ts";
 import { dirname, resolve } from "node:path";
 import { parseIpv6 } from "../../base/mod.ts";
 import { canonicalIpv6 } from "../../config/mod.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 
 /** Each function returns the parts of the unit's configuration that name its addresses. */
 const MANAGERS: Readonly<Record<string, (host: RootShellHost) => Promise<string>>> = {

@@ -10,11 +10,11 @@ import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, runAllAndAggregateSetupErrors, SetupAbortedError } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { abortProcedure, ProcedureAbortedError, runAllOrAbort } from "../ssh/failure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import { requireNodeNameIsHostName } from "./pcs_setup.ts";
-import { openRootShellsOnHosts, pollUntilNoProblem } from "./procedure.ts";
+import { openRootShellsOnHosts, pollUntilNoProblem } from "../ssh/procedure.ts";
 import { stopNodes } from "./stop_nodes.ts";
 import { awaitNodesJoined, fetchClusterSnapshotViaHost, hasNodeJoinedCluster } from "./verify.ts";
 import { wouldKeepQuorum } from "./votes.ts";
@@ -37,7 +37,7 @@ export async function runPcsAuthOrServiceCommand(
   const shells: RootShell[] = [];
   const problems: string[] = [];
   const record = (error: unknown): readonly RootShellHost[] => {
-    if (!(error instanceof SetupAbortedError)) throw error;
+    if (!(error instanceof ProcedureAbortedError)) throw error;
     problems.push(...error.message.split("\n"));
     return [];
   };
@@ -87,13 +87,13 @@ function selectNodes(
 ): readonly string[] {
   const needsCluster = nodes === "all" || (action !== "auth" && action !== "destroy");
   if (needsCluster && members.length === 0) {
-    abortSetup(
+    abortProcedure(
       `cluster is not currently configured on this node, or ${DEFAULT_CONFIG_PATH} is unreadable`,
     );
   }
   if (nodes === "all") return members;
   const unknown = needsCluster ? nodes.find((name) => !members.includes(name)) : undefined;
-  if (unknown !== undefined) abortSetup(`node '${unknown}' does not exist`);
+  if (unknown !== undefined) abortProcedure(`node '${unknown}' does not exist`);
   return nodes.length === 0 ? [self] : [...new Set(nodes)];
 }
 
@@ -109,7 +109,7 @@ function requireQuorumWithout(
     hasNodeJoinedCluster(node) && !names.includes(node.name)
   );
   if (remaining.length === 0 || wouldKeepQuorum(remaining, snapshot)) return;
-  abortSetup("Stopping the node(s) will cause a loss of the quorum, use --force to override");
+  abortProcedure("Stopping the node(s) will cause a loss of the quorum, use --force to override");
 }
 
 async function reach(
@@ -139,7 +139,7 @@ async function perform(
     io.print(`${host.name}: ${SERVICE[action]}`);
   };
   if (action === "stop") await stopNodes(hosts, snapshot, systemctl, io);
-  else await runAllAndAggregateSetupErrors(hosts, systemctl);
+  else await runAllOrAbort(hosts, systemctl);
 }
 
 /**
@@ -151,7 +151,7 @@ async function destroy(
   snapshot: ClusterStatusSnapshot | null,
   io: CliIo,
 ): Promise<void> {
-  const installed = await runAllAndAggregateSetupErrors(
+  const installed = await runAllOrAbort(
     hosts,
     async (host) => (await host.unit("hb")).isLoaded ? [host] : [],
   );
@@ -162,7 +162,7 @@ async function destroy(
     (host, wait) => host.run(`${wait}systemctl stop hb hb-cleanup; systemctl disable hb`),
     io,
   );
-  await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  await runAllOrAbort(hosts, async (host) => {
     const text = await host.read(DEFAULT_CONFIG_PATH);
     if (text !== null && text !== exampleConfigFile(DEFAULT_CONFIG_PATH).text) {
       await host.run(sh`mv ${DEFAULT_CONFIG_PATH} ${DEFAULT_CONFIG_PATH}.removed`);

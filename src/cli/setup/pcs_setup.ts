@@ -5,15 +5,15 @@ import { formatMillis } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import type { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import {
   type HostInspectionResult,
   type InspectedHostAddress,
   inspectSetupHost,
 } from "./inventory.ts";
 import { dynamicAddressWarnings } from "./network.ts";
-import { runSetupProcedure, type SetupPlan } from "./procedure.ts";
+import { type ProcedurePlan, runProcedure } from "../ssh/procedure.ts";
 import { planHostProvisioning, reuseOrGenerateKeysFile } from "./provision.ts";
 import { awaitNodesJoined, fetchClusterSnapshotViaHost } from "./verify.ts";
 
@@ -21,7 +21,7 @@ export const runPcsClusterSetup = (
   request: PcsClusterSetupRequest,
   io: CliIo,
 ): Promise<ExitCode> =>
-  runSetupProcedure(
+  runProcedure(
     "tool pcs cluster setup",
     request.nodes.map(({ name }) => name),
     async (connect) => await planCluster(request, await connect(), io),
@@ -45,14 +45,14 @@ async function planCluster(
   request: PcsClusterSetupRequest,
   hosts: readonly RootShellHost[],
   io: CliIo,
-): Promise<SetupPlan> {
-  const all = await runAllAndAggregateSetupErrors(
+): Promise<ProcedurePlan> {
+  const all = await runAllOrAbort(
     [...request.nodes.entries()],
     async ([at, { name, addresses }]) => {
       const host = hosts[at] as RootShellHost;
       requireNodeNameIsHostName(host, name);
       const inventory = await inspectSetupHost(host);
-      const ends = await runAllAndAggregateSetupErrors(
+      const ends = await runAllOrAbort(
         addresses.length > 0 ? addresses : [name],
         (address) => resolve(address, inventory, hosts),
       );
@@ -64,13 +64,13 @@ async function planCluster(
   const config = parseConfigOrAbort(text);
   // Refuse a host that already belongs to a cluster. Accept it if it has exactly the cluster.toml
   // that this setup would write, so that an interrupted setup can be run again.
-  await runAllAndAggregateSetupErrors(all, ({ host, configText, isRunning, hasState }) => {
+  await runAllOrAbort(all, ({ host, configText, isRunning, hasState }) => {
     if (configText === null ? isRunning || hasState : configText !== text) {
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
     }
   });
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
-  const provisions = await runAllAndAggregateSetupErrors(
+  const provisions = await runAllOrAbort(
     all,
     (one) => planHostProvisioning(one, { text, config, keys }),
   );
@@ -110,7 +110,7 @@ async function resolve(
   { host, addresses }: HostInspectionResult,
   hosts: readonly RootShellHost[],
 ): Promise<InspectedHostAddress> {
-  const answers = await runAllAndAggregateSetupErrors(
+  const answers = await runAllOrAbort(
     hosts,
     (one) => one.run(sh`getent ahosts -- ${name} || true`),
   );

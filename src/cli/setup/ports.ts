@@ -20,19 +20,19 @@ import { getOrInsertComputed, ok, refuse, shellCommand } from "../../base/mod.ts
 import type { ClusterConfig, LinkConfig } from "../../model/mod.ts";
 import { OPENED_PORTS_FILE } from "../install/firewall.ts";
 import type { CliIo } from "../io.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
 import { distinctPorts, formatPort, readUnitPorts, type ServicePort } from "./listeners.ts";
 import { findHostAddressInSameSubnet } from "./network.ts";
-import type { SetupStep } from "./procedure.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 import { configuredVirtualIps, healthCheckEndpointOnVirtualIp } from "./services.ts";
 
 /** A node that may run the services. */
 export type ServiceNode = Pick<HostInspectionResult, "host" | "addresses">;
 
 export interface PortPlan {
-  readonly steps: readonly SetupStep[];
+  readonly steps: readonly ProcedureStep[];
   /** For each running unit, a line that lists its ports. */
   readonly found: readonly string[];
   /** The ports that stay closed, and the failures to find ports. */
@@ -58,8 +58,8 @@ export async function planPorts(
   const names = config.resources.flatMap(({ agent }) =>
     agent.class === "systemd" ? agent.type : []
   );
-  const units = await runAllAndAggregateSetupErrors(names, async (name) => {
-    const found = await runAllAndAggregateSetupErrors(
+  const units = await runAllOrAbort(names, async (name) => {
+    const found = await runAllOrAbort(
       nodes,
       ({ host }) => readUnitPorts(host, name),
     );
@@ -72,8 +72,8 @@ export async function planPorts(
   );
   const firewalls = vips.length === 0 || names.length + checked.length + requested.length === 0
     ? []
-    : (await runAllAndAggregateSetupErrors(nodes, readFirewall)).flatMap((one) => one ?? []);
-  const steps: SetupStep[] = [];
+    : (await runAllOrAbort(nodes, readFirewall)).flatMap((one) => one ?? []);
+  const steps: ProcedureStep[] = [];
   const warnings = units.flatMap(({ problems }) => problems);
   for (const vip of vips) {
     const wanted = distinctPorts([
@@ -184,7 +184,7 @@ interface Access {
   readonly node: string;
   /** `some` means a rich rule, or only one of the clients' zones. Null outside the subnet. */
   readonly admits: "all" | "some" | "none" | null;
-  readonly steps: readonly SetupStep[];
+  readonly steps: readonly ProcedureStep[];
   /** The steps as one command line. */
   readonly command: string;
 }
@@ -235,7 +235,7 @@ export async function planLinkPorts(
   node: ServiceNode,
   config: ClusterConfig,
   link: LinkConfig,
-): Promise<readonly SetupStep[]> {
+): Promise<readonly ProcedureStep[]> {
   const { host, addresses } = node;
   const rules = (await readFirewall(node))?.rules.udp.complete;
   if (rules === undefined) return [];

@@ -1,7 +1,7 @@
 /** Connects to a service from a host. bash is the client, because the host may lack hb and curl. */
 import { dnsQuery, dnsResponseCode, shellCommand } from "../../base/mod.ts";
 import type { HealthCheck, HealthCheckEndpoint } from "../../model/mod.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 
 const CONNECT = 'exec 3<>"/dev/tcp/$0/$1"';
 

@@ -9,13 +9,13 @@ import { type ClusterConfig, linkInterfaceOnNode, networkLinksOfNode } from "../
 import { BUILD } from "../build_info.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
-import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import { DaemonStart, type Handover, undoHandovers, withdrawDaemons } from "./handover.ts";
-import { type RootShellHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
-import type { SetupPlan, SetupStep } from "./procedure.ts";
+import type { ProcedurePlan, ProcedureStep } from "../ssh/procedure.ts";
 import {
   configuredVirtualIps,
   type HostRole,
@@ -32,7 +32,7 @@ export interface ClusterConfigAndKeys {
 
 export interface HostProvisioningSteps {
   /** The steps that install hb and its files, without interrupting any running service. */
-  readonly prepare: readonly SetupStep[];
+  readonly prepare: readonly ProcedureStep[];
   readonly release: readonly Handover[];
   readonly start: readonly DaemonStart[];
 }
@@ -70,9 +70,9 @@ export async function planHostProvisioning(
  */
 export const groupStepsIntoPhases = (
   provisions: readonly HostProvisioningSteps[],
-): SetupPlan["phases"] =>
+): ProcedurePlan["phases"] =>
   (["prepare", "release", "start"] as const).map((phase) =>
-    provisions.flatMap((one): readonly SetupStep[] => one[phase])
+    provisions.flatMap((one): readonly ProcedureStep[] => one[phase])
   );
 
 /** Restores the services after the set-up of a new cluster has failed. */
@@ -96,9 +96,9 @@ export const isWitnessHost = (host: RootShellHost, { nodes }: ClusterConfig): bo
 export async function planHbInstallation(
   inventory: HostInspectionResult,
   { text, config, keys }: ClusterConfigAndKeys,
-): Promise<readonly SetupStep[]> {
+): Promise<readonly ProcedureStep[]> {
   const { host, configText } = inventory;
-  const step = (what: string, run: SetupStep["run"]): SetupStep => ({
+  const step = (what: string, run: ProcedureStep["run"]): ProcedureStep => ({
     where: host.name,
     what,
     run,
@@ -128,7 +128,7 @@ export async function planHbInstallation(
 }
 
 const requireFreePorts = (host: RootShellHost, { links }: ClusterConfig): Promise<unknown> =>
-  runAllAndAggregateSetupErrors(
+  runAllOrAbort(
     networkLinksOfNode(links, host.name),
     async ({ port }) => {
       if ((await listeningAddressesOnPort(host, "udp", port)).length > 0) {
@@ -145,7 +145,7 @@ const checkLinks = (
   { host, addresses }: HostInspectionResult,
   { links }: ClusterConfig,
 ): Promise<readonly string[]> =>
-  runAllAndAggregateSetupErrors(networkLinksOfNode(links, host.name), (link) => {
+  runAllOrAbort(networkLinksOfNode(links, host.name), (link) => {
     const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
     // Do not check a link-local address, because the host's address list contains only addresses of
     // global scope.
@@ -176,7 +176,7 @@ async function needsExecutable(host: RootShellHost): Promise<boolean> {
     host.fail("fapolicyd would block the copied executable; install the hb package first");
   }
   if (BUILD.commit === "source") {
-    abortSetup("Cannot copy hb from source: run deno task build and use dist/hb");
+    abortProcedure("Cannot copy hb from source: run deno task build and use dist/hb");
   }
   return true;
 }
@@ -191,7 +191,7 @@ export async function reuseOrGenerateKeysFile(
   io: CliIo,
   supplied: string | null = null,
 ): Promise<string> {
-  const found = await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  const found = await runAllOrAbort(hosts, async (host) => {
     const text = await host.read(path);
     if (text === null) return [];
     if (parseKeysFile(text, path).keys === null) {
@@ -204,7 +204,7 @@ export async function reuseOrGenerateKeysFile(
   });
   const [keys, different] = new Set(found.flat());
   if (different !== undefined) {
-    abortSetup(`${path} differs between the hosts; remove the obsolete file`);
+    abortProcedure(`${path} differs between the hosts; remove the obsolete file`);
   }
   return supplied ?? keys ?? generateKeysFileText(io.randomBytes);
 }

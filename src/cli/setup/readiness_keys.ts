@@ -3,8 +3,8 @@ import { shellCommand } from "../../base/mod.ts";
 import { preflightShellCode, wasPreflightRefused } from "../../daemon/mod.ts";
 import { knownProgramsOf, serverConfigurationOf } from "../../model/mod.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { readServerCommand } from "./server_command.ts";
 
 /** The keys by which a standby verifies that it is ready. An empty list omits its key. */
@@ -32,7 +32,7 @@ export async function chooseReadinessKeys(
 ): Promise<ReadinessKeys> {
   const programs = knownProgramsOf(service);
   if (programs.length === 0) return NO_READINESS_KEYS;
-  const commands = await runAllAndAggregateSetupErrors(
+  const commands = await runAllOrAbort(
     hosts,
     (host) => readServerCommand(host, service),
   );
@@ -78,7 +78,7 @@ async function tryPreflight(
   test: readonly string[],
   warn: Warn,
 ): Promise<boolean> {
-  const results = await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  const results = await runAllOrAbort(hosts, async (host) => {
     const { status, stderr } = await host.shell.run(
       preflightShellCode({ class: "systemd", type: service }, test),
     );

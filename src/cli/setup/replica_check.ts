@@ -1,7 +1,7 @@
 /** Chooses the checks of a replicated MariaDB from the servers' `read_only` settings. */
 import { type MariadbChecks, reportsReadOnly } from "../check/mariadb_checks.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import type { RequestedCheck } from "./request.ts";
 
 export interface ReplicaCheck {
@@ -17,7 +17,7 @@ export async function chooseReplicaCheck(
   { query, writable, preflight }: MariadbChecks,
   hosts: readonly RootShellHost[],
 ): Promise<ReplicaCheck> {
-  const servers = (await runAllAndAggregateSetupErrors(
+  const servers = (await runAllOrAbort(
     hosts,
     async (host) =>
       (await host.unit(service)).isActive

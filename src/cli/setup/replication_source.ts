@@ -2,8 +2,8 @@
 import { shellCommand } from "../../base/mod.ts";
 import { mariadbChecksFor, reportsSource } from "../check/mariadb_checks.ts";
 import { findClient } from "./client_check.ts";
-import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import type { SetupCommandOptions } from "./request.ts";
 
 /** Aborts if every server reports that it has no source. Returns a warning if that is unknown. */
@@ -16,7 +16,7 @@ export async function requireReplicationSource(
   const checks = typeof client === "string" ? null : mariadbChecksFor(shellCommand(client.command));
   // The plan then states that hb does not test the replication.
   if (checks === null) return [];
-  const servers = await runAllAndAggregateSetupErrors(
+  const servers = await runAllOrAbort(
     hosts,
     async (host) => ({ name: host.name, ...await host.runUtility(["sh", "-c", checks.sources]) }),
   );
@@ -29,7 +29,7 @@ export async function requireReplicationSource(
       "servers replicate, or clients will lose their writes in a move",
     ];
   }
-  abortSetup([
+  abortProcedure([
     `${service} does not replicate: none of ${servers.map(({ name }) => name).join(", ")} has a ` +
     "replication source, or uses Galera or group replication. hb copies no data, so clients " +
     "would lose their writes in a move.",

@@ -10,8 +10,8 @@ import { healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
 import { commandToAccept, PAGE_ERRORS } from "../check/http_statuses.ts";
 import type { CliIo } from "../io.ts";
 import { haveEqualFiles } from "./compared_paths.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { probeHttp, probeHttps } from "./probes.ts";
 import type { RequestedCheck } from "./request.ts";
 
@@ -80,7 +80,7 @@ export async function requestStatuses(
   if (endpoint === null) return [];
   const loopback = endpoint.host.includes(":") ? "::1" : "127.0.0.1";
   const server = { ...endpoint, host: address ?? loopback };
-  const found = await runAllAndAggregateSetupErrors(hosts, async (host) => {
+  const found = await runAllOrAbort(hosts, async (host) => {
     const { status } = await probeHttp(host, server, page) ??
       await probeHttps(host, server, page) ?? {};
     return status === undefined || status === TOO_MANY_REQUESTS ? [] : [{ host, status }];

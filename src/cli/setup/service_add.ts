@@ -12,7 +12,7 @@ import { printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
 import { findBackend, planBackend } from "./backend_add.ts";
 import { discoverService, requestedResources } from "./choose_config.ts";
-import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { fitRequest } from "./fit_request.ts";
 import { deadtimeFor, generateServiceTables, resourceNameOf } from "./first_config.ts";
 import { undoHandovers } from "./handover.ts";
@@ -29,11 +29,11 @@ import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import {
   type Connect,
   printTables,
-  runSetupProcedure,
-  SETUP_PROCEDURE_OPTIONS,
-  type SetupPlan,
+  PROCEDURE_OPTIONS,
+  type ProcedurePlan,
+  runProcedure,
   showsPlan,
-} from "./procedure.ts";
+} from "../ssh/procedure.ts";
 import {
   type BackendRequest,
   parseSetupRequest,
@@ -79,7 +79,7 @@ export const serviceAddCommand: Command = {
   options: [
     ...SERVICE_OPTIONS,
     { name: "name", value: "NAME", help: "The group's name (default: UNIT-group)" },
-    ...SETUP_PROCEDURE_OPTIONS,
+    ...PROCEDURE_OPTIONS,
   ],
   run: (given, io) => {
     const parsed = parseSetupRequest(given);
@@ -91,7 +91,7 @@ export const serviceAddCommand: Command = {
     const stem = named ?? resourceNameOf({ ...parsed.value, name: "", replicated: false });
     const request = { ...parsed.value, name: named ?? `${stem}-group`, vipName: `${stem}-vip` };
     const plan = (connect: Connect) => planAddition(request, connect, given, io);
-    return runSetupProcedure("service add", given.operands, plan, given, io);
+    return runProcedure("service add", given.operands, plan, given, io);
   },
 };
 
@@ -102,7 +102,7 @@ async function planAddition(
   connect: Connect,
   given: ParsedArgs,
   io: CliIo,
-): Promise<SetupPlan> {
+): Promise<ProcedurePlan> {
   const cluster = await fetchClusterStatusConfigAndKeys(given, io);
   const isAdded = (some: SetupRequest): boolean =>
     requestedResources(some, cluster.config)?.[0]?.id === some.vipName;
@@ -118,7 +118,7 @@ async function planAddition(
   if (!isResumed) requireOwnGroup(typed, cluster);
   const nodes = await inspectNodes(cluster, connect);
   const hosts = nodes.map(({ host }) => host);
-  await runAllAndAggregateSetupErrors(
+  await runAllOrAbort(
     hosts,
     (host) => abortIfVirtualIpsAreClaimed(host, [typed.vip]),
   );
@@ -128,10 +128,8 @@ async function planAddition(
   const text = isResumed ? cluster.text : await appendService(request, cluster, nodes, given, io);
   const config = parseConfigOrAbort(text);
   const own = restrictTo(requestedResources(request, config) ?? [], config);
-  const stops = isResumed
-    ? []
-    : await runAllAndAggregateSetupErrors(hosts, (host) => planShorterStops(host, own));
-  const release = (await runAllAndAggregateSetupErrors(
+  const stops = isResumed ? [] : await runAllOrAbort(hosts, (host) => planShorterStops(host, own));
+  const release = (await runAllOrAbort(
     hosts,
     (host) =>
       isResumed
@@ -196,7 +194,7 @@ function requireOwnGroup(request: SetupRequest, cluster: ClusterStatusConfigAndK
   const { vip, name, vipName = "" } = request;
   const owner = resourceOfVirtualIp(cluster.config, vip);
   if (owner !== undefined) {
-    abortSetup(
+    abortProcedure(
       `The virtual IP ${vip} already belongs to ${owner.id}. Choose another address. To add a ` +
         `service beside it, omit --name and --replicated; ${owner.id} must be in a group`,
     );
@@ -214,20 +212,22 @@ function requireRoom(
     agent.class === "systemd" && agent.type.replace(/\.service$/, "") === service
   );
   if (manager !== undefined) {
-    abortSetup(
+    abortProcedure(
       `The resource ${manager.id} already manages ${service}. To give it another address, use ` +
         "hb resource add",
     );
   }
   const taken = listConfigObjects(text).find((object) => names.includes(object.name));
   if (taken !== undefined) {
-    abortSetup(`The ${taken.kind} ${taken.name} already exists. Rename it, or use another --name`);
+    abortProcedure(
+      `The ${taken.kind} ${taken.name} already exists. Rename it, or use another --name`,
+    );
   }
   if (snapshot.maintenance || snapshot.nodes.some(({ maintenance }) => maintenance)) {
-    abortSetup("hb would not start the service in maintenance mode. Run: hb maintenance off");
+    abortProcedure("hb would not start the service in maintenance mode. Run: hb maintenance off");
   }
   const absent = snapshot.nodes.find((node) => !node.witness && !hasNodeJoinedCluster(node));
-  if (absent !== undefined) abortSetup(`${absent.name} is ${absent.standing}; start it first`);
+  if (absent !== undefined) abortProcedure(`${absent.name} is ${absent.standing}; start it first`);
 }
 
 /** Every node that can run the service must be checked, and must not start it at boot. */
@@ -235,11 +235,11 @@ async function inspectNodes(cluster: ClusterStatusConfigAndKeys, connect: Connec
   const { config } = cluster;
   const names = config.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
   const hosts = await connect(names);
-  await runAllAndAggregateSetupErrors(hosts, (host) => requireClusterNode(host, cluster));
+  await runAllOrAbort(hosts, (host) => requireClusterNode(host, cluster));
   const missing = names.filter((name) => !hosts.some((host) => host.name === name));
-  if (missing.length > 0) abortSetup(`List a host for ${missing.join(", ")} too`);
+  if (missing.length > 0) abortProcedure(`List a host for ${missing.join(", ")} too`);
   const runners = hosts.filter(({ name }) => !isWitness(config, name));
-  return await runAllAndAggregateSetupErrors(runners, collectHostInventory) as Nodes;
+  return await runAllOrAbort(runners, collectHostInventory) as Nodes;
 }
 
 async function appendService(
@@ -253,7 +253,7 @@ async function appendService(
   const [first] = nodes;
   const hosts = nodes.map(({ host }) => host);
   const { options, readiness, notes } = await discoverService(request, hosts, io);
-  await runAllAndAggregateSetupErrors(nodes, (node) => requireAddressInSubnet(node, vip));
+  await runAllOrAbort(nodes, (node) => requireAddressInSubnet(node, vip));
   await abortIfVirtualIpsInUse([vip], first.host);
   const { prefix } = requireAddressInSubnet(first, vip);
   const tables = generateServiceTables(options, { name: first.host.name, prefix }, readiness);

@@ -11,11 +11,11 @@ import type { CliIo } from "../io.ts";
 import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";
 import { requestedResources } from "./choose_config.ts";
 import { adviseOnDifferences } from "./compared_paths.ts";
-import { abortSetup, runAllAndAggregateSetupErrors, SetupAbortedError } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { abortProcedure, ProcedureAbortedError, runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { describeUnitPorts, formatPort } from "./listeners.ts";
 import { announcePorts, planPorts, type ServiceNode } from "./ports.ts";
-import type { SetupStep } from "./procedure.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 import type { SetupRequest } from "./request.ts";
 import { describeLackingPage, narrowCheck, requestStatuses } from "./seen_status.ts";
 import { checkService } from "./services.ts";
@@ -39,7 +39,7 @@ export interface ServiceSetup {
 }
 
 export interface ServicePlan {
-  readonly ports: readonly SetupStep[];
+  readonly ports: readonly ProcedureStep[];
   /** Waits until the service responds on its virtual IP. */
   readonly verify: (timeout: Millis) => Promise<void>;
   /** The warnings that name a next step. A dry run prints them too. */
@@ -66,7 +66,7 @@ export async function planService(
     port: request.check?.port,
   };
   if (!isManaged) {
-    await runAllAndAggregateSetupErrors(
+    await runAllOrAbort(
       nodes,
       ({ host }) => checkService(host, target, resource),
     );
@@ -99,8 +99,8 @@ export async function planService(
         io,
         lacksFiles,
       ).catch(async (error) => {
-        if (!(error instanceof SetupAbortedError) || !request.check || !service) throw error;
-        abortSetup([
+        if (!(error instanceof ProcedureAbortedError) || !request.check || !service) throw error;
+        abortProcedure([
           error.message,
           ...await describeListeners(nodes, service),
           ...[knownServiceOf(service)?.hint ?? []].flat(),
@@ -137,7 +137,7 @@ async function findWeakness(
 ): Promise<string | undefined> {
   if (service.check === undefined) return undefined;
   const loopback = vip.includes(":") ? "::1" : "127.0.0.1";
-  const found = await runAllAndAggregateSetupErrors(
+  const found = await runAllOrAbort(
     nodes,
     async ({ host }) =>
       service.check?.tcp !== undefined || (await host.unit(service.agent.type)).isActive
@@ -167,7 +167,7 @@ async function recordEqualFiles(
 ): Promise<void> {
   for (const resource of resources.filter(({ compare }) => compare !== undefined)) {
     await recordDeploymentZero(hosts, resource).catch((error) => {
-      if (!(error instanceof SetupAbortedError)) throw error;
+      if (!(error instanceof ProcedureAbortedError)) throw error;
       io.printError(`Warning: the first hb deploy cannot be undone: ${error.message}`);
     });
   }

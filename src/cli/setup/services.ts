@@ -14,14 +14,14 @@ import {
 import { PAGE_ERRORS } from "../check/http_statuses.ts";
 import { reportsReadOnly } from "../check/mariadb_checks.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RequestTarget } from "./final_request.ts";
 import { Handover, isEnabledAtBoot } from "./handover.ts";
-import type { RootShellHost, SystemdUnitState } from "./host.ts";
+import type { RootShellHost, SystemdUnitState } from "../ssh/host.ts";
 import { describeUnitPorts, formatPort, readUnitPorts, type ServicePort } from "./listeners.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
-import type { SetupStep } from "./procedure.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 
 export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly string[] =>
   resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address);
@@ -76,7 +76,7 @@ export async function planDisablingSystemdUnits(
   const vips = configuredVirtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
   const stateless = statelessResourcesOf(config);
-  const handovers = await runAllAndAggregateSetupErrors(managed, async (resource) => {
+  const handovers = await runAllOrAbort(managed, async (resource) => {
     if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {
       host.fail(
         `hb would stop ${resource.agent.type} on every standby node and lock you out. To cluster ` +
@@ -127,7 +127,7 @@ ${setting}
 export async function planShorterStops(
   host: RootShellHost,
   config: ClusterConfig,
-): Promise<readonly SetupStep[]> {
+): Promise<readonly ProcedureStep[]> {
   const run = (argv: readonly string[]) => host.run(shellCommand(argv));
   return (await findSlowStoppingServices(config, host.name, run)).map(({ unit, wait, remedy }) => {
     const path = `/etc/systemd/system/${unit}.d/hb-stop.conf`;

@@ -7,20 +7,20 @@ import { formatAlignedTable } from "../help/help.ts";
 import type { CliIo } from "../io.ts";
 import { chooseConfig, withRunningDefaultName } from "./choose_config.ts";
 import { planCheckCorrection } from "./earlier_attempt.ts";
-import { parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
+import { parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { fitRequest } from "./fit_request.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";
-import type { RootShellHost } from "./host.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { inspectSetupHost } from "./inventory.ts";
 import { abortIfVirtualIpsInUse } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import {
   printTables,
-  runSetupProcedure,
-  SETUP_PROCEDURE_OPTIONS,
-  type SetupPlan,
+  PROCEDURE_OPTIONS,
+  type ProcedurePlan,
+  runProcedure,
   showsPlan,
-} from "./procedure.ts";
+} from "../ssh/procedure.ts";
 import {
   groupStepsIntoPhases,
   planHostProvisioning,
@@ -87,7 +87,7 @@ export const setupCommand: Command = {
     },
     { name: "config", value: "FILE", help: "Deploy this configuration instead of generating one" },
     { name: "no-start", help: "With --config: prepare the hosts, but stop and start nothing" },
-    ...SETUP_PROCEDURE_OPTIONS,
+    ...PROCEDURE_OPTIONS,
   ],
   run: (given, io) => {
     const file = given.values.get("config");
@@ -101,7 +101,7 @@ export const setupCommand: Command = {
     const request = parseSetupRequest(given);
     if (!request.ok) return printUsageError("setup", request.problem, io);
     const destinations = [...given.operands, ...given.lists.get("witness") ?? []];
-    return runSetupProcedure(
+    return runProcedure(
       "setup",
       destinations,
       async (connect) => {
@@ -124,7 +124,7 @@ function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Prom
       io,
     );
   }
-  return runSetupProcedure(
+  return runProcedure(
     "setup",
     given.operands,
     (connect) => planSetupFromClusterToml(file, !given.flags.has("no-start"), connect, io),
@@ -139,9 +139,9 @@ async function planSetup(
   witness: RootShellHost | undefined,
   given: ParsedArgs,
   io: CliIo,
-): Promise<SetupPlan> {
-  const all = await runAllAndAggregateSetupErrors(hosts, inspectSetupHost);
-  await runAllAndAggregateSetupErrors(
+): Promise<ProcedurePlan> {
+  const all = await runAllOrAbort(hosts, inspectSetupHost);
+  await runAllOrAbort(
     hosts,
     (host) => abortIfVirtualIpsAreClaimed(host, [typed.vip]),
   );
@@ -157,7 +157,7 @@ async function planSetup(
   const { text, origin, notes = [] } = await chooseConfig(request, all, witness, io);
   const config = parseConfigOrAbort(text);
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
-  const provisions = await runAllAndAggregateSetupErrors(all, async (inventory) => {
+  const provisions = await runAllOrAbort(all, async (inventory) => {
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
       await abortIfVirtualIpsInUse([request.vip], inventory.host);
     }

@@ -19,8 +19,8 @@ import {
   promotedNodesOf,
 } from "../../views/status/mod.ts";
 import type { CliIo } from "../io.ts";
-import { runAllAndAggregateSetupErrors } from "./failure.ts";
-import type { RootShellHost } from "./host.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
 import { hasNodeJoinedCluster } from "./verify.ts";
 import { wouldKeepQuorum } from "./votes.ts";
 
@@ -53,7 +53,7 @@ export async function stopNodes(
   stops.push(...others.map((host) => stop(host, waits.get(host) ?? "")));
   await Promise.allSettled(stops);
   stops.push(...witnesses.map((host) => stop(host, "")));
-  await runAllAndAggregateSetupErrors(stops, (stopped) => stopped);
+  await runAllOrAbort(stops, (stopped) => stopped);
 }
 
 function isIdle(name: NodeName, snapshot: ClusterStatusSnapshot): boolean {

@@ -6,8 +6,8 @@ import { reportsReadOnly } from "../check/mariadb_checks.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
 import { type RequestTarget, sendFinalRequest } from "./final_request.ts";
-import type { RootShellHost } from "./host.ts";
-import { pollUntilNoProblem } from "./procedure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
+import { pollUntilNoProblem } from "../ssh/procedure.ts";
 
 /** How long a command waits for the health check of a node that may lack the service's files. */
 export const CHECK_GRACE: Millis = 5000;

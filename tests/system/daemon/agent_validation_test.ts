@@ -1,7 +1,7 @@
 /** Runs the validation of `hb setup --config` with the agents of the package resource-agents. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { planAgentValidation } from "../../../src/cli/setup/agent_validation.ts";
-import { RootShellHost } from "../../../src/cli/setup/host.ts";
+import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import type { AgentExecutionEnvironment } from "../../../src/engine/executor/mod.ts";
 import { openRootShell } from "../../../src/host/process/root_shell.ts";

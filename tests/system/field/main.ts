@@ -1,7 +1,7 @@
 /** `deno task field-test`: follows the README on two disposable SSH hosts of any distribution. */
 import { parseArgs } from "@std/cli";
 import { isIPv4 } from "node:net";
-import { explainInvalidDestination } from "../../../src/cli/setup/procedure.ts";
+import { explainInvalidDestination } from "../../../src/cli/ssh/procedure.ts";
 import { runCommand } from "../../../tools/command.ts";
 import { requireBinary, ROOT } from "../../../tools/checkout.ts";
 import { DenialWatch } from "./denials.ts";

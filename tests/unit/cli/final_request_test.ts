@@ -1,7 +1,7 @@
 /** The last step of `hb setup` claims a request only if it sent one. */
 import { assertEquals } from "@std/assert";
 import { sendFinalRequest } from "../../../src/cli/setup/final_request.ts";
-import { RootShellHost } from "../../../src/cli/setup/host.ts";
+import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
 import { fakeShell } from "./fake_shell.ts";
 

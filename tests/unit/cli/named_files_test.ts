@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { dirname } from "node:path";
 import { readFileList } from "../../../src/daemon/checks/observe/file_list.ts";
-import { RootShellHost } from "../../../src/cli/setup/host.ts";
+import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
 
 const host = new RootShellHost(asNodeName("n1"), {

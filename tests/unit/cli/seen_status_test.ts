@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { adviseOnStatuses } from "../../../src/cli/check/service_advice.ts";
-import { RootShellHost } from "../../../src/cli/setup/host.ts";
+import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { expectationFrom } from "../../../src/cli/setup/seen_status.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";

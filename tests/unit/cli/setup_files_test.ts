@@ -1,7 +1,7 @@
 /** Tests how `hb setup` treats files that differ, with a temporary directory for each host. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { adviseOnDifferences, chooseComparedPaths } from "../../../src/cli/setup/compared_paths.ts";
-import { RootShellHost } from "../../../src/cli/setup/host.ts";
+import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { asNodeName, type ResourceConfig } from "../../../src/model/mod.ts";
 import { fakeShell } from "./fake_shell.ts";
 

@@ -1,5 +1,5 @@
 /** Copies saved files from a node of a lab. */
-import { sh } from "../../../../src/cli/setup/host.ts";
+import { sh } from "../../../../src/cli/ssh/host.ts";
 
 /** The text of each file, by its relative path. */
 export type Files = Map<string, string>;

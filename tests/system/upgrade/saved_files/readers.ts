@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { readAttempts, readRecord } from "../../../../src/cli/deploy/record.ts";
 import { main } from "../../../../src/cli/mod.ts";
-import { RootShellHost } from "../../../../src/cli/setup/host.ts";
+import { RootShellHost } from "../../../../src/cli/ssh/host.ts";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { readSavedAgentTraits } from "../../../../src/daemon/agent/saved_traits.ts";
 import { ConditionWatcher } from "../../../../src/daemon/alert/condition_watcher.ts";

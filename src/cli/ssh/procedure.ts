@@ -1,4 +1,4 @@
-/** The flow that `hb setup` and `hb node` share: connect, plan, confirm, execute. */
+/** The procedure of a command that works over SSH: connect, plan, confirm, execute. */
 import type { RootShell } from "../../host/mod.ts";
 import { asNodeName, formatMillis, type Millis } from "../../model/mod.ts";
 import { AWAIT_REQUEST_CLI_OPTIONS, parseTimeoutOption } from "../control/await_effect.ts";
@@ -6,38 +6,38 @@ import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
 import {
-  abortSetup,
-  runAllAndAggregateSetupErrors,
-  SetupAbortedError,
-  SetupUsageError,
+  abortProcedure,
+  ProcedureAbortedError,
+  ProcedureUsageError,
+  runAllOrAbort,
 } from "./failure.ts";
 import { RootShellHost } from "./host.ts";
 
-export const SETUP_PROCEDURE_OPTIONS: readonly CommandOption[] = [
+export const PROCEDURE_OPTIONS: readonly CommandOption[] = [
   { name: "yes", help: "Do not ask for confirmation" },
   { name: "dry-run", help: "Check the hosts and show the plan without changing anything" },
   ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name === "timeout"),
 ];
 
-export interface SetupStep {
+export interface ProcedureStep {
   /** The name of the node on which the step runs, or "cluster" for a cluster-wide step. */
   readonly where: string;
   readonly what: string;
   readonly run: () => Promise<unknown>;
 }
 
-export interface SetupPlan {
+export interface ProcedurePlan {
   /**
    * The steps, grouped into phases that run in order. Within a phase, the hosts run their steps
    * concurrently.
    */
-  readonly phases: readonly (readonly SetupStep[])[];
+  readonly phases: readonly (readonly ProcedureStep[])[];
   /** The warnings that `finish` would print, for a dry run. */
   readonly advice?: readonly string[];
   /** Runs after all steps, to verify and print the result. */
   readonly finish: (timeout: Millis) => void | Promise<void>;
   /** Runs after a failure, once no step is in progress. Returns the lines that report its work. */
-  readonly recover?: (begun: ReadonlySet<SetupStep>) => Promise<readonly string[]>;
+  readonly recover?: (begun: ReadonlySet<ProcedureStep>) => Promise<readonly string[]>;
   /** Describes the state of the hosts after a failure, if the usual advice does not fit. */
   readonly outcome?: () => readonly string[];
 }
@@ -81,10 +81,10 @@ const RESUMABLE =
  * Connects to the hosts, prints the planned steps, asks for confirmation and executes the steps.
  * @param makePlan inspects the hosts and returns the steps. It must not change any host.
  */
-export async function runSetupProcedure(
+export async function runProcedure(
   command: string,
   destinations: readonly string[],
-  makePlan: (connect: Connect) => Promise<SetupPlan>,
+  makePlan: (connect: Connect) => Promise<ProcedurePlan>,
   given: ParsedArgs,
   io: CliIo,
 ): Promise<ExitCode> {
@@ -111,7 +111,7 @@ export async function runSetupProcedure(
     if (steps.length > 0) {
       const approved = given.flags.has("yes") || io.confirm("Continue?");
       if (!approved) {
-        abortSetup(
+        abortProcedure(
           approved === null ? "There is no terminal to confirm on; add --yes" : "Cancelled",
         );
       }
@@ -120,10 +120,10 @@ export async function runSetupProcedure(
     // Install the Ctrl-C handler only after the confirmation prompt, because the handler would keep
     // Ctrl-C from ending the prompt.
     restoreSignal = io.onInterrupt(() => interrupt.abort());
-    const begun = new Set<SetupStep>();
+    const begun = new Set<ProcedureStep>();
     // Each step is printed once: in the plan, or else when it begins.
     if (showsPlan(given) && steps.length > 0) io.print("Carrying out the plan");
-    const announce = ({ where, what }: SetupStep): void => {
+    const announce = ({ where, what }: ProcedureStep): void => {
       if (!showsPlan(given)) io.print(`[${begun.size}/${steps.length}] ${where}: ${what}`);
     };
     const execution = execute(phases, begun, interrupt.signal, announce);
@@ -132,11 +132,11 @@ export async function runSetupProcedure(
       execution.then(() => finish(timeout)),
       new Promise((resolve) => interrupt.signal.addEventListener("abort", resolve)),
     ]);
-    if (interrupt.signal.aborted) abortSetup(INTERRUPTED);
+    if (interrupt.signal.aborted) abortProcedure(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
-    if (error instanceof SetupUsageError) return printUsageError(command, error.message, io);
-    if (!(error instanceof SetupAbortedError)) throw error;
+    if (error instanceof ProcedureUsageError) return printUsageError(command, error.message, io);
+    if (!(error instanceof ProcedureAbortedError)) throw error;
     // After Ctrl-C, report only the interruption. Ctrl-C also kills ssh, whose error message would
     // be misleading.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
@@ -164,12 +164,12 @@ export async function openRootShellsOnHosts(
     const isLocal = ownNames.includes(destination);
     io.print(`Checking ${destination}${isLocal ? " (this host)" : ""}`);
     const shell = await io.openRootShell(isLocal ? null : destination);
-    if (!shell.ok) abortSetup(`${destination}: ${shell.problem}`);
+    if (!shell.ok) abortProcedure(`${destination}: ${shell.problem}`);
     opened.push(shell.value);
     const name = (await new RootShellHost(asNodeName(destination), shell.value).run("uname -n"))
       .trim();
     if (/^localhost(\.|$)/.test(name) || hosts.some((host) => host.name === name)) {
-      abortSetup(
+      abortProcedure(
         `${destination}: the host name ${name} is not unique. List each host once, or run ` +
           "there: hostnamectl set-hostname NAME",
       );
@@ -180,17 +180,17 @@ export async function openRootShellsOnHosts(
 }
 
 async function execute(
-  phases: SetupPlan["phases"],
-  begun: Set<SetupStep>,
+  phases: ProcedurePlan["phases"],
+  begun: Set<ProcedureStep>,
   signal: AbortSignal,
-  announce: (step: SetupStep) => void,
+  announce: (step: ProcedureStep) => void,
 ): Promise<void> {
   for (const phase of phases) {
-    await runAllAndAggregateSetupErrors(
+    await runAllOrAbort(
       [...Map.groupBy(phase, ({ where }) => where).values()],
       async (steps) => {
         for (const step of steps) {
-          if (signal.aborted) abortSetup(INTERRUPTED);
+          if (signal.aborted) abortProcedure(INTERRUPTED);
           begun.add(step);
           announce(step);
           await step.run();
@@ -212,6 +212,6 @@ export async function pollUntilNoProblem(
   for (const end = io.now() + timeout;; await io.pause(500)) {
     const problem = await obstacle();
     if (problem === null) return;
-    if (io.now() >= end) abortSetup(`Timed out after ${formatMillis(timeout)}: ${problem}`);
+    if (io.now() >= end) abortProcedure(`Timed out after ${formatMillis(timeout)}: ${problem}`);
   }
 }

@@ -2,7 +2,7 @@
 import type { RootShell, ShellScriptStdin } from "../../host/mod.ts";
 import { quoteShellArgument, shellCommand } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import { abortSetup } from "./failure.ts";
+import { abortProcedure } from "./failure.ts";
 
 /** A template tag that quotes each value as one shell word. */
 export const sh = (parts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
@@ -14,7 +14,7 @@ export class RootShellHost {
   constructor(readonly name: NodeName, readonly shell: RootShell) {}
 
   fail(problem: string): never {
-    return abortSetup(`${this.name}: ${problem}`);
+    return abortProcedure(`${this.name}: ${problem}`);
   }
 
   /**
