@@ -385,7 +385,7 @@ export class Executor {
     for (const [id, report] of Object.entries(reports)) {
       const record = this.#records.get(id as ResourceId);
       if (record === undefined) continue;
-      if (report.state === "started" && record.clone === null) this.#forgetReboot(record);
+      if (report.state === "started") this.#forgetReboot(record);
       this.#failures.notePeerReport(record, report);
       this.#checks.notePeerReport(record, peer, report, now);
     }
