@@ -176,8 +176,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   /** The status of the resource's health check. Absent unless one is active. */
   check: v.optional(HEALTH_CHECK_STATUS_SCHEMA),
   /**
-   * Whether a restart may cure the failing health check. It may with `noResponse`, and with
-   * `persistent`, which has outlasted the retry delay. `wrongResponse` is any milder fault.
+   * The failing check's `Episode` (`check_verdict.ts`). A restart may cure `noResponse` and
+   * `persistent`. `wrongResponse` is any milder fault, also that of a busy server.
    */
   checkFault: v.optional(v.picklist(["sinceStart", "wrongResponse", "noResponse", "persistent"])),
   /**

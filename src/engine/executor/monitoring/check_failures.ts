@@ -106,7 +106,7 @@ export function applyHealthCheckFailure(
   }
   if (record.state !== "started") return [];
   const facts = { wasDemoted: wasJustDemoted(record), isRetryDue: record.retry?.stage === "due" };
-  const isCounted = record.verdict.fault === "wrongResponse" && !facts.isRetryDue;
+  const isCounted = record.verdict.episode === "alive" && !facts.isRetryDue;
   if (!updateVerdict(record, { kind: "failed", ...failure, ...facts }) || isCounted) return [];
   record.retry = null;
   return countFailure(record, failure, now, { mayBan: false });

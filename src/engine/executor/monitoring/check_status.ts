@@ -7,7 +7,15 @@ import {
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import { type ExecutorResourceState, pendingActionOf, updateVerdict } from "../resource_record.ts";
-import { isFailing } from "./check_verdict.ts";
+import { type Episode, isFailing } from "./check_verdict.ts";
+
+/** The released spellings on the wire. */
+const CHECK_FAULTS: Readonly<Record<Episode, ResourceReport["checkFault"]>> = {
+  alive: "wrongResponse",
+  dead: "noResponse",
+  neverReady: "sinceStart",
+  overdue: "persistent",
+};
 
 /** Stores the status of a resource's health check. Returns an event if a problem begins or ends. */
 export function recordHealthCheckStatus(
@@ -20,11 +28,11 @@ export function recordHealthCheckStatus(
   const detail = truncateWithEllipsis(status.detail, MAX_SENT_EXPLANATION_LENGTH);
   const error = status.frequentError &&
     { frequentError: truncateWithEllipsis(status.frequentError, MAX_SENT_EXPLANATION_LENGTH) };
-  const keepsFault = isDemotedForRestart(record);
+  const keepsEpisode = isDemotedForRestart(record);
   updateVerdict(record, {
     kind: "status",
     status: { ...status, name, detail, ...error },
-    keepsFault,
+    keepsEpisode,
   });
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");
   return isRoutine || state === before
@@ -35,18 +43,18 @@ export function recordHealthCheckStatus(
 export function reportedVerdict(
   record: ExecutorResourceState,
 ): Pick<ResourceReport, "check" | "checkFault" | "outdoes" | "checkErrors"> {
-  const { status, fault, outdoes, errors } = record.verdict;
+  const { status, episode, outdoes, errors } = record.verdict;
   const showsFault = isFailing(record.verdict) || pendingActionOf(record) === "stop" ||
     isDemotedForRestart(record);
   return {
     ...status && { check: status },
-    ...showsFault && fault && { checkFault: fault },
+    ...showsFault && episode && { checkFault: CHECK_FAULTS[episode] },
     ...status && isCompared(record) && { outdoes, checkErrors: errors },
   };
 }
 
 /**
- * One of several primaries is demoted before its restart, so its check's fault must outlast the
+ * One of several primaries is demoted before its restart, so its check's episode must outlast the
  * demotion. A single primary hands over first, and is checked again as a replica.
  */
 const isDemotedForRestart = (record: ExecutorResourceState): boolean =>

@@ -6,6 +6,9 @@
  * - `failure`: the node has counted a failure. It outlasts a stop and a daemon restart, so that the
  *   resource does not return before its retry delay ends.
  * - `failsResource`: `on_fail` made the failure that of a monitor. It ends with the next action.
+ *
+ * An *episode* lasts from a counted failure until the check passes or the resource stops. Its state
+ * says whether a restart may help. Counting, and the report's `checkFault`, follow from that state.
  */
 import type {
   CheckReaction,
@@ -16,9 +19,19 @@ import type {
   ResourceReport,
 } from "../../../model/mod.ts";
 
+export type Episode =
+  /** The service is wrong, busy or slow, so a restart would cut the clients that it still serves. */
+  | "alive"
+  /** The evidence allows a restart. */
+  | "dead"
+  /** The check has not passed since the start, so the service has just had its restart. */
+  | "neverReady"
+  /** The failure has outlasted its retry delay, so a restart is the only remedy left. */
+  | "overdue";
+
 export interface CheckVerdict {
   readonly status: HealthCheckStatus | null;
-  readonly fault: ResourceReport["checkFault"];
+  readonly episode: Episode | null;
   readonly failure: CountedFailure | null;
   /** The resource is "failed" because of the check, so a successful monitor does not repair it. */
   readonly failsResource: boolean;
@@ -61,7 +74,7 @@ interface PeerReport {
 }
 
 export type VerdictEvent = Readonly<
-  | { kind: "status"; status: HealthCheckStatus; keepsFault: boolean }
+  | { kind: "status"; status: HealthCheckStatus; keepsEpisode: boolean }
   | { kind: "tested"; isUntested: boolean }
   | { kind: "compared"; outdoes: readonly NodeName[]; errors: number }
   | { kind: "passed"; history: History }
@@ -74,7 +87,7 @@ export type VerdictEvent = Readonly<
 
 export const NO_VERDICT: CheckVerdict = {
   status: null,
-  fault: undefined,
+  episode: null,
   failure: null,
   failsResource: false,
   outdoes: [],
@@ -93,9 +106,9 @@ export const isFailing = ({ status }: CheckVerdict): boolean => status?.state ==
 export function next(verdict: CheckVerdict, event: VerdictEvent): CheckVerdict {
   switch (event.kind) {
     case "status": {
-      const { status, keepsFault } = event;
-      const ends = status.state === "pending" ? !keepsFault : status.state === "passing";
-      return { ...verdict, status, fault: ends ? undefined : verdict.fault };
+      const { status, keepsEpisode } = event;
+      const ends = status.state === "pending" ? !keepsEpisode : status.state === "passing";
+      return { ...verdict, status, episode: ends ? null : verdict.episode };
     }
     case "tested":
       if (event.isUntested === verdict.isUntested) return verdict;
@@ -123,7 +136,7 @@ export function next(verdict: CheckVerdict, event: VerdictEvent): CheckVerdict {
     case "reset":
       return { ...verdict, status: null, outdoes: [], isUntested: false, failsResource: false };
     case "stopped":
-      return { ...verdict, status: null, fault: undefined };
+      return { ...verdict, status: null, episode: null };
     case "cleared":
       // The DC would otherwise consider this node healthy while the check still fails.
       return isFailing(verdict) ? verdict : { ...verdict, failure: null };
@@ -133,18 +146,22 @@ export function next(verdict: CheckVerdict, event: VerdictEvent): CheckVerdict {
 }
 
 function afterFailure(verdict: CheckVerdict, event: Failed): CheckVerdict {
-  const { reaction, isStarting } = event;
-  const isSilent = reaction === "restart";
-  const isKnown = verdict.failure !== null;
+  const episode = episodeAfter(verdict, event);
+  if (episode === null) return verdict;
+  const response = event.reaction === "restart" ? null : event.detail;
+  return { ...verdict, episode, failure: { ...NEW_FAILURE, response } };
+}
+
+/** Returns null if the attempt is no news. */
+function episodeAfter({ episode, failure }: CheckVerdict, event: Failed): Episode | null {
+  const { reaction, isStarting, wasDemoted, isRetryDue } = event;
+  const isDead = reaction === "restart";
   // A demotion gets the grace period of a start, but it does not count as the service's restart.
-  const isDemoted = isStarting && event.wasDemoted;
-  const hasFrozen = isSilent && (isDemoted || verdict.fault === "wrongResponse");
-  const counts = isKnown ? hasFrozen || event.isRetryDue : reaction !== "warn";
-  if (!counts) return verdict;
-  const first = isSilent ? "noResponse" : "wrongResponse";
-  const fault = isStarting ? "sinceStart" : isKnown ? "persistent" : first;
-  const failure = { ...NEW_FAILURE, response: isSilent ? null : event.detail };
-  return { ...verdict, fault: hasFrozen ? "noResponse" : fault, failure };
+  if (isDead && (episode === "alive" || (isStarting && wasDemoted))) return "dead";
+  if (failure === null ? reaction === "warn" : !isRetryDue) return null;
+  if (isStarting) return "neverReady";
+  if (failure !== null) return "overdue";
+  return isDead ? "dead" : "alive";
 }
 
 function afterPeerReport(verdict: CheckVerdict, event: PeerReport): CheckVerdict {

@@ -44,7 +44,7 @@ const HISTORIES = [[ran("stop", 9000)], [
 
 const VERDICTS = combinations<CheckVerdict>({
   status: [null, ...STATUSES],
-  fault: [undefined, "sinceStart", "wrongResponse", "noResponse", "persistent"],
+  episode: [null, "neverReady", "alive", "dead", "overdue"],
   failure: [
     null,
     { response: null, isShared: false, isCauseGone: false },
@@ -66,7 +66,7 @@ const TABLE: {
     changes: readonly (keyof CheckVerdict)[],
   ];
 } = {
-  status: [{ status: STATUSES, keepsFault: BOTH }, ["status", "fault"]],
+  status: [{ status: STATUSES, keepsEpisode: BOTH }, ["status", "episode"]],
   tested: [{ isUntested: BOTH }, ["isUntested"]],
   compared: [{ outdoes: PEERS, errors: [0, 4] }, ["outdoes", "errors"]],
   passed: [{ history: HISTORIES }, ["failure", "failsResource", "usualStartTime"]],
@@ -76,7 +76,7 @@ const TABLE: {
     isStarting: BOTH,
     wasDemoted: BOTH,
     isRetryDue: BOTH,
-  }, ["fault", "failure"]],
+  }, ["episode", "failure"]],
   failedAsMonitor: [{}, ["failsResource"]],
   peerReported: [{
     report: STATUSES.flatMap((check) =>
@@ -91,7 +91,7 @@ const TABLE: {
     Object.keys(NO_VERDICT) as (keyof CheckVerdict)[],
   ],
   reset: [{}, ["status", "failsResource", "outdoes", "isUntested"]],
-  stopped: [{}, ["status", "fault"]],
+  stopped: [{}, ["status", "episode"]],
   cleared: [{}, ["failure"]],
   redefined: [{}, ["failure"]],
 };
@@ -123,11 +123,11 @@ for (const kind of Object.keys(TABLE) as Kind[]) {
   );
 }
 
-rule("status", "a pass ends the fault, as does a new check unless a restart follows", (c) => {
-  const { status, keepsFault } = c.event;
+rule("status", "a pass ends the episode, as does a new check unless a restart follows", (c) => {
+  const { status, keepsEpisode } = c.event;
   const ends =
-    { passing: true, pending: !keepsFault, failing: false, unknown: false }[status.state];
-  return c.after.status === status && c.after.fault === (ends ? undefined : c.before.fault);
+    { passing: true, pending: !keepsEpisode, failing: false, unknown: false }[status.state];
+  return c.after.status === status && c.after.episode === (ends ? null : c.before.episode);
 });
 
 rule(
@@ -162,7 +162,7 @@ rule(
 
 const hasFrozen = ({ before, event }: Case<"failed">): boolean =>
   event.reaction === "restart" &&
-  (before.fault === "wrongResponse" || (event.isStarting && event.wasDemoted));
+  (before.episode === "alive" || (event.isStarting && event.wasDemoted));
 const isCounted = ({ before, after }: Case<"failed">): boolean => after !== before;
 
 rule(
@@ -177,16 +177,16 @@ rule(
   (c) => c.before.failure === null || isCounted(c) === (hasFrozen(c) || c.event.isRetryDue),
 );
 
-rule("failed", "the fault is the first whose condition holds", (c) => {
-  const faults: readonly (readonly [CheckVerdict["fault"], boolean])[] = [
-    [c.before.fault, !isCounted(c)],
-    ["noResponse", hasFrozen(c)],
-    ["sinceStart", c.event.isStarting],
-    ["persistent", c.before.failure !== null],
-    ["noResponse", c.event.reaction === "restart"],
-    ["wrongResponse", true],
+rule("failed", "the episode is the first whose condition holds", (c) => {
+  const episodes: readonly (readonly [CheckVerdict["episode"], boolean])[] = [
+    [c.before.episode, !isCounted(c)],
+    ["dead", hasFrozen(c)],
+    ["neverReady", c.event.isStarting],
+    ["overdue", c.before.failure !== null],
+    ["dead", c.event.reaction === "restart"],
+    ["alive", true],
   ];
-  return c.after.fault === faults.find(([, holds]) => holds)?.[0];
+  return c.after.episode === episodes.find(([, holds]) => holds)?.[0];
 });
 
 rule("failed", "a counted failure discards the peers' evidence about the previous one", (c) => {
@@ -273,8 +273,8 @@ rule(
 
 rule(
   "stopped",
-  "the status and the fault end",
-  ({ after }) => after.status === null && after.fault === undefined,
+  "the status and the episode end",
+  ({ after }) => after.status === null && after.episode === null,
 );
 
 rule(
