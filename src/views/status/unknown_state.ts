@@ -3,7 +3,12 @@
  * to avoid presenting an unconfirmed result as fact.
  */
 import type { NodeName } from "../../model/mod.ts";
-import type { ClusterStatusSnapshot, NodeView, ResourceView } from "../../engine/node/mod.ts";
+import type {
+  ClusterStatusSnapshot,
+  NodeView,
+  ResourceStatusOnNode,
+  ResourceView,
+} from "../../engine/node/mod.ts";
 import { joinWithAnd } from "./format.ts";
 import { isNodeUp } from "./queries.ts";
 
@@ -59,3 +64,38 @@ export function describePossibleSplitBrain(
       joinWithAnd(lost.map(({ name }) => name))
     } is unknown (unreachable and not fenced)`;
 }
+
+/**
+ * Explains why a resource may be running although no node reports it as active. Returns null if the
+ * resource is known to be stopped.
+ */
+export function explainUnknownResourceState(
+  { on }: ResourceView,
+  { phase, nodes, quorum }: ClusterStatusSnapshot,
+): string | null {
+  // Find the nodes that may still run the resource. With quorum, these are the unclean nodes,
+  // because all other unreachable nodes have stopped their resources. Without quorum, they are all
+  // unreachable nodes.
+  const silent = nodes.filter((node) =>
+    !node.witness && !isKnownToRunNoResources(node) &&
+    (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))
+  );
+  if (silent.length > 0 && phase !== "starting") {
+    const obstacle = quorum.held ? "must be fenced" : "cannot be reached";
+    return `unknown: ${
+      joinWithAnd(silent.map(({ name }) => name))
+    } may be running it and ${obstacle}`;
+  }
+  const isReported = phase !== "starting" && nodes.every((node) => hasReported(node, on));
+  return isReported ? null : "not known yet";
+}
+
+/**
+ * True if no report on the resource is outstanding from this node. That is the case if:
+ * - the node has reported the resource's state;
+ * - the node is not up, or is a witness; or
+ * - the node has a different cluster.toml, which may lack the resource.
+ */
+export const hasReported = (node: NodeView, on: readonly ResourceStatusOnNode[]): boolean =>
+  !isNodeUp(node) || node.witness || node.sameConfig === false ||
+  on.some((here) => here.node === node.name && here.state !== "unknown");

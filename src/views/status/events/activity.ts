@@ -6,7 +6,7 @@
 import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, UnitView } from "../../../engine/node/mod.ts";
-import { explainUnknownResourceState } from "../text/rows.ts";
+import { explainUnknownResourceState } from "../unknown_state.ts";
 import { activeNodesOf, promotedNodesOf } from "../queries.ts";
 
 /** The retention period of the activity history. */
