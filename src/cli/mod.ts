@@ -19,7 +19,7 @@
  *     rejoin/    rejoin: makes a former PostgreSQL primary a standby
  *     report/    report: collects a diagnostic archive from all nodes
  *     setup/     setup, node add, link add, service add and the others that work over SSH
- *     ssh/       the root shell, the procedure and the errors that those commands share
+ *     ssh/       the root shell, procedure, errors and queries that setup/ and deploy/ share
  *
  * Invariants
  * - Usage, help and argument validation come from one table of commands, so they always agree.

@@ -6,7 +6,7 @@ import type { CliIo } from "../io.ts";
 import { abortProcedure, ProcedureAbortedError, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import type { ProcedurePlan, ProcedureStep } from "../ssh/procedure.ts";
-import { fetchClusterStatusViaHost } from "../setup/verify.ts";
+import { fetchClusterStatusViaHost } from "../ssh/cluster_status.ts";
 import { inverseOf } from "./changes.ts";
 import { Journal, RECOVERY, refuseOpenJournal } from "./journal.ts";
 import type { NodePlan } from "./draft.ts";

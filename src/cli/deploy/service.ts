@@ -20,7 +20,6 @@ import { type Reload, reloadAndVerify } from "../control/verified_reload.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
-import { configuredVirtualIps } from "../setup/services.ts";
 import { resolveResourceOperand, type ResourceOperand } from "../target.ts";
 
 export interface Service {
@@ -58,7 +57,7 @@ export async function runPreflight(
     new Set(active.map(({ id }) => asResourceId(stripInstanceSuffix(id)))),
   );
   const lacksAddress = !resource.overlap &&
-    unassignedAddresses(stdout).some((one) => configuredVirtualIps(config).includes(one));
+    unassignedAddresses(stdout).some((one) => configuredVipAddresses(config).has(one));
   const isExpected = !possiblyActiveNodesOf(target, snapshot).includes(host.name) &&
     (lacksAddress || Object.hasOwn(inconclusive, resource.id));
   return isExpected ? failure : host.fail(failure);

@@ -1,4 +1,5 @@
 /** Reads the files and the records of the nodes, without changing them. */
+import { configuredVipAddresses } from "../../config/mod.ts";
 import { isWithin } from "../../base/mod.ts";
 import { dirname } from "node:path";
 import { clusterMountsLazily, type FileList, pathsIn, readFileList } from "../../daemon/mod.ts";
@@ -7,9 +8,8 @@ import { CERTBOT_BOOKKEEPING, type ClusterConfig, type ResourceConfig } from "..
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { readAddresses } from "../setup/inventory.ts";
-import { configuredVirtualIps } from "../setup/services.ts";
-import { readServerCommand } from "../setup/server_command.ts";
+import { readAddresses } from "../ssh/addresses.ts";
+import { readServerCommand } from "../ssh/server_command.ts";
 import type { NodeFiles } from "./edits.ts";
 import {
   type Entries,
@@ -154,7 +154,7 @@ const readOwnAddresses = async (
   config: ClusterConfig,
 ): Promise<readonly string[]> =>
   (await readAddresses(host)).map(({ address }) => address)
-    .filter((address) => !configuredVirtualIps(config).includes(address));
+    .filter((address) => !configuredVipAddresses(config).has(address));
 
 export const fileListOn = (host: RootShellHost, resource: ResourceConfig): Promise<FileList> =>
   readFileList(host, resource, async () => {

@@ -8,7 +8,7 @@ import { fileListOn } from "../deploy/survey.ts";
 import { listensOn } from "../deploy/verdict.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { readAddresses } from "./inventory.ts";
+import { readAddresses } from "../ssh/addresses.ts";
 
 /** The number of files that one warning names. */
 const LISTED = 10;

@@ -13,7 +13,7 @@ import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
 import { checkOfUrl, type SetupCommandOptions } from "./request.ts";
-import { fetchClusterSnapshotViaHost } from "./verify.ts";
+import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 
 /** The inputs from which `hb setup` generated a cluster.toml. */
 export interface EarlierAttempt {

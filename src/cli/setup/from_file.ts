@@ -31,12 +31,8 @@ import {
   healthCheckEndpointOnVirtualIp,
   resourceOfVirtualIp,
 } from "./services.ts";
-import {
-  awaitNodesJoined,
-  awaitServiceRespondingOnVip,
-  fetchClusterSnapshotViaHost,
-  fetchClusterStatusViaHost,
-} from "./verify.ts";
+import { awaitNodesJoined, awaitServiceRespondingOnVip } from "./verify.ts";
+import { fetchClusterSnapshotViaHost, fetchClusterStatusViaHost } from "../ssh/cluster_status.ts";
 
 /**
  * Plans the steps that deploy the configuration `file` to the hosts.

@@ -2,17 +2,10 @@
 import { STATE_DIRECTORY } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
+import { type InspectedHostAddress, readAddresses } from "../ssh/addresses.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 
 export const DELETE_HB_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
-
-export interface InspectedHostAddress {
-  readonly interface: string;
-  readonly address: string;
-  readonly prefix: number;
-  /** True if the address was assigned by DHCP or SLAAC. */
-  readonly isDynamic: boolean;
-}
 
 export interface HostInspectionResult {
   readonly host: RootShellHost;
@@ -67,21 +60,6 @@ export async function collectHostInventory(host: RootShellHost): Promise<HostIns
 
 export const hasSavedState = (host: RootShellHost): Promise<boolean> =>
   host.succeeds(sh`test -e ${STATE_DIRECTORY}/state.json`);
-
-export const readAddresses = async (
-  host: RootShellHost,
-): Promise<readonly InspectedHostAddress[]> =>
-  parseAddresses(await host.run("ip -o address show up scope global"));
-
-/** Parses the output of `ip -o address`, and sorts static addresses first. */
-const parseAddresses = (listing: string): readonly InspectedHostAddress[] =>
-  [...listing.matchAll(/^\d+: (\S+) +inet6? ([\da-f.:]+)\/(\d+) (?!.* temporary )(.*)$/gm)]
-    .map(([, name = "", address = "", prefix, flags = ""]) => ({
-      interface: name,
-      address,
-      prefix: Number(prefix),
-      isDynamic: flags.includes(" dynamic "),
-    })).sort((one, other) => Number(one.isDynamic) - Number(other.isDynamic));
 
 /**
  * Aborts if hb is running on the host or has saved state there. It is called for hosts without a

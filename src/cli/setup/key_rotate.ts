@@ -23,7 +23,8 @@ import {
   keysFileAfterRound,
   newKeyOfUnfinishedRotation,
 } from "./rotation_rounds.ts";
-import { fetchClusterStatusViaHost, hasNodeJoinedCluster } from "./verify.ts";
+import { hasNodeJoinedCluster } from "./verify.ts";
+import { fetchClusterStatusViaHost } from "../ssh/cluster_status.ts";
 
 export const keyRotateCommand: Command = {
   name: "key rotate",

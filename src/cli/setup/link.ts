@@ -18,7 +18,7 @@ import {
   runAllOrAbort,
   unwrapOrAbort,
 } from "../ssh/failure.ts";
-import { type InspectedHostAddress, readAddresses } from "./inventory.ts";
+import { type InspectedHostAddress, readAddresses } from "../ssh/addresses.ts";
 import {
   fetchClusterStatusConfigAndKeys,
   prepareConfigCommitStep,
@@ -34,7 +34,7 @@ import {
   runProcedure,
 } from "../ssh/procedure.ts";
 import { configuredVirtualIps } from "./services.ts";
-import { fetchClusterSnapshotViaHost } from "./verify.ts";
+import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 
 export const linkAddCommand: Command = {
   name: "link add",

@@ -3,7 +3,8 @@ import { isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
-import type { HostInspectionResult, InspectedHostAddress } from "./inventory.ts";
+import type { HostInspectionResult } from "./inventory.ts";
+import type { InspectedHostAddress } from "../ssh/addresses.ts";
 
 /** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
 export const findHostAddressInSameSubnet = (

@@ -29,10 +29,9 @@ import {
   abortForExistingCluster,
   DELETE_HB_STATE_SCRIPT,
   type HostInspectionResult,
-  type InspectedHostAddress,
   inspectSetupHost,
-  readAddresses,
 } from "./inventory.ts";
+import { type InspectedHostAddress, readAddresses } from "../ssh/addresses.ts";
 import {
   type ClusterStatusConfigAndKeys,
   fetchClusterStatusConfigAndKeys,

@@ -16,7 +16,8 @@ import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import { requireNodeNameIsHostName } from "./pcs_setup.ts";
 import { openRootShellsOnHosts, pollUntilNoProblem } from "../ssh/procedure.ts";
 import { stopNodes } from "./stop_nodes.ts";
-import { awaitNodesJoined, fetchClusterSnapshotViaHost, hasNodeJoinedCluster } from "./verify.ts";
+import { awaitNodesJoined, hasNodeJoinedCluster } from "./verify.ts";
+import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 import { wouldKeepQuorum } from "./votes.ts";
 
 const JOIN_TIMEOUT = 60_000;

@@ -7,15 +7,13 @@ import type { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
 import { parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
-import {
-  type HostInspectionResult,
-  type InspectedHostAddress,
-  inspectSetupHost,
-} from "./inventory.ts";
+import { type HostInspectionResult, inspectSetupHost } from "./inventory.ts";
+import type { InspectedHostAddress } from "../ssh/addresses.ts";
 import { dynamicAddressWarnings } from "./network.ts";
 import { type ProcedurePlan, runProcedure } from "../ssh/procedure.ts";
 import { planHostProvisioning, reuseOrGenerateKeysFile } from "./provision.ts";
-import { awaitNodesJoined, fetchClusterSnapshotViaHost } from "./verify.ts";
+import { awaitNodesJoined } from "./verify.ts";
+import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 
 export const runPcsClusterSetup = (
   request: PcsClusterSetupRequest,

@@ -5,7 +5,7 @@ import { knownProgramsOf, serverConfigurationOf } from "../../model/mod.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { readServerCommand } from "./server_command.ts";
+import { readServerCommand } from "../ssh/server_command.ts";
 
 /** The keys by which a standby verifies that it is ready. An empty list omits its key. */
 export interface ReadinessKeys {

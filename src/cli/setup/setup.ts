@@ -29,7 +29,8 @@ import {
 } from "./provision.ts";
 import { parseSetupRequest, SERVICE_OPTIONS, type SetupRequest } from "./request.ts";
 import { planService } from "./service_plan.ts";
-import { awaitNodesJoined, fetchClusterSnapshotViaHost } from "./verify.ts";
+import { awaitNodesJoined } from "./verify.ts";
+import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 
 export const setupCommand: Command = {
   name: "setup",

@@ -1,11 +1,10 @@
 /** Verifies a cluster after its nodes have started. */
 import type { Millis, ResourceConfig } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView, ResourceView } from "../../engine/node/mod.ts";
-import type { StatusDocument } from "../../views/status/mod.ts";
 import { reportsReadOnly } from "../check/mariadb_checks.ts";
-import { parseStatusDocument } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
 import { type RequestTarget, sendFinalRequest } from "./final_request.ts";
+import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { pollUntilNoProblem } from "../ssh/procedure.ts";
 
@@ -20,14 +19,6 @@ export const describeUnready = (resource: string, { node, check }: Instance): st
 
 export const hasNodeJoinedCluster = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
-
-export const fetchClusterStatusViaHost = async (host: RootShellHost): Promise<StatusDocument> =>
-  parseStatusDocument(await host.run("hb status --json")) ??
-    host.fail("hb status --json printed no status");
-
-export const fetchClusterSnapshotViaHost = async (
-  host: RootShellHost,
-): Promise<ClusterStatusSnapshot> => (await fetchClusterStatusViaHost(host)).snapshot;
 
 /**
  * Waits until the nodes have joined and have quorum, and warns of each resource that a node would

@@ -8,7 +8,7 @@ import {
   optionsAmong,
   PACKAGED_PROGRAM,
 } from "../../model/mod.ts";
-import { type RootShellHost, sh } from "../ssh/host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 import MAIN_PROCESS from "./main_process.sh" with { type: "text" };
 
 export interface ServerCommand {
