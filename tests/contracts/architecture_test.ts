@@ -58,6 +58,20 @@ Deno.test("the folders and top-level files of engine/node import in one directio
   assertEquals(cyclicImports(/^src\/engine\/node\/([\w.]+)/), []);
 });
 
+Deno.test("the election and the planner name no release", () => {
+  const naming = sources.filter(({ path, text }) =>
+    /^src\/engine\/(scheduler|node\/replicas)\//.test(path) && /\b0\.\d+\.0\b/.test(text)
+  );
+  assertEquals(paths(naming), []);
+});
+
+Deno.test("hb deploy borrows nothing from the set-up", () => {
+  const borrowing = sources.filter(({ path, imports }) =>
+    path.startsWith("src/cli/deploy/") && imports.some((to) => to.startsWith("src/cli/setup/"))
+  );
+  assertEquals(paths(borrowing), []);
+});
+
 Deno.test("only the class Node has all components of a node", () => {
   const users = sources.filter(({ imports }) => imports.includes("src/engine/node/node_parts.ts"));
   assertEquals(paths(users), ["src/engine/node/node.ts"]);

@@ -5,7 +5,7 @@ import type { Objection } from "../state/outdated_replica.ts";
 import type { DataCopy } from "./data_copy.ts";
 import type { DatabaseReport } from "./report.ts";
 
-/** A reachable node's instance. `report` is absent if its hb is older than 0.6.0. */
+/** A reachable node's instance. `report` is absent if its node sends none. */
 export interface Holder {
   readonly node: NodeName;
   readonly isStarted: boolean;
@@ -14,7 +14,7 @@ export interface Holder {
 
 /** The data with which an instance would become primary. */
 export type Holding =
-  /** An older hb, or a server that only its agent can query. The replica record alone judges it. */
+  /** The node reports no copy, as if only the agent can query. The replica record alone judges it. */
   | { readonly kind: "unreported" }
   | { readonly kind: "pending" }
   /** The server has kept running since it replicated, so nobody has replaced its files. */

@@ -9,6 +9,9 @@ import type { RedisReport } from "./report.ts";
 export const isRedis = (agent: AgentRef): boolean =>
   formatAgentRef(agent) === "ocf:heartbeat:redis";
 
+/** Replication IDs are random, so a part is enough, and keeps the reports short. */
+export const historyName = (id: string): string => id.slice(0, 12);
+
 const reportOf = ({ report }: Holder): RedisReport => report ?? { problem: "no report" };
 
 const isQueried = (holder: Holder): boolean => reportOf(holder).problem === undefined;
@@ -128,7 +131,7 @@ export class RedisDatabase implements Database, MemoryRules {
 const servesFromMemory = (holder: Holder): boolean =>
   holder.isStarted && !reportOf(holder).isRestored;
 
-/** For nodes and files of 0.6.0, which have a position at most. */
+/** For copies that are not comparable, such as files without a stamp. */
 function rankByPositions(holders: readonly Holder[], last: Holder | undefined): Ranks {
   if (last !== undefined && isBestGuess(last, holders)) {
     return Object.fromEntries(holders.map((one) => [one.node, Number(one === last)]));

@@ -6,7 +6,6 @@ import type { ResourceId } from "../../../src/model/mod.ts";
 import { copy, files } from "../../support/data_copies.ts";
 
 const BASE = { primary: { copy: copy("a50 b90") }, isCache: false, hasIgnoredDump: false };
-const OLDER_RELEASE = { history: "b", position: 90, fork: { history: "a", position: 50 } };
 
 function node() {
   const state = { isWritable: true, attempts: 0, warnings: [] as string[] };
@@ -30,8 +29,6 @@ Deno.test("hb keeps Redis's files once, unless the primary has their data", asyn
       ["unknown", {}, 1],
       ["z10", { isCache: true }, 0],
       ["empty", { hasIgnoredDump: true }, 1],
-      ["a50", { primary: OLDER_RELEASE }, 0],
-      ["a51", { primary: OLDER_RELEASE }, 1],
     ] as const
   ) {
     const { state, writes } = node();

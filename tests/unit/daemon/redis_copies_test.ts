@@ -2,8 +2,13 @@ import { assertEquals } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { RedisCopies } from "../../../src/daemon/databases/redis/redis_copies.ts";
 import { parseInfo } from "../../../src/daemon/databases/redis/redis_info.ts";
-import { historyName } from "../../../src/daemon/databases/redis/redis_stamp.ts";
-import { compareCopies, dataCopy, lineageOf, UNKNOWN_COPY } from "../../../src/model/mod.ts";
+import {
+  compareCopies,
+  dataCopy,
+  historyName,
+  lineageOf,
+  UNKNOWN_COPY,
+} from "../../../src/model/mod.ts";
 import { copy } from "../../support/data_copies.ts";
 
 Deno.test("the dump of a resynchronization is ahead of the primary's dump from an earlier history", () => {

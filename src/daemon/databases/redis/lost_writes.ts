@@ -8,13 +8,10 @@ import type { Result } from "../../../base/mod.ts";
 import {
   compareCopies,
   type DataCopy,
-  dataCopy,
   type RedisReport,
   type ResourceId,
-  type Span,
   UNKNOWN_COPY,
 } from "../../../model/mod.ts";
-import { historyName } from "./redis_stamp.ts";
 
 export interface Resynchronization {
   readonly own: RedisReport;
@@ -32,7 +29,7 @@ function riskOf({ own, primary, isCache, hasIgnoredDump }: Resynchronization): R
   if (own.isPrimary || own.isLinked) return "none";
   if (hasIgnoredDump) return "loss";
   if (primary === undefined) return "none";
-  const [source, files] = [copyOfPrimary(primary), copyOfFiles(own)];
+  const [source, files] = [primary.copy ?? UNKNOWN_COPY, copyOfFiles(own)];
   const comparison = compareCopies(files, source);
   if (files.kind === "empty" || comparison === "behind" || comparison === "equal") return "none";
   if (isCache && comparison === "unknown") return "none";
@@ -42,16 +39,6 @@ function riskOf({ own, primary, isCache, hasIgnoredDump }: Resynchronization): R
 /** An append-only file that was enabled at run time has the data that was in memory. */
 const copyOfFiles = ({ logged, copy, stored }: RedisReport): DataCopy =>
   (logged === undefined ? stored : copy) ?? UNKNOWN_COPY;
-
-/** A primary of 0.6.0 reports only its last two histories. */
-function copyOfPrimary(primary: RedisReport): DataCopy {
-  const [head, ...ancestors] = [primary, primary.fork ?? {}].flatMap((
-    { history, position },
-  ): Span | [] =>
-    history && position !== undefined ? { history: historyName(history), end: position } : []
-  );
-  return primary.copy ?? (head ? dataCopy(head, ancestors) : UNKNOWN_COPY);
-}
 
 export class LostWrites {
   /** The data that was kept last, as text. One resynchronization has several operations. */

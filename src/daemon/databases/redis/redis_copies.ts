@@ -1,5 +1,5 @@
 /** Follows the data in a Redis server's memory and in its files, and keeps their stamp up to date. */
-import { type DataCopy, lineageOf, UNKNOWN_COPY } from "../../../model/mod.ts";
+import { type DataCopy, historyName, lineageOf, UNKNOWN_COPY } from "../../../model/mod.ts";
 import { dumpHeaderOf } from "./dump_header.ts";
 import type { DataFile } from "./redis_files.ts";
 import type { RedisInfo } from "./redis_info.ts";
@@ -8,7 +8,6 @@ import {
   type Binding,
   copyOfFile,
   copyOfServer,
-  historyName,
   type Memory,
   type Stamp,
 } from "./redis_stamp.ts";

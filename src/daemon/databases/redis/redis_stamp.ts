@@ -15,6 +15,7 @@ import {
   type DataCopy,
   dataCopy,
   EMPTY_COPY,
+  historyName,
   type Infer,
   lineageOf,
   type Span,
@@ -54,9 +55,6 @@ export function parseStamp(text: string): Stamp | null {
     return null;
   }
 }
-
-/** Replication IDs are random, so a part is enough, and keeps the reports short. */
-export const historyName = (id: string): string => id.slice(0, 12);
 
 const digestOf = ({ kind, head }: DataFile, size: number): string =>
   createHash("sha256").update(kind).update(head.subarray(0, size)).digest("hex").slice(0, 16);

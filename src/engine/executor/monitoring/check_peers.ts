@@ -24,7 +24,7 @@ export class CheckPeers {
   readonly errors: Map<NodeName, PeerErrors> = new Map();
 
   note(peer: NodeName, report: ResourceReport, now: Instant): void {
-    const { check, checkFault, checkErrors: count, outdoes } = report;
+    const { check, checkErrors: count, outdoes } = report;
     const since = this.errors.get(peer)?.since ?? now;
     this.forget(peer);
     if (outdoes !== undefined) this.compared.add(peer);
@@ -32,8 +32,8 @@ export class CheckPeers {
     if (check?.state !== "failing") return;
     this.failing.add(peer);
     if (!allowsReaction(check, "drain")) return;
-    // hb 0.5.0 reports no symptom.
-    this.rivals.set(peer, check.symptom ?? (checkFault === "noResponse" ? "down" : "wrong"));
+    // With `on_fail`, a node names no symptom.
+    this.rivals.set(peer, check.symptom ?? "wrong");
   }
 
   forget(peer: NodeName): void {

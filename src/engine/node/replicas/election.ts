@@ -30,7 +30,7 @@ export interface Candidate {
 
 export interface Election {
   readonly candidates: readonly Candidate[];
-  /** Null before the first promotion. A record of 0.6.0 has no floor. */
+  /** Null before the first promotion. It has no floor if the primary's files had no lineage. */
   readonly record: { readonly floor?: DataCopy } | null;
 }
 
@@ -108,7 +108,7 @@ function findIncomparable(
   for (const rival of rivals.filter((one) => !isSuperseded(one, election))) {
     const finding = compareCopies(own.copy, rival.copy);
     if (finding === "equal" || finding === "ahead") continue;
-    if (finding === "unknown" && predatesLineage(own, election)) continue;
+    if (finding === "unknown" && lacksLineage(own, election)) continue;
     return { finding, rival: rival.node };
   }
   return null;
@@ -121,8 +121,8 @@ function isSuperseded({ copy, isCurrent }: Compared, { record }: Election): bool
   return floor?.kind === "data" && copy.kind === "data" ? !includesCopy(copy, floor) : !isCurrent;
 }
 
-/** Redis's files from under 0.6.0 are not comparable, and must still start after an upgrade. */
-const predatesLineage = ({ copy }: Compared, { record }: Election): boolean =>
+/** Redis's files without a stamp are not comparable, and must still start. The record judges them. */
+const lacksLineage = ({ copy }: Compared, { record }: Election): boolean =>
   record !== null && record.floor === undefined && copy.kind !== "empty";
 
 function checkFloor({ node, copy }: Compared, { record }: Election): Objection | null {

@@ -35,7 +35,7 @@ const checkOn = ({ resources }: ClusterNodeState, id: ResourceId) => resources?.
 function mayShareFailure(id: ResourceId, node: ClusterNodeState, nodes: Nodes): boolean {
   const rivals = rivalsOf(id, node, nodes);
   return rivals.length > 0 && !rivals.some((other) =>
-    // An untested instance and hb 0.3.0 do not compare. The failing node has waited instead.
+    // An untested instance does not compare. The failing node has waited instead.
     checkOn(other, id) === "passing" &&
     (other.resources?.[id]?.outdoes?.includes(node.name) ?? true)
   );
