@@ -35,7 +35,7 @@ interface Device extends FenceDeviceTargets {
   readonly element: XmlElement;
   /** The nodes that may use the device, or null if no constraint restricts it. */
   readonly users: Users | null;
-  /** No parameter names its targets. Pacemaker would ask the plugin, which hb cannot do here. */
+  /** No parameter names a node. Pacemaker would ask the plugin, which hb cannot do here. */
   readonly isUnlisted: boolean;
 }
 
@@ -67,15 +67,15 @@ export function convertFenceDevices(
     const isInTopology = levels.of(device).keys().some((level) =>
       levels.statementsFor(device, level).length > 0
     );
-    const isUndecided = !isInTopology && mayFenceOneNode(device, devices);
-    if (isUndecided) {
-      configuration.reportStatements("left", configuration.of(device.element, "type"), UNDECIDED);
+    const doubt = isInTopology ? null : doubtAboutTargets(device, devices);
+    if (doubt !== null) {
+      configuration.reportStatements("left", configuration.of(device.element, "type"), doubt);
     }
     for (const [level, targets] of levels.of(device)) {
       const table = configuration.task.draft.table("[[fence]]");
       configuration.set(table, "name", names.make(device.id), device.element, "id");
       writeDevice(configuration, table, device, { action, targets });
-      if (isUndecided) table.set("nodes", [], UNDECIDED);
+      if (doubt !== null) table.set("nodes", [], doubt);
       else writeNodes(configuration, table, device, targets, nodes);
       const origin = levels.statementsFor(device, level);
       if (level > 1 && origin.length > 0) configuration.setBy(table, "level", level, origin);
@@ -103,8 +103,21 @@ export function convertFenceDevices(
   return new Set(ids);
 }
 
-const UNDECIDED =
-  "list the nodes that this device can fence; stonith -t TYPE PARAMETERS -l prints them";
+/** Why the administrator must decide which nodes the device fences, or null. */
+function doubtAboutTargets(device: Device, all: readonly Device[]): string | null {
+  const request = "list the nodes that this device can fence";
+  if (listsOnlyOtherHosts(device)) return `${request}; its host list names no node of the cluster`;
+  return mayFenceOneNode(device, all)
+    ? `${request}; stonith -t TYPE PARAMETERS -l prints them`
+    : null;
+}
+
+/** Pacemaker fences no node with such a device, unless `pcmk_host_check` overrides the list. */
+function listsOnlyOtherHosts({ isUnlisted, pairs }: Device): boolean {
+  const valueOf = (name: string) => pairs.find((pair) => pair.name === name)?.value;
+  return isUnlisted && (valueOf("pcmk_host_check") ?? "static-list") === "static-list" &&
+    Boolean(valueOf("pcmk_host_list") || valueOf("pcmk_host_map"));
+}
 
 /**
  * True for one of several cluster-glue plugins without a host list. Each may switch one fixed

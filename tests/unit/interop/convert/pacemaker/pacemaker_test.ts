@@ -258,6 +258,16 @@ Deno.test("the targets of several plugins without a host list are left to the ad
   assertEquals(linesOf(apart("n1") + apart("n2")).includes("nodes = []"), false);
 });
 
+Deno.test("a device whose host list names no node fences no node", () => {
+  const isUndecided = (params: string) =>
+    linesOf(`primitive f stonith:fence_virsh params ip=kvm ${params}`).includes("nodes = []");
+  assertEquals(isUndecided("pcmk_host_list=n1.example.com"), true);
+  assertEquals(isUndecided('pcmk_host_map="old1:vm1;old2:vm2"'), true);
+  assertEquals(isUndecided('pcmk_host_list="old N1"'), false);
+  assertEquals(isUndecided("pcmk_host_list=old pcmk_host_check=dynamic-list"), false);
+  assertEquals(isUndecided(""), false);
+});
+
 Deno.test("a continued line inside a quoted crm value is joined", () => {
   const text = `${NODES}primitive a ocf:heartbeat:Dummy params state="one\\\ntwo"\n`;
   assertEquals(configOf({ name: "a.crm", text }).resources[0]?.params["state"], "onetwo");
