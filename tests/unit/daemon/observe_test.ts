@@ -16,6 +16,7 @@ import type { FirewalldHostIo } from "../../../src/host/facts/firewalld.ts";
 import { hashFiles } from "../../../src/host/file/file_hashes.ts";
 import { findSocketHolders, readListeningSockets } from "../../../src/host/net/listeners.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
+import { bootNow } from "../../../src/host/system/clock.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
 import { asNodeName, type FileDigests, type Instant } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
@@ -325,6 +326,21 @@ Deno.test("a hung mount and too many resources are reported, and equal lists are
     "the files of more than 32 resources",
     "the files of r0: cannot list the files: timed out after 30 s",
   ]);
+});
+
+Deno.test("the time to read a list of files does not delay the next comparison", async () => {
+  const { resources } = configOf({ web: ['agent = "systemd:a"', 'compare = ["/etc/hostname"]'] });
+  const began = bootNow();
+  let listingTime = 0;
+  const { hashingTime } = await hashComparedFiles(resources, async (argv, kept) => {
+    if (!argv.join().includes("systemctl")) return await run(argv, kept);
+    const from = bootNow();
+    await run(["sleep", "0.1"], 0);
+    listingTime += bootNow() - from;
+    return { status: 1, output: "" };
+  });
+  assert(hashingTime > 0 && listingTime > 0);
+  assert(hashingTime + listingTime <= bootNow() - began);
 });
 
 Deno.test("a change of the compared files does not redefine the resource", () => {

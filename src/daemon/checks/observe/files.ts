@@ -7,6 +7,8 @@ import {
   deploymentDirectoryOf,
   FILE_SYSTEM_AGENT,
   type Infer,
+  type Millis,
+  millisBetween,
   mountPointOf,
   parseJson,
   type ResourceConfig,
@@ -14,6 +16,7 @@ import {
 } from "../../../model/mod.ts";
 import { type FileHashes, hashFiles } from "../../../host/file/file_hashes.ts";
 import { NO_SUCH_FILE_MESSAGE, readText } from "../../../host/file/text_file.ts";
+import { bootNow } from "../../../host/system/clock.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { pathsIn } from "./file_list.ts";
 import { fileListOf } from "./local_file_list.ts";
@@ -22,10 +25,15 @@ import { readOnceEqual } from "./shared_files.ts";
 /** Each resource adds about 200 bytes to the node's report. */
 const MAX_RESOURCES = 32;
 
+interface Pass extends Pick<ObservedHost, "files" | "fileGaps"> {
+  /** The time that the next pass will need too. It excludes the lists, which hb reads only seldom. */
+  readonly hashingTime: Millis;
+}
+
 export async function hashComparedFiles(
   resources: readonly ResourceConfig[],
   run: RunUtility,
-): Promise<Pick<ObservedHost, "files" | "fileGaps">> {
+): Promise<Pass> {
   const listing = resources.filter(({ compare }) => compare !== undefined);
   const files: ComparedFiles[] = [];
   const fileGaps = listing.length > MAX_RESOURCES
@@ -33,10 +41,14 @@ export async function hashComparedFiles(
     : [];
   const mounts = listing.length === 0 ? [] : await clusterMounts(resources, run);
   const results = new Map<string, Promise<Result<FileHashes, string>>>();
+  let hashingTime = 0;
   const hash = async (paths: readonly string[], exclude: readonly string[]) => {
     const selection = JSON.stringify([paths, exclude]);
     const read = () => hashFiles({ paths, exclude, mounts }, run);
-    return { selection, ...await getOrInsertComputed(results, selection, read) };
+    const began = bootNow();
+    const result = await getOrInsertComputed(results, selection, read);
+    hashingTime += millisBetween(began, bootNow());
+    return { selection, ...result };
   };
   for (const resource of listing.slice(0, MAX_RESOURCES)) {
     const { id, compare = [], compareExclude = [] } = resource;
@@ -68,7 +80,7 @@ export async function hashComparedFiles(
     const gap = limit ?? (list.ok ? null : list.problem);
     if (gap !== null) fileGaps.push(`all files of ${id}: ${gap}`);
   }
-  return { files, fileGaps };
+  return { files, fileGaps, hashingTime };
 }
 
 const certbotBookkeepingIn = (path: string): readonly string[] =>

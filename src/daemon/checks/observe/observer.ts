@@ -12,7 +12,6 @@ import {
 import {
   isIpAddressAgent,
   type Millis,
-  millisBetween,
   type NodeName,
   type ResourceConfig,
 } from "../../../model/mod.ts";
@@ -39,7 +38,7 @@ const RECHECK: Millis = 2000;
 /** Longer than a command waits for a verification, so that it never takes old sockets for new. */
 const REFRESH_LIMIT: Millis = 5000;
 const FILE_INTERVAL: Millis = 60_000;
-/** The pause after a slow pass over the files is this many times as long as the pass. */
+/** The pause after a slow pass over the files is this many times as long as its hashing. */
 const FILE_BACKOFF = 20;
 const MAX_FILE_PAUSE: Millis = 600_000;
 const TOOL_TIMEOUT: Millis = 30_000;
@@ -187,16 +186,15 @@ export class HostObserver {
   }
 
   async #hashFiles(isCancelled: () => boolean): Promise<Millis> {
-    const began = bootNow();
     this.#restedAt = Infinity;
     if (await isTryingFiles()) return RECHECK;
-    const hashed = await hashComparedFiles(this.#resources, runSlowly);
+    const { hashingTime, ...hashed } = await hashComparedFiles(this.#resources, runSlowly);
     // A deployment may have begun during the pass.
     if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;
     this.#update(hashed);
     if (!this.#resources.some(({ compare }) => compare !== undefined)) return Infinity;
-    const pause = FILE_BACKOFF * millisBetween(began, bootNow());
+    const pause = FILE_BACKOFF * hashingTime;
     this.#restedAt = bootNow() + pause;
     return Math.min(MAX_FILE_PAUSE, Math.max(FILE_INTERVAL, pause));
   }
