@@ -16,7 +16,7 @@ import { resetCluster, setUpCluster, Trial } from "./trial.ts";
 
 const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MANAGER,...] " +
   "[--proxy NAME] [--hb EXECUTABLE] [--baseline EXECUTABLE] " +
-  "[--rounds N] [--limit SECONDS] [--journals DIRECTORY]";
+  "[--rounds N] [--alone] [--limit SECONDS] [--journals DIRECTORY]";
 
 /** Milliseconds between the starts of two clusters, so that they do not compete for processors. */
 const START_SPACING = 400;
@@ -29,6 +29,8 @@ interface Options {
   readonly managers: readonly ClusterManager[];
   readonly proxy: Proxy;
   readonly rounds: number;
+  /** Only one pair of hosts runs at a time. */
+  readonly isAlone: boolean;
   readonly limit: number;
   readonly journals: string;
 }
@@ -59,12 +61,14 @@ export async function compareIncidents(
   const lanes = Array.from({ length: rounds }).flatMap((_, index) =>
     managers.map((manager): Lane => ({ manager, round: index + 1, lab: null }))
   );
-  for (const incident of incidents) {
-    const own = lanes.filter(({ manager }) => applies(incident, manager));
-    results.push(...await runIncident(incident, own, options));
+  for (const group of options.isAlone ? lanes.map((lane) => [lane]) : [lanes]) {
+    for (const incident of incidents) {
+      const own = group.filter(({ manager }) => applies(incident, manager));
+      results.push(...await runIncident(incident, own, options));
+    }
+    await Promise.all(group.map(({ lab }) => lab?.close()));
   }
   printResults(results, incidents, managers);
-  await Promise.all(lanes.map(({ lab }) => lab?.close()));
 }
 
 /**
@@ -140,6 +144,7 @@ function readOptions([built]: HbExecutableArgv, args: readonly string[]): Option
         hb: text,
         baseline: text,
         rounds: text,
+        alone: { type: "boolean" },
         limit: text,
         journals: text,
       },
@@ -158,6 +163,7 @@ function readOptions([built]: HbExecutableArgv, args: readonly string[]): Option
       incidents: select([...DISTURBANCES, ...FAILURES], values.only),
       managers: select(clusterManagers(executable, proxy.name, baseline), values.with ?? usual),
       rounds,
+      isAlone: values.alone ?? false,
       limit: limit * 1000,
       journals: values.journals ?? `.cache/incidents/${new Date().toISOString().slice(0, 19)}`,
     };
