@@ -23,7 +23,8 @@ stands alone; see deno task soak.
   --install      First install the Debian packages that the suites need
   --fail-fast    Start nothing more after a failure
   --debian-13    Boot the hosts from Debian 13
-  --rhel-layout  Boot the hosts from a Debian 11 that resembles RHEL 8
+  --rhel-8       Boot the hosts from a Debian 11 that resembles RHEL 8
+  --rhel-10      Boot the hosts from a Debian 13 that resembles RHEL 10
   --uncompiled   Run hb's bundle on this Deno instead of dist/hb
   --fallback     Run the tests on the Deno of the fallback runtime`;
 

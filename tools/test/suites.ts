@@ -55,12 +55,7 @@ const HOSTS = { ...DATABASES, cores: 0.6 } as const;
 /** Most of its time passes until hb notices a mistake. */
 const WEB_YEAR = { ...HOSTS, cores: 0.3 } as const;
 const UPGRADES = { ...HOSTS, needs: [...HOSTS.needs, "git history"] } as const;
-const DEBIAN_13 = {
-  ...HOSTS,
-  variant: "debian-13",
-  repeats: ["journeys", "hosts"],
-  packages: `${PACKAGES} mmdebstrap`,
-} as const;
+const OTHER_ROOT = { ...HOSTS, packages: `${PACKAGES} mmdebstrap` } as const;
 const VMS = {
   ...HOSTS,
   cores: "all",
@@ -244,10 +239,9 @@ export const SUITES: readonly Suite[] = [
     name: "hardened",
     tier: "release",
     files: ["system/hosts/hardened_guide"],
-    variant: "rhel-layout",
-    ...HOSTS,
+    variant: "rhel-8",
+    ...OTHER_ROOT,
     needs: [...HOSTS.needs, "micromamba"],
-    packages: `${PACKAGES} mmdebstrap`,
   },
   {
     name: "direct-upgrades",
@@ -331,10 +325,12 @@ export const SUITES: readonly Suite[] = [
   },
   // firewalld, NetworkManager and systemd differ most.
   {
-    name: "debian-13",
+    name: "rhel-10",
     tier: "release",
-    files: below("system/hosts", "setup_stateless nmcli unit_scripts"),
-    ...DEBIAN_13,
+    repeats: ["hardened", "journeys", "hosts"],
+    files: below("system/hosts", "hardened_guide setup_stateless nmcli unit_scripts"),
+    variant: "rhel-10",
+    ...OTHER_ROOT,
   },
   {
     name: "uncompiled",
@@ -412,13 +408,15 @@ export const SUITES: readonly Suite[] = [
     ...UPGRADES,
   },
   {
-    name: "more-debian-13",
+    name: "debian-13",
     tier: "soak",
+    repeats: ["journeys", "hosts"],
     files: below(
       "system/hosts",
       "deploy deploy_rejection drain package unit_kinds power unit pcs preflight_unit",
     ),
-    ...DEBIAN_13,
+    variant: "debian-13",
+    ...OTHER_ROOT,
   },
   { name: "all-vms", tier: "soak", files: ["system/vms"], ...VMS },
 ];

@@ -1,7 +1,6 @@
 /** A variant runs the same tests on another runtime or operating system. */
 import { prepareDebian13 } from "../../tests/support/lab/debian_13.ts";
-import { HOST_ROOT } from "../../tests/support/lab/host_root.ts";
-import { prepareRhelLayout } from "../../tests/support/lab/rhel_layout.ts";
+import { prepareRhel10, prepareRhel8 } from "../../tests/support/lab/rhel_layout.ts";
 import { FALLBACK_DENO_VERSION } from "../denort.ts";
 import { prepareUncompiled } from "../uncompiled.ts";
 
@@ -11,11 +10,12 @@ interface Setup {
   readonly env: Readonly<Record<string, string>>;
 }
 
-export type Variant = "debian-13" | "rhel-layout" | "uncompiled" | "fallback";
+export type Variant = "debian-13" | "rhel-8" | "rhel-10" | "uncompiled" | "fallback";
 
 export const VARIANTS: Readonly<Record<Variant, () => Promise<Setup> | Setup>> = {
   "debian-13": async () => ({ env: await prepareDebian13() }),
-  "rhel-layout": async () => ({ env: { [HOST_ROOT]: await prepareRhelLayout() } }),
+  "rhel-8": async () => ({ env: await prepareRhel8() }),
+  "rhel-10": async () => ({ env: await prepareRhel10() }),
   uncompiled: async () => ({ env: await prepareUncompiled() }),
   fallback: () => ({
     command: [

@@ -1,22 +1,11 @@
 # shellcheck shell=sh
-# Gives the Debian 11 in $root the paths, shell and unit settings of RHEL 8, and its glibc for hb.
+# Gives the Debian in $root the shell of RHEL $version, and its paths, user and unit for nginx.
 cd "${root:?}" || exit
-
-# Debian's loader does not search /usr/lib64, and the copy of RHEL's must not read Debian's cache.
-micromamba create -q -y -c conda-forge --always-copy --no-deps -p "$root/glibc" sysroot_linux-64=2.28
-libraries=glibc/x86_64-conda-linux-gnu/sysroot/lib64
-for name in c m dl pthread rt util resolv nss_files nss_dns; do
-  cp -L "$libraries/lib$name".so.? usr/lib64
-done
-sed 's,/etc/ld\.so\.cache,/etc/ld.no.cache,g' $libraries/ld-linux-x86-64.so.2 |
-  install /dev/stdin usr/lib64/ld-rhel8-x86-64.so.2
-ln -s ../lib/x86_64-linux-gnu/libgcc_s.so.1 usr/lib64
-rm -r glibc
 
 ln -sf bash usr/bin/sh
 rm -r etc/debian_version etc/init.d/* etc/nginx etc/default/nginx
 rm -f usr/sbin/*tables usr/sbin/*tables-restore usr/sbin/*tables-save
-printf 'NAME=Imitation\nID=imitation\nID_LIKE=rhel\nVERSION_ID=8.10\n' >usr/lib/os-release
+printf 'NAME=Imitation\nID=imitation\nID_LIKE=rhel\nVERSION_ID=%s\n' "${version:?}" >usr/lib/os-release
 sed -i 's/^hosts:.*/hosts: files/' etc/nsswitch.conf
 
 chroot . useradd --system --user-group nginx
@@ -33,6 +22,7 @@ http {
   server {
     listen 80;
     listen [::]:80;
+    server_name _;
     root /usr/share/nginx/html;
     include /etc/nginx/default.d/*.conf;
   }

@@ -1,9 +1,9 @@
-/** `deno task test hardened`: follows docs/guide.md through SSH and sudo, on hosts like RHEL 8. */
+/** Follows docs/guide.md through SSH and sudo, on hardened hosts like RHEL 8 and 10. */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import { shellCommand } from "../../../src/base/mod.ts";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { readPage } from "../../contracts/docs/markdown.ts";
-import { copyForRhelGlibc } from "../../support/lab/rhel_layout.ts";
+import { copyForRhelGlibc, rhelVersion } from "../../support/lab/rhel_layout.ts";
 import { awaitServedBy } from "../e2e/continuity.ts";
 import { HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { expectExit } from "./expect_exit.ts";
@@ -29,7 +29,8 @@ echo 'location = /large { limit_rate 100k; }' >/etc/nginx/default.d/large.conf`;
 bareHostScenario(
   "the guide's commands work on hardened hosts with RHEL's layout",
   async (lab) => {
-    await copyForRhelGlibc(HB[0], `${lab.shared}/hb`);
+    const hasOwnGlibc = rhelVersion() === 8;
+    await (hasOwnGlibc ? copyForRhelGlibc : Deno.copyFile)(HB[0], `${lab.shared}/hb`);
     const site = await prepareSite(lab, `${lab.shared}/hb`);
     const { n1, n2, n3, admin, probe, addressMonitor } = site;
     for (const host of lab.hosts) await host.shell("echo 'User deploy' >>/etc/ssh/ssh_config");
@@ -52,11 +53,13 @@ bareHostScenario(
     });
     await followGuide(site, new GuideReader({ n1: sudo("n1"), n2: sudo("n2"), admin }, PAGE));
 
-    console.log("the hardening has outlasted the reboots, and the daemon has RHEL's glibc");
+    console.log("the hardening has outlasted the reboots");
     await expectExit(admin.run("ssh", "-oBatchMode=yes", "root@n1", "true"), 255, /denied/);
     await expectExit(sh(n1, "cp /bin/true /var/lib; /var/lib/true"), 126);
     await expectExit(sudo("n1").run("sh", "-c", "umask"), 0, /0077/);
-    await n1.shell("grep /usr/lib64/libc.so.6 /proc/$(systemctl show -P MainPID hb)/maps");
+    if (hasOwnGlibc) {
+      await n1.shell("grep /usr/lib64/libc.so.6 /proc/$(systemctl show -P MainPID hb)/maps");
+    }
 
     console.log("a download survives a standby, and the report covers all nodes");
     await awaitServedBy(probe, "n1");

@@ -19,6 +19,7 @@ import {
 } from "../e2e/scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
+import { rhelVersion } from "../../support/lab/rhel_layout.ts";
 import { installCluster } from "./install_cluster.ts";
 import type { AddressMonitor } from "../../support/lab/address_monitor.ts";
 
@@ -173,7 +174,14 @@ export async function setUpWebCluster(
 
 /** Configures nginx to answer every request with the host's name. */
 export async function serveHostName(host: BootedHost): Promise<void> {
-  await host.write("/etc/nginx/sites-available/default", pageOf(host.name));
+  await replaceSite(host, pageOf(host.name));
+}
+
+/** Replaces the site of nginx's package. RHEL has it in the main file. */
+export async function replaceSite(host: BootedHost, site: string): Promise<void> {
+  if (rhelVersion() === null) return await host.write("/etc/nginx/sites-available/default", site);
+  await host.shell("sed -i '/^  server {/,/^  }/d' /etc/nginx/nginx.conf");
+  await host.write("/etc/nginx/conf.d/site.conf", site);
 }
 
 const pageOf = (name: string): string =>

@@ -4,10 +4,13 @@ import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { expectExit } from "./expect_exit.ts";
-import { bareHostScenario, serveHostName } from "./host_scenario.ts";
+import { bareHostScenario, replaceSite, serveHostName } from "./host_scenario.ts";
 import { enableSsh, labAddress } from "./ssh_access.ts";
 
 const WEB = `--vip ${SERVICE_ADDRESS} --service nginx`;
+/** Debian's package does that. RHEL's has no init script. */
+const ENABLE_INIT_SCRIPT =
+  "[ ! -e /etc/init.d/nginx ] || { update-rc.d -f nginx remove; update-rc.d nginx defaults; }";
 
 bareHostScenario(
   "hb setup --stateless and hb node add adopt a running nginx, and a move does not stop it",
@@ -19,9 +22,7 @@ bareHostScenario(
     await enableSsh(lab.hosts);
     await Promise.all(lab.hosts.map(serveHostName));
     await Promise.all(
-      lab.hosts.map((host) =>
-        host.shell("update-rc.d -f nginx remove; update-rc.d nginx defaults")
-      ),
+      lab.hosts.map((host) => host.shell(ENABLE_INIT_SCRIPT)),
     );
     await Promise.all([n2, n3].map((host) => host.shell("systemctl enable --now nginx")));
     const before = await pids();
@@ -81,12 +82,10 @@ bareHostScenario(
       (await lab.runOnClient(`curl -sk --noproxy '*' -m 10 https://${SERVICE_ADDRESS}/`)).output;
     await enableSsh(lab.hosts);
     await Promise.all(
-      lab.hosts.map((host) =>
-        host.shell("update-rc.d -f nginx remove; update-rc.d nginx defaults; systemctl stop nginx")
-      ),
+      lab.hosts.map((host) => host.shell(`${ENABLE_INIT_SCRIPT}; systemctl stop nginx`)),
     );
-    await n1.write(
-      "/etc/nginx/sites-available/default",
+    await replaceSite(
+      n1,
       `server { listen 443 ssl; ssl_certificate /etc/site.crt; ssl_certificate_key /etc/site.key;
         return 200 "$hostname"; }`,
     );
