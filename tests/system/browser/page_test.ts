@@ -1,13 +1,11 @@
 /** Tests the status page in a real browser. `--screenshots` regenerates the README's images. */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
-import { fileURLToPath } from "node:url";
+import { screenshotFile, withVersion } from "../../contracts/docs/screenshots.ts";
 import { BROKEN_STANDBY_STATUS, CRITICAL_STATUS, HEALTHY_STATUS } from "./status_fixtures.ts";
 import { eventually } from "../../support/eventually.ts";
 import { BrowserFixture, CHROMIUM } from "./browser_fixture.ts";
 import { FIND_LOW_CONTRAST_SCRIPT, FIND_UNLABELLED_CONTROLS_SCRIPT } from "./legibility.ts";
-
-const SCREENSHOT_DIRECTORY = fileURLToPath(new URL("../../../docs/", import.meta.url));
 
 const SCHEMES = ["light", "dark"] as const;
 
@@ -209,9 +207,7 @@ if (Deno.args.includes("--screenshots")) {
     for (const [name, document] of [["good", HEALTHY_STATUS], ["bad", CRITICAL_STATUS]] as const) {
       stage.document = document;
       const page = await stage.page(1200, "light", { height: 744 });
-      await page.screenshot({
-        path: `${SCREENSHOT_DIRECTORY}status-${name}-day.png`,
-      });
+      await Deno.writeFile(screenshotFile(name), withVersion(await page.screenshot()));
     }
   });
 }
