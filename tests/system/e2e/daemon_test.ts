@@ -249,12 +249,16 @@ async function ownDisk(node: LabNode, kilobytes: number): Promise<void> {
 
 /**
  * Fills the disk of the node's state directory with a filler file. A background loop keeps the disk
- * full until that file is removed. The filler also gets the space that hb has reserved.
+ * full until that file is removed. hb also loses the space that it has reserved.
  */
 async function fill(node: LabNode): Promise<void> {
   const filler = `${node.directory}/state/filler`;
   // The loop must not recreate a file that was removed just after its test.
   const more = `dd if=/dev/zero of=${filler} bs=1k oflag=append conv=nocreat,notrunc 2>/dev/null`;
-  await node.shell(`rm ${node.state}/*.new; touch ${filler}; ${more}
+  // Deleting a reserve would free its space, which a concurrent save could take back.
+  await node.shell(`touch ${filler}; ${more}
+    while reserve=$(find ${node.state} -name '*.new' -size +0 | grep -m 1 .); do
+      mv "$reserve" "$(mktemp -u ${node.state}/taken.XXXXXX)"; ${more}
+    done
     while sleep 0.1; [ -e ${filler} ]; do ${more}; done >/dev/null 2>&1 </dev/null &`);
 }
