@@ -139,9 +139,17 @@ daemonTest(
     // daemon deletes that file early, before it loads most of its code.
     const file = `${sandbox.dir}/run/next-life`;
     await Deno.writeTextFile(file, "");
+    // The daemon soon writes the file again, so polling could miss its absence.
+    const watcher = Deno.watchFs(`${sandbox.dir}/run`, { recursive: false });
     const daemon = sandbox.start();
-    const isRemoved = () => Deno.stat(file).then(() => false, () => true);
-    await until("start-up has begun", 30_000, isRemoved, () => "", 1);
+    const timeout = setTimeout(() => watcher.close(), 30_000);
+    let hasBegun = false;
+    for await (const { kind, paths } of watcher) {
+      hasBegun = kind === "remove" && paths.includes(file);
+      if (hasBegun) break;
+    }
+    clearTimeout(timeout);
+    assert(hasBegun, "start-up has begun");
     assert(sandbox.hasDummyStateFile);
     daemon.kill("SIGTERM");
     const { code, output } = await waitForDaemonExit(daemon);
