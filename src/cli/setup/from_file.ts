@@ -1,5 +1,11 @@
 /** `hb setup --config`: deploys an existing configuration file. */
-import { formatConfigProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../config/mod.ts";
+import {
+  configuredVipAddresses,
+  formatConfigProblem,
+  guaranteesOf,
+  parseConfig,
+  parseKeysFile,
+} from "../../config/mod.ts";
 import { type ClusterConfig, isServiceAgent, type Millis } from "../../model/mod.ts";
 import { nagiosResultOf, statusWarningsOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
@@ -26,11 +32,7 @@ import {
   restoreServices,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import {
-  configuredVirtualIps,
-  healthCheckEndpointOnVirtualIp,
-  resourceOfVirtualIp,
-} from "./services.ts";
+import { healthCheckEndpointOnVirtualIp, resourceOfVirtualIp } from "./services.ts";
 import { awaitNodesJoined, awaitServiceRespondingOnVip } from "./verify.ts";
 import { fetchClusterSnapshotViaHost, fetchClusterStatusViaHost } from "../ssh/cluster_status.ts";
 
@@ -202,7 +204,7 @@ async function requireFreeAddresses(
   nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
 ): Promise<void> {
-  const vips = configuredVirtualIps(config);
+  const vips = [...configuredVipAddresses(config)];
   await runAllOrAbort(nodes, ({ host, addresses }) => {
     const own = addresses.find(({ address }) => vips.includes(address));
     if (own) host.fail(`the virtual IP ${own.address} is already in use on this host`);
@@ -248,7 +250,7 @@ async function verify(
     resources
   )
     .filter(({ on }) => on.some(({ state }) => state === "started")).map(({ id }) => id);
-  const vips = configuredVirtualIps(config);
+  const vips = [...configuredVipAddresses(config)];
   const untested: string[] = [];
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);

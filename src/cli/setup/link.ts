@@ -1,5 +1,10 @@
 /** `hb link add` and `hb link remove`: the [[link]] tables of a running cluster. */
-import { insertTomlItem, parseConfig, unsetTomlValue } from "../../config/mod.ts";
+import {
+  configuredVipAddresses,
+  insertTomlItem,
+  parseConfig,
+  unsetTomlValue,
+} from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -33,7 +38,6 @@ import {
   type ProcedurePlan,
   runProcedure,
 } from "../ssh/procedure.ts";
-import { configuredVirtualIps } from "./services.ts";
 import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 
 export const linkAddCommand: Command = {
@@ -91,12 +95,12 @@ async function planLink(
     abortProcedure(`An interface name has at most ${MAX_INTERFACE_NAME} characters; see: ip link`);
   }
   const cluster = await fetchClusterStatusConfigAndKeys(given, io);
-  const vips = configuredVirtualIps(cluster.config);
+  const vips = configuredVipAddresses(cluster.config);
   const hosts = await connect(cluster.config.nodes.map((node) => node.name));
   const nodes = await runAllOrAbort(hosts, async (host): Promise<ServiceNode> => {
     await requireClusterNode(host, cluster);
     const addresses = await readAddresses(host);
-    return { host, addresses: addresses.filter(({ address }) => !vips.includes(address)) };
+    return { host, addresses: addresses.filter(({ address }) => !vips.has(address)) };
   });
   const ends = findEnds(name, nodes, cluster.snapshot.node);
   for (const { host, end } of ends) {

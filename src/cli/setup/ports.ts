@@ -7,6 +7,7 @@
  */
 import {
   buildFirewallCmdArgv,
+  configuredVipAddresses,
   firewallCmdPortArguments,
   type FirewalldRules,
   type FirewallProtocol,
@@ -26,7 +27,7 @@ import type { HostInspectionResult } from "./inventory.ts";
 import { distinctPorts, formatPort, readUnitPorts, type ServicePort } from "./listeners.ts";
 import { findHostAddressInSameSubnet } from "./network.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
-import { configuredVirtualIps, healthCheckEndpointOnVirtualIp } from "./services.ts";
+import { healthCheckEndpointOnVirtualIp } from "./services.ts";
 
 /** A node that may run the services. */
 export type ServiceNode = Pick<HostInspectionResult, "host" | "addresses">;
@@ -54,7 +55,7 @@ export async function planPorts(
   requested: readonly ServicePort[] = [],
   unnamed?: number,
 ): Promise<PortPlan> {
-  const vips = configuredVirtualIps(config);
+  const vips = [...configuredVipAddresses(config)];
   const names = config.resources.flatMap(({ agent }) =>
     agent.class === "systemd" ? agent.type : []
   );

@@ -3,7 +3,7 @@
  * hb is fully set up. If hb does not run there yet, all steps can safely be repeated, because each
  * is idempotent.
  */
-import { generateKeysFileText, parseKeysFile } from "../../config/mod.ts";
+import { configuredVipAddresses, generateKeysFileText, parseKeysFile } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../host/mod.ts";
 import { type ClusterConfig, linkInterfaceOnNode, networkLinksOfNode } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
@@ -17,7 +17,6 @@ import { listeningAddressesOnPort } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import type { ProcedurePlan, ProcedureStep } from "../ssh/procedure.ts";
 import {
-  configuredVirtualIps,
   type HostRole,
   planDisablingSystemdUnits,
   planRemainingHandovers,
@@ -54,7 +53,7 @@ export async function planHostProvisioning(
     const release = isWitness ? [] : await planRemainingHandovers(host, files.config);
     return { prepare: [], release, start: [] };
   }
-  await abortIfVirtualIpsAreClaimed(host, configuredVirtualIps(files.config));
+  await abortIfVirtualIpsAreClaimed(host, [...configuredVipAddresses(files.config)]);
   const release = isWitness ? [] : await planDisablingSystemdUnits(host, files.config, role);
   await requireFreePorts(host, files.config);
   return {

@@ -1,5 +1,5 @@
 /** Checks the services that a configuration needs on a host. */
-import { ipAddressesAddedByResource } from "../../config/mod.ts";
+import { configuredVipAddresses, ipAddressesAddedByResource } from "../../config/mod.ts";
 import { formatSpellingSuggestion, shellCommand } from "../../base/mod.ts";
 import { preflightShellCode, unassignedAddresses } from "../../daemon/mod.ts";
 import {
@@ -22,9 +22,6 @@ import { describeUnitPorts, formatPort, readUnitPorts, type ServicePort } from "
 import { listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
-
-export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly string[] =>
-  resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address);
 
 export const resourceOfVirtualIp = (
   { resources }: ClusterConfig,
@@ -73,7 +70,7 @@ export async function planDisablingSystemdUnits(
   config: ClusterConfig,
   { isJoining = false, mayLackPage = false }: HostRole = {},
 ): Promise<readonly Handover[]> {
-  const vips = configuredVirtualIps(config);
+  const vips = [...configuredVipAddresses(config)];
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
   const stateless = statelessResourcesOf(config);
   const handovers = await runAllOrAbort(managed, async (resource) => {
