@@ -140,7 +140,7 @@ Deno.test("a job depends on the product, and on the test code and pages that it 
   const texts: Readonly<Record<string, string>> = {
     "tests/system/a_test.ts": 'import "../support/lab.ts"; run(new URL("./child.ts", here));',
     "tests/system/child.ts": "run(`${ROOT}/tools/run.ts`);",
-    "tools/run.ts": 'import "../tests/support/deep.ts";',
+    "tools/run.ts": 'import "../tests/support/deep.ts"; read("CHANGELOG.md");',
     "tests/support/lab.ts": 'readPage("docs/read.md");',
     "tests/support/deep.ts": "run(`tests/unit/${name}_test.ts`);",
     "tests/unit/b_test.ts": "",
@@ -149,6 +149,8 @@ Deno.test("a job depends on the product, and on the test code and pages that it 
     "tests/system/fixture.sh": "",
     "docs/read.md": "",
     "docs/other.md": "",
+    "README.md": "",
+    "CHANGELOG.md": "",
     "src/any.ts": "",
     "config/any.toml": "",
   };
@@ -159,7 +161,7 @@ Deno.test("a job depends on the product, and on the test code and pages that it 
   };
   assertEquals(
     omittedBy("tests/system/a_test.ts"),
-    ["tests/support/other.ts", "tests/system/other.ts", "docs/other.md"],
+    ["tests/support/other.ts", "tests/system/other.ts", "docs/other.md", "README.md"],
   );
   assertEquals(
     omittedBy("tests/contracts/a_test.ts"),

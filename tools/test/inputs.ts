@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 
 /** Other tests may list a directory. */
 const NAMES_ITS_FILES = /^tests\/(system|sim\/long|unit\/engine)\//;
-const OPTIONAL = /^(tests\/.*\.ts|docs\/.*\.md|CONTRIBUTING\.md)$/;
+const OPTIONAL = /^(tests\/.*\.ts|docs\/.*\.md|[A-Z]+\.md)$/;
 /** The import map and the runner load these for any job. */
 const IMPLICIT: readonly string[] = ["tests/support/seed.ts", "tools/test/variants.ts"];
 const PATH = /(?<=["'`]|\}\/?)[\w.][\w./-]*\.(ts|md)(?=["'`])/g;
