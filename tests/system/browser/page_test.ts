@@ -203,11 +203,12 @@ browserTest(
 );
 
 if (Deno.args.includes("--screenshots")) {
-  browserTest("regenerates the README's screenshots", async (stage) => {
-    for (const [name, document] of [["good", HEALTHY_STATUS], ["bad", CRITICAL_STATUS]] as const) {
+  // One server each, because a page first receives the last event that another open page received.
+  for (const [name, document] of [["good", HEALTHY_STATUS], ["bad", CRITICAL_STATUS]] as const) {
+    browserTest(`regenerates the screenshot of a ${name} day`, async (stage) => {
       stage.document = document;
       const page = await stage.page(1200, "light", { height: 744 });
       await Deno.writeFile(screenshotFile(name), withVersion(await page.screenshot()));
-    }
-  });
+    });
+  }
 }
