@@ -1,6 +1,7 @@
 /** Finds outdated mutations quickly, and tests the check that `long/` applies to each past bug. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { selectJobs } from "../../tools/test/selection.ts";
+import { SEQUENCE_BUGS } from "./enumeration/planted.ts";
 import { mutatedSource, ROOT } from "./mutation.ts";
 import { PLANTED_BUGS } from "./planted.ts";
 import { REGRESSIONS } from "./regressions/all.ts";
@@ -11,7 +12,7 @@ import { RULE_BUGS } from "./regressions/safety.ts";
 const read = (file: string): string => Deno.readTextFileSync(new URL(file, ROOT));
 
 Deno.test("every planted or past bug still applies to its source file", () => {
-  for (const mutation of [...PLANTED_BUGS, ...REGRESSIONS]) {
+  for (const mutation of [...PLANTED_BUGS, ...SEQUENCE_BUGS, ...REGRESSIONS]) {
     assert(mutatedSource(mutation) !== read(mutation.file), mutation.bug);
   }
 });
