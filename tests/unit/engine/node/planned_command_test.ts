@@ -58,7 +58,7 @@ async function patched(shape: ClusterShape, delay = SLOW): Promise<ServiceRig> {
   const rig = cluster(shape);
   assertMatch(await hb(rig, n2, "standby"), /^\[0\]/);
   rig.host(n2).duration = ({ action }) => action === "start" ? delay : 10;
-  await hb(rig, n2, "online");
+  assertMatch(await hb(rig, n2, "online --no-wait"), /^\[0\]/);
   rig.actions.length = 0;
   return rig;
 }
