@@ -89,7 +89,9 @@ Deno.test("a node that fails one request in four loses the address, unless its p
   const rig = stateless().boot();
   assertEquals(quarter(rig, [n1]), [ADDRESS_MOVE, "WARN"]);
   assertEquals(quarter(rig, []), [[], "OK"]);
-  assertEquals(quarter(rig, [n1, n2]), [[], "OK"]);
+  assertEquals(quarter(rig, [n1, n2]), [[], "WARN"]);
+  assertMatch(rig.nagios(), /for many requests\. No node does better/);
+  assertEquals(quarter(rig, []), [[], "OK"]);
   assertEquals(quarter(single(), [n1]), [[], "WARN"]);
 });
 
