@@ -12,6 +12,7 @@ export const RELEASE_COMMITS = {
   "0.5.0": "31424b4",
   "0.6.0": "7cbce4b",
   "0.7.0": "2b8327f",
+  "0.8.0": "4f19aa8",
 } as const;
 export type Release = keyof typeof RELEASE_COMMITS;
 export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];

@@ -1,5 +1,6 @@
 /** Two deployments of a small nginx configuration on booted hosts. */
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
+import { sh } from "../../../../src/cli/ssh/host.ts";
 import { STATE_DIRECTORY } from "../../../../src/model/mod.ts";
 import type { BootedHost } from "../../../support/lab/booted_host.ts";
 import { BootedLab } from "../../../support/lab/booted_lab.ts";
@@ -10,6 +11,8 @@ import { type Files, readFiles } from "./files.ts";
 import { isSince } from "./since.ts";
 
 const CONFIG = "/etc/nginx/nginx.conf";
+/** The first deployment includes this file, which is outside `compare`. */
+const NAMED = "/srv/named.conf";
 
 const configOf = (page: string): string =>
   `pid /run/nginx.pid;\nevents {}\nhttp { server { listen 80; return 200 "${page}"; } }\n`;
@@ -17,7 +20,7 @@ const configOf = (page: string): string =>
 /** Returns the files of n1 under `deployments`. */
 export async function recordDeployment(release: Release, executable: string): Promise<Files> {
   const lab = await BootedLab.open([executable], 2);
-  const [n1] = lab.hosts as [BootedHost];
+  const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   try {
     await enableSsh(lab.hosts);
     for (const host of lab.hosts) {
@@ -30,28 +33,33 @@ export async function recordDeployment(release: Release, executable: string): Pr
     await n1.shell(
       `/opt/hb setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --stateless --yes`,
     );
+    // Only then does a deployment record the earlier versions.
+    if (isSince(release, "0.7.0")) {
+      await Promise.all([awaitShared(n1, n2, CONFIG), awaitShared(n2, n1, CONFIG)]);
+    }
+    const hasNamed = isSince(release, "0.8.0");
+    if (hasNamed) await n1.write(NAMED, "# Empty\n");
     for (const page of ["page2", "page3"]) {
-      await n1.write(CONFIG, configOf(page));
+      await n1.write(CONFIG, configOf(page) + (hasNamed ? `include ${NAMED};\n` : ""));
       await n1.shell("hb deploy nginx --yes");
     }
-    const read = (): Promise<Files> => readFiles(n1, STATE_DIRECTORY, "deployments");
-    if (isSince(release, "0.7.0")) {
-      await until(
-        "n1 saves the shared files",
-        EVENTUAL_TIMEOUT_MS,
-        async () => {
-          const shared = (await read()).get("deployments/nginx/shared/n2.json");
-          return shared?.includes('"n1"') === true;
-        },
-        undefined,
-        1000,
-      );
-    }
-    return await read();
+    if (isSince(release, "0.7.0")) await awaitShared(n1, n2, hasNamed ? NAMED : '"n1"');
+    return await readFiles(n1, STATE_DIRECTORY, "deployments");
   } catch (cause) {
     console.error(await n1.diagnostics());
     throw cause;
   } finally {
     await lab.close();
   }
+}
+
+function awaitShared(host: BootedHost, peer: BootedHost, text: string): Promise<boolean> {
+  const path = `${STATE_DIRECTORY}/deployments/nginx/shared/${peer.name}.json`;
+  return until(
+    `${path} on ${host.name} contains ${text}`,
+    EVENTUAL_TIMEOUT_MS,
+    () => host.shell(sh`grep -qF ${text} ${path}`).then(() => true, () => false),
+    undefined,
+    1000,
+  );
 }

@@ -65,6 +65,7 @@ export const READERS: Readonly<Record<string, readonly [since: Release, read: Re
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 const NGINX = "nginx" as ResourceId;
+const NAMED_FILE = "/srv/named.conf";
 
 function failOnWarning(warning: string): never {
   throw new Error(`The reader warned: ${warning}`);
@@ -199,11 +200,12 @@ async function readDeployments({ directory, text }: SavedFile): Promise<void> {
   assertMatch(entries.map((entry) => atob(entry?.content ?? "")).join(), /page3.*page2.*page1/s);
 }
 
-async function readReceipt({ directory, text }: SavedFile): Promise<void> {
+async function readReceipt({ directory, text, isSince }: SavedFile): Promise<void> {
   const path = `${deploymentDirectoryOf(NGINX, directory)}/${DEPLOYMENT_RECEIPT.name}`;
   const receipt = parseJson(DEPLOYMENT_RECEIPT.schema, await Deno.readTextFile(path));
   assertWhole(receipt, JSON.parse(text));
   assertEquals(receipt?.received, (await readRecord(hostWith(directory), NGINX)).received);
+  if (isSince("0.8.0")) assertEquals(receipt?.named, [NAMED_FILE]);
 }
 
 async function readDeploymentAttempts({ directory }: SavedFile): Promise<void> {
@@ -212,9 +214,12 @@ async function readDeploymentAttempts({ directory }: SavedFile): Promise<void> {
   assertEquals(await readAttempts(host, NGINX), stamps.toReversed());
 }
 
-async function readSharedFiles({ directory, text }: SavedFile): Promise<void> {
+async function readSharedFiles({ directory, text, isSince }: SavedFile): Promise<void> {
   const path = sharedFilesPathOf(NGINX, n2, directory);
   const shared = parseJson(SHARED_FILES_SCHEMA, await Deno.readTextFile(path));
   assertWhole(shared, JSON.parse(text));
-  assertEquals(shared?.hashes.map(([file]) => file), ["/etc/nginx/nginx.conf"]);
+  assertEquals(shared?.hashes.map(([file]) => file), [
+    "/etc/nginx/nginx.conf",
+    ...isSince("0.8.0") ? [NAMED_FILE] : [],
+  ]);
 }
