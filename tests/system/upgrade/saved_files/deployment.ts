@@ -7,12 +7,10 @@ import { BootedLab } from "../../../support/lab/booted_lab.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../../e2e/scenario.ts";
 import { enableSsh } from "../../hosts/ssh_access.ts";
 import type { Release } from "../release.ts";
-import { type Files, readFiles } from "./files.ts";
+import { type Files, NAMED_FILE, readFiles } from "./files.ts";
 import { isSince } from "./since.ts";
 
 const CONFIG = "/etc/nginx/nginx.conf";
-/** The first deployment includes this file, which is outside `compare`. */
-const NAMED = "/srv/named.conf";
 
 const configOf = (page: string): string =>
   `pid /run/nginx.pid;\nevents {}\nhttp { server { listen 80; return 200 "${page}"; } }\n`;
@@ -33,17 +31,17 @@ export async function recordDeployment(release: Release, executable: string): Pr
     await n1.shell(
       `/opt/hb setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --stateless --yes`,
     );
-    // Only then does a deployment record the earlier versions.
+    // Up to 0.8.0, a deployment records the earlier versions only after this.
     if (isSince(release, "0.7.0")) {
       await Promise.all([awaitShared(n1, n2, CONFIG), awaitShared(n2, n1, CONFIG)]);
     }
     const hasNamed = isSince(release, "0.8.0");
-    if (hasNamed) await n1.write(NAMED, "# Empty\n");
+    if (hasNamed) await n1.write(NAMED_FILE, "# Empty\n");
     for (const page of ["page2", "page3"]) {
-      await n1.write(CONFIG, configOf(page) + (hasNamed ? `include ${NAMED};\n` : ""));
+      await n1.write(CONFIG, configOf(page) + (hasNamed ? `include ${NAMED_FILE};\n` : ""));
       await n1.shell("hb deploy nginx --yes");
     }
-    if (isSince(release, "0.7.0")) await awaitShared(n1, n2, hasNamed ? NAMED : '"n1"');
+    if (isSince(release, "0.7.0")) await awaitShared(n1, n2, hasNamed ? NAMED_FILE : '"n1"');
     return await readFiles(n1, STATE_DIRECTORY, "deployments");
   } catch (cause) {
     console.error(await n1.diagnostics());

@@ -4,6 +4,9 @@ import { sh } from "../../../../src/cli/ssh/host.ts";
 /** The text of each file, by its relative path. */
 export type Files = Map<string, string>;
 
+/** The recorded deployments include this file, which is outside `compare`. */
+export const NAMED_FILE = "/srv/named.conf";
+
 interface Node {
   shell(script: string): Promise<string>;
 }

@@ -29,6 +29,7 @@ import { fakeIo } from "../../../unit/cli/fake_io.ts";
 import { alert } from "../../../unit/daemon/alerts_rig.ts";
 import { statusDocumentOf } from "../../../unit/views/status/documents.ts";
 import type { Release } from "../release.ts";
+import { NAMED_FILE } from "./files.ts";
 import { openDirectory, readState } from "./state_reader.ts";
 import { assertWhole } from "./whole.ts";
 
@@ -65,7 +66,6 @@ export const READERS: Readonly<Record<string, readonly [since: Release, read: Re
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 const NGINX = "nginx" as ResourceId;
-const NAMED_FILE = "/srv/named.conf";
 
 function failOnWarning(warning: string): never {
   throw new Error(`The reader warned: ${warning}`);
