@@ -1,6 +1,6 @@
 /**
  * Records *deployment zero*: the files that are equal at the set-up. They are the nodes' first
- * shared versions, which the daemon would save only once all files are equal.
+ * shared versions. The daemon would save them only seconds later, and only if all files are equal.
  */
 import { DIFFERED, type ResourceConfig, sharedFilesPathOf } from "../../model/mod.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";

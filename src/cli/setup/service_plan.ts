@@ -112,7 +112,7 @@ export async function planService(
         await narrowCheck(runners, resource, request.vip, io);
       }
       await finishPorts();
-      if (differences.length > 0) await recordEqualFiles(runners, resources, io);
+      await recordEqualFiles(runners, resources, io);
       const udp = request.ports.filter(({ port, protocol }) =>
         protocol === "udp" && (target.check?.dns === undefined || port !== target.port)
       );
