@@ -14,4 +14,3 @@ export * from "./random.ts";
 export * from "./result.ts";
 export * from "./shell_word.ts";
 export * from "./spelling.ts";
-export { matchesGlob } from "./glob.ts";

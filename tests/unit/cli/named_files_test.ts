@@ -101,3 +101,31 @@ Deno.test("a leftover is unused unless an include matches it, and an exclusion c
     await Deno.remove(root, { recursive: true });
   }
 });
+
+// A matcher that backtracks never finishes this test.
+Deno.test("the longest names are matched against includes and exclusions with many wildcards", async () => {
+  const root = await Deno.makeTempDir();
+  try {
+    const [long, stars] = ["a".repeat(240), "*a".repeat(40)];
+    await Deno.writeTextFile(
+      `${root}/main`,
+      `include conf.d/*.conf; include stars/${stars}b; include digits/*[[:digit:]]~;
+      ssl_crl /${long}/${long}; ssl_crl /${long}b;`,
+    );
+    const resource = {
+      preflight: ["nginx", "-c", `${root}/main`],
+      compareExclude: [`${stars}b`, `/${stars}c`],
+    };
+    const { isUnused, files } = await readFileList(host, resource, () => Promise.resolve([]));
+    const names = [
+      "conf.d/shop.conf.48213.2027-01-04@11:15:21~",
+      `conf.d/${long}.conf.rpmsave`,
+      `stars/${long}~`,
+      `digits/${long}1~`,
+    ];
+    assertEquals(names.map((name) => isUnused(`${root}/${name}`)), [true, true, true, false]);
+    assertEquals(files.slice(1).map(({ place }) => place === "excluded"), [false, true]);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
+});

@@ -3,7 +3,8 @@
  * `compare`, and those that the server's configuration *names* outside of it.
  */
 import { basename } from "node:path";
-import { isWithin, matchesGlob } from "../../../base/mod.ts";
+import { isWithin } from "../../../base/mod.ts";
+import { matchesGlob } from "../../../host/file/glob.ts";
 import { isHostFile, type ResourceConfig } from "../../../model/mod.ts";
 import { type FailingShell, findNamedFiles, isKnownServer, type NamedFile } from "./named_files.ts";
 
