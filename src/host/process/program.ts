@@ -73,7 +73,7 @@ export async function runProgram(
   invocation: ResourceAgentCommandAndEnv,
   options: RunProgramOptions,
 ): Promise<RawAgentRunResult> {
-  const output = new ProgramOutputFile();
+  const output = new ProgramOutputFile(options.keptBytes);
   const trimming = setInterval(() => output.trim(), TRIM_EVERY);
   const input = options.input === undefined ? null : new ProgramInputPipe(options.input);
   try {

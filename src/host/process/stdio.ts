@@ -22,7 +22,7 @@ import {
 /** The default number of bytes that are kept from the end of the output. */
 export const DEFAULT_OUTPUT_TAIL_BYTES = 4096;
 
-/** The size above which the beginning of the output is dropped. */
+/** The beginning of the output is dropped once the output exceeds the kept bytes by this size. */
 const MAX_BYTES = 1024 * 1024;
 
 /** Constants from memfd_create(2) and fcntl(2). */
@@ -47,7 +47,8 @@ export class ProgramOutputFile {
   #removed: Uint8Array = new Uint8Array();
   #closed = false;
 
-  constructor() {
+  /** @param keptBytes the most bytes that `read` will be asked for. */
+  constructor(private readonly keptBytes: number = DEFAULT_OUTPUT_TAIL_BYTES) {
     this.#fd = libc().memfd_create(cString("hb-agent"), MFD_CLOEXEC | MFD_ALLOW_SEALING);
     const refused = this.#fd < 0 ? lastSystemError().name : "EMFILE";
     this.#file = this.#fd < 0 ? null : reopen(this.#fd);
@@ -63,8 +64,8 @@ export class ProgramOutputFile {
    */
   trim(): void {
     if (this.#closed || this.#file === null) return;
-    if (this.#file.statSync().size < MAX_BYTES) return;
-    this.#removed = this.#end(DEFAULT_OUTPUT_TAIL_BYTES);
+    if (this.#file.statSync().size < this.keptBytes + MAX_BYTES) return;
+    this.#removed = this.#end(this.keptBytes);
     this.#file.truncateSync(0);
   }
 

@@ -19,3 +19,16 @@ Deno.test("a closed output file is empty, even if a service writes while it is c
     assertEquals(size, 0);
   }
 });
+
+Deno.test("trimming keeps as much of a long output as the caller will read", () => {
+  const kept = 3 * 2 ** 20;
+  for (const size of [2 * 2 ** 20, 5 * 2 ** 20]) {
+    const output = new ProgramOutputFile(kept);
+    const text = "0123456789abcde\n".repeat(size / 16);
+    Deno.writeTextFileSync(output.path, text, { append: true });
+    output.trim();
+    Deno.writeTextFileSync(output.path, "end", { append: true });
+    assertEquals(output.read(kept) === `${text}end`.slice(-kept), true);
+    output.close();
+  }
+});
