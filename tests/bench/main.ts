@@ -5,6 +5,7 @@
  * - `overload [MINUTES]` tries short deadtimes on a busy host.
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
  * - `idle [MINUTES [EXECUTABLE]]` compares the cost of an idle cluster with keepalived's.
+ * - `large-site [EXECUTABLE]` measures the heartbeat's delay beside thousands of compared files.
  * - `moves [MOVES [PROXY]]` counts the connections that planned work cuts, beside keepalived.
  * - `baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * - `systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
@@ -25,6 +26,7 @@ import { compareHealthChecks, HEALTH_CHECK_BENCHMARKS } from "./health_checks.ts
 import { measureEngine } from "./engine_time.ts";
 import { compareIdleCost } from "./idle.ts";
 import { compareIncidents } from "./incidents/compare.ts";
+import { measureLargeSite } from "./large_site.ts";
 import { BENCHMARK_CASES } from "./cases.ts";
 import { measureScheduler, measureSimulateCommand } from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
@@ -59,6 +61,10 @@ if (first === "incidents") {
 }
 if (first === "idle" && Number(second ?? IDLE_MINUTES) > 0) {
   await compareIdleCost(HB, Number(second ?? IDLE_MINUTES), Deno.args[2]);
+  Deno.exit(0);
+}
+if (first === "large-site") {
+  await measureLargeSite(HB, second);
   Deno.exit(0);
 }
 if (first === "moves" && Number(second ?? 20) >= 1) {
@@ -118,7 +124,7 @@ if (!(rounds >= 1)) {
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       "virtual-ips [COUNT...] | cold-starts [STARTS [NODES [DEADTIME]]] | engine | " +
       "routed [ROUNDS] | incidents [OPTIONS] | idle [MINUTES [EXECUTABLE]] | " +
-      "{memory|memory-uncompiled} [MINUTES] | " +
+      "large-site [EXECUTABLE] | {memory|memory-uncompiled} [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${HEALTH_CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);
