@@ -31,7 +31,7 @@
  * delay the daemon's first heartbeat.
  */
 import { findClosestSpelling, ok } from "../base/mod.ts";
-import { PGSQL_LOGIN_OPTION } from "../model/mod.ts";
+import { FILE_SCAN_OPTION, PGSQL_LOGIN_OPTION } from "../model/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { printInternalError } from "./bug.ts";
 import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
@@ -210,6 +210,10 @@ async function withCalledName(
 async function runCommand(args: readonly string[], io: CliIo): Promise<number> {
   if (args[0] === PGSQL_LOGIN_OPTION) {
     io.print(await (await import("../daemon/mod.ts")).runPgsqlLoginLazily(args.slice(1)));
+    return ExitCode.done;
+  }
+  if (args[0] === FILE_SCAN_OPTION) {
+    io.print(await (await import("../daemon/mod.ts")).runFileScanLazily());
     return ExitCode.done;
   }
   const [name, ...rest] = joinSubcommand(spellOutName(args));

@@ -55,6 +55,7 @@ export {
   runAgentMetadataOrValidationLazily,
   runAgentOperationLazily,
   runFenceOperationLazily,
+  runFileScanLazily,
   runLocalHealthCheckLazily,
   runPgsqlLoginLazily,
 } from "./on_demand.ts";
@@ -76,4 +77,4 @@ export {
 } from "./checks/probe/preflight_unit.ts";
 export { readStartCommand } from "./checks/observe/start_command.ts";
 export { adviseOnPerl } from "./agent/perl.ts";
-export { type FileList, pathsIn, readFileList } from "./checks/observe/file_list.ts";
+export { type FileList, pathsIn, readFileList } from "./checks/scan/file_list.ts";

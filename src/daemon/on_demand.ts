@@ -4,6 +4,7 @@ import type * as agents from "./agent/run_agent.ts";
 import type * as fences from "./fence/run_fence.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as files from "./checks/observe/files.ts";
+import type * as scan from "./checks/scan/scan.ts";
 import type * as checks from "./checks/probe/local_check.ts";
 import type * as login from "./databases/pgsql/pgsql_login.ts";
 import type * as units from "./checks/strays/units.ts";
@@ -24,6 +25,9 @@ export const queryFenceAgentMetadataLazily: typeof fenceAgents.queryFenceMetadat
 
 export const clusterMountsLazily: typeof files.clusterMounts = async (...args) =>
   await (await import("./checks/observe/files.ts")).clusterMounts(...args);
+
+export const runFileScanLazily: typeof scan.runFileScan = async () =>
+  await (await import("./checks/scan/scan.ts")).runFileScan();
 
 export const checkSbdLazily: typeof sbd.checkSbd = async (...args) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...args);

@@ -163,6 +163,17 @@ Deno.test("hb run initially imports only the modules that it needs to send its f
   assertEquals([heavy, now.has("src/daemon/core/early_heartbeat.ts")], [[], true]);
 });
 
+Deno.test("the daemon imports nothing that reads, lists, matches or hashes a server's files", () => {
+  const scanning = /^src\/(daemon\/checks\/scan\/|host\/file\/(file_hashes|glob)\.ts$)/;
+  const within = (start: string): readonly string[] =>
+    [...reach([start])].filter((path) => scanning.test(path));
+  assertEquals(within("src/daemon/core/run_daemon.ts"), []);
+  assertEquals(
+    new Set(within("src/daemon/checks/scan/scan.ts")),
+    new Set(paths(files).filter((path) => scanning.test(path))),
+  );
+});
+
 Deno.test("every source file is reached from main.ts", () => {
   const live = reach(["main.ts"]);
   const dead = sources.filter(({ path }) => !live.has(path) && moduleOf(path) !== "base/std");

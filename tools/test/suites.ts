@@ -110,6 +110,7 @@ export const SUITES: readonly Suite[] = [
       "sim/operations_sample",
       "unit/engine/node",
       "unit/daemon/condition_watcher",
+      "unit/daemon/scanner",
       "unit/views/status/nagios_plugin",
       ...below("unit/cli", "deploy node_membership partition"),
     ],

@@ -10,9 +10,8 @@
  * All tools are symbolic links to one script. If /run is mounted `noexec`, only that script must be
  * stored elsewhere, because the kernel applies `noexec` to a link's target.
  */
-import { ownExecutablePath } from "../../host/system/own_process.ts";
+import { ownCommand } from "../../host/system/own_process.ts";
 import { createHash } from "node:crypto";
-import { fileURLToPath } from "node:url";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
 import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
@@ -190,12 +189,5 @@ for my $line (split(/^/, $said)) {
 }
 exit($status);
 `;
-
-/** Returns the command that runs hb: the compiled executable, or Deno with the main module. */
-export function ownCommand(): readonly string[] {
-  const program = ownExecutablePath();
-  if (Deno.build.standalone) return [program];
-  return [program, "run", "-A", "--no-check", fileURLToPath(Deno.mainModule)];
-}
 
 const perlQuoted = (word: string): string => `'${word.replace(/[\\']/g, "\\$&")}'`;

@@ -1,8 +1,5 @@
-/**
- * Hashes the files that a resource's `compare` key lists. Child processes do the work, so a large
- * tree or a hung mount cannot stall the daemon or occupy its threads.
- */
-import { ok, refuse, type Result } from "../../base/mod.ts";
+/** Hashes the files that a resource's `compare` key lists, with the utilities of their host. */
+import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
 import type { RunUtility } from "../system/utility.ts";
 
 export interface FileSelection {
@@ -26,6 +23,7 @@ const MAX_DEPTH = 8;
 const MAX_FILE_BYTES = 4 * MIB;
 export const MAX_TOTAL_BYTES = 64 * MIB;
 const MAX_OUTPUT = 8 * MIB;
+const TOO_MANY = `there are more than ${MAX_ENTRIES} files and directories`;
 
 // Each entry is one line. A name with a control character is printed as type "?" without its path.
 const LIST = `export LC_ALL=C; find -L "$@" 2>&1 | head -n ${MAX_ENTRIES + 1}`;
@@ -91,30 +89,41 @@ function limitOf({ type, depth, size, path }: Entry): string | null {
     : null;
 }
 
-async function listEntries(
-  { paths, exclude, mounts }: FileSelection,
-  run: RunUtility,
-): Promise<Result<readonly Entry[], string>> {
+/** The arguments by which find prints a line that changes with an entry's content. */
+export const ENTRY_STATE: readonly string[] = [
+  ...["-type", "f", "-printf", "%D %i %s %T@ %C@ %p\\n", "-o"],
+  ...["-printf", "%y %p\\n"],
+];
+
+/** Returns shell code whose output changes if the result of `hashFiles` does. It reads no file. */
+export const watchSelection = (selection: FileSelection): string =>
+  `set -- ${shellCommand([...findArguments(selection), ...ENTRY_STATE])}; ${LIST}`;
+
+function findArguments({ paths, exclude, mounts }: FileSelection): readonly string[] {
   const pruned = [
     ...exclusionTests(exclude),
     ...mounts.map((mount) => mount.replaceAll(/[\\*?[]/g, "\\$&"))
       .flatMap((mount) => [["-path", mount], ["-path", `${mount}/*`]]),
   ].flatMap((test) => [...test, "-prune", "-o"]);
-  const { status, output } = await run([
-    "sh",
-    "-c",
-    LIST,
-    "sh",
+  return [
     ...paths.map((path) => path.replace(/(?<=.)\/+$/, "")),
     ...["-maxdepth", String(MAX_DEPTH), ...pruned],
     ...["-name", "*[[:cntrl:]]*", "-prune", "-printf", "? 0 0 /\\n", "-o"],
-    ...["-printf", "%y %d %s %p\\n"],
-  ], MAX_OUTPUT);
+  ];
+}
+
+async function listEntries(
+  selection: FileSelection,
+  run: RunUtility,
+): Promise<Result<readonly Entry[], string>> {
+  if (selection.paths.length > MAX_ENTRIES) return refuse(TOO_MANY);
+  const { status, output } = await run(
+    ["sh", "-c", LIST, "sh", ...findArguments(selection), "-printf", "%y %d %s %p\\n"],
+    MAX_OUTPUT,
+  );
   if (status !== 0) return refuse(`cannot list the files: ${output.split("\n").at(-1)}`);
   const lines = output === "" ? [] : output.split("\n");
-  if (lines.length > MAX_ENTRIES) {
-    return refuse(`there are more than ${MAX_ENTRIES} files and directories`);
-  }
+  if (lines.length > MAX_ENTRIES) return refuse(TOO_MANY);
   const entries: Entry[] = [];
   for (const line of lines) {
     const [, type = "", depth, size, path] = /^(.) (\d+) (\d+) (\/.*)$/s.exec(line) ?? [];
@@ -128,7 +137,7 @@ async function listEntries(
         : { type: "?", depth: 0, size: 0, path: "/" },
     );
   }
-  return await withoutMounts(entries, mounts, run);
+  return await withoutMounts(entries, selection.mounts, run);
 }
 
 async function withoutMounts(

@@ -1,4 +1,5 @@
 /** Handles the daemon's uncaught errors, and re-executes its process. */
+import { fileURLToPath } from "node:url";
 import { cString, cStringArray, lastSystemError, libc } from "./libc.ts";
 
 /**
@@ -25,6 +26,13 @@ export function handleUncaughtErrors(
  * was replaced (proc(5)).
  */
 export const ownExecutablePath = (): string => Deno.execPath().replace(/ \(deleted\)$/, "");
+
+/** Returns the command that runs hb: the compiled executable, or Deno with the main module. */
+export function ownCommand(): readonly string[] {
+  const program = ownExecutablePath();
+  if (Deno.build.standalone) return [program];
+  return [program, "run", "-A", "--no-check", fileURLToPath(Deno.mainModule)];
+}
 
 /**
  * Executes the program again in this process, with the same arguments (execve(2)).

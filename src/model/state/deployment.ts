@@ -25,6 +25,9 @@ export const mergeVectors = (vectors: readonly VersionVector[]): VersionVector =
     vectors.flatMap((vector) => Object.entries(vector)).sort(([, one], [, other]) => one - other),
   );
 
+/** The argument with which the daemon runs its own executable, to scan a resource's files. */
+export const FILE_SCAN_OPTION = "--internal-file-scan";
+
 export const STATE_DIRECTORY = "/var/lib/hb";
 
 /** This directory exists while a node tries the files of a deployment. */

@@ -1,24 +1,17 @@
-/** Tests how the daemon gathers the facts about a host's sockets, firewall, files and IPv6. */
+/** Tests how the daemon gathers the facts about a host's sockets, firewall and IPv6. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { diffConfigs } from "../../../src/config/mod.ts";
-import { hashComparedFiles } from "../../../src/daemon/checks/observe/files.ts";
 import { readClientFirewall } from "../../../src/daemon/checks/observe/firewall.ts";
 import { FirewallWatch } from "../../../src/daemon/checks/observe/firewall_watch.ts";
 import { ListenerScanner } from "../../../src/daemon/checks/observe/listeners.ts";
 import { verifyVipInterfaces } from "../../../src/daemon/checks/readiness/verify.ts";
-import {
-  FileComparison,
-  findFileDifferences,
-} from "../../../src/engine/node/readiness/file_comparison.ts";
 import { zoneThatCloses } from "../../../src/engine/node/readiness/ports.ts";
 import type { FirewalldHostIo } from "../../../src/host/facts/firewalld.ts";
-import { hashFiles } from "../../../src/host/file/file_hashes.ts";
 import { findSocketHolders, readListeningSockets } from "../../../src/host/net/listeners.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
-import { bootNow } from "../../../src/host/system/clock.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
-import { asNodeName, type FileDigests, type Instant } from "../../../src/model/mod.ts";
+import { asNodeName, type Instant } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 
 const run: RunUtility = (argv, kept) => runHostUtility(argv, 60_000, kept);
@@ -212,135 +205,6 @@ Deno.test("firewall-cmd does not run without firewalld", async () => {
   const rules = await new FirewallWatch(firewalld({ firewalld: "inactive" }, calls), () => 1)
     .read(at(0));
   assertEquals([rules.ok && rules.value("eth0", ""), calls], ["off", ["firewalld"]]);
-});
-
-/** Runs `script` in a new directory, and hashes its subdirectory `etc`. `srv` is shared storage. */
-async function hashed(script: string, exclude: readonly string[] = []) {
-  const root = await Deno.realPath(await Deno.makeTempDir());
-  try {
-    const made = await run(["sh", "-ec", `cd ${root}; mkdir etc srv; cd etc; ${script}`], 4096);
-    assertEquals(made, { status: 0, output: "" });
-    const { resources } = configOf({
-      fs: ['agent = "ocf:heartbeat:Filesystem"', `params = { directory = "${root}/srv/" }`],
-      web: [
-        'agent = "systemd:nginx"',
-        `compare = ["${root}/etc/", "${root}/absent", "${root}/srv/data"]`,
-        `compare_exclude = ${JSON.stringify(exclude).replaceAll("ROOT", root)}`,
-      ],
-    });
-    const { files, fileGaps } = await hashComparedFiles(resources, run);
-    const hashes = files[0] &&
-      Object.fromEntries(
-        [...files[0].hashes].map(([path, hash]) => [path.replace(`${root}/etc/`, ""), hash]),
-      );
-    return { hashes, gaps: fileGaps.join().replaceAll(root, "") };
-  } finally {
-    await Deno.remove(root, { recursive: true });
-  }
-}
-
-const ABC = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
-
-Deno.test("files are compared by content, and special files, loops and excluded files are skipped", async () => {
-  const result = await hashed(
-    `printf abc >../cert2.pem; ln -s ../cert2.pem cert.pem; printf abc >'a \\ b'
-    mkfifo fifo; ln -s /dev/zero zero; ln -s . loop; ln -s self self; ln -s gone dangling
-    mkdir local; touch local/a old.bak`,
-    ["*.bak", "ROOT/etc/local"],
-  );
-  assertEquals(result, { hashes: { "cert.pem": ABC, "a \\ b": ABC }, gaps: "" });
-});
-
-Deno.test("files on a file system of the cluster are skipped, also behind a symbolic link", async () => {
-  const links = "ln -s ../srv/data shared; ln -s ../srv/data/a a; printf abc >b";
-  const expected = { hashes: { b: ABC }, gaps: "" };
-  assertEquals(await hashed(`mkdir ../srv/data; touch ../srv/data/a; ${links}`), expected);
-  assertEquals(await hashed(links), expected);
-});
-
-Deno.test("certbot's files are compared with a 0.5.0 peer, and its archive only until the upgrade", async () => {
-  const root = await Deno.realPath(await Deno.makeTempDir());
-  const paths = [`${root}/letsencrypt`];
-  const { resources } = configOf({ web: ['agent = "systemd:a"', `compare = ["${paths[0]}"]`] });
-  const renewed = async (text: string) => {
-    const script = `mkdir -p $0/live $0/archive; echo ${text} | tee $0/live/a $0/archive/a`;
-    await run(["sh", "-ec", script, ...paths], 4096);
-    return (await hashComparedFiles(resources, run)).files;
-  };
-  try {
-    const [own, upgraded] = [await renewed("1"), await renewed("2")];
-    const all = await hashFiles({ paths, exclude: [], mounts: [] }, run);
-    assert(all.ok);
-    const old = {
-      resource: resources[0]!.id,
-      selection: JSON.stringify([paths, []]),
-      ...all.value,
-    };
-    const key = { id: "1", secret: new Uint8Array(32) };
-    const [here, there] = [new FileComparison(), new FileComparison()];
-    let [ours, theirs, minute]: [readonly FileDigests[], readonly FileDigests[], number] = [
-      [],
-      [],
-      0,
-    ];
-    const differing = [[old], upgraded].map((peer) => {
-      for (const end = minute + 6; minute < end; minute += 1) {
-        theirs = there.update(peer, ours, key, at(60 * minute)).files;
-        ours = here.update(own, theirs, key, at(60 * minute)).files;
-      }
-      return findFileDifferences(asNodeName("n1"), ours, [[asNodeName("n2"), theirs]])
-        .map(({ path }) => path?.replace(`${paths[0]}/`, ""));
-    });
-    assertEquals(differing, [["archive/a", "live/a"], ["live/a"]]);
-  } finally {
-    await Deno.remove(root, { recursive: true });
-  }
-});
-
-Deno.test("each limit on the compared files is reported", async () => {
-  assertEquals(await hashed("seq 1001 | xargs touch"), {
-    hashes: undefined,
-    gaps: "the files of web: there are more than 1000 files and directories",
-  });
-  assertMatch((await hashed("seq 17 | xargs truncate -s 4M")).gaps, /exceed 64 MiB/);
-  assertEquals(await hashed("truncate -s 1T big"), {
-    hashes: { big: "1099511627776 bytes" },
-    gaps: "all files of web: /etc/big exceeds 4 MiB, so only its size is compared",
-  });
-  assertMatch((await hashed("mkdir -p 1/2/3/4/5/6/7/8/9")).gaps, /7\/8 is 8 levels deep/);
-  assertMatch((await hashed("touch 'a\nb'")).gaps, /unprintable name/);
-  assertMatch((await hashed(`touch "$(printf '\\377')"`)).gaps, /unprintable name/);
-});
-
-Deno.test("a hung mount and too many resources are reported, and equal lists are read once", async () => {
-  const { resources } = configOf(Object.fromEntries(
-    Array.from({ length: 40 }, (_, n) => [`r${n}`, ['agent = "systemd:a"', 'compare = ["/nfs"]']]),
-  ));
-  let calls = 0;
-  const { files, fileGaps } = await hashComparedFiles(resources, () => {
-    calls += 1;
-    return Promise.resolve({ status: 124, output: "timed out after 30 s" });
-  });
-  assertEquals([files, calls, fileGaps.length], [[], 1, 33]);
-  assertEquals(fileGaps.slice(0, 2), [
-    "the files of more than 32 resources",
-    "the files of r0: cannot list the files: timed out after 30 s",
-  ]);
-});
-
-Deno.test("the time to read a list of files does not delay the next comparison", async () => {
-  const { resources } = configOf({ web: ['agent = "systemd:a"', 'compare = ["/etc/hostname"]'] });
-  const began = bootNow();
-  let listingTime = 0;
-  const { hashingTime } = await hashComparedFiles(resources, async (argv, kept) => {
-    if (!argv.join().includes("systemctl")) return await run(argv, kept);
-    const from = bootNow();
-    await run(["sleep", "0.1"], 0);
-    listingTime += bootNow() - from;
-    return { status: 1, output: "" };
-  });
-  assert(hashingTime > 0 && listingTime > 0);
-  assert(hashingTime + listingTime <= bootNow() - began);
 });
 
 Deno.test("a change of the compared files does not redefine the resource", () => {

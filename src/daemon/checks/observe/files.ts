@@ -1,95 +1,96 @@
-/** Hashes the files of each resource's list (`file_list.ts`). */
-import { getOrInsertComputed, type Result } from "../../../base/mod.ts";
+/** Gathers the hashes of each resource's files. A child process reads the files (`scanner.ts`). */
+import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { ComparedFiles, ObservedHost } from "../../../engine/node/mod.ts";
 import {
-  CERTBOT_BOOKKEEPING,
   DEPLOYMENT_RECEIPT,
   deploymentDirectoryOf,
   FILE_SYSTEM_AGENT,
   type Infer,
   type Millis,
-  millisBetween,
   mountPointOf,
   parseJson,
   type ResourceConfig,
   type ResourceId,
 } from "../../../model/mod.ts";
-import { type FileHashes, hashFiles } from "../../../host/file/file_hashes.ts";
 import { NO_SUCH_FILE_MESSAGE, readText } from "../../../host/file/text_file.ts";
-import { bootNow } from "../../../host/system/clock.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
-import { pathsIn } from "./file_list.ts";
-import { fileListOf } from "./local_file_list.ts";
+import type { Scan, ScanRequest } from "./scan_format.ts";
+import type { FileScanner } from "./scanner.ts";
 import { readOnceEqual } from "./shared_files.ts";
 
 /** Each resource adds about 200 bytes to the node's report. */
 const MAX_RESOURCES = 32;
 
 interface Pass extends Pick<ObservedHost, "files" | "fileGaps"> {
-  /** The time that the next pass will need too. It excludes the lists, which hb reads only seldom. */
-  readonly hashingTime: Millis;
+  /** The time that the next pass will need too, even if no file changes. */
+  readonly cost: Millis;
 }
 
+/** @param mounts the result of `clusterMounts`. */
 export async function hashComparedFiles(
   resources: readonly ResourceConfig[],
-  run: RunUtility,
+  mounts: readonly string[],
+  scanner: FileScanner,
 ): Promise<Pass> {
   const listing = resources.filter(({ compare }) => compare !== undefined);
   const files: ComparedFiles[] = [];
   const fileGaps = listing.length > MAX_RESOURCES
     ? [`the files of more than ${MAX_RESOURCES} resources`]
     : [];
-  const mounts = listing.length === 0 ? [] : await clusterMounts(resources, run);
-  const results = new Map<string, Promise<Result<FileHashes, string>>>();
-  let hashingTime = 0;
-  const hash = async (paths: readonly string[], exclude: readonly string[]) => {
-    const selection = JSON.stringify([paths, exclude]);
-    const read = () => hashFiles({ paths, exclude, mounts }, run);
-    const began = bootNow();
-    const result = await getOrInsertComputed(results, selection, read);
-    hashingTime += millisBetween(began, bootNow());
-    return { selection, ...result };
-  };
-  for (const resource of listing.slice(0, MAX_RESOURCES)) {
-    const { id, compare = [], compareExclude = [] } = resource;
-    const { received, named: deployed = [] } = await readReceipt(id) ?? {};
-    const result = await hash(compare, compareExclude.concat(...compare.map(certbotBookkeepingIn)));
+  // A receipt must be older than the hashes, also if two resources share a scan.
+  const chosen = await Promise.all(
+    listing.slice(0, MAX_RESOURCES)
+      .map(async (resource) => ({ resource, receipt: await readReceipt(resource.id) })),
+  );
+  const scans = new Map<string, ReturnType<FileScanner["scan"]>>();
+  for (const { resource, receipt } of chosen) {
+    const [{ id }, request] = [resource, requestFor(resource, mounts)];
+    const scan = getOrInsertComputed(scans, JSON.stringify(request), () => scanner.scan(request));
+    const { result } = await scan;
     if (!result.ok) {
       fileGaps.push(`the files of ${id}: ${result.problem}`);
       continue;
     }
-    const { selection, value: { hashes, limit } } = result;
-    const all = await hash(compare, compareExclude);
-    const legacy = all.ok && all.selection !== selection &&
-      { resource: id, selection: all.selection, hashes: all.value.hashes };
-    const own: ComparedFiles = { resource: id, selection, hashes, received };
-    const list = await fileListOf(resource, hashes, run);
-    const used = new Map([...hashes].filter(([path]) => !list.ok || !list.value.isUnused(path)));
-    const paths = list.ok ? pathsIn(list.value, "named") : [];
-    const outside = paths.length > 0 ? await hash(paths, compareExclude) : null;
-    const named = outside?.ok && {
-      ...{ resource: id, selection, hashes: outside.value.hashes },
-      common: new Set([...deployed, ...await readOnceEqual(id)]),
-    };
-    files.push({
-      ...own,
-      ...legacy && { legacy },
-      ...used.size < hashes.size && { inUse: { ...own, hashes: used } },
-      ...named && { named },
-    });
-    const gap = limit ?? (list.ok ? null : list.problem);
-    if (gap !== null) fileGaps.push(`all files of ${id}: ${gap}`);
+    files.push(await toComparedFiles(id, result.value, receipt));
+    if (result.value.gap !== null) fileGaps.push(`all files of ${id}: ${result.value.gap}`);
   }
-  return { files, fileGaps, hashingTime };
+  const cost = (await Promise.all(scans.values())).reduce((sum, one) => sum + one.cost, 0);
+  return { files, fileGaps, cost };
 }
 
-const certbotBookkeepingIn = (path: string): readonly string[] =>
-  /\/letsencrypt\/*$/.test(path) ? CERTBOT_BOOKKEEPING.map((name) => `*/letsencrypt/${name}`) : [];
+const requestFor = (
+  { agent, preflight = [], compare = [], compareExclude = [] }: ResourceConfig,
+  mounts: readonly string[],
+): ScanRequest => ({
+  unit: agent.class === "systemd" ? agent.type : null,
+  ...{ preflight, compare, compareExclude, mounts },
+});
+
+async function toComparedFiles(
+  resource: ResourceId,
+  { own: { selection, hashes }, legacy, unused, named }: Scan,
+  receipt: Receipt | null,
+): Promise<ComparedFiles> {
+  const own = { resource, selection, hashes: new Map(hashes), received: receipt?.received };
+  const leftovers = new Set(unused);
+  return {
+    ...own,
+    ...legacy && { legacy: { ...legacy, resource, hashes: new Map(legacy.hashes) } },
+    ...leftovers.size > 0 &&
+      { inUse: { ...own, hashes: new Map(hashes.filter(([path]) => !leftovers.has(path))) } },
+    ...named && {
+      named: {
+        ...{ resource, selection, hashes: new Map(named) },
+        common: new Set([...receipt?.named ?? [], ...await readOnceEqual(resource)]),
+      },
+    },
+  };
+}
+
+type Receipt = Infer<typeof DEPLOYMENT_RECEIPT.schema>;
 
 /** Returns the deployments that this node has received, or null if the file is unreadable. */
-async function readReceipt(
-  id: ResourceId,
-): Promise<Infer<typeof DEPLOYMENT_RECEIPT.schema> | null> {
+async function readReceipt(id: ResourceId): Promise<Receipt | null> {
   const { name, schema } = DEPLOYMENT_RECEIPT;
   const text = await readText(`${deploymentDirectoryOf(id)}/${name}`);
   if (text.ok) return parseJson(schema, text.value);

@@ -27,10 +27,11 @@ import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { placesOfVirtualIp } from "./vip_places.ts";
 import { DrainTrial } from "./drain_trial.ts";
-import { hashComparedFiles, hasNewDeployment } from "./files.ts";
+import { clusterMounts, hashComparedFiles, hasNewDeployment } from "./files.ts";
 import { FirewallWatch } from "./firewall_watch.ts";
 import { ListenerScanner } from "./listeners.ts";
 import { findMissingRequirements } from "./requirements.ts";
+import { FileScanner } from "./scanner.ts";
 
 const INTERVAL: Millis = 10_000;
 /** The delay before the scan that confirms a new socket. */
@@ -38,7 +39,7 @@ const RECHECK: Millis = 2000;
 /** Longer than a command waits for a verification, so that it never takes old sockets for new. */
 const REFRESH_LIMIT: Millis = 5000;
 const FILE_INTERVAL: Millis = 60_000;
-/** The pause after a slow pass over the files is this many times as long as its hashing. */
+/** The pause after a slow pass over the files is this many times as long as its cost. */
 const FILE_BACKOFF = 20;
 const MAX_FILE_PAUSE: Millis = 600_000;
 const TOOL_TIMEOUT: Millis = 30_000;
@@ -63,6 +64,7 @@ export class HostObserver {
     { runTool: runSlowly, readFile: readText },
     readRuleSetGeneration,
   );
+  readonly #scanner = new FileScanner();
   readonly #drainTrial = new DrainTrial();
   readonly #listenerTask = new PeriodicTask(async () => {
     await this.#scanListeners(false);
@@ -188,13 +190,16 @@ export class HostObserver {
   async #hashFiles(isCancelled: () => boolean): Promise<Millis> {
     this.#restedAt = Infinity;
     if (await isTryingFiles()) return RECHECK;
-    const { hashingTime, ...hashed } = await hashComparedFiles(this.#resources, runSlowly);
+    const resources = this.#resources;
+    const isComparing = resources.some(({ compare }) => compare !== undefined);
+    const mounts = isComparing ? await clusterMounts(resources, runSlowly) : [];
+    const { cost, ...hashed } = await hashComparedFiles(resources, mounts, this.#scanner);
     // A deployment may have begun during the pass.
     if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;
     this.#update(hashed);
-    if (!this.#resources.some(({ compare }) => compare !== undefined)) return Infinity;
-    const pause = FILE_BACKOFF * hashingTime;
+    if (!isComparing) return Infinity;
+    const pause = FILE_BACKOFF * cost;
     this.#restedAt = bootNow() + pause;
     return Math.min(MAX_FILE_PAUSE, Math.max(FILE_INTERVAL, pause));
   }

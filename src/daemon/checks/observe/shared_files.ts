@@ -56,7 +56,8 @@ function nextSaved(
   const earlier = (last?.hashes ?? [])
     .filter(([path, hash]) => named?.hashes.has(path) && hash !== DIFFERED)
     .map(([path, hash]): [string, string] => [path, hasDeployed ? ONCE_EQUAL : hash]);
-  const equal = [...named?.hashes ?? []].filter(([path]) => equalNamed.includes(path));
+  const equalPaths = new Set(equalNamed);
+  const equal = [...named?.hashes ?? []].filter(([path]) => equalPaths.has(path));
   return { ...next, hashes: [...new Map([...next.hashes, ...earlier, ...equal])] };
 }
 

@@ -2,8 +2,10 @@
 import type { Millis, ResourceConfig } from "../../../model/mod.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { findUnloaded } from "../../../host/process/workers.ts";
+import { ownCommand } from "../../../host/system/own_process.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
-import { hashComparedFiles } from "../observe/files.ts";
+import { clusterMounts, hashComparedFiles } from "../observe/files.ts";
+import { FileScanner } from "../observe/scanner.ts";
 import type { CompareFiles } from "../observe/shared_files.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { runPreflightCommand } from "./preflight.ts";
@@ -33,27 +35,39 @@ export async function runOnDrain(
     log("warning", `Clients not asked to leave: ${why}; busy connections to ${id} may be cut`);
     return false;
   };
-  const [problem, isEdited] = await Promise.all([
+  const [problem, edit] = await Promise.all([
     preflight && runPreflightCommand(agent, preflight, new Set()),
-    hasPendingEdit(service, context),
+    explainPendingEdit(service, context),
   ]);
   if (!isDue()) return false;
   if (problem) return fail(problem.reason);
-  if (isEdited) return fail("on_drain would load an edit that the other nodes lack");
+  if (edit !== null) return fail(edit);
   const { verdict, detail } = await runHealthCheckOnce({ command: onDrain, timeout: TIMEOUT }, {});
   if (verdict !== "passed") return fail(`on_drain failed: ${detail}`);
   log("info", `Draining: on_drain asked the clients of ${id} to leave`);
   return true;
 }
 
-/** True if the files differ from every peer's, and the server may not have loaded them yet. */
-async function hasPendingEdit(
-  { id, agent, compare = [] }: ResourceConfig,
+/**
+ * Describes the risk that the server has not loaded its files yet, and that they differ from every
+ * peer's. Returns null if there is none.
+ */
+async function explainPendingEdit(
+  service: ResourceConfig,
   { resources, compareFiles }: Context,
-): Promise<boolean> {
-  if (compare.length === 0) return false;
-  if ((await findUnloaded(agent, compare, "trees", run))?.length === 0) return false;
-  const own = (await hashComparedFiles(resources, run)).files.find((one) => one.resource === id);
-  const peers = own === undefined ? [] : [...compareFiles(own).values()];
-  return peers.length > 0 && !peers.some(({ isEqual }) => isEqual);
+): Promise<string | null> {
+  const { agent, compare = [] } = service;
+  if (compare.length === 0) return null;
+  if ((await findUnloaded(agent, compare, "trees", run))?.length === 0) return null;
+  const scanner = new FileScanner(ownCommand(), TIMEOUT);
+  const { files: [own], fileGaps: [gap] } = await hashComparedFiles(
+    [service],
+    await clusterMounts(resources, run),
+    scanner,
+  );
+  if (own === undefined) return `on_drain might load an edit, and hb cannot compare ${gap}`;
+  const peers = [...compareFiles(own).values()];
+  return peers.length > 0 && !peers.some(({ isEqual }) => isEqual)
+    ? "on_drain would load an edit that the other nodes lack"
+    : null;
 }

@@ -22,7 +22,7 @@ const runScript = (script: string) => runHostUtility(["sh", "-c", script], 10_00
 const THIS_HOST: Shell = {
   run: async (script) => (await runScript(script)).output,
   succeeds: async (script) => (await runScript(script)).status === 0,
-  read: (path) => readText(path).then((text) => text.ok ? text.value : null),
+  read: (path) => readText(path, 0.25).then((text) => text.ok ? text.value : null),
 };
 
 /**

@@ -24,7 +24,7 @@ import {
   rejoinMutexOf,
   type ResourceId,
 } from "../../../model/mod.ts";
-import { ownCommand } from "../../agent/tools.ts";
+import { ownCommand } from "../../../host/system/own_process.ts";
 
 const FIRST_DELAY: Millis = 5000;
 const LONGEST_DELAY: Millis = 600_000;

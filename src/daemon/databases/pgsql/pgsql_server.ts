@@ -1,7 +1,7 @@
 /** Asks the PostgreSQL server of a data directory for a sign of life, or stops it. */
 import { runProgram } from "../../../host/process/program.ts";
 import { type Millis, PGSQL_LOGIN_OPTION, pgsqlServerOf } from "../../../model/mod.ts";
-import { ownCommand } from "../../agent/tools.ts";
+import { ownCommand } from "../../../host/system/own_process.ts";
 import { ENV, holdsWithin, idsOf, type Params, TIMEOUT, valuesIn } from "../probe.ts";
 import type { Answer, Server } from "../server.ts";
 import { visitProcesses } from "./pgsql_processes.ts";

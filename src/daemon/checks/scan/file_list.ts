@@ -6,12 +6,18 @@ import { basename } from "node:path";
 import { isWithin } from "../../../base/mod.ts";
 import { matchesGlob } from "../../../host/file/glob.ts";
 import { isHostFile, type ResourceConfig } from "../../../model/mod.ts";
-import { type FailingShell, findNamedFiles, isKnownServer, type NamedFile } from "./named_files.ts";
+import {
+  type FailingShell,
+  findNamedFiles,
+  isKnownServer,
+  type NamedFile,
+  type NamedFiles,
+} from "./named_files.ts";
 
 /** Where a file that the configuration names stands in the list. Only the first two are in it. */
 export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";
 
-export interface FileList {
+export interface FileList extends Pick<NamedFiles, "includes"> {
   readonly files: readonly (NamedFile & { readonly place: Place })[];
   /** True for a package's or an editor's leftover that the server does not load. */
   readonly isUnused: (path: string) => boolean;
@@ -30,18 +36,20 @@ export async function readFileList(
   startCommand: () => Promise<readonly string[]>,
 ): Promise<FileList> {
   const command = isKnownServer(preflight) ? preflight : await startCommand();
-  const { files, patterns } = await findNamedFiles(host, command, compare);
+  const { files, includes } = await findNamedFiles(host, command, compare);
+  const names = new Set([...includes, ...files.map(({ path }) => path)]);
+  const patterns = [...names].filter((name) => /[\\*?[]/.test(name));
   const placeOf = ({ path, isTrusted }: NamedFile): Place => {
     if (isExcluded(path, compareExclude)) return "excluded";
     if (compare.some((root) => isWithin(path, root))) return "compare";
     return isHostFile(path) ? "host" : isTrusted ? "named" : "untrusted";
   };
   const isLoaded = (path: string): boolean =>
-    files.length === 0
-      ? DROP_IN.test(path)
-      : patterns.some((one) => matchesGlob(one, path, true) || isWithin(path, one));
+    files.length === 0 ? DROP_IN.test(path) : wayTo(path).some((one) => names.has(one)) ||
+      patterns.some((one) => matchesGlob(one, path, true));
   return {
     files: files.map((file) => ({ ...file, place: placeOf(file) })),
+    includes,
     isUnused: (path) => LEFTOVER.test(path) && !isLoaded(path),
   };
 }
@@ -49,8 +57,13 @@ export async function readFileList(
 export const pathsIn = ({ files }: FileList, place: Place): readonly string[] =>
   files.flatMap((one) => one.place === place ? one.path : []);
 
+/** Returns an absolute path and each of its parents. */
+const wayTo = (path: string): readonly string[] =>
+  path.split("/").map((_, at, names) => names.slice(0, at + 1).join("/") || "/");
+
 /** A pattern without a slash applies to each name on the way, as in `find -name`. */
 const isExcluded = (path: string, patterns: readonly string[]): boolean =>
-  path !== "" &&
-  (patterns.some((one) => matchesGlob(one, one.includes("/") ? path : basename(path))) ||
-    isExcluded(path.replace(/\/?[^/]*$/, ""), patterns));
+  patterns.length > 0 &&
+  wayTo(path).slice(1).some((part) =>
+    patterns.some((one) => matchesGlob(one, one.includes("/") ? part : basename(part)))
+  );

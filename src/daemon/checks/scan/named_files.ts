@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from "node:path";
 import { shellCommand, shellProgram } from "../../../base/mod.ts";
 import { optionsAmong } from "../../../model/mod.ts";
 import { trustShellCode } from "../probe/preflight_unit.ts";
-import type { Shell } from "./start_command.ts";
+import type { Shell } from "../observe/start_command.ts";
 import type { Dialect, Reference } from "./dialect.ts";
 import { DIALECTS, parseCertificateList } from "./directives.ts";
 import NAMED_FILES from "./named_files.sh" with { type: "text" };
@@ -19,15 +19,16 @@ export interface NamedFile {
 
 export interface NamedFiles {
   readonly files: readonly NamedFile[];
-  /** The names as the configuration has them, with their wildcards. */
-  readonly patterns: readonly string[];
+  /** The names of the files that hb has read, as the configuration has them, with wildcards. */
+  readonly includes: readonly string[];
 }
 
 export interface FailingShell extends Shell {
   fail(problem: string): never;
 }
 
-const MAX_FILES = 2000;
+export const MAX_NAMED_FILES = 2000;
+export const TOO_MANY_NAMES = `the configuration names over ${MAX_NAMED_FILES} files`;
 
 export const isKnownServer = ([program = ""]: readonly string[]): boolean =>
   DIALECTS.has(basename(program));
@@ -44,26 +45,27 @@ export async function findNamedFiles(
   const dialect = DIALECTS.get(basename(command[0] ?? ""));
   // The names in a configuration for a chroot are not the host's.
   const isConfined = dialect?.takesOperand && command.includes("-t");
-  if (dialect === undefined || isConfined) return { files: [], patterns: [] };
+  if (dialect === undefined || isConfined) return { files: [], includes: [] };
   const [root] = valuesOf(dialect.rootOption, command);
   const bases = new Map(root === undefined ? [] : [["root", root]]);
   const found = new Map<string, NamedFile>();
-  const patterns = new Set<string>();
+  const includes = new Set<string>();
   const follow = async ({ role, pattern }: Reference, isTrusted: boolean) => {
-    if (patterns.has(pattern)) return;
-    patterns.add(pattern);
+    if (includes.has(pattern)) return;
+    includes.add(pattern);
     for (const [path, text] of await readMatches(host, pattern, isTrusted)) {
       if (found.has(path)) continue;
-      if (found.size > MAX_FILES) host.fail(`the configuration names over ${MAX_FILES} files`);
+      if (found.size > MAX_NAMED_FILES) host.fail(TOO_MANY_NAMES);
       found.set(path, { path, isTrusted });
       if (!bases.has("root")) bases.set("root", dialect.rootOf(path));
       const references = (role === "list" ? parseCertificateList : dialect.parse)(text, bases);
       if (references.length === 0) continue;
       const isByRoot = isTrusted && await host.succeeds(trustShellCode(path));
+      const certificates = certificatesOf(references);
       for (const one of references) {
         if (one.role === "include" || one.role === "list") await follow(one, isByRoot);
         else if (!found.has(one.pattern)) {
-          const certificate = certificateOf(one, references);
+          const certificate = certificates.get(one);
           found.set(one.pattern, { path: one.pattern, isTrusted: isByRoot, certificate });
         }
       }
@@ -77,7 +79,7 @@ export async function findNamedFiles(
   for (const pattern of given.length > 0 ? given : defaultMains(dialect, command, roots)) {
     if (given.length > 0 || found.size === 0) await follow({ role: "include", pattern }, true);
   }
-  return { files: [...found.values()], patterns: [...patterns, ...found.keys()] };
+  return { files: [...found.values()], includes: [...includes] };
 }
 
 const valuesOf = (option: string | undefined, words: readonly string[]): readonly string[] =>
@@ -96,13 +98,19 @@ function defaultMains(
   ];
 }
 
-/** Servers pair the keys and the certificates of a file in their order. */
-function certificateOf(key: Reference, all: readonly Reference[]): string | undefined {
+/** Returns the certificate of each key. Servers pair those of a file in their order. */
+function certificatesOf(all: readonly Reference[]): ReadonlyMap<Reference, string | undefined> {
   const { key: keys = [], certificate: certificates = [] } = Object.groupBy(all, (one) => one.role);
-  if (key.role !== "key") return undefined;
-  return keys.length === certificates.length
-    ? certificates[keys.indexOf(key)]?.pattern
-    : all.slice(0, all.indexOf(key)).findLast(({ role }) => role === "certificate")?.pattern;
+  if (keys.length === certificates.length) {
+    return new Map(keys.map((key, at) => [key, certificates[at]?.pattern]));
+  }
+  const pairs = new Map<Reference, string | undefined>();
+  let latest: string | undefined;
+  for (const one of all) {
+    if (one.role === "certificate") latest = one.pattern;
+    if (one.role === "key") pairs.set(one, latest);
+  }
+  return pairs;
 }
 
 async function readMatches(

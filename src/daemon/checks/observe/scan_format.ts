@@ -1,0 +1,47 @@
+/**
+ * A *scan* reads one server's configuration, and lists and hashes its files. A child process does
+ * that (`../scan`), and exchanges these values with the daemon as JSON.
+ */
+import * as v from "valibot";
+import type { Infer, Millis } from "../../../model/mod.ts";
+
+/** The daemon kills a scan after this time. */
+export const SCAN_TIMEOUT: Millis = 120_000;
+/** The largest result that the daemon parses. */
+export const MAX_RESULT_BYTES = 2 * 2 ** 20;
+
+const WORDS = v.array(v.string());
+const HASHES = v.array(v.tuple([v.string(), v.string()]));
+const HASHED = v.object({ selection: v.string(), hashes: HASHES });
+
+export const SCAN_REQUEST = v.object({
+  /** The systemd unit whose start command may name the server. */
+  unit: v.nullable(v.string()),
+  preflight: WORDS,
+  compare: WORDS,
+  compareExclude: WORDS,
+  mounts: WORDS,
+});
+export type ScanRequest = Infer<typeof SCAN_REQUEST>;
+
+/** `ComparedFiles` describes the selections. */
+const SCAN = v.object({
+  own: HASHED,
+  legacy: v.nullable(HASHED),
+  /** The leftovers among the own files that the server does not load. */
+  unused: WORDS,
+  named: v.nullable(HASHES),
+  /** The reason why some files were not compared. */
+  gap: v.nullable(v.string()),
+  /**
+   * The *watch*: a shell program that prints other text as soon as a new scan may have another
+   * result. It reads no file's content. Null after an error, which may end without such a change.
+   */
+  watch: v.nullable(v.string()),
+});
+export type Scan = Infer<typeof SCAN>;
+
+export const SCAN_RESULT = v.variant("ok", [
+  v.object({ ok: v.literal(true), value: SCAN }),
+  v.object({ ok: v.literal(false), problem: v.string() }),
+]);

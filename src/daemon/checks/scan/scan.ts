@@ -1,0 +1,144 @@
+/**
+ * The child process that scans a resource's files (`../observe/scan_format.ts`). Other users may
+ * write those files, so the daemon imports nothing from this folder.
+ */
+import { ok, refuse, type Result, shellCommand, toEscapedJson } from "../../../base/mod.ts";
+import {
+  ENTRY_STATE,
+  type FileHashes,
+  type FileSelection,
+  hashFiles,
+  watchSelection,
+} from "../../../host/file/file_hashes.ts";
+import { readText } from "../../../host/file/text_file.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import type { RunUtility } from "../../../host/system/utility.ts";
+import {
+  CERTBOT_BOOKKEEPING,
+  instantAfter,
+  type Millis,
+  millisBetween,
+  parseJson,
+  truncateWithEllipsis,
+} from "../../../model/mod.ts";
+import {
+  MAX_RESULT_BYTES,
+  type Scan,
+  SCAN_REQUEST,
+  SCAN_TIMEOUT,
+  type ScanRequest,
+} from "../observe/scan_format.ts";
+import { readStartCommand } from "../observe/start_command.ts";
+import { type FileList, pathsIn, readFileList } from "./file_list.ts";
+import { type FailingShell, MAX_NAMED_FILES, TOO_MANY_NAMES } from "./named_files.ts";
+
+const UTILITY_TIMEOUT: Millis = 30_000;
+/** The scan ends its utilities this long before the daemon would kill it, and orphan them. */
+const MARGIN: Millis = 10_000;
+const MAX_OUTPUT = 64 * 2 ** 20;
+const MAX_PROBLEM_LENGTH = 400;
+/** A watch must fit into a pipe. */
+const MAX_WATCH_LENGTH = 256 * 1024;
+
+/** Takes the request from standard input, and returns the result as one line of JSON. */
+export async function runFileScan(): Promise<string> {
+  const input = await readText("/dev/stdin");
+  const request = input.ok ? parseJson(SCAN_REQUEST, input.value) : null;
+  if (request === null) return toEscapedJson(refuse("the daemon runs another version of hb"));
+  const deadline = instantAfter(bootNow(), SCAN_TIMEOUT - MARGIN);
+  const run: RunUtility = (argv, keptBytes) => {
+    const left = millisBetween(bootNow(), deadline);
+    return left > 0
+      ? runHostUtility(argv, Math.min(UTILITY_TIMEOUT, Math.ceil(left)), keptBytes)
+      : Promise.resolve({ status: 124, output: "timed out" });
+  };
+  const text = toEscapedJson(await scanFiles(request, run));
+  return new TextEncoder().encode(text).length < MAX_RESULT_BYTES
+    ? text
+    : toEscapedJson(refuse(`the list of files exceeds ${MAX_RESULT_BYTES / 2 ** 20} MiB`));
+}
+
+async function scanFiles(request: ScanRequest, run: RunUtility): Promise<Result<Scan, string>> {
+  const { compare, compareExclude, mounts } = request;
+  const watched: FileSelection[] = [];
+  const hash = (paths: readonly string[], exclude: readonly string[]) => {
+    watched.push({ paths, exclude, mounts });
+    return hashFiles({ paths, exclude, mounts }, run);
+  };
+  const hashed = ({ hashes }: FileHashes, exclude: readonly string[]): Scan["own"] => ({
+    selection: JSON.stringify([compare, exclude]),
+    hashes: [...hashes],
+  });
+  const bookkeeping = compare.flatMap(certbotBookkeepingIn);
+  const exclude = [...compareExclude, ...bookkeeping];
+  const own = await hash(compare, exclude);
+  if (!own.ok) return refuse(shorten(own.problem));
+  const all = bookkeeping.length > 0 ? await hash(compare, compareExclude) : null;
+  const list = await listFiles(request, run);
+  const paths = list.ok ? pathsIn(list.value, "named") : [];
+  const named = paths.length > 0 ? await hash(paths, compareExclude) : null;
+  const problem = !list.ok
+    ? list.problem
+    : list.value.files.length > MAX_NAMED_FILES
+    ? TOO_MANY_NAMES
+    : named?.ok === false
+    ? `outside compare, ${named.problem}`
+    : null;
+  const gap = problem ?? own.value.limit;
+  return ok({
+    own: hashed(own.value, exclude),
+    legacy: all?.ok ? hashed(all.value, compareExclude) : null,
+    unused: list.ok ? [...own.value.hashes.keys()].filter(list.value.isUnused) : [],
+    named: named?.ok ? [...named.value.hashes] : null,
+    gap: gap && shorten(gap),
+    watch: list.ok && problem === null ? watchOf(watched, list.value.includes) : null,
+  });
+}
+
+const shorten = (problem: string): string => truncateWithEllipsis(problem, MAX_PROBLEM_LENGTH);
+
+const certbotBookkeepingIn = (path: string): readonly string[] =>
+  /\/letsencrypt\/*$/.test(path) ? CERTBOT_BOOKKEEPING.map((name) => `*/letsencrypt/${name}`) : [];
+
+/** If `find` cannot run, the shell's PID makes the output differ each time. */
+function watchOf(selections: readonly FileSelection[], includes: readonly string[]): string | null {
+  const watch = [
+    ...selections.map(watchSelection),
+    ...includes.length === 0 ? [] : [
+      `IFS=''; set -- ${shellCommand(includes)}`,
+      `find -L $@ -maxdepth 1 ${shellCommand(ENTRY_STATE)}; [ $? -le 1 ] || echo $$`,
+    ],
+  ].join("\n");
+  return watch.length > MAX_WATCH_LENGTH ? null : watch;
+}
+
+class ListError extends Error {}
+
+function listFiles(request: ScanRequest, run: RunUtility): Promise<Result<FileList, string>> {
+  const host = shellOf(run);
+  const startCommand = (): Promise<readonly string[]> =>
+    request.unit === null ? Promise.resolve([]) : readStartCommand(host, request.unit);
+  return readFileList(host, request, startCommand).then(ok, (error) => {
+    if (error instanceof ListError) return refuse(error.message);
+    throw error;
+  });
+}
+
+function shellOf(run: RunUtility): FailingShell {
+  const fail = (problem: string): never => {
+    throw new ListError(problem);
+  };
+  const runScript = async (script: string): ReturnType<RunUtility> => {
+    const result = await run(["sh", "-c", script], MAX_OUTPUT);
+    if (result.status === 124) fail(`reading the configuration ${result.output}`);
+    const isCut = new TextEncoder().encode(result.output).length > MAX_OUTPUT / 2;
+    return isCut ? fail(`an include matches over ${MAX_OUTPUT / 2 ** 21} MiB`) : result;
+  };
+  return {
+    run: async (script) => (await runScript(script)).output,
+    succeeds: async (script) => (await runScript(script)).status === 0,
+    read: (path) => readText(path).then((text) => text.ok ? text.value : null),
+    fail,
+  };
+}
