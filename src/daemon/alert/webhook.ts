@@ -27,8 +27,14 @@ export class WebhookSender {
 
   async close(): Promise<void> {
     this.#end.abort();
-    for (const client of this.#clients.values()) (await client.catch(() => null))?.close();
+    await this.#closeClients();
+  }
+
+  /** Requests in flight continue. */
+  async #closeClients(): Promise<void> {
+    const clients = [...this.#clients.values()];
     this.#clients.clear();
+    for (const client of clients) (await client.catch(() => null))?.close();
   }
 
   /** Returns null on success. */
@@ -70,6 +76,8 @@ export class WebhookSender {
       const why = signal.aborted
         ? `no response within ${timeout / 1000} s`
         : reasonOf(error as Error);
+      // The CA bundle may have been damaged or incomplete, so the next attempt reads it again.
+      if (why.includes("UnknownIssuer")) await this.#closeClients();
       return { why: redactSecretsInText(why, secretsOf(alert)) + route, kind: "outage" };
     }
   }

@@ -1,6 +1,7 @@
 /** Delivers [[alert]] events to an HTTPS webhook. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
+import { WebhookSender } from "../../../src/daemon/alert/webhook.ts";
 import { NEEDS_OPENSSL, withCertificate } from "./certificate.ts";
 import { eventually } from "../../support/eventually.ts";
 import { alert, lost, onListen } from "../../unit/daemon/alerts_rig.ts";
@@ -37,6 +38,28 @@ Deno.test(
       await alerts.close();
       assertMatch(problems.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
       assertEquals(problems.join().includes("secret"), false);
+    });
+  },
+);
+
+Deno.test(
+  "a webhook works as soon as a truncated CA bundle is repaired",
+  NEEDS_OPENSSL,
+  async () => {
+    await withCertificate(async ({ cert, key, certificate }) => {
+      await using server = Deno.serve(
+        { hostname: "127.0.0.1", port: 0, cert, key, onListen },
+        () => new Response("ok"),
+      );
+      const chat = alert(null, { webhook: `https://127.0.0.1:${server.addr.port}/` });
+      const sender = new WebhookSender({ authorities: [certificate] });
+      await Deno.writeTextFile(certificate, cert.slice(0, 200));
+      const refusal = await sender.post(chat, "{}");
+      await Deno.writeTextFile(certificate, cert);
+      const afterRepair = await sender.post(chat, "{}");
+      await sender.close();
+      assertMatch(refusal?.why ?? "", /UnknownIssuer/);
+      assertEquals(afterRepair, null);
     });
   },
 );
