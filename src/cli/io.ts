@@ -141,6 +141,8 @@ export interface UnescapedCliIo {
    */
   readonly onInterrupt: (act: () => void) => () => void;
   readonly hostFacts: (keysFile: string) => HostFacts;
+  /** True if a daemon on this host still runs the executable that this one has replaced. */
+  readonly isUpgradePending: () => boolean;
   /** Sends one HTTP request to a daemon's control socket. */
   readonly request: (
     socket: string,

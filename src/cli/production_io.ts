@@ -27,6 +27,7 @@ import {
   findProcessTreeLazily,
   hostname,
   installFileAtomically,
+  isUpgradePending,
   listDirectoryNames,
   openRootShell,
   readTextFileWithLossyDecoding,
@@ -92,6 +93,7 @@ export const productionCliIo: UnescapedCliIo = {
     return () => void process.off("SIGINT", act);
   },
   hostFacts: collectHostFacts,
+  isUpgradePending,
   request: sendControlRequest,
   runDaemon,
   agentHost: (node) => buildAgentExecutionEnvironment("test", node, null),

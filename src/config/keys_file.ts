@@ -30,6 +30,9 @@ const MAX_BYTES = 64;
 const SECRET_LIKE = /^[0-9A-Fa-f]{16,}$/;
 const ID = /^[A-Za-z0-9._-]{1,32}$/;
 
+/** The daemon parses the file at a reload, and a wrong, long file must not delay its heartbeats. */
+const MAX_LINES = 10_000;
+
 export interface ParsedKeysFile {
   /** The parsed keys, or null if the keys file has any error. */
   readonly keys: ClusterKeys | null;
@@ -38,6 +41,11 @@ export interface ParsedKeysFile {
 
 export function parseKeysFile(text: string, file: string): ParsedKeysFile {
   const problems = new ConfigProblemList(file);
+  if (text.split("\n", MAX_LINES + 2).length > MAX_LINES + 1) {
+    const message = `Cannot use this file: it has more than ${MAX_LINES} lines`;
+    problems.error({ line: 1, column: 1 }, message);
+    return { keys: null, problems: problems.inOrder() };
+  }
   const keys: ClusterKey[] = [];
   const seen = new Map<string, number>();
   splitKeysFileIntoLines(text).forEach((content, index) => {

@@ -18,6 +18,7 @@ export {
   hostname,
   type TerminalCapabilities,
 } from "./facts/host.ts";
+export { isUpgradePending } from "./facts/pending_upgrade.ts";
 export { type FileToWrite, writeFileDurably, writeFilesAtomically } from "./file/durable_file.ts";
 export {
   exclusionTests,
@@ -35,6 +36,8 @@ export {
 export {
   describeReadError,
   listDirectoryNames,
+  NO_SUCH_FILE_MESSAGE,
+  PERMISSION_DENIED_MESSAGE,
   readTextFileWithLossyDecoding,
   readTextOrBzip2,
 } from "./file/text_file.ts";

@@ -37,6 +37,7 @@ import { CONTROL_SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { adviseOnPerl, NODE_NAME_FILE } from "../../daemon/mod.ts";
+import { NO_SUCH_FILE_MESSAGE, PERMISSION_DENIED_MESSAGE } from "../../host/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
 import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
 import type { CliIo } from "../io.ts";
@@ -223,7 +224,10 @@ async function inspectHost(
     async (argv) => (await io.runTool(argv)).output,
   );
   const problems = [
-    ...checkConfigAgainstHost(parsed, node, { ...facts, agents }, file),
+    ...checkConfigAgainstHost(parsed, node, { ...facts, agents }, file, {
+      // The old daemon and the package's script run this command, and refuse to upgrade if it fails.
+      toleratesBadTls: io.isUpgradePending,
+    }),
     ...await checkDrbd(parsed, node, file, io),
     ...await checkSystemdUnitsEnabledAtBoot(parsed, node, file, io),
     ...slow.map((stop) => warningForSlowStoppingService(stop, parsed, file)),
@@ -273,22 +277,31 @@ async function timeLines(
 }
 
 /**
- * Returns the syntax errors in the keys file. Returns none if the file is unreadable, because
- * `checkConfigAgainstHost` reports that problem.
+ * Returns the errors in the keys file. `checkConfigAgainstHost` reports a missing file, and only
+ * root may read it.
  */
 async function keyProblems(keysFile: string, io: CliIo): Promise<readonly ConfigProblem[]> {
   const text = await io.readFile(keysFile);
-  return text.ok ? parseKeysFile(text.value, keysFile).problems : [];
+  if (text.ok) return parseKeysFile(text.value, keysFile).problems;
+  return [NO_SUCH_FILE_MESSAGE, PERMISSION_DENIED_MESSAGE].includes(text.problem)
+    ? []
+    : [unreadableKeys(keysFile, text.problem)];
 }
+
+const unreadableKeys = (file: string, why: string): ConfigProblem => ({
+  severity: "error",
+  file,
+  line: 1,
+  column: 1,
+  message: `Cannot read the keys file: ${why}`,
+});
 
 /** Checks the file of `--keys` on a host that is not a node. Its permissions do not matter there. */
 async function givenKeysProblems(given: ParsedArgs, io: CliIo): Promise<readonly ConfigProblem[]> {
   const file = given.values.get("keys");
   if (file === undefined) return [];
   const text = await io.readFile(file);
-  if (text.ok) return parseKeysFile(text.value, file).problems;
-  const message = `Cannot read the keys file: ${text.problem}`;
-  return [{ severity: "error", file, line: 1, column: 1, message }];
+  return text.ok ? parseKeysFile(text.value, file).problems : [unreadableKeys(file, text.problem)];
 }
 
 const hasFailed = (problems: readonly ConfigProblem[], given: ParsedArgs): boolean =>

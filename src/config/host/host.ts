@@ -14,6 +14,7 @@ import { configuredVipInterface, splitSpaceSeparatedParam } from "../schema/vip_
 import { ipAddressesAddedByResource } from "../check/addresses.ts";
 import { explainMissingAgent } from "./agent_files.ts";
 import { type AgentMetadataByName, checkAgainstAgentMetaData } from "./agents.ts";
+import { checkArbiterTls, type TlsFileReader } from "./arbiter_tls.ts";
 import { explainExposedSecretFile } from "./path_trust.ts";
 import { checkSecretFiles, type HostFilePermissionLookup } from "./host_safety.ts";
 import { findInsecureFilePermissions } from "./host_trust.ts";
@@ -29,6 +30,8 @@ export interface HostFacts extends HostFilePermissionLookup {
   readonly keysFile: KeysFileFacts;
   /** The agents' meta-data. Absent if the agents were not queried. */
   readonly agents?: AgentMetadataByName;
+  /** Absent if keys and certificates must not be read. */
+  readonly tls?: TlsFileReader;
 }
 
 export interface InterfaceFacts {
@@ -54,13 +57,18 @@ export interface KeysFileFacts {
  * errors.
  * @param omitsAdvice is for the daemon, which must not touch a `compare` path, because a mount may
  * hang. Its readiness verification reports these requirements.
+ * @param toleratesBadTls makes an unusable key or certificate a warning. A node can run without the
+ * arbiter, so such a file must not prevent an upgrade or the activation of a committed revision.
  */
 export function checkConfigAgainstHost(
   parsed: ConfigParseResult,
   node: NodeName,
   facts: HostFacts,
   file: string,
-  { omitsAdvice = false }: { readonly omitsAdvice?: boolean } = {},
+  { omitsAdvice = false, toleratesBadTls = () => false }: {
+    readonly omitsAdvice?: boolean;
+    readonly toleratesBadTls?: () => boolean;
+  } = {},
 ): readonly ConfigProblem[] {
   const { config, locate } = parsed;
   if (config === null) return [];
@@ -77,6 +85,9 @@ export function checkConfigAgainstHost(
     .filter(({ severity }) => !omitsAdvice || severity !== "advice");
   for (const { severity, key, message } of missingRequirements(required, resources, facts)) {
     problems[severity](locate(key), message);
+  }
+  for (const { path, message } of checkArbiterTls(config, facts)) {
+    problems[toleratesBadTls() ? "warning" : "error"](locate(path), message);
   }
   const risks = [
     ...checkSecretFiles(config, facts),

@@ -20,6 +20,7 @@ import type { ArbiterConfig, Millis } from "../../model/mod.ts";
 import type { ArbiterWriteTestResult } from "../../views/status/mod.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
 import {
+  canLoadTlsFiles,
   type EtcdCall,
   EtcdGateway,
   isUntypedJsonObject,
@@ -157,7 +158,7 @@ export class ArbiterRequestDispatcher {
   #store: EtcdArbiterVoteClient | null;
 
   constructor(
-    config: ArbiterConfig | null,
+    private config: ArbiterConfig | null,
     private readonly answered: (request: number, answer: ArbiterResponse) => void,
   ) {
     this.#store = openStore(config);
@@ -169,9 +170,13 @@ export class ArbiterRequestDispatcher {
 
   /**
    * Replaces the etcd client with one for the new configuration, which also rereads certificates
-   * and passwords.
+   * and passwords. If the configuration is the same and its files are unusable, the old client
+   * stays, because it may have loaded them before a renewal began.
    */
   configure(config: ArbiterConfig | null): void {
+    const isSame = JSON.stringify(config) === JSON.stringify(this.config);
+    if (isSame && config !== null && !canLoadTlsFiles(config)) return;
+    this.config = config;
     const before = this.#store;
     this.#store = openStore(config);
     void before?.close();

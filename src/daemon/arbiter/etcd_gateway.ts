@@ -4,8 +4,10 @@
  */
 import type { Result } from "../../base/mod.ts";
 import { type ArbiterConfig, type Millis, truncateWithEllipsis } from "../../model/mod.ts";
+import { fileFingerprintOf } from "../../host/file/stat.ts";
 import { readText, readTextSync } from "../../host/file/text_file.ts";
 import { createHttpClientIgnoringProxyEnv } from "../../host/net/proxy.ts";
+import { readCaFile, readKeyPair } from "../../host/net/tls_files.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 
 export type UntypedJsonObject = Readonly<Record<string, unknown>>;
@@ -20,6 +22,8 @@ const MAX_QUOTE = 110;
 
 export class EtcdGateway {
   #client: Deno.HttpClient | null = null;
+  /** The metadata of the files from which `#client` was made. Null once etcd has responded to it. */
+  #untriedFiles: string | null = null;
   #token: string | null = null;
   /** The index of the endpoint to try first, normally the last one that responded. */
   #first = 0;
@@ -132,20 +136,38 @@ export class EtcdGateway {
     body: unknown,
     signal: AbortSignal,
   ): Promise<UntypedJsonObject> {
-    this.#client ??= openClient(this.config, this.caBundles);
+    const client = this.#currentClient();
     const response = await fetch(`${endpoint}/v3/${method}`, {
       method: "POST",
       body: JSON.stringify(body),
       headers: this.#token === null ? {} : { authorization: this.#token },
       redirect: "error",
       signal,
-      client: this.#client,
+      client,
     });
+    if (client === this.#client) this.#untriedFiles = null;
     const fields = readFields(await readBounded(response), response.status);
     // A streaming method wraps its message in `result`, or returns an `error` with status 200.
     const { error, result } = fields;
     if (!response.ok || error !== undefined) throw refusal(response.status, fields);
     return isUntypedJsonObject(result) ? result : fields;
+  }
+
+  /**
+   * Follows changes of the files until etcd has responded, so that a repair needs no reload. A
+   * client that has worked is kept, so that a half-finished renewal cannot cost the vote.
+   */
+  #currentClient(): Deno.HttpClient {
+    if (this.#client !== null && this.#untriedFiles === null) return this.#client;
+    const { caFile, certFile, keyFile } = this.config;
+    const paths = [caFile ?? this.caBundles, certFile ?? [], keyFile ?? []].flat();
+    const files = JSON.stringify(paths.map(fileFingerprintOf));
+    if (this.#client !== null && this.#untriedFiles === files) return this.#client;
+    const client = openClient(this.config, this.caBundles);
+    this.#client?.close();
+    this.#client = client;
+    this.#untriedFiles = files;
+    return client;
   }
 }
 
@@ -166,20 +188,23 @@ function openClient(
   { endpoints, caFile, certFile, keyFile }: ArbiterConfig,
   caBundles: readonly string[],
 ): Deno.HttpClient {
+  const own = certFile === null || keyFile === null ? {} : usable(readKeyPair(certFile, keyFile));
   const bundles = endpoints.some((url) => url.startsWith("https:")) ? caBundles : [];
   const caCerts = caFile === null
     ? bundles.map((path) => readTextSync(path)).flatMap((text) => text.ok ? [text.value] : [])
-    : [readPem(caFile)];
-  const own = certFile === null || keyFile === null
-    ? {}
-    : { cert: readPem(certFile), key: readPem(keyFile) };
+    : [usable(readCaFile(caFile))];
   return createHttpClientIgnoringProxyEnv({ caCerts, ...own, http1: true, http2: false });
 }
 
-function readPem(path: string): string {
-  const text = readTextSync(path);
-  if (!text.ok) throw new Error(`Cannot read ${path}: ${text.problem}`);
-  return text.value;
+/** True if a new gateway could load the files now. */
+export function canLoadTlsFiles({ caFile, certFile, keyFile }: ArbiterConfig): boolean {
+  return (caFile === null || readCaFile(caFile).ok) &&
+    (certFile === null || keyFile === null || readKeyPair(certFile, keyFile).ok);
+}
+
+function usable<Value>(read: Result<Value, string>): Value {
+  if (!read.ok) throw new Error(`Cannot use ${read.problem}`);
+  return read.value;
 }
 
 async function readBounded(response: Response): Promise<string> {

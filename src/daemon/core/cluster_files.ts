@@ -101,7 +101,7 @@ async function clusterFilesOf(
   mark: FileFingerprint,
   path: string,
   node: string | undefined,
-  when: "start" | "reload",
+  when: "start" | "reload" | "activation",
   label: string = path,
 ): Promise<Result<LoadedConfigAndKeys, readonly string[]>> {
   const parsed = parseConfig(text, path);
@@ -112,9 +112,9 @@ async function clusterFilesOf(
     self,
     collectHostFacts(parsed.config.keysFile),
     path,
-    { omitsAdvice: true },
+    { omitsAdvice: true, toleratesBadTls: () => when !== "reload" },
   );
-  const fatal = when === "reload" ? found : fatalHostProblems(parsed, parsed.config, self, path);
+  const fatal = when === "start" ? fatalHostProblems(parsed, parsed.config, self, path) : found;
   const problems = [...parsed.problems, ...found];
   if (fatal.some(isError)) return refuse(errorsOf(problems, label));
   const keysMark = fileFingerprintOf(parsed.config.keysFile);
@@ -139,13 +139,17 @@ const isError = ({ severity }: ConfigProblem): boolean => severity === "error";
 const errorsOf = (problems: readonly ConfigProblem[], file: string): readonly string[] =>
   problems.filter(isError).map((problem) => formatConfigProblem({ ...problem, file }));
 
-/** Checks `text` as a reload would check cluster.toml, and reads the keys file. */
+/**
+ * Checks `text` as a reload would check cluster.toml, and reads the keys file.
+ * @param when "activation" if the cluster has already committed `text`.
+ */
 export async function loadConfigText(
   text: string,
   { config: path, node }: Pick<DaemonOptions, "config" | "node">,
+  when: "reload" | "activation" = "reload",
 ): Promise<Result<LoadedConfigAndKeys, string>> {
   // The line numbers are those of `text`, so the errors must not name the installed file.
-  const files = await clusterFilesOf(text, null, path, node, "reload", "new cluster.toml");
+  const files = await clusterFilesOf(text, null, path, node, when, "new cluster.toml");
   return files.ok ? files : refuse(files.problem.join("; "));
 }
 
@@ -159,7 +163,10 @@ function fatalHostProblems(
   self: NodeName,
   path: string,
 ): readonly ConfigProblem[] {
-  const bare = { ...parsed, config: { ...config, links: [], resources: [], status: {} } };
+  const bare = {
+    ...parsed,
+    config: { ...config, links: [], resources: [], status: {}, arbiter: null },
+  };
   return checkConfigAgainstHost(bare, self, collectHostFacts(config.keysFile), path, {
     omitsAdvice: true,
   });

@@ -87,7 +87,7 @@ export class ConfigReloader {
   /** Activates `text` and leaves cluster.toml as it is. */
   activate(text: string): Promise<string | null> {
     return this.#enqueue(async () => {
-      const files = await loadConfigText(text, this.options);
+      const files = await loadConfigText(text, this.options, "activation");
       const problem = files.ok
         ? await workQueue.run("change", () => this.target.load(files.value, false))
         : files.problem;

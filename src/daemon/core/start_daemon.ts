@@ -136,7 +136,7 @@ async function loadStandIn(
 ): Promise<Result<StandIn, string> | null> {
   const found = findStandIn(files, saved);
   if (found === null) return null;
-  const loaded = await loadConfigText(found.text, options);
+  const loaded = await loadConfigText(found.text, options, "activation");
   return loaded.ok ? ok({ ...found, config: loaded.value.config }) : loaded;
 }
 

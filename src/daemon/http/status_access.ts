@@ -10,8 +10,8 @@ import type { HttpStatusEndpointConfig } from "../../model/mod.ts";
 import { isHealthEndpoint } from "../../views/status/mod.ts";
 import { statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
+import { readKeyPair, type TlsKeyPair } from "../../host/net/tls_files.ts";
 import type { HttpCaller, HttpHandler } from "./server.ts";
-import { type TlsKeyPair, tlsKeyPairProblem } from "./tls_listener.ts";
 
 export interface StatusPortCredentials {
   readonly tls: TlsKeyPair | null;
@@ -23,23 +23,10 @@ export interface StatusPortCredentials {
 export function readStatusPortCredentials(
   { tls, tokenFile }: HttpStatusEndpointConfig,
 ): Result<StatusPortCredentials, string> {
-  const pair = tls === undefined ? ok(null) : readPair(tls);
-  if (!pair.ok) return pair;
+  const pair = tls === undefined ? ok(null) : readKeyPair(tls.certificate, tls.key);
+  if (!pair.ok) return refuse(`cannot use ${pair.problem}`);
   const token = tokenFile === undefined ? ok(null) : readToken(tokenFile);
   return token.ok ? ok({ tls: pair.value, token: token.value }) : token;
-}
-
-function readPair(
-  { certificate, key }: NonNullable<HttpStatusEndpointConfig["tls"]>,
-): Result<TlsKeyPair, string> {
-  const [cert, secret] = [readTextSync(certificate), readTextSync(key)];
-  if (!cert.ok) return refuse(`${certificate}: ${cert.problem}`);
-  if (!secret.ok) return refuse(`${key}: ${secret.problem}`);
-  const pair = { cert: cert.value, key: secret.value };
-  const why = tlsKeyPairProblem(pair);
-  return why === null
-    ? ok(pair)
-    : refuse(`cannot use certificate ${certificate} with key ${key}: ${why}`);
 }
 
 /**

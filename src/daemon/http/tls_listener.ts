@@ -8,15 +8,10 @@
  * with Deno 2.4.2 and 2.9.6.
  */
 import type { Millis } from "../../model/mod.ts";
+import type { TlsKeyPair } from "../../host/net/tls_files.ts";
 import { AF_INET, AF_INET6, type FfiByteBuffer } from "../../host/system/libc.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { type AcceptedSocket, AcceptedSocketFdFinder, shutDownSocket } from "./accepted_sockets.ts";
-
-/** A certificate and its private key, in PEM format. */
-export interface TlsKeyPair {
-  readonly cert: string;
-  readonly key: string;
-}
 
 /** The timeout for flushing the last response and the TLS close notification. */
 const CLOSE_TIMEOUT: Millis = 1000;
@@ -98,15 +93,5 @@ export class TlsConnection {
   #end(): void {
     this.connection.close();
     if (this.socket !== null) shutDownSocket(this.socket);
-  }
-}
-
-/** Returns why the certificate and key are unusable, or null if they are usable. */
-export function tlsKeyPairProblem(pair: TlsKeyPair): string | null {
-  try {
-    Deno.listenTls({ hostname: "127.0.0.1", port: 0, ...pair }).close();
-    return null;
-  } catch (error) {
-    return (error as Error).message;
   }
 }

@@ -2,6 +2,7 @@
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
 import { readNetworkInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
+import { readCaFile, readKeyPair } from "../net/tls_files.ts";
 import { followLinks, readPathComponentPermissions } from "./path.ts";
 import { statOrNull } from "../file/stat.ts";
 import { describeReadError } from "../file/text_file.ts";
@@ -25,6 +26,7 @@ export function collectHostFacts(keysFile: string): HostFacts {
       ],
     })),
     keysFile: keysFileFacts(keysFile),
+    tls: { readKeyPair, readCaFile },
     fileExists,
     followLinks,
     wayTo: readPathComponentPermissions,

@@ -118,11 +118,12 @@ function decode(bytes: Uint8Array): Result<string, string> {
 }
 
 export const NO_SUCH_FILE_MESSAGE = "there is no such file";
+export const PERMISSION_DENIED_MESSAGE = "permission denied";
 
 /** Describes a read error, to complete the message "Cannot read FILE: …". */
 export function describeReadError(error: unknown): string {
   if (error instanceof Deno.errors.NotFound) return NO_SUCH_FILE_MESSAGE;
-  if (error instanceof Deno.errors.PermissionDenied) return "permission denied";
+  if (error instanceof Deno.errors.PermissionDenied) return PERMISSION_DENIED_MESSAGE;
   return (error as Error).message;
 }
 

@@ -4,7 +4,10 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ArbiterRequest, ArbiterResponse } from "../../../src/engine/arbiter/mod.ts";
-import { EtcdArbiterVoteClient } from "../../../src/daemon/arbiter/etcd.ts";
+import {
+  ArbiterRequestDispatcher,
+  EtcdArbiterVoteClient,
+} from "../../../src/daemon/arbiter/etcd.ts";
 import { ArbiterWriteChecker } from "../../../src/daemon/arbiter/write_check.ts";
 import { type ArbiterConfig, asNodeName } from "../../../src/model/mod.ts";
 import { arbiterConfig, EtcdMembers, type EtcdTlsFiles, HAS_ETCD } from "./etcd_members.ts";
@@ -334,6 +337,49 @@ etcdTest(
       await administer(etcd, ...ENABLE_AUTH);
       assertMatch(failureReason(await bySystem.ask(READ)), /CommonName .*certificate without a CN/);
       await bySystem.close();
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);
+
+etcdTest(
+  "the arbiter's client connects once its files are repaired, and then outlasts a half-finished renewal",
+  async () => {
+    const directory = await Deno.makeTempDir();
+    try {
+      const server = await makeCertificates(directory);
+      await using etcd = await EtcdMembers.start(1, server);
+      const install = (from: string, to: string) =>
+        Deno.copyFile(`${directory}/${from}`, `${directory}/${to}`);
+      const config = arbiterConfig(etcd.endpoints, {
+        caFile: `${directory}/own-ca.crt`,
+        certFile: `${directory}/client.crt`,
+        keyFile: `${directory}/own.key`,
+      });
+      let answer = Promise.withResolvers<ArbiterResponse>();
+      const arbiter = new ArbiterRequestDispatcher(config, (_, given) => answer.resolve(given));
+      const read = () => {
+        answer = Promise.withResolvers();
+        arbiter.ask(READ);
+        return answer.promise;
+      };
+      await Deno.writeTextFile(`${directory}/own-ca.crt`, "");
+      await install("server.key", "own.key");
+      assertMatch(failureReason(await read()), /own\.key: the key does not match/);
+      await install("client.key", "own.key");
+      assertMatch(failureReason(await read()), /UnknownIssuer/);
+      await install("ca.crt", "own-ca.crt");
+      assertEquals((await read()).kind, "found");
+      await install("server.key", "own.key");
+      arbiter.configure(config);
+      assertEquals((await read()).kind, "found");
+      // Usable files are loaded again, as this wrong CA shows.
+      await install("client.key", "own.key");
+      await install("client.crt", "own-ca.crt");
+      arbiter.configure(config);
+      assertMatch(failureReason(await read()), /UnknownIssuer/);
+      await arbiter.close();
     } finally {
       await Deno.remove(directory, { recursive: true });
     }

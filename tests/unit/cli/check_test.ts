@@ -45,6 +45,46 @@ Deno.test("--keys checks the file on a host that is not a cluster node", async (
   }
 });
 
+Deno.test("hb check refuses a keys file that the daemon could not read", async () => {
+  const files = { "/c.toml": toml(["n1", "n2"]) };
+  const { readFile } = fakeIo({ files });
+  const cases = [
+    ["it is a FIFO, not a regular file", 78],
+    ["it is not UTF-8 text", 78],
+    ["permission denied", 0],
+  ] as const;
+  for (const [problem, code] of cases) {
+    const changes = {
+      readFile: (path: string) =>
+        path === "/keys" ? Promise.resolve({ ok: false, problem } as const) : readFile(path),
+    };
+    const io = fakeIo({ files, changes });
+    assertEquals(await main(["check", "/c.toml"], io), code, problem);
+    if (code !== 0) assertStringIncludes(io.printed.join("\n"), `keys file: ${problem}`);
+  }
+});
+
+Deno.test("hb check refuses a keys file with too many lines for the daemon to parse", async () => {
+  for (const [comments, code] of [[9_999, 0], [10_001, 78]] as const) {
+    const files = { "/c.toml": toml(["n1", "n2"]), "/keys": KEYS + "#\n".repeat(comments) };
+    assertEquals(await main(["check", "/c.toml"], fakeIo({ files })), code);
+  }
+});
+
+Deno.test("hb check refuses an unusable client key, unless that would prevent an upgrade", async () => {
+  const arbiter = '[arbiter]\nkind = "etcd"\nendpoints = ["https://10.0.0.3:2379"]\n' +
+    'cert_file = "/etcd.pem"\nkey_file = "/etcd.key"\n';
+  const files = { "/c.toml": toml(["n1", "n2"], arbiter), "/keys": KEYS };
+  const read = () => ({ ok: false, problem: "this pair" } as const);
+  const facts = { ...fakeIo().hostFacts("/keys"), tls: { readKeyPair: read, readCaFile: read } };
+  for (const [isPending, code, severity] of [[false, 78, "error"], [true, 0, "warning"]] as const) {
+    const changes = { hostFacts: () => facts, isUpgradePending: () => isPending };
+    const io = fakeIo({ files, changes });
+    assertEquals(await main(["check", "/c.toml"], io), code);
+    assertStringIncludes(io.printed.join("\n"), `/c.toml:19:12: ${severity}: Cannot use this pair`);
+  }
+});
+
 Deno.test("hb check names the right spelling of a key that has hyphens", async () => {
   const { text } = await check(
     toml(["n1", "n2"]).replace("keys =", 'failback-delay = "5s"\nkeys ='),

@@ -133,6 +133,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
     onInterrupt: () => () => {},
     getText: () => Promise.resolve(refuse("no route to host")),
     runTool: () => Promise.resolve({ status: 127, output: "there is no such program" }),
+    isUpgradePending: () => false,
     hostFacts: () => ({
       hostname: "n1",
       interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: ["10.0.0.1/24"] }],
