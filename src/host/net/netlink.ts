@@ -8,6 +8,7 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   AF_NETLINK,
+  cInt,
   type FfiByteBuffer,
   lastSystemError,
   libc,
@@ -42,6 +43,8 @@ const NLM_F_DUMP_INTR = 0x10;
 const NLMSG_ERROR = 2;
 const NLMSG_DONE = 3;
 const HEADER = 16;
+const SOL_NETLINK = 270;
+const NETLINK_GET_STRICT_CHK = 12;
 
 /**
  * The maximum number of attempts to list kernel objects. An attempt is repeated if the objects
@@ -113,6 +116,19 @@ export function dumpNetlinkObjectsUpTo(
   protocol: number,
 ): Result<readonly NetlinkMessage[], SystemError> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body, protocol, limit);
+  return answer.ok ? ok(answer.value.messages) : answer;
+}
+
+/**
+ * Like `dumpNetlinkObjectsUpTo` for rtnetlink, where the fields of `body` select the objects.
+ * Kernels before 4.20 ignore the selection.
+ */
+export function dumpSelectedNetlinkObjects(
+  limit: number,
+  type: number,
+  body: FfiByteBuffer,
+): Result<readonly NetlinkMessage[], SystemError> {
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body, NETLINK_ROUTE, limit, "strict");
   return answer.ok ? ok(answer.value.messages) : answer;
 }
 
@@ -213,6 +229,7 @@ function exchange(
   body: FfiByteBuffer,
   protocol?: number,
   maxMessages: number = Infinity,
+  checking?: "strict",
 ): Result<Answer, SystemError> {
   const opened = openNetlink(protocol);
   if (!opened.ok) return opened;
@@ -222,6 +239,7 @@ function exchange(
     // returns.
     const limit = new Uint8Array(new BigInt64Array([1n, 0n]).buffer);
     libc().setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, limit, limit.length);
+    if (checking) libc().setsockopt(socket, SOL_NETLINK, NETLINK_GET_STRICT_CHK, cInt(1), 4);
     const refusal = sendSocketDatagram(socket, withHeaders(type, flags, [body]), null);
     return refusal === null ? receiveAnswer(socket, maxMessages) : refuse(refusal);
   } finally {

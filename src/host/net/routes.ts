@@ -5,7 +5,7 @@ import { AF_INET, AF_INET6, cInt, type FfiByteBuffer, type SystemError } from ".
 import { ipAddressBytes, ipv4Bytes } from "./ip.ts";
 import {
   buildNetlinkBody,
-  dumpNetlinkObjects,
+  dumpSelectedNetlinkObjects,
   NLM_F_CREATE,
   readNetlinkAttributes,
   requestNetlinkObject,
@@ -177,11 +177,15 @@ function interfaceOf(attributes: ReadonlyMap<number, FfiByteBuffer>): number | n
   return out === undefined ? null : new DataView(out.buffer, out.byteOffset).getInt32(0, true);
 }
 
+/** A router may have a million routes. The kernel lists a table by destination, from 0.0.0.0. */
+const MAX_ROUTES = 1000;
+
 /** Returns the main table's IPv4 default routes through the interface, in the kernel's order. */
 function defaultRoutes(index: number): Result<readonly DefaultRoute[], SystemError> {
   const asked = new Uint8Array(RTMSG);
   asked[0] = AF_INET;
-  const routes = dumpNetlinkObjects(RTM_GETROUTE, asked);
+  asked[4] = RT_TABLE_MAIN;
+  const routes = dumpSelectedNetlinkObjects(MAX_ROUTES, RTM_GETROUTE, asked);
   if (!routes.ok) return routes;
   return ok(routes.value.flatMap(({ type, body }) => {
     const [family, prefix, , , table, , , kind] = new Uint8Array(body.buffer, body.byteOffset, 8);

@@ -142,6 +142,11 @@ namespaceTest(
     assertEquals(alone.status, 0);
     assertStringIncludes(alone.output, "no default route uses eth0");
 
+    // hb reads only the first routes, and the kernel lists table 100 before the main table.
+    await spaces.sh([
+      'for table in 100 main; do for i in $(seq 5000); do echo "route add ' +
+      '10.10.$((i / 256)).$((i % 256)) dev eth0 table $table"; done; done | ip -n host1 -batch -',
+    ]);
     await spaces.sh(["ip -n host1 route add default via 10.9.0.2"]);
     assertEquals((await ask(host, "monitor", params)).status, 0);
     assertEquals(await sender(), ["10.9.0.2", "10.9.0.100"]);
