@@ -5,6 +5,7 @@
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import { fullSystemdUnitName, isInProcessAgent } from "../../model/mod.ts";
 import { PROCESS_TREE_ID_VARIABLE } from "../../host/process/kill.ts";
+import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 
 /**
@@ -27,7 +28,7 @@ export async function resumeSuspendedService(
     if (parts.length > 0) await resumeUnits(parts);
     return;
   }
-  const roots = new Set((await Promise.all(pidFiles.map(read))).map((text) => parseInt(text)));
+  const roots = new Set(await Promise.all(pidFiles.map(readPid)));
   for await (const { name } of Deno.readDir("/proc")) {
     const pid = Number(name);
     if (!(pid > 1) || (await statOf(pid)).state !== "T") continue;
@@ -38,6 +39,11 @@ export async function resumeSuspendedService(
       // The process has exited.
     }
   }
+}
+
+async function readPid(path: string): Promise<number> {
+  const text = await readText(path, 1);
+  return text.ok ? parseInt(text.value) : NaN;
 }
 
 const resumeUnits = (units: readonly string[]): Promise<unknown> =>

@@ -3,6 +3,7 @@
  * and when it checks whether a node could start a resource. Sources: execve(2), "Interpreter
  * scripts" and ERRORS; proc(5), mountinfo.
  */
+import { isWithin } from "../../base/mod.ts";
 import type { RawAgentRunResult } from "../../engine/executor/mod.ts";
 
 export type ExecFailureDiagnosis = Pick<
@@ -72,16 +73,26 @@ export const isFile = (path: string): Promise<boolean> =>
 async function mountWithoutExec(file: string): Promise<string | null> {
   try {
     const real = await Deno.realPath(file);
-    const mounts = (await Deno.readTextFile("/proc/self/mountinfo")).split("\n")
-      .map((line) => line.split(" "))
-      .map(([, , , , point = "", options = ""]) => ({ point: unescaped(point), options }))
-      .filter(({ point }) => point !== "" && `${real}/`.startsWith(point.replace(/\/?$/, "/")));
-    const longest = Math.max(...mounts.map(({ point }) => point.length));
-    // If several file systems are mounted on one directory, the last one is visible.
-    const mount = mounts.findLast(({ point }) => point.length === longest);
-    return mount?.options.split(",").includes("noexec") ? mount.point : null;
+    let mount = { point: "", options: "" };
+    for await (const line of linesOf("/proc/self/mountinfo")) {
+      const { 4: escaped = "", 5: options = "" } = line.split(" ", 6);
+      const point = unescaped(escaped);
+      // If several file systems are mounted on one directory, the last one is visible.
+      if (point.length >= mount.point.length && isWithin(real, point)) mount = { point, options };
+    }
+    return mount.options.split(",").includes("noexec") ? mount.point : null;
   } catch {
     return null;
+  }
+}
+
+/** Reads a file in parts, because a host with containers may have 100,000 mounts. */
+async function* linesOf(path: string): AsyncIterable<string> {
+  let partialLine = "";
+  for await (const part of (await Deno.open(path)).readable.pipeThrough(new TextDecoderStream())) {
+    const lines = (partialLine + part).split("\n");
+    partialLine = lines.pop() ?? "";
+    yield* lines;
   }
 }
 

@@ -36,7 +36,7 @@ const INPUT_WAIT = /poll|select|sk_wait_data|wait_woken/;
 /** True if a thread of the process waits for input. Source: proc_pid_wchan(5). */
 export function awaitsInput(pid: number): boolean {
   try {
-    return [...Deno.readDirSync(`/proc/${pid}/task`)].slice(0, MAX_THREADS).some(({ name }) => {
+    return Deno.readDirSync(`/proc/${pid}/task`).take(MAX_THREADS).some(({ name }) => {
       const place = readTextSync(`/proc/${pid}/task/${name}/wchan`);
       return place.ok && INPUT_WAIT.test(place.value);
     });
