@@ -34,6 +34,8 @@ interface Open extends XmlElement {
 
 /** The nesting limit. Rules can nest arbitrarily, but real documents have about ten levels. */
 const MAX_DEPTH = 100;
+/** The limit on tolerated errors. Each is slow, and binary data has one in every few bytes. */
+const MAX_ERRORS = 1000;
 
 /** Returns the root element, or an error message with line and column. Text content is ignored. */
 export const parseXml = (xml: string): Result<XmlElement, string> => parse(xml, false);
@@ -87,8 +89,9 @@ function parse(xml: string, isLoose: boolean): Result<XmlElement, string> {
   parser.on("closetag", () => {
     open.pop();
   });
+  let errors = 0;
   parser.on("error", (error) => {
-    if (!isLoose || STRUCTURAL_ERROR.test(error.message)) throw error;
+    if (!isLoose || ++errors > MAX_ERRORS || STRUCTURAL_ERROR.test(error.message)) throw error;
   });
   if (isLoose) {
     const read = (text: string) => {

@@ -104,11 +104,12 @@ function zoneOf(
   senders: readonly string[],
 ): string {
   const { runtime } = firewall;
-  const matches = (source: string): boolean => senders.some((sender) => contains(source, sender));
+  const tests = senders.map(covering);
+  const matches = (source: string): boolean => tests.some((covers) => covers(source));
   const mayMatch = (source: string): boolean =>
-    parseIpNetwork(source) === null || senders.some((sender) => contains(sender, source));
+    parseIpNetwork(source) === null || senders.some(covering(source));
   const zone = runtime.find(({ sources }) => sources.some(matches)) ??
-    runtime.find((one) => one.sources.some(mayMatch) && accepts(one, link.port));
+    runtime.find((one) => accepts(one, link.port) && one.sources.some(mayMatch));
   return zone?.name ?? interfaceZone(firewall, link.interface);
 }
 
@@ -122,17 +123,20 @@ export function firewallZonesForClientTraffic(
   name: string,
   subnet: string,
 ): readonly string[] {
-  const local = firewall.runtime.find(({ sources }) =>
-    sources.some((one) => contains(one, subnet))
-  );
+  const coversSubnet = covering(subnet);
+  const local = firewall.runtime.find(({ sources }) => sources.some(coversSubnet));
   return [...new Set([interfaceZone(firewall, name), ...local ? [local.name] : []])];
 }
 
 const interfaceZone = ({ runtime, defaultZone }: FirewalldRules, name: string): string =>
   runtime.find(({ interfaces }) => interfaces.includes(name))?.name ?? defaultZone;
 
-function contains(outer: string, inner: string): boolean {
-  const [network, part] = [parseIpNetwork(outer), parseIpNetwork(inner)];
-  return network !== null && part !== null && network.prefix <= part.prefix &&
-    isInNetwork(inner.replace(/\/.*/, ""), network);
+/** Returns a test for the networks that contain `inner`. A block list has thousands of them. */
+function covering(inner: string): (outer: string) => boolean {
+  const [part, address] = [parseIpNetwork(inner), inner.replace(/\/.*/, "")];
+  return (outer) => {
+    const network = parseIpNetwork(outer);
+    return network !== null && part !== null && network.prefix <= part.prefix &&
+      isInNetwork(address, network);
+  };
 }

@@ -50,6 +50,9 @@ interface Timing {
   readonly repeat: Millis;
 }
 
+/** A larger init script is an installer or a binary, which names no PID file. */
+const MAX_SCRIPT_MIB = 1;
+
 const NONE: AgentTraits = { timeouts: {}, reload: null };
 
 export class AgentTraitsCache {
@@ -217,7 +220,7 @@ async function readScript(
 ): Promise<AgentTraits> {
   const monitor = createOneOffOperation(resource, "monitor", METADATA_QUERY_TIMEOUT);
   for (const path of agentInvocationOf(monitor, host)?.programs ?? []) {
-    const text = await readText(path);
+    const text = await readText(path, MAX_SCRIPT_MIB);
     if (text.ok) return agentTraitsFromInitScript(text.value);
   }
   return NONE;

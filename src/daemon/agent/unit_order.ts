@@ -2,27 +2,26 @@
  * Finds the managed systemd units that are ordered after hb, as with `After=hb.service`. To also
  * order them before hb would form a cycle, which systemd breaks by dropping an arbitrary stop job.
  */
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { getOrInsertComputed, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   parseSystemdUnitProperties,
   RESOURCES_TARGET,
   unitListOf,
 } from "../../engine/executor/mod.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
+import { runForParsing } from "../../host/system/utility.ts";
 
 /** hb starts after these units, so the search need not visit their many predecessors. */
 const EARLY = ["sysinit.target", "basic.target", RESOURCES_TARGET];
-const MAX_OUTPUT = 4 * 1024 * 1024;
 
 export async function unitsAfterHb(
   units: readonly string[],
 ): Promise<Result<ReadonlySet<string>, string>> {
   const followers = new Map<string, string[]>([...EARLY, ...units].map((unit) => [unit, []]));
   for (let level = units; level.length > 0;) {
-    const { status, output } = await runHostUtility(
+    const { status, output } = await runForParsing(
+      (argv, keptBytes) => runHostUtility(argv, undefined, keptBytes),
       ["systemctl", "show", "--property=Id,After", "--", ...level],
-      undefined,
-      MAX_OUTPUT,
     );
     const shown = output.split("\n\n").map(parseSystemdUnitProperties);
     if (status !== 0 || shown.length !== level.length) {
@@ -32,7 +31,7 @@ export async function unitsAfterHb(
     level.forEach((unit, index) => {
       for (const earlier of unitListOf(shown[index], "After")) {
         if (!followers.has(earlier)) next.push(earlier);
-        followers.set(earlier, [...followers.get(earlier) ?? [], unit]);
+        getOrInsertComputed(followers, earlier, () => []).push(unit);
       }
     });
     level = next;

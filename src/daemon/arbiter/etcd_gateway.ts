@@ -253,7 +253,9 @@ export const isUntypedJsonObject = (value: unknown): value is UntypedJsonObject 
  */
 function refusal(status: number, { message, error }: UntypedJsonObject): Error {
   const errorMessage = message ?? (isUntypedJsonObject(error) ? error.message : error);
-  const why = typeof errorMessage === "string" ? errorMessage : `HTTP status ${status}`;
+  const why = typeof errorMessage === "string"
+    ? errorMessage.slice(0, MAX_PROBLEM)
+    : `HTTP status ${status}`;
   const isToken = status === 401 || /auth token|auth store is old|user name is empty/.test(why);
   return isToken ? new TokenRefused(why) : new Error(why);
 }

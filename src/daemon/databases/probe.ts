@@ -61,9 +61,7 @@ export async function holdsWithin(time: Millis, test: () => Promise<boolean>): P
 
 /** Returns the values of all lines of the form `name:value`. */
 export const valuesIn = (text: string, name: string): readonly string[] =>
-  text.split(/\r?\n/).flatMap((line) =>
-    line.startsWith(`${name}:`) ? line.slice(name.length + 1) : []
-  );
+  `\n${text}`.split(`\n${name}:`).slice(1).flatMap((rest) => rest.split(/\r?\n/, 1));
 
 export function numberIn(text: string, name: string): number | undefined {
   const value = Number(valuesIn(text, name)[0] || NaN);

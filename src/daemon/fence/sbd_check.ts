@@ -6,6 +6,7 @@ import {
   type NodeName,
   sbdDiskPathsOf,
 } from "../../model/mod.ts";
+import { readTextFileWithLossyDecoding } from "../../host/file/text_file.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { findRunningSbdDaemon, type SbdProcess } from "./sbd_process.ts";
 
@@ -62,9 +63,11 @@ async function compareDisks(
 
 /** Without parameters, external/sbd uses the disks in sbd's own configuration. */
 async function defaultDisks(root: string): Promise<readonly string[]> {
-  const text = await Deno.readTextFile(`${root}/etc/sysconfig/sbd`)
-    .catch(() => Deno.readTextFile(`${root}/etc/default/sbd`));
-  const value = [...text.matchAll(/^\s*SBD_DEVICE=([^#\n]*)/gm)].at(-1)?.[1];
+  const read = (folder: string): Promise<Result<string, string>> =>
+    readTextFileWithLossyDecoding(`${root}/etc/${folder}/sbd`, 1);
+  const text = await read("sysconfig").then((first) => first.ok ? first : read("default"));
+  if (!text.ok) throw new Error(`cannot read /etc/sysconfig/sbd or /etc/default/sbd`);
+  const value = [...text.value.matchAll(/^[ \t]*SBD_DEVICE=([^#\n]*)/gm)].at(-1)?.[1];
   return value?.match(/[^\s;"']+/g) ?? [];
 }
 

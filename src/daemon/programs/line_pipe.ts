@@ -11,6 +11,9 @@ import { type FfiByteBuffer, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/syst
 const MAX_BYTES = 16 * 1024;
 const MAX_LINES = 40;
 
+/** The default of pipe(7). A child that outlives the program could refill the pipe forever. */
+const PIPE_CAPACITY = 64 * 1024;
+
 /** The maximum characters in a line. A longer line is split. */
 const MAX_LINE = 1000;
 
@@ -53,8 +56,9 @@ export class LinePipe {
 
   #take(all: boolean): string {
     if (this.#ends === null) return "";
+    const limit = all ? PIPE_CAPACITY : 1;
     let text = "";
-    for (let count = MAX_BYTES; count === MAX_BYTES && (all || text === "");) {
+    for (let count = MAX_BYTES; count === MAX_BYTES && text.length < limit;) {
       const bytes: FfiByteBuffer = new Uint8Array(MAX_BYTES);
       count = Number(libc().read(this.#ends[0], bytes, BigInt(MAX_BYTES)));
       text += this.#decoder.decode(bytes.subarray(0, Math.max(0, count)), { stream: true });

@@ -7,18 +7,24 @@ import {
   type FirewallZone,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
+import { filteredBy, runForParsing, type UtilityResult } from "../system/utility.ts";
 
 export interface FirewalldHostIo {
   readonly runTool: (
     argv: readonly [string, ...string[]],
     keptBytes?: number,
-  ) => Promise<{ readonly status: number; readonly output: string }>;
+  ) => Promise<UtilityResult>;
   readonly readFile: (path: string) => Promise<Result<string, string>>;
 }
 
 const OUTPUT_BYTES = 512 * 1024;
 /** The exit status of timeout(1) after it has ended the command. */
 const TIMEOUT_EXPIRED = 124;
+
+/** Omits the rich and direct rules that admit nothing. fail2ban adds one for each banned address. */
+const WITHOUT_BANS = `/^[ \\t]+rule / && !/accept|forward-port/ { next }
+/^(ipv4|ipv6|eb) / && !/-j (ACCEPT|DNAT|REDIRECT)/ { next }
+{ print }`;
 
 /**
  * Runs firewall-cmd with a time limit. Without the limit, a hung firewalld could make `hb check`
@@ -30,7 +36,13 @@ export async function runFirewallCmd(
   ...options: readonly string[]
 ): Promise<Result<string, string>> {
   const argv = buildFirewallCmdArgv(scope, ...options);
-  const { status, output } = await host.runTool(["timeout", "25", ...argv], OUTPUT_BYTES);
+  const limited = ["timeout", "25", ...argv] as const;
+  const listsRules = options.some((option) => /^--(list|get)-all-/.test(option));
+  const { status, output } = await runForParsing(
+    (command, keptBytes) => host.runTool(command, keptBytes),
+    listsRules ? filteredBy(WITHOUT_BANS, limited) : limited,
+    OUTPUT_BYTES,
+  );
   if (status === 0) return ok(output);
   return refuse(`${argv.join(" ")}: ${status === TIMEOUT_EXPIRED ? "timed out" : output}`);
 }
@@ -73,8 +85,9 @@ export async function readZone(
 ): Promise<FirewallZone> {
   const field = (name: string): readonly string[] =>
     new RegExp(`^ +${name}:(.*)$`, "m").exec(text)?.[1]?.match(/\S+/g) ?? [];
-  const rules = captures(text, /^\s+(rule .* accept\b.*)$/gm);
-  const services = [...field("services"), ...captures(rules.join(), / service name="(.*?)"/g)];
+  const rules = captures(text, /^[ \t]+(rule .* accept\b.*)$/gm);
+  const named = captures(rules.join(), / service name="(.*?)"/g);
+  const services = [...new Set([...field("services"), ...named])];
   return {
     name: text.split(/\s/, 1).join(),
     interfaces: field("interfaces"),
@@ -82,7 +95,7 @@ export async function readZone(
     services: field("services"),
     acceptsAll: field("target").includes("ACCEPT") || field("protocols").includes(protocol),
     ports: [
-      ...captures(field("ports").join(), new RegExp(`([0-9-]+)/${protocol}`, "g")),
+      ...captures(field("ports").join(), new RegExp(`(?<![0-9-])([0-9-]+)/${protocol}`, "g")),
       ...captures(rules.join(), new RegExp(` port port="([0-9-]+)" protocol="${protocol}"`, "g")),
       ...(await Promise.all(services.map((name) => servicePorts(name, protocol, host)))).flat(),
     ],
@@ -101,12 +114,12 @@ async function servicePorts(
 ): Promise<readonly string[]> {
   if (visited.has(name)) return [];
   visited.add(name);
-  const port = new RegExp(`<port(?=[^>]*protocol=.${protocol})[^>]*\\sport=.([0-9-]+)`, "g");
+  const port = new RegExp(`<port(?=[^<>]*protocol=.${protocol})[^<>]*\\sport=.([0-9-]+)`, "g");
   for (const directory of ["/etc/firewalld", "/usr/lib/firewalld"]) {
     const xml = await host.readFile(`${directory}/services/${name}.xml`);
     if (!xml.ok) continue;
     const included = await Promise.all(
-      captures(xml.value, /<include\s+service=["'](.*?)["']/g)
+      captures(xml.value, /<include\s+service=["']([^"'<]*)["']/g)
         .map((other) => servicePorts(other, protocol, host, visited)),
     );
     const admitsAll = new RegExp(`<protocol\\s+value=.${protocol}\\b`).test(xml.value);

@@ -9,6 +9,7 @@
 import { type Millis, millisBetween } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
 import { AF_INET, AF_INET6, type FfiByteBuffer } from "../system/libc.ts";
+import { flatMapInSlices } from "../system/slices.ts";
 import { formatIp, ipAddressBytes } from "./ip.ts";
 import {
   buildNetlinkBody,
@@ -157,14 +158,15 @@ export function listAcceptQueues(
 }
 
 /** Lists the inodes of the IPv6 TCP listeners that also accept IPv4, which /proc does not show. */
-export function listDualStackListeners(): Result<ReadonlySet<string>, string> {
+export async function listDualStackListeners(): Promise<Result<ReadonlySet<string>, string>> {
   const query = request(AF_INET6, [], 1 << LISTEN);
   const found = dumpNetlinkObjectsUpTo(Infinity, SOCK_DIAG_BY_FAMILY, query, NETLINK_SOCK_DIAG);
   if (!found.ok) return refuse(found.problem.text);
-  const listeners = found.value.filter(({ body }) =>
+  const inodeIfDualStack = ({ body }: NetlinkMessage): readonly string[] =>
     readNetlinkAttributes(body, SIZE_OF_MESSAGE).get(INET_DIAG_SKV6ONLY)?.[0] === 0
-  );
-  return ok(new Set(listeners.map(({ body }) => String(body.getUint32(68, true)))));
+      ? [String(body.getUint32(68, true))]
+      : [];
+  return ok(new Set(await flatMapInSlices(found.value, inodeIfDualStack)));
 }
 
 function localAddressOf(body: Body): string {

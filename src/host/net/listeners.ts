@@ -3,10 +3,11 @@
  *
  * Child processes read /proc, because a busy proxy has many thousands of sockets and descriptors.
  */
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { getOrInsertComputed, ok, refuse, type Result } from "../../base/mod.ts";
 import { canonicalIpv6, type FirewallProtocol } from "../../config/mod.ts";
 import { parseSystemdUnitProperties, unitListOf } from "../../engine/executor/mod.ts";
-import type { RunUtility } from "../system/utility.ts";
+import { runForParsing, type RunUtility } from "../system/utility.ts";
+import { flatMapInSlices } from "../system/slices.ts";
 
 export interface ListeningSocket {
   readonly protocol: FirewallProtocol;
@@ -34,18 +35,21 @@ export interface UnitFamily {
   readonly hasSocketUnit: boolean;
 }
 
-const MAX_OUTPUT = 4 * 1024 * 1024;
-
 // The kernel lists listening TCP sockets (state 0A) first, so awk never reads the connections.
 // State 07 is an unconnected UDP socket. A host without IPv6 lacks two of the tables.
+// Ports have four hexadecimal digits, so they compare as text.
 const LIST_SOCKETS = `BEGIN {
-  if ((getline < "/proc/sys/net/ipv4/ip_local_port_range") > 0) print
+  file = "/proc/sys/net/ipv4/ip_local_port_range"
+  if ((getline < file) <= 0) { print "cannot read " file; exit 1 }
+  low = sprintf(":%04X", $1); high = sprintf(":%04X", $2)
   for (i = 1; i <= split("tcp tcp6 udp udp6", tables); i++) {
     file = "/proc/net/" tables[i]
     protocol = substr(tables[i], 1, 3)
     while ((status = (getline < file)) > 0) {
-      if (protocol == "tcp" ? $4 == "0A" : /:0000 07 /) print protocol, $0
-      else if (protocol == "tcp" && $4 != "st") break
+      port = substr($2, length($2) - 4)
+      if (protocol == "tcp" ? $4 == "0A" : /:0000 07 / && (port < low || port > high)) {
+        print protocol, $2, $10
+      } else if (protocol == "tcp" && $4 != "st") break
     }
     if (status < 0 && protocol == tables[i]) { print "cannot read " file; exit 1 }
   }
@@ -55,20 +59,17 @@ const LIST_SOCKETS = `BEGIN {
 export async function readListeningSockets(
   run: RunUtility,
 ): Promise<Result<readonly ListeningSocket[], string>> {
-  const { status, output } = await run(["awk", LIST_SOCKETS], MAX_OUTPUT);
-  const [range = "", ...lines] = output.split("\n");
-  const [, low, high] = /^(\d+)\s+(\d+)$/.exec(range) ?? [];
-  if (status !== 0 || low === undefined) {
-    return refuse(`cannot list the sockets: ${output.split("\n").at(-1)}`);
-  }
-  return ok(lines.flatMap((line): readonly ListeningSocket[] => {
-    const [protocol, , local = "", , , , , , , , inode] = line.split(/\s+/);
-    const [address = "", hexPort = ""] = local.split(":");
-    const port = parseInt(hexPort, 16);
+  const { status, output } = await runForParsing(run, ["awk", LIST_SOCKETS]);
+  const lines = output.split("\n");
+  if (status !== 0) return refuse(`cannot list the sockets: ${lines.at(-1)}`);
+  const addresses = new Map<string, string>();
+  const decode = (line: string): readonly ListeningSocket[] => {
+    const [protocol, hex = "", port = "", inode] = line.split(/[ :]/);
     if (inode === undefined || (protocol !== "tcp" && protocol !== "udp")) return [];
-    if (protocol === "udp" && port >= Number(low) && port <= Number(high)) return [];
-    return [{ protocol, address: decodeAddress(address), port, inode }];
-  }));
+    const address = getOrInsertComputed(addresses, hex, () => decodeAddress(hex));
+    return [{ protocol, address, port: parseInt(port, 16), inode }];
+  };
+  return ok(await flatMapInSlices(lines, decode));
 }
 
 /** The kernel prints an address as 32-bit words, which are little-endian on hb's processors. */
@@ -103,7 +104,7 @@ export async function findSocketHolders(
   const holders = new Map(sockets.map(({ inode }): [string, SocketHolder[]] => [inode, []]));
   if (holders.size === 0) return ok(holders);
   const patterns = [...holders.keys()].map((inode) => `[${inode}]`).join("\n");
-  const { status, output } = await run(["sh", "-c", LIST_HOLDERS, "sh", patterns], MAX_OUTPUT);
+  const { status, output } = await runForParsing(run, ["sh", "-c", LIST_HOLDERS, "sh", patterns]);
   if (status !== 0) return refuse(`cannot find the processes that listen: ${output}`);
   for (const match of output.matchAll(/^socket:\[(\d+)\]\t(\d+)\t(.*?)\t(.*)$/gm)) {
     const [, inode = "", pid, group = "", command = ""] = match;
@@ -119,10 +120,13 @@ export async function readUnitFamilies(
   run: RunUtility,
 ): Promise<Result<readonly UnitFamily[], string>> {
   const properties = "--property=Id,ConsistsOf,Triggers,TriggeredBy,Conflicts,ConflictedBy";
-  const { status, output } = await run(
-    ["systemctl", "show", properties, "--", ...units],
-    MAX_OUTPUT,
-  );
+  const { status, output } = await runForParsing(run, [
+    "systemctl",
+    "show",
+    properties,
+    "--",
+    ...units,
+  ]);
   const paragraphs = output.split("\n\n");
   if (status !== 0 || paragraphs.length !== units.length) {
     return refuse(`systemctl show failed: ${output.split("\n").at(-1)}`);

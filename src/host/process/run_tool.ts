@@ -1,9 +1,11 @@
 /** Runs the host's utilities, such as systemctl, groupadd and firewall-cmd. */
+import { Buffer } from "node:buffer";
 import type { Millis } from "../../model/mod.ts";
 import { CHILD_PROCESS_BASE_ENV, CHILD_PROCESS_PATH_DIRS } from "../facts/host.ts";
+import type { UtilityResult } from "../system/utility.ts";
 import { retryTransientSpawn, runProgram } from "./program.ts";
 
-export interface HostUtilityResult {
+export interface HostUtilityResult extends UtilityResult {
   /** The exit status. It is 127 if the program could not be started, and 124 after a timeout. */
   readonly status: number;
   /** The program's output, trimmed. */
@@ -34,8 +36,11 @@ export async function runHostUtility(
     );
   const outcome = await retryTransientSpawn(run, Math.min(timeout, SPAWN_RETRY_LIMIT));
   switch (outcome.kind) {
-    case "exited":
-      return { status: outcome.status, output: outcome.output.trim() };
+    case "exited": {
+      const { status, output } = outcome;
+      const isTruncated = Buffer.byteLength(output) >= (keptBytes ?? Infinity);
+      return { status, output: output.trim(), ...isTruncated && { isTruncated } };
+    }
     case "notSpawned":
       return { status: 127, output: outcome.why };
     case "timedOut":

@@ -35,7 +35,7 @@ const bareHost = (number: string): ShellReplies => ({
   "for compared in": "",
   "find -L": "",
   "server_?name": "",
-  "ip_local_port_range": "32768 60999",
+  "ip_local_port_range": "",
   "systemctl show": "LoadState=loaded\nActiveState=inactive\n",
   "is-active firewalld": 3,
   "route show": "",
@@ -77,9 +77,9 @@ export const firewalld = (zone: string, permanent: string = zone): ShellReplies 
   "--get-default-zone": "public",
 });
 
-/** A line of /proc/net/tcp or /proc/net/udp, after the protocol's name. */
+/** A line of the list of listening sockets. */
 const socket = (protocol: string, address: string, port: number, inode: number): string =>
-  `${protocol} 0: ${address}:${port.toString(16)} 00000000:0000 0A 0:0 0:0 0 0 0 ${inode}`;
+  `${protocol} ${address}:${port.toString(16)} ${inode}`;
 
 /** A running dns.service whose clients can reach 53/tcp, 53/udp and 853/tcp. */
 export const DNS_SERVICE: ShellReplies = {
@@ -87,9 +87,7 @@ export const DNS_SERVICE: ShellReplies = {
   "-- dns": "LoadState=loaded\nActiveState=active",
   "--tcp": "LISTEN 0 32 *:53 *:*",
   "ip_local_port_range": [
-    "32768 60999",
     socket("udp", "0101A8C0", 53, 1),
-    socket("udp", "00000000", 41234, 1),
     socket("tcp", "00000000", 853, 1),
     socket("tcp", "00000000", 53, 1),
     socket("tcp", "0101A8C0", 53, 1),
@@ -106,7 +104,7 @@ export const listening = (unit: string, ...ports: readonly number[]): ShellRepli
   "Id,ConsistsOf": `Id=${unit}.service`,
   [`-- ${unit}`]: "LoadState=loaded\nActiveState=active",
   ...Object.fromEntries(ports.map((port) => [`sport = :${port}`, `LISTEN 0 32 *:${port} *:*`])),
-  "ip_local_port_range": ["32768 60999", ...ports.map((port) => socket("tcp", "00000000", port, 1))]
+  "ip_local_port_range": ports.map((port) => socket("tcp", "00000000", port, 1))
     .join("\n"),
   "socket:*": `socket:[1]\t70\t/system.slice/${unit}.service\t${unit}`,
 });

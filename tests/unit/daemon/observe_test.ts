@@ -68,7 +68,6 @@ Deno.test("sockets are assigned to resources, and their processes are looked up 
   const sockets: [string, string, ...string[]][] = [
     ["tcp", "00000000:0050", "7\t/system.slice/nginx.service\tnginx"],
     ["udp", `${"0".repeat(32)}:01BB`, "7\t/system.slice/nginx.service/worker\tnginx"],
-    ["udp", "00000000:9C40", "7\t/system.slice/nginx.service\tnginx"],
     ["tcp", "0100007F:0051", "7\t/system.slice/nginx.service\tnginx"],
     ["tcp", "0900000A:0052", "8\t/user.slice/user-0.slice/session-1.scope\tnginx"],
     ["tcp", "00000000:0053", "9\t/system.slice/hb.service\tnginx"],
@@ -84,12 +83,7 @@ Deno.test("sockets are assigned to resources, and their processes are looked up 
       ? ["Id=nginx.service", "TriggeredBy=nginx.socket", "Conflicts=shutdown.target sorry.service"]
       : isLookup
       ? sockets.flatMap(([, , ...held], inode) => held.map((one) => `socket:[${inode}]\t${one}`))
-      : [
-        "32768\t60999",
-        ...sockets.map(([kind, local], inode) =>
-          `${kind}  0: ${local} 0:0 0A 0:0 0:0 0 0 0 ${inode} 1`
-        ),
-      ];
+      : sockets.map(([kind, local], inode) => `${kind} ${local} ${inode}`);
     return Promise.resolve({ status: 0, output: lines.join("\n") });
   };
   const scanner = new ListenerScanner(configOf({ web: ['agent = "systemd:www"'] }).resources, fake);

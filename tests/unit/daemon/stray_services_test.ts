@@ -48,7 +48,7 @@ function fakeTools(port: number, { bound = "00000000", holder }: Case): RunUtili
     }
     return argv.length > 3
       ? `socket:[7]\t${holder ?? "200\t/system.slice/docker.service\tdocker-proxy"}`
-      : `32768 60999\ntcp 0: ${bound}:${port.toString(16)} 0:0 0A 0:0 0:0 0 0 0 7`;
+      : `tcp ${bound}:${port.toString(16)} 7`;
   };
   return (argv) => Promise.resolve({ status: 0, output: answer(argv) });
 }

@@ -4,7 +4,7 @@
  * A port is closed only if no rule can admit it. hb does not know the clients' addresses, and does
  * not interpret policies or direct rules fully, so such rules make a port uncertain.
  */
-import { ok, type Result } from "../../../base/mod.ts";
+import { getOrInsertComputed, ok, type Result } from "../../../base/mod.ts";
 import {
   type FirewallProtocol,
   type FirewallZone,
@@ -44,7 +44,7 @@ export async function readClientFirewall(
     permanent: [],
     defaultZone: defaultZone.value,
   };
-  return ok((name, subnet) => {
+  const lookUp: FirewallLookup = (name, subnet) => {
     const names = firewallZonesForClientTraffic(rules, name, subnet);
     const inFront = zones.filter(({ tcp }) => names.includes(tcp.name));
     const bySource = zones.filter(({ tcp }) => tcp.sources.length > 0);
@@ -54,7 +54,9 @@ export async function readClientFirewall(
         ...inFront.length === 0 ? [ALL_PORTS] : [],
         ...policies.flatMap((policy) => openPorts(policy[protocol])),
         ...bySource.flatMap(({ [protocol]: zone }) =>
-          zone.sources.every(isSingleHost) ? zone.ports.map(rangeOf) : openPorts(zone)
+          zone.acceptsAll && zone.sources.every(isSingleHost)
+            ? zone.ports.map(rangeOf)
+            : openPorts(zone)
         ),
         ...[...inFront, ...policies, ...bySource].flatMap(({ text }) =>
           otherwiseAdmitted(text, protocol)
@@ -63,7 +65,11 @@ export async function readClientFirewall(
       ],
     });
     return { zone: names.at(-1) ?? "", tcp: admitted("tcp"), udp: admitted("udp") };
-  });
+  };
+  const known = new Map<string, ClientFirewall>();
+  return ok((name, subnet) =>
+    getOrInsertComputed(known, `${name} ${subnet}`, () => lookUp(name, subnet))
+  );
 }
 
 /** Policies exist since firewalld 0.9, and direct rules are deprecated. */
@@ -102,7 +108,7 @@ function isSingleHost(source: string): boolean {
 /** Finds forwarded ports, and rules that accept traffic to any port. */
 function otherwiseAdmitted(text: string, protocol: FirewallProtocol): readonly PortRange[] {
   const forwarded = new RegExp(`port="?([0-9-]+)(?::proto=|" protocol=")${protocol}"?[: ]to`, "g");
-  const acceptsAnyPort = (text.match(/^\s+rule .*\baccept\b.*$/gm) ?? []).some((rule) => {
+  const acceptsAnyPort = (text.match(/^[ \t]+rule .*\baccept\b.*$/gm) ?? []).some((rule) => {
     const named = / protocol value="(.*?)"/.exec(rule)?.[1] ?? protocol;
     const source = / source address="(.*?)"/.exec(rule)?.[1] ?? "";
     return !/ (port port|service name|icmp-type name)=/.test(rule) && named === protocol &&

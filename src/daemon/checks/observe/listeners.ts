@@ -24,6 +24,7 @@ import {
   type SocketHolder,
   type UnitFamily,
 } from "../../../host/net/listeners.ts";
+import { flatMapInSlices } from "../../../host/system/slices.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { PREFLIGHT_UNIT_PREFIX } from "../probe/preflight_unit.ts";
 
@@ -35,13 +36,18 @@ const OWN_UNIT = new RegExp(`^(hb\\.service$|${PREFLIGHT_UNIT_PREFIX})`);
 type Families = readonly (readonly [ResourceId, UnitFamily])[];
 
 /** Lists a dual-stack wildcard once for each family, if the kernel can confirm that it is one. */
-function withIpv4Wildcards(sockets: readonly ListeningSocket[]): readonly ListeningSocket[] {
-  const dualStack = listDualStackListeners();
+async function withIpv4Wildcards(
+  sockets: readonly ListeningSocket[],
+): Promise<readonly ListeningSocket[]> {
+  if (!sockets.some(({ address }) => address === "::")) return sockets;
+  const dualStack = await listDualStackListeners();
   if (!dualStack.ok) return sockets;
-  return sockets.flatMap((socket) =>
-    socket.address === "::" && dualStack.value.has(socket.inode)
-      ? [socket, { ...socket, address: "0.0.0.0" }]
-      : socket
+  return await flatMapInSlices(
+    sockets,
+    (socket) =>
+      socket.address === "::" && dualStack.value.has(socket.inode)
+        ? [socket, { ...socket, address: "0.0.0.0" }]
+        : [socket],
   );
 }
 
@@ -89,12 +95,12 @@ export class ListenerScanner {
       ({ unit }) => unit,
     );
     return ok(
-      withIpv4Wildcards(sockets).map((socket) => {
+      await flatMapInSlices(await withIpv4Wildcards(sockets), (socket) => {
         const holders = this.#holders.get(socket.inode) ?? [];
         const owners = new Set(
           holders.flatMap(({ unit }) => byMember.get(unit) ?? []).map(({ id }) => id),
         );
-        return this.#describe(socket, holders, [...owners], previous.has(socket.inode));
+        return [this.#describe(socket, holders, [...owners], previous.has(socket.inode))];
       }),
     );
   }

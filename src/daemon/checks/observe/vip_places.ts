@@ -47,11 +47,12 @@ const SUBNETS = new WeakMap<readonly InterfaceFacts[], readonly Subnet[]>();
 function subnetsOf(interfaces: readonly InterfaceFacts[]): readonly Subnet[] {
   const subnets: Subnet[] = [];
   for (const { name, addresses } of interfaces) {
+    const first = subnets.length;
     for (const text of addresses) {
       const network = parseIpNetwork(text);
       if (network === null || network.prefix === addressBitLength(network.address)) continue;
-      const isKnown = subnets.some((known) =>
-        known.name === name && known.network.prefix === network.prefix &&
+      const isKnown = subnets.slice(first).some((known) =>
+        known.network.prefix === network.prefix &&
         haveSameNetworkPrefix(known.network.address, network.address, network.prefix)
       );
       if (!isKnown) subnets.push({ name, text, network });

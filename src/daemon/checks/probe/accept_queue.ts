@@ -34,9 +34,8 @@ export class AcceptQueue {
 
     const found = listTcpSockets([this.port], SOCKET_SAMPLE);
     if (!found.ok) return found;
-    const sockets = found.value.filter((one) =>
-      !foreign.some(({ address }) => address === one.address())
-    );
+    const others = new Set(foreign.map(({ address }) => address));
+    const sockets = found.value.filter((one) => others.size === 0 || !others.has(one.address()));
     const [known, queued] = [this.#waiting, sockets.filter(({ isAccepted }) => !isAccepted)];
     if (sockets.some(({ id, isAccepted }) => isAccepted && known?.has(id))) return this.#advance();
     const arrivals = queued.filter(({ id }) => known !== null && !known.has(id)).length;
@@ -52,8 +51,9 @@ export class AcceptQueue {
 
   #lengthNow(own: readonly { readonly address: string }[]): number {
     const queues = listAcceptQueues(this.port);
+    const addresses = new Set(own.map(({ address }) => address));
     return (queues.ok ? queues.value : [])
-      .filter((one) => own.some(({ address }) => address === one.address))
+      .filter(({ address }) => addresses.has(address))
       .reduce((sum, { length }) => sum + length, 0);
   }
 

@@ -4,6 +4,7 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import type { ResourceConfig } from "../../../model/mod.ts";
 import type { HostUtilityResult } from "../../../host/process/run_tool.ts";
+import { filteredBy, runForParsing } from "../../../host/system/utility.ts";
 
 type RunTool = (
   argv: readonly [string, ...string[]],
@@ -15,7 +16,7 @@ export type DrbdOptions = ReadonlyMap<string, string>;
 const KERNEL_PATH = "/sbin:/usr/sbin:/bin:/usr/bin";
 const TOOLS_8: readonly string[] = ["cibadmin", "crmadmin"];
 const TOOLS_9: readonly string[] = [...TOOLS_8, "crm_diff", "crm_mon", "crm_node"];
-const MAX_DUMP = 4 * 1024 * 1024;
+const MAX_DUMP = 256 * 1024;
 
 export interface DrbdResource {
   readonly name: string;
@@ -37,7 +38,8 @@ export async function readDrbdOptions(
   { name, conf }: DrbdResource,
   runTool: RunTool,
 ): Promise<Result<DrbdOptions, string>> {
-  const { status, output } = await runTool(["drbdadm", "-c", conf, "dump", "all"], MAX_DUMP);
+  const dump = filteredBy(sectionsOf(name), ["drbdadm", "-c", conf, "dump", "all"]);
+  const { status, output } = await runForParsing(runTool, dump, MAX_DUMP);
   if (status !== 0) {
     return refuse(`drbdadm dump failed: ${output.slice(-300).replace(/\s+/g, " ")}`);
   }
@@ -45,17 +47,28 @@ export async function readDrbdOptions(
   return options === null ? refuse(`${conf} does not define it`) : ok(options);
 }
 
+/** An awk program that keeps the `common` section and that of one resource. A host may have many. */
+function sectionsOf(name: string): string {
+  const isWanted = ["common {", ...headersOf(name)].map((one) => `$0 == ${JSON.stringify(one)}`);
+  return `${isWanted.join(" || ")}, /^[}]/`;
+}
+
+const headersOf = (name: string): readonly string[] => [
+  `resource ${name} {`,
+  `resource "${name}" {`,
+];
+
 /**
  * Parses a DRBD resource's options from the output of `drbdadm dump`, which has one option per
  * line. The resource's own options override those in the `common` section.
  */
 function optionsOf(name: string, dump: string): DrbdOptions | null {
-  const sections = [...dump.matchAll(/^(?:common|resource "?([^"\n]+?)"?) \{$(.*?)^\}/gms)];
-  const [common = "", own] = [undefined, name].map((title) =>
-    sections.find((one) => one[1] === title)?.[2]
+  const sections = dump.split(/^(?=\S)/m);
+  const [common = "", own] = [["common {"], headersOf(name)].map((headers) =>
+    sections.find((text) => headers.some((header) => text.startsWith(`${header}\n`)))
   );
   if (own === undefined) return null;
-  const lines = [...`${common}${own}`.matchAll(/^ +([\w-]+)[ \t]+"?(.*?)"?;$/gm)];
+  const lines = [...`${common}${own}`.matchAll(/^ +([\w-]+)[ \t]+(?![ \t])"?(.*?)"?;$/gm)];
   return new Map(lines.map(([, option = "", value = ""]) => [option, value]));
 }
 

@@ -9,6 +9,7 @@ import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
 import { CHILD_PROCESS_PATH_DIRS } from "../../../host/facts/host.ts";
 import { diagnoseExecFailure } from "../../../host/process/exec_problem.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { runForParsing } from "../../../host/system/utility.ts";
 import { findMissingSetting, UNIT_SETTINGS } from "./unit_settings.ts";
 
 type Host = Pick<HostFacts, "fileExists" | "commandPath">;
@@ -16,6 +17,7 @@ type Host = Pick<HostFacts, "fileExists" | "commandPath">;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart," +
   UNIT_SETTINGS.join();
+const REQUIRED_PROGRAM = /^Exec\w+=\{ path=(?=.* ignore_errors=no )(.+?) ; /gm;
 /** The kernel's limit on nested symbolic links; see path_resolution(7). */
 const MAX_LINKS = 40;
 
@@ -40,9 +42,9 @@ async function verifyUnit(
   systemctl: string,
   host: Host,
 ): Promise<StandbyReadinessProblem | null> {
-  const { output } = await runHostUtility(
+  const { output } = await runForParsing(
+    (argv, keptBytes) => runHostUtility(argv, SYSTEMCTL_TIMEOUT, keptBytes),
     [systemctl, "show", PROPERTIES, "--", unit],
-    SYSTEMCTL_TIMEOUT,
     65_536,
   );
   const state = /^LoadState=(.*)$/m.exec(output)?.[1];
@@ -58,9 +60,7 @@ async function verifyUnit(
   // Skip a systemd unit that has its own root directory, because its programs are in another file
   // system tree.
   if (/^Root(Directory|Image)=./m.test(output)) return null;
-  for (
-    const [, program = ""] of output.matchAll(/^Exec\w+=\{ path=(.+?) ; .* ignore_errors=no /gm)
-  ) {
+  for (const [, program = ""] of output.matchAll(REQUIRED_PROGRAM)) {
     const problem = await verifyProgramInstalled(program, host);
     if (problem !== null) return problem;
   }

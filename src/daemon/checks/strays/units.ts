@@ -11,6 +11,7 @@ import {
   type StrayResource,
 } from "../../../model/mod.ts";
 import type { HostUtilityResult } from "../../../host/process/run_tool.ts";
+import { runForParsing } from "../../../host/system/utility.ts";
 
 type RunTool = (
   argv: readonly [string, ...string[]],
@@ -19,7 +20,6 @@ type RunTool = (
 type Properties = ReadonlyMap<string, string>;
 
 const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy";
-const MAX_OUTPUT = 4 * 1024 * 1024;
 
 export class ActiveOrEnabledSystemdUnitFinder {
   /**
@@ -67,9 +67,9 @@ export class ActiveOrEnabledSystemdUnitFinder {
    */
   async #show(units: readonly string[]): Promise<Result<ReadonlyMap<string, Properties>, string>> {
     if (units.length === 0) return ok(new Map());
-    const { status, output } = await this.runTool(
+    const { status, output } = await runForParsing(
+      this.runTool,
       ["systemctl", "show", PROPERTIES, "--", ...units],
-      MAX_OUTPUT,
     );
     const paragraphs = output.split("\n\n").map(parseSystemdUnitProperties);
     if (status !== 0 || paragraphs.length !== units.length) {

@@ -52,7 +52,7 @@ export class PgsqlProbe implements Probe {
     });
     const output = outcome.kind === "notSpawned" ? "" : outcome.output;
     const failure = describeProgramFailure(outcome, "timed out")
-      ?.replaceAll(/\w+:[\w/+=]+(\n|$)/g, "");
+      ?.replaceAll(/\b\w+:[\w/+=]+(\n|$)/g, "");
     // A node that only votes may lack PostgreSQL.
     const isInstalled = outcome.kind !== "exited" || outcome.status !== EXIT_NO_SUCH_USER;
     this.#copy = isInstalled ? pgsqlCopyIn(output) : EMPTY_COPY;

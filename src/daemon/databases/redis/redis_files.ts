@@ -76,7 +76,7 @@ export async function readRedisConfig(params: Params): Promise<Result<RedisConfi
   }
   const settings = new Map(
     outcome.output.split("\n").map((line) => {
-      const [, name, , value] = /^(\w+)\s+(["']?)(.*)\2$/.exec(line.trim()) ?? [];
+      const [, name, , value] = /^(\w+)\s+(["']?)(.*)\2$/s.exec(line.trim()) ?? [];
       return [name?.toLowerCase(), value];
     }),
   );

@@ -58,6 +58,8 @@ export function parseInfo(answer: string): RedisInfo | null {
 
 export const saysFull = (answer: string): boolean => answer.includes("-ERR max number of clients");
 
+const MAX_ANSWER = 65_536;
+
 /** Saves a lookup in each sample. */
 const UIDS = new Map<string, number | undefined>();
 
@@ -98,7 +100,8 @@ async function exchange(
   await connection.write(new TextEncoder().encode(request)).catch(() => {});
   let answer = "";
   const collect = (bytes: Uint8Array): void => {
-    answer = (answer + new TextDecoder().decode(bytes)).slice(0, 65_536);
+    answer = (answer + new TextDecoder().decode(bytes)).slice(0, MAX_ANSWER);
+    if (answer.length === MAX_ANSWER) throw new Error("the response is too long");
   };
   await connection.readable.pipeTo(new WritableStream({ write: collect }), { signal })
     .catch((error) => answer += error);

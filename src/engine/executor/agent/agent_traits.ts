@@ -128,9 +128,12 @@ export const agentTraitsFromInitScript = (script: string): AgentTraits => ({
   timeouts: {},
   reload: null,
   pidFiles: PID_FILE_PATTERNS.flatMap((form) =>
-    [...script.matchAll(form)].flatMap(([, path]) => path ?? [])
+    [...script.matchAll(form).take(MAX_PID_FILES)].flatMap(([, path]) => path ?? [])
   ),
 });
+
+/** The limit for each pattern, because every monitor reads all of the files. */
+const MAX_PID_FILES = 16;
 
 /**
  * Patterns that find the path of a PID file in a script. They match a chkconfig(8) `# pidfile:`
@@ -138,7 +141,7 @@ export const agentTraitsFromInitScript = (script: string): AgentTraits => ({
  */
 const PID_FILE_PATTERNS = [
   /^#\s*pidfile:\s*(\/\S+)/gim,
-  /^\s*(?:\w+_)?pid_?file=["']?(?:\$\{\w+:?-)?(\/[\w./-]+)["'}\s;]/gim,
+  /^[ \t]*(?:\w+_)?pid_?file=["']?(?:\$\{\w+:?-)?(\/[\w./-]+)["'}\s;]/gim,
 ];
 
 /**

@@ -70,11 +70,17 @@ export interface AgentActionMetadata {
   readonly automatic: boolean;
 }
 
+/** Parsing delays heartbeats. Stock agents print a fraction of this. */
+const MAX_LENGTH = 128 * 1024;
+
 /**
  * Parses the output of an agent's `meta-data` action. On failure, returns an error message for the
  * user.
  */
 export function parseAgentMetadataXml(xml: string): Result<AgentMetadata, string> {
+  if (xml.length > MAX_LENGTH) {
+    return refuse(`Cannot read the agent's meta-data: it exceeds ${MAX_LENGTH / 1024} KiB`);
+  }
   const root = parseXmlLeniently(xml);
   if (!root.ok) return refuse(`Cannot read the agent's meta-data: ${root.problem}`);
   const agent = root.value;
@@ -133,7 +139,7 @@ function readAction(element: XmlElement): AgentActionMetadata {
  * seconds.
  */
 function readTime(duration: string): Millis | null {
-  const found = /^\s*(\d+(?:\.\d+)?)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/.exec(duration);
+  const found = /^(\d+(?:\.\d+)?)\s*(ms|msec|s|sec|m|min|h|hr)?$/.exec(duration.trim());
   if (found === null) return null;
   return Math.min(MAX_DURATION, Number(found[1]) * MILLIS_IN[found[2] ?? "s"]!);
 }

@@ -65,7 +65,7 @@ const TIME_UNITS: ReadonlyMap<string, Millis> = new Map(Object.entries(
  * overflow after 24 days. Returns null for `infinity`.
  */
 export function parseSystemdTimespan(text: string): Millis | null {
-  const total = [...text.matchAll(/([\d.]+)([a-z]+)/g)]
+  const total = [...text.matchAll(/(?<![\d.])([\d.]+)([a-z]+)/g)]
     .reduce((sum, [, count, unit = ""]) => sum + Number(count) * (TIME_UNITS.get(unit) ?? 0), 0);
   return total > 0 ? Math.min(Math.ceil(total), 7 * DAY) : null;
 }

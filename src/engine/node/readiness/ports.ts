@@ -15,22 +15,30 @@ const collide = (one: Socket, other: Socket): boolean =>
   one.address.includes(":") === other.address.includes(":") &&
   (one.address === other.address || isWildcard(one.address) || isWildcard(other.address));
 
+/** Returns a test for a collision with any of the sockets. Thousands of them may share a port. */
+function collisionTest(sockets: readonly Socket[]): (socket: Socket) => boolean {
+  const keyOf = ({ protocol, address, port }: Socket, scope: string): string =>
+    `${port} ${protocol} ${address.includes(":")} ${scope}`;
+  const bound = (socket: Socket): string => isWildcard(socket.address) ? "all" : socket.address;
+  const keys = new Set(sockets.flatMap((one) => [keyOf(one, "some"), keyOf(one, bound(one))]));
+  return (socket) =>
+    keys.size > 0 && (isWildcard(socket.address) ? ["some"] : ["all", socket.address])
+      .some((scope) => keys.has(keyOf(socket, scope)));
+}
+
 /** Returns the ports of the started resources, in a stable order and without repetitions. */
 export function portsInUse(
   listeners: readonly Listener[],
   isStarted: (resource: ResourceId) => boolean,
 ): readonly ServicePort[] {
-  const byPort = Map.groupBy(listeners, ({ port }) => port);
+  const isOccupied = collisionTest(listeners.filter(({ occupant }) => occupant !== null));
   const ports = new Map<string, ServicePort>();
   for (const listener of listeners) {
     const { protocol, address, port, owners, isActivated } = listener;
     for (const resource of owners.filter(isStarted)) {
       const key = `${String(port).padStart(5, "0")} ${protocol} ${address} ${resource}`;
       if (ports.has(key)) continue;
-      const shared = isActivated ||
-        (byPort.get(port) ?? []).some((other) =>
-          other.occupant !== null && collide(listener, other)
-        );
+      const shared = isActivated || isOccupied(listener);
       ports.set(key, { resource, protocol, port, address, shared });
     }
   }
