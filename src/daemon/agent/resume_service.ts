@@ -5,8 +5,8 @@
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import { fullSystemdUnitName, isInProcessAgent } from "../../model/mod.ts";
 import { PROCESS_TREE_ID_VARIABLE } from "../../host/process/kill.ts";
-import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
+import { readPidFiles } from "./pid_file.ts";
 
 /**
  * Sends SIGCONT to the suspended processes of a service. If systemd does not run the service, its
@@ -28,7 +28,7 @@ export async function resumeSuspendedService(
     if (parts.length > 0) await resumeUnits(parts);
     return;
   }
-  const roots = new Set(await Promise.all(pidFiles.map(readPid)));
+  const roots = new Set((await readPidFiles(pidFiles)).map((text) => parseInt(text)));
   for await (const { name } of Deno.readDir("/proc")) {
     const pid = Number(name);
     if (!(pid > 1) || (await statOf(pid)).state !== "T") continue;
@@ -39,11 +39,6 @@ export async function resumeSuspendedService(
       // The process has exited.
     }
   }
-}
-
-async function readPid(path: string): Promise<number> {
-  const text = await readText(path, 1);
-  return text.ok ? parseInt(text.value) : NaN;
 }
 
 const resumeUnits = (units: readonly string[]): Promise<unknown> =>

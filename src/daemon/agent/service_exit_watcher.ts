@@ -7,17 +7,11 @@
  * wrong PID only costs one extra monitor.
  */
 import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
-import { fullSystemdUnitName, type Millis, type ResourceId } from "../../model/mod.ts";
-import { readText } from "../../host/file/text_file.ts";
+import { fullSystemdUnitName, type ResourceId } from "../../model/mod.ts";
 import { ProcessExitWatcher } from "../../host/process/exit_watcher.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { processStartTimeOf } from "../../host/process/start_time.ts";
-import { SingleFlight } from "../../host/system/shared_calls.ts";
-import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-
-/** A PID file may be on a hung mount, as PostgreSQL's is in its data directory. */
-const READ_TIMEOUT: Millis = 1000;
-const reads = new SingleFlight<number>();
+import { readPidFiles } from "./pid_file.ts";
 
 export class ServiceExitWatcher {
   readonly #deaths = new ProcessExitWatcher();
@@ -67,7 +61,7 @@ async function mainProcess(
 ): Promise<number> {
   if (outcome.kind !== "exited") return 0;
   if (agent.class !== "systemd") {
-    const pids = (await Promise.all(pidFiles.map(pidIn))).filter((pid) => pid > 1);
+    const pids = (await readPidFiles(pidFiles)).map(pidIn).filter((pid) => pid > 1);
     // Prefer the PID of a running process. If no listed process is running, return the first PID,
     // so that its exit is reported. Right after a start, return 0 instead, because the PID file may
     // be left from an earlier run.
@@ -86,11 +80,5 @@ async function mainProcess(
   return Number(/^(?:Part|Main)PID=([1-9]\d*)$/m.exec(output)?.[1] ?? 0);
 }
 
-const pidIn = async (path: string): Promise<number> =>
-  await awaitWithTimeout(READ_TIMEOUT, reads.run(path, () => readPidFile(path))) ?? 0;
-
 /** Reads the PID from the first numeric line, because PostgreSQL's PID file has several lines. */
-async function readPidFile(path: string): Promise<number> {
-  const text = await readText(path, 1);
-  return text.ok ? Number(/^[ \t]*(\d+)[ \t]*$/m.exec(text.value)?.[1] ?? 0) : 0;
-}
+const pidIn = (text: string): number => Number(/^\s*(\d+)\s*$/m.exec(text)?.[1] ?? 0);

@@ -5,6 +5,7 @@
  */
 import { isWithin } from "../../base/mod.ts";
 import type { RawAgentRunResult } from "../../engine/executor/mod.ts";
+import { readHead } from "../file/file_head.ts";
 
 export type ExecFailureDiagnosis = Pick<
   RawAgentRunResult & { readonly kind: "notSpawned" },
@@ -41,16 +42,8 @@ export async function diagnoseExecFailure(
   return absent === null ? null : { why: `${file} needs ${absent}, which is missing; install it` };
 }
 
-async function firstLineOf(file: string): Promise<string> {
-  try {
-    using opened = await Deno.open(file);
-    const bytes = new Uint8Array(FIRST_BYTES);
-    const count = await opened.read(bytes) ?? 0;
-    return new TextDecoder().decode(bytes.subarray(0, count)).split("\n", 1)[0] ?? "";
-  } catch {
-    return "";
-  }
-}
+const firstLineOf = (file: string): Promise<string> =>
+  readHead(file, FIRST_BYTES).then((text) => text.split("\n", 1)[0] ?? "", () => "");
 
 /**
  * Returns the missing interpreter of a `#!` line, or null. For `/usr/bin/env python3`, both

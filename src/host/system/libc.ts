@@ -132,6 +132,12 @@ const open = () =>
       pipe2: { parameters: ["buffer", "i32"], result: "i32" },
       write: { parameters: ["i32", "buffer", "usize"], result: "isize" },
       read: { parameters: ["i32", "buffer", "usize"], result: "isize" },
+      readBeside: {
+        name: "read",
+        parameters: ["i32", "buffer", "usize"],
+        result: "isize",
+        nonblocking: true,
+      },
       tcgetattr: { parameters: ["i32", "buffer"], result: "i32" },
       tcsetattr: { parameters: ["i32", "i32", "buffer"], result: "i32" },
       cfmakeraw: { parameters: ["buffer"], result: "void" },

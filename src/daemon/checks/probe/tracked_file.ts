@@ -1,5 +1,6 @@
 /** Reads a number from a file with the rules of keepalived's `track_file`. */
 import type { HealthCheckResult } from "../../../model/mod.ts";
+import { readHead } from "../../../host/file/file_head.ts";
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 
 export interface TrackFileCheckResult {
@@ -46,13 +47,8 @@ export async function checkTrackedFile(
 
 /** Like strtol with base 0: accepts octal and hexadecimal numbers, and reads other text as 0. */
 async function readNumber(path: string): Promise<number> {
-  // Opening a FIFO would block.
-  if (!(await Deno.stat(path)).isFile) throw new Error("not a regular file");
-  const file = await Deno.open(path);
-  const bytes = new Uint8Array(127);
-  await file.read(bytes).finally(() => file.close());
   const [, sign, digits = "0"] =
-    /^\s*([+-]?)(0x[\da-f]+|0[0-7]*|\d+)/i.exec(new TextDecoder().decode(bytes)) ?? [];
+    /^\s*([+-]?)(0x[\da-f]+|0[0-7]*|\d+)/i.exec(await readHead(path, 127)) ?? [];
   return (sign === "-" ? -1 : 1) * Number(digits.replace(/^0(?=\d)/, "0o"));
 }
 
