@@ -55,7 +55,7 @@ async function measure(hb: HbExecutableArgv, shape: Shape): Promise<string> {
     const documents = await Promise.all(lab.nodes.map((node) => node.status()));
     if (documents.includes(null)) return "a daemon does not answer";
     const delay = Math.max(...documents.map((one) => one!.snapshot.pace.worstLateness));
-    const gaps = JSON.stringify(documents[0]).match(/(?<=cannot compare )[^"]*/)?.[0];
+    const gaps = JSON.stringify(documents[0]).match(/(?<=cannot compare )[^";]*/)?.[0];
     return `${Math.round(delay)} ms; ${gaps === undefined ? "compared" : `not compared: ${gaps}`}`;
   } finally {
     await lab.close();
