@@ -235,6 +235,8 @@ interface Events {
   failoverPossible: { units: readonly string[] };
   /** A watchdog caused this host's last boot. */
   watchdogReset: { device: string };
+  /** The previous daemon was ended after it had reported no progress to systemd for `length`. */
+  daemonHung: { length: Millis };
   /**
    * An administrator or agent has changed a setting. `user` is null if the user is unknown, or if
    * no user made the change.

@@ -56,6 +56,7 @@ import { ClusterEventHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
 import { FailoverReadinessMonitor } from "./failover_monitor.ts";
 import { runConfigFileTask } from "./file_task.ts";
+import { hangTimeout, HangWatchdog } from "./hang_watchdog.ts";
 import { IncidentCache } from "../http/incident_cache.ts";
 import { LiveStatusFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
@@ -75,7 +76,7 @@ import {
   checkResourcesSurviveDaemonRestart,
   checkResourcesSurviveReexec,
 } from "./restart.ts";
-import { feedSystemdWatchdog, notifySystemd } from "../log/systemd.ts";
+import { notifySystemd } from "../log/systemd.ts";
 import { createHostPowerControl, selfFenceHost } from "../fence/panic.ts";
 import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
 import { adviseOnPerl } from "../agent/perl.ts";
@@ -129,6 +130,7 @@ export class Daemon {
    */
   readonly #failover: FailoverReadinessMonitor | null;
   readonly #lease: LeaseFile;
+  readonly #hangWatchdog: HangWatchdog;
   readonly #restartHint: EarlyHeartbeatDataWriter;
   readonly #endpoint: StatusHttpServer;
   readonly #nodeHistory: LocalEventAndStatusStore;
@@ -302,6 +304,7 @@ export class Daemon {
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
+    this.#hangWatchdog = new HangWatchdog(paths.runtime);
     this.#restartHint = new EarlyHeartbeatDataWriter(store, paths.runtime, options.version);
     this.#reloader = new ConfigReloader(options, paths.runtime, {
       logger: () => this.#logger,
@@ -319,6 +322,7 @@ export class Daemon {
       version: options.version,
       saved,
       lease: this.#lease.read(),
+      hangTimeout: this.#hangWatchdog.expiredTimeout(config.deadtime),
       earlyHeartbeatAt: earlyHeartbeat?.at ?? null,
       heartbeat,
     });
@@ -335,6 +339,7 @@ export class Daemon {
       runFence: (operation) => fencer.run(operation),
       askArbiter: (request) => this.#services.arbiter.ask(request),
       feedWatchdog: () => this.#services.watchdog.feed(),
+      progress: () => this.#noteProgress(),
       ping: () => this.#services.pings.askAll(),
       pingVirtualIps: (resources) => this.#services.virtualIpPings.ask(resources),
       verifyReadiness: (resources) => void this.#services.readiness.verify(resources),
@@ -427,6 +432,12 @@ export class Daemon {
     handleUncaughtErrors((text) => this.#logger.warning(text), (error) => this.#crash(error));
     this.#store.saveAccepted(this.files.text);
     if (standIn !== null) this.#reloader.logActivation(standIn.ok ? null : standIn.problem);
+    void guard.runAsync("the report of a hang", async () => {
+      const hang = await this.#hangWatchdog.previousHang();
+      if (hang !== null) this.#report(hang);
+    });
+    // The engine's first step can hang too.
+    this.#noteProgress();
     this.#driver.start();
     const own = this.#driver.snapshotOfStep().nodes.find(({ name }) => name === this.#self);
     this.#drainer.start(own?.attributes.transient ?? {});
@@ -445,7 +456,6 @@ export class Daemon {
     this.#duties.configure();
     this.#databases.configure();
     this.#nodeHistory.follow(() => this.#driver.snapshot());
-    feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
     notifySystemd("READY");
     void this.signals.shutdown.then(() => this.#leave());
@@ -453,6 +463,10 @@ export class Daemon {
     void this.#restartHint.prepare(this.#config, this.files);
     void guard.runAsync("the test of crm_attribute", () => this.#testTools());
     return null;
+  }
+
+  #noteProgress(): void {
+    this.#hangWatchdog.feed(hangTimeout(this.#config.deadtime, this.#services.watchdog.timeout));
   }
 
   /**
@@ -533,7 +547,10 @@ export class Daemon {
     );
     if (restart !== null) {
       const why = restart.why ?? await this.#prepareRestart();
-      if (why === null) Deno.exit(0);
+      if (why === null) {
+        this.#hangWatchdog.suspend();
+        Deno.exit(0);
+      }
       this.#logger.warning(`Restart requires moving resources off this node first: ${why}`);
     }
     const conditions = guard.run("the shutdown warning", () => this.#driver.snapshot().conditions);
@@ -568,7 +585,10 @@ export class Daemon {
       this.#lease.read(),
     );
     if (update === null) return null;
-    return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
+    return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(() => {
+      beforeExec();
+      this.#hangWatchdog.handOver();
+    });
   }
 
   async #load(files: LoadedConfigAndKeys, isFile: boolean): Promise<string | null> {
@@ -637,6 +657,8 @@ export class Daemon {
 
   /** Shuts down all components. The links close last, after the final heartbeat has been sent. */
   async #finish(code: EngineExitCode): Promise<void> {
+    // The engine has ended, and the rest may wait long for disks and scripts.
+    this.#hangWatchdog.suspend();
     this.#external?.close();
     this.#failover?.close();
     this.#unloadedFile.close();
@@ -664,7 +686,8 @@ export class Daemon {
     await Promise.all([this.#notifier.close(), this.#services.closeAlerts()]);
     this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);
-    this.#logger.error(`Cannot re-execute the daemon: ${await this.signals.reexec()}`);
+    const problem = await this.signals.reexec(() => this.#hangWatchdog.handOver());
+    this.#logger.error(`Cannot re-execute the daemon: ${problem}`);
     this.#end.resolve(1);
   }
 

@@ -88,6 +88,8 @@ export interface EngineEffectHandlers {
   runFence(operation: FenceAgentOperation): void;
   askArbiter(request: ArbiterRequest): void;
   feedWatchdog(): void;
+  /** Called whenever the engine has finished all its due work: at least once a second. */
+  progress(): void;
   ping(): void;
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
   verifyReadiness(resources: readonly ResourceConfig[]): void;
@@ -281,7 +283,7 @@ export class Driver {
         this.#wakeIfLate(next);
         this.#step(next);
       }
-      this.#arm();
+      this.#rest();
     } catch (error) {
       this.stop();
       this.handlers.crash(error);
@@ -426,9 +428,14 @@ export class Driver {
     return millisBetween(this.#turnedAt, now) > STALE_AFTER && now >= this.engine.deadline();
   }
 
+  #rest(): void {
+    if (this.#isOver) return;
+    this.handlers.progress();
+    this.#arm();
+  }
+
   /** Sets the timer, unless it already fires early enough. */
   #arm(): void {
-    if (this.#isOver) return;
     const now = this.handlers.now();
     const due = earliestInstant(this.engine.deadline(), instantAfter(now, MAX_TIMER));
     if (this.#timerDueAt !== null && this.#timerDueAt <= instantAfter(due, 1)) return;
@@ -440,6 +447,6 @@ export class Driver {
   #onTimer(): void {
     this.#timerDueAt = null;
     if (this.handlers.now() >= this.engine.deadline()) this.turn(this.#wake());
-    else this.#arm();
+    else this.#rest();
   }
 }

@@ -4,7 +4,7 @@
  */
 import { Heartbeat3MemberEngine } from "../../interop/heartbeat3/member/mod.ts";
 import { Random } from "../../base/mod.ts";
-import type { ClusterKeys, InheritedLease, Instant, NodeName } from "../../model/mod.ts";
+import type { ClusterKeys, InheritedLease, Instant, Millis, NodeName } from "../../model/mod.ts";
 import { type chooseStartupConfig, Node, type SavedState } from "../../engine/node/mod.ts";
 import { PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
@@ -27,12 +27,15 @@ export interface ClusterEngineOptions {
    * it did not.
    */
   readonly earlyHeartbeatAt: Instant | null;
+  /** See `NodeEngineOptions.hangTimeout`. */
+  readonly hangTimeout: Millis | undefined;
   /** Null unless this node is a member of a Heartbeat 3 cluster. */
   readonly heartbeat: Heartbeat3Identity | null;
 }
 
 export function createClusterEngine(needs: ClusterEngineOptions): ClusterEngine {
-  const { resumed, heartbeat, version, earlyHeartbeatAt, saved, lease, ...identity } = needs;
+  const { resumed, heartbeat, version, earlyHeartbeatAt, saved, lease, hangTimeout, ...identity } =
+    needs;
   const common = {
     ...identity,
     release: { version, ...PROTOCOL_LEVELS },
@@ -43,7 +46,7 @@ export function createClusterEngine(needs: ClusterEngineOptions): ClusterEngine 
     return new Heartbeat3MemberEngine({ ...common, ...heartbeat, config: resumed.config });
   }
   return new Node({
-    ...{ ...resumed, ...common, saved, lease },
+    ...{ ...resumed, ...common, saved, lease, hangTimeout },
     ...(earlyHeartbeatAt === null ? {} : { earlyHeartbeatAt }),
     boot: bootId(),
     agents: null,

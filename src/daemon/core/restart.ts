@@ -21,6 +21,7 @@ import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { fileFingerprintOf } from "../../host/file/stat.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { readConfigAndKeys, readConfigAndKeysAtStartup } from "./cluster_files.ts";
+import { isUnitRestarting } from "./own_unit.ts";
 import { absolutePath, type DaemonOptions } from "./paths.ts";
 
 /**
@@ -46,9 +47,6 @@ const PROGRAM = ownExecutablePath();
 /** The executable's metadata at startup, for detecting an update. */
 const INITIAL_PROGRAM_MARK = JSON.stringify(fileFingerprintOf(PROGRAM));
 
-/** The timeout for querying systemd's jobs. An unresponsive systemd must not block the shutdown. */
-const ANSWER_WITHIN: Millis = 5000;
-
 /**
  * The timeout for running `hb check`, which can be slow because it queries the agents. This timeout
  * plus the wait for disk writes must stay below systemd's reload timeout of 60 s.
@@ -72,7 +70,7 @@ export async function checkResourcesSurviveDaemonRestart(
   lease: InheritedLease | null,
 ): Promise<{ readonly why: string | null } | null> {
   const minDeadtime = config.watchdog === null ? MIN_FOR_RESTART : MIN_WITH_WATCHDOG;
-  return await isRestarting()
+  return await isUnitRestarting()
     ? { why: await whyNotResumed(options, config, lease, minDeadtime) }
     : null;
 }
@@ -108,17 +106,6 @@ export async function awaitPendingDiskWrites(
 
 const isReplaced = (): boolean =>
   JSON.stringify(fileFingerprintOf(PROGRAM)) !== INITIAL_PROGRAM_MARK;
-
-async function isRestarting(): Promise<boolean> {
-  if (Deno.env.get("NOTIFY_SOCKET") === undefined) return false;
-  const [unit] = /[^/\n]+\.service$/m.exec(Deno.readTextFileSync("/proc/self/cgroup")) ?? [];
-  if (unit === undefined) return false;
-  const { output } = await runHostUtility(
-    ["systemctl", "list-jobs", "--no-legend", unit],
-    ANSWER_WITHIN,
-  );
-  return / restart /.test(output);
-}
 
 async function whyNotResumed(
   options: DaemonOptions,

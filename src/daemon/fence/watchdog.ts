@@ -75,6 +75,11 @@ export class Watchdog {
     );
   }
 
+  /** The longer of the configured timeout and the driver's, or 0 if no device is configured. */
+  get timeout(): Millis {
+    return Math.max(this.#config?.timeout ?? 0, this.#device === null ? 0 : this.#timeout);
+  }
+
   get isArmed(): boolean {
     return this.#device !== null;
   }

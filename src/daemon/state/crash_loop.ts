@@ -15,7 +15,7 @@ import {
   millisBetween,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { notifySystemd } from "../log/systemd.ts";
+import { isUnderSystemd, notifySystemd } from "../log/systemd.ts";
 
 /**
  * The daemon counts an exit as part of a crash loop if it happens within this time after the start.
@@ -90,7 +90,7 @@ export interface CrashLoopDelay {
 export class CrashLoopBackoff {
   readonly #path: string;
   /** Exits are counted only under systemd, because nothing else restarts the daemon. */
-  readonly #isCounting = Deno.env.get("NOTIFY_SOCKET") !== undefined;
+  readonly #isCounting = isUnderSystemd();
   #own: PreviousDaemonRunRecord | null = null;
 
   constructor(directory: string) {

@@ -4,7 +4,7 @@
  *
  * Invariants (see "Lease" in docs/internals/safety.md):
  * - A node that loses its lease stops its resources. The exceptions are stateless resources and
- *   those in `lease_exemption.ts`, such as unmanaged ones.
+ *   those in `lease_exemption.ts`, such as unmanaged ones. `hang_recovery.ts` can delay the stop.
  * - A releasing node is not the DC and starts no resource.
  */
 import {
@@ -28,6 +28,7 @@ import {
 } from "../../model/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
+import type { HangRecovery } from "./hang_recovery.ts";
 import type { Interruptions } from "./resources/interruptions.ts";
 import type { LeaseExemption } from "./resources/lease_exemption.ts";
 import { leaseFreeResources, resourcesToLeaveRunning } from "./resources/left_running.ts";
@@ -78,6 +79,7 @@ export class Lifecycle {
     private readonly exemption: LeaseExemption,
     private readonly progress: ShutdownStallDetector,
     private readonly interruptions: Interruptions,
+    private readonly hang: HangRecovery,
   ) {}
 
   get deadline(): Instant {
@@ -173,7 +175,10 @@ export class Lifecycle {
     if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config);
     else this.exemption.update(config, this.mayRun(config, now));
     this.#probeIfLeaseEnded(config, now);
-    const events = [...this.#stopIfLeaseExpired(config, units, now)];
+    const events = [
+      ...this.#stopAfterHang(config, now),
+      ...this.#stopIfLeaseExpired(config, units, now),
+    ];
     if (this.#localStop !== null) events.push(...this.#continueLocalStop(config, now));
     this.interruptions.settle(this.#localStop !== null, now);
     if (this.#localStop !== null) return events;
@@ -209,6 +214,13 @@ export class Lifecycle {
     this.#hadLease = hasLease;
   }
 
+  #stopAfterHang(config: ClusterConfig, now: Instant): readonly Event[] {
+    if (!this.hang.settle(this.hasLeaseOrNeedsNone(config, now), now)) return [];
+    const keeps = this.#keptWithoutLease(config);
+    if (this.#localStop !== null || this.#resourcesToStop(keeps).length === 0) return [];
+    return this.#interrupt("this node's daemon hung for longer than deadtime", false, keeps, now);
+  }
+
   /**
    * Begins to stop this node's resources if its lease has expired, so that they are down before
    * peers take over.
@@ -225,7 +237,8 @@ export class Lifecycle {
     const keeps = config.noQuorum === "demote"
       ? this.#keptWhenDemoting(config, units)
       : this.#keptWithoutLease(config);
-    if (this.#resourcesToStop(keeps).length === 0) return [];
+    const running = this.#resourcesToStop(keeps);
+    if (running.length === 0 || this.hang.spares(running, config)) return [];
     const why = this.membership.isolation.needsPeer
       ? "this node lost contact with its peer and all ping nodes"
       : safetyPolicyOf(config).allowsSurvivor

@@ -9,6 +9,7 @@ import type {
   HbReleaseInfo,
   InheritedLease,
   Instant,
+  Millis,
   NodeName,
   WallTime,
 } from "../../model/mod.ts";
@@ -31,6 +32,11 @@ export interface NodeEngineOptions extends StartupConfigState {
    * if it sent none. See `daemon/core/early_heartbeat.ts`.
    */
   readonly earlyHeartbeatAt?: Instant;
+  /**
+   * Present if the previous daemon hung for longer than `deadtime`: the time after which a hung
+   * daemon is replaced.
+   */
+  readonly hangTimeout?: Millis | undefined;
   /** The state that the previous daemon process saved, or null. */
   readonly saved: SavedState | null;
   /**

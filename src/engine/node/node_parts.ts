@@ -19,6 +19,7 @@ import { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
 import { DatagramInbox } from "./messaging/inbox.ts";
 import { LeaseExemption } from "./resources/lease_exemption.ts";
 import { Interruptions } from "./resources/interruptions.ts";
+import { HangRecovery } from "./hang_recovery.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { SettingExpiry } from "./settings/setting_expiry.ts";
 import { ManualControl } from "./resources/manual_control.ts";
@@ -108,6 +109,7 @@ export function createNodeParts(init: NodeEngineOptions) {
       exemption,
       shutdown,
       new Interruptions(executor, membership, reports),
+      new HangRecovery(membership, init.hangTimeout, lease?.heard ?? {}, now),
     ),
     links: new LocalLinkStateTracker(self, config.links),
     manualControl: new ManualControl(self, executor, reports, runtimeSettings),

@@ -6,6 +6,7 @@ import { libc } from "./libc.ts";
 import { reexecOwnProcess } from "./own_process.ts";
 import { awaitWithTimeout } from "./time_limit.ts";
 
+const SIGABRT = 6;
 const SIGTERM = 15;
 /** The size of glibc's struct sigaction. A zeroed struct selects the default action. */
 const SIZE_OF_SIGACTION = 152;
@@ -13,12 +14,27 @@ const SIZE_OF_SIGACTION = 152;
 /** The time that Deno is given to call a signal listener after it has caught the signal. */
 const DELIVERY: Millis = 20;
 
+/**
+ * Makes SIGABRT end the process with status 6 and without a core dump, which would contain the
+ * cluster key. systemd 239 ends a hung daemon with that signal. The handler is _exit(2) itself, so
+ * it works while JavaScript is stuck.
+ *
+ * Agents and their services would inherit RLIMIT_CORE or coredump_filter. PR_SET_DUMPABLE would keep
+ * children without CAP_SYS_PTRACE from opening their output in /proc/PID/fd.
+ */
+function exitOnAbort(): void {
+  const action = new Uint8Array(SIZE_OF_SIGACTION);
+  new BigUint64Array(action.buffer)[0] = Deno.UnsafePointer.value(libc().exitAddress);
+  libc().sigaction(SIGABRT, action, null);
+}
+
 export class DaemonSignals {
   readonly #shutdown = Promise.withResolvers<true>();
   #isReloadPending = false;
   #reload: () => void = () => this.#isReloadPending = true;
 
   constructor() {
+    exitOnAbort();
     Deno.addSignalListener("SIGTERM", () => this.requestShutdown());
     Deno.addSignalListener("SIGINT", () => this.requestShutdown());
     Deno.addSignalListener("SIGHUP", () => this.#reload());

@@ -196,6 +196,14 @@ export class SimulatedCluster {
     if (this.daemons.delete(name)) this.note(name, "daemon killed");
   }
 
+  /** Starts the successor of a daemon that systemd has ended after `timeout` without progress. */
+  replaceHung(name: NodeName, timeout: number): void {
+    const { runtime } = this.host(name);
+    runtime.hangTimeout = timeout;
+    this.start(name);
+    runtime.hangTimeout = undefined;
+  }
+
   crash(name: NodeName): void {
     this.note(name, "host crashes");
     this.#end(name);

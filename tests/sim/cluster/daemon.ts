@@ -107,7 +107,7 @@ export function startDaemon(
   const now = clock.at(moment);
   // Read the saved state and lease now. The function below may be called again later to rebuild the
   // node, and must then get the same initial state.
-  const [left, lease] = [runtime.saved ?? saved, runtime.lease];
+  const [left, lease, hangTimeout] = [runtime.saved ?? saved, runtime.lease, runtime.hangTimeout];
   const loaded = { self, keys: TEST_KEYS, text: configTextOf(file ?? config) };
   const standIn = host.rejectsConfig ? null : findStandIn(loaded, left);
   const first = (standIn && configOfText(standIn.text, files)) ?? file ?? config;
@@ -120,6 +120,7 @@ export function startDaemon(
       release: release ?? releaseOf(versions, self, generation),
       saved: left,
       lease,
+      hangTimeout,
       boot,
       agents: new Map(),
       guard,

@@ -47,6 +47,8 @@ export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
 /** The contents of /run, which survive a daemon restart but not a reboot. */
 interface Runtime {
   lease: InheritedLease | null;
+  /** Set while systemd replaces a hung daemon. */
+  hangTimeout?: number | undefined;
   /**
    * A copy of the daemon's latest persistent state. The daemon writes it to /run first, so it can
    * be newer than the copy on disk.

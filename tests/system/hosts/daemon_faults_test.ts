@@ -1,6 +1,6 @@
 /**
- * Tests failed reloads, restarts and starts of hb under systemd. None of them may leave resources
- * running without a daemon.
+ * Tests hangs, failed reloads, restarts and starts of hb under systemd. None of them may leave
+ * resources running without a daemon.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
@@ -97,6 +97,37 @@ hostScenario(
       [active, standby] = [standby, active];
     }
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
+  },
+);
+
+const HANG = "systemctl kill --kill-who=main --signal=STOP hb";
+
+hostScenario(
+  "systemd replaces a hung daemon, whose successor adopts the service or gives it up",
+  CLUSTER,
+  async (hosts) => {
+    const { n1, n2, probe } = hosts;
+    const awaitReport = (host: BootedHost, text: RegExp) =>
+      until(
+        `hb why on ${host.name} matches ${text}`,
+        EVENTUAL_TIMEOUT_MS,
+        async () => text.test((await host.run("hb", "why")).output),
+      );
+
+    // n1 gets the signal that systemd 239 sends. An exit instead of a signal leaves no core dump.
+    await n1.shell(override("WatchdogSignal=SIGABRT"));
+    await Promise.all([n1.shell(HANG), n2.shell(HANG)]);
+    await Promise.all([n1, n2].map((host) => awaitReport(host, /Hung daemon replaced/)));
+    await awaitBothReportActive(hosts, "n1");
+    const journal = await n1.shell("journalctl -u hb");
+    assertStringIncludes(journal, "code=exited, status=6");
+    assert(!journal.includes("Result of stop"), journal);
+    assertEquals(probe.firstFrom("n2", 0), null, "the service moved");
+
+    await n1.shell(HANG);
+    await awaitReport(n2, /n1 was declared dead.*Hung daemon replaced/s);
+    await awaitBothReportActive(hosts, "n2");
+    assert(!(await n1.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`));
   },
 );
 

@@ -26,6 +26,7 @@ class DriverFixture {
   /** The time at which the fake engine's next timer is due. */
   deadline = 1000;
   readonly log: string[] = [];
+  readonly progressAt: number[] = [];
   /** Datagrams that have arrived in the kernel but have not been read yet. */
   readonly inKernel: ReceivedLinkDatagram[] = [];
   answers: (input: EngineInput) => readonly Effect[] = () => [];
@@ -60,6 +61,7 @@ class DriverFixture {
       runFence: (operation) => void this.log.push(`fence ${operation.id}`),
       askArbiter: (request) => void this.log.push(`arbiter ${request.id}`),
       feedWatchdog: () => void this.log.push("feed"),
+      progress: () => void this.progressAt.push(this.time),
       transferReceived: () => void this.log.push("transferReceived"),
       verifyReadiness: () => void this.log.push("verifyReadiness"),
       pingVirtualIps: () => void this.log.push("ping virtual IPs"),
@@ -117,6 +119,16 @@ Deno.test("if 1,000 I/O results are queued, the engine receives them in order an
     await queueIsIdle();
     assertEquals(fixture.log, ["0 batch", "500 batch", "1000 wake", "1000 batch", "1500 batch"]);
     assertEquals(received, results);
+  }));
+
+Deno.test("the driver reports progress after each finished turn, but not once the engine has ended", () =>
+  withDriver((fixture) => {
+    fixture.time = 300;
+    fixture.driver.turn(datagram);
+    fixture.time = 600;
+    fixture.answers = () => [{ kind: "exit", code: 0 }];
+    fixture.driver.turn(datagram);
+    assertEquals(fixture.progressAt, [0, 300]);
   }));
 
 Deno.test("the driver caches the status snapshot until the engine processes its next input", () =>

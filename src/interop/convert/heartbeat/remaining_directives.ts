@@ -24,7 +24,7 @@ const WITHOUT_KEY = omissionReasonsByKeyword({
   record_config_changes: "hb logs every configuration change",
   record_pengine_inputs: "use hb simulate to recompute the actions for a cluster state",
   syslogmsgfmt: "hb does not use Heartbeat's syslog formats",
-  use_apphbd: "systemd supervises hb; to detect hangs, add WatchdogSec= to hb.service",
+  use_apphbd: "systemd supervises hb, and replaces a hung daemon",
   uuidfrom: "hb identifies nodes by name",
 }, {
   env: "hb runs agents in a separate environment; set the variable in the resource's script",

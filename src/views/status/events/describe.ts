@@ -387,6 +387,11 @@ const SENTENCES: Sentences = {
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +
         "cause, see journalctl -b -1, or /var/log/messages",
     ),
+  daemonHung: ({ length }) =>
+    error(
+      `Hung daemon replaced: hb made no progress for ${formatElapsedTime(length)}, so systemd ` +
+        "restarted it. Unless the host was paused or overloaded, please report this as a bug",
+    ),
   unfenced: ({ device }) => info(`Node unfenced: this node has storage access through ${device}`),
   storageAccessLost: ({ device }) =>
     error(

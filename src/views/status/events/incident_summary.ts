@@ -60,7 +60,7 @@ const MAX_LINES = 5;
 
 const FAULTS: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["peerDead", "link", "paused", "putBack", "watchdogReset", "severalHolders"] as const,
-  ...["storageAccessLost", "releasing"] as const,
+  ...["storageAccessLost", "releasing", "daemonHung"] as const,
 ]);
 
 const CHANGES: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
@@ -211,6 +211,7 @@ function actionsOf(events: readonly DescribedIncidentEvent[]): readonly string[]
           add(`Scheduled the ${event.action} of`, event.node, event.resource);
         }
         break;
+      case "daemonHung":
       case "drained":
       case "fenced":
       case "fencingFailed":

@@ -86,6 +86,7 @@ function maxPauseAfter(event: Event): Millis {
     case "fencing":
       return 120_000;
     case "peerDead":
+    case "daemonHung":
     case "link":
     case "releasing":
     case "blocked":
@@ -187,10 +188,12 @@ function findIncidents(
 
 /**
  * Returns the time at which an event really began. For a completed operation, that is its start.
- * For a dead peer, it is the peer's last heartbeat. For any other event, it is the recorded time.
+ * For a dead peer, it is the peer's last heartbeat, and for a hang, the last progress. For any
+ * other event, it is the recorded time.
  */
 function beginOf({ wall, event }: RecordedEvent): WallTime {
   if (event.kind === "peerDead") return wall - (event.silent ?? 0);
+  if (event.kind === "daemonHung") return wall - event.length;
   return "took" in event ? wall - event.took : wall;
 }
 
@@ -229,6 +232,7 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
   for (const one of events) {
     const { wall, event } = one;
     if (event.kind === "drained") rejoinSince(beginOf(one), incidents);
+    if (event.kind === "daemonHung") mergeSince(beginOf(one), incidents);
     // The results of a dead node's last actions are missing, which would keep the incident open.
     const recovery = event.kind === "peerDead" ? incidents.at(-1)?.findLast(isRecovery) : undefined;
     const end = recovery?.wall ?? Math.max(rejoinEnd, ...ends.values(), ...ordered.values());
@@ -296,6 +300,12 @@ function rejoinSince(began: WallTime, incidents: Entry[][]): void {
   }
 }
 
+/** Merges the incidents since a hang began: the takeover, and the return of the node. */
+function mergeSince(began: WallTime, incidents: Entry[][]): void {
+  const first = incidents.findIndex((incident) => incident.every(({ wall }) => wall > began));
+  if (first >= 0) incidents.push(incidents.splice(first).flat());
+}
+
 /** Whether the event is routine or redundant, and therefore omitted from incidents. */
 function isRoutine(event: Event): boolean {
   switch (event.kind) {
@@ -337,7 +347,7 @@ function isSignificant(event: Event): boolean {
 
 const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["peerDead", "serves", "releasing", "severalHolders", "fencingFailed", "paused"] as const,
-  ...["putBack", "watchdogReset", "blocked", "unitRestarted"] as const,
+  ...["putBack", "watchdogReset", "blocked", "unitRestarted", "daemonHung"] as const,
 ]);
 
 function narrate(

@@ -198,6 +198,12 @@ const TABLE: EventDescriptionCases = {
     "Watchdog reset: /dev/watchdog0 rebooted this host because it was not fed in time. For the " +
     "cause, see journalctl -b -1, or /var/log/messages",
   ]],
+  daemonHung: [[
+    { length: 10_000 },
+    "error",
+    "Hung daemon replaced: hb made no progress for 10s, so systemd restarted it. Unless the " +
+    "host was paused or overloaded, please report this as a bug",
+  ]],
   unfenced: [[
     { device: ipmi },
     "info",

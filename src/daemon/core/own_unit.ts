@@ -1,0 +1,24 @@
+/** Queries systemd about the unit that runs this daemon. */
+import type { Millis } from "../../model/mod.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
+import { isUnderSystemd } from "../log/systemd.ts";
+
+/** An unresponsive systemd must not block the shutdown. */
+const ANSWER_WITHIN: Millis = 5000;
+
+/** Returns the output of a systemctl command for this daemon's unit, or "" if there is no unit. */
+async function query(...command: readonly string[]): Promise<string> {
+  if (!isUnderSystemd()) return "";
+  const [unit] = /[^/\n]+\.service$/m.exec(Deno.readTextFileSync("/proc/self/cgroup")) ?? [];
+  if (unit === undefined) return "";
+  return (await runHostUtility(["systemctl", ...command, unit], ANSWER_WITHIN)).output;
+}
+
+export const isUnitRestarting = async (): Promise<boolean> =>
+  / restart /.test(await query("list-jobs", "--no-legend"));
+
+/** Returns when the unit's previous run ended, on the monotonic clock. Null if that is unknown. */
+export async function lastUnitExit(): Promise<Millis | null> {
+  const micros = Number(await query("show", "--value", "-p", "InactiveEnterTimestampMonotonic"));
+  return micros > 0 ? micros / 1000 : null;
+}

@@ -1,0 +1,65 @@
+/**
+ * Decides what the successor of a hung daemon does with the resources that still run.
+ *
+ * Its lease expired during the hang. Stopping at once would interrupt the service if all nodes hung,
+ * and permanently if they keep hanging in turn. Adopting would show the DC two copies if a peer has
+ * taken over. So the first evidence decides:
+ * - A peer's daemon has outlived the hang, and so has declared this node dead: stop the resources.
+ * - This node gains a lease: adopt them.
+ * - No lease comes in the time that the peers need to be replaced too: the usual rules apply.
+ */
+import type { Membership } from "../membership/mod.ts";
+import {
+  type ClusterConfig,
+  type InheritedLease,
+  type Instant,
+  instantAfter,
+  isVirtualIp,
+  type Millis,
+  type ResourceId,
+  safetyPolicyOf,
+} from "../../model/mod.ts";
+
+/** A peer that hung slightly later is replaced within one timeout, and then needs time to start. */
+const TIMEOUTS_TO_WAIT = 1.5;
+
+export class HangRecovery {
+  /** The end of the wait for evidence. Null if there was no hang, or the wait is over. */
+  #until: Instant | null;
+
+  /**
+   * @param timeout see `NodeEngineOptions.hangTimeout`.
+   * @param heard the last message that the hung daemon received from each peer.
+   */
+  constructor(
+    private readonly membership: Membership,
+    timeout: Millis | undefined,
+    private readonly heard: InheritedLease["heard"],
+    now: Instant,
+  ) {
+    this.#until = timeout === undefined ? null : instantAfter(now, timeout * TIMEOUTS_TO_WAIT);
+  }
+
+  /** Takes in new evidence. Returns true, once, if the resources must be given up. */
+  settle(hasLease: boolean, now: Instant): boolean {
+    if (this.#until === null) return false;
+    const isOutlived = this.membership.names.some((name) => {
+      const peer = this.membership.peer(name);
+      return peer.kind === "alive" && peer.generation === this.heard[name]?.generation;
+    });
+    if (isOutlived || hasLease || now >= this.#until) this.#until = null;
+    return isOutlived;
+  }
+
+  /**
+   * True if these resources may keep running for now, although this node has no lease. The silence
+   * can also be a network partition, so data waits only in a pair that a partition splits anyway.
+   */
+  spares(resources: readonly ResourceId[], config: ClusterConfig): boolean {
+    if (this.#until === null || config.watchdog !== null) return false;
+    const { allowsSurvivor, fences } = safetyPolicyOf(config);
+    const isAddress = (id: ResourceId): boolean =>
+      config.resources.some((one) => one.id === id && isVirtualIp(one.agent));
+    return (allowsSurvivor && !fences) || resources.every(isAddress);
+  }
+}

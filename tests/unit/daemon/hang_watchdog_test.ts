@@ -1,0 +1,77 @@
+import { assertEquals } from "@std/assert";
+import { hangTimeout, HangWatchdog } from "../../../src/daemon/core/hang_watchdog.ts";
+import { notifySystemd } from "../../../src/daemon/log/systemd.ts";
+import { monotonicNow } from "../../../src/host/system/clock.ts";
+import { testInOwnProcess } from "../../support/own_process.ts";
+
+/** Returns the notifications that systemd receives while `run` uses a new runtime directory. */
+async function notifications(run: (runtime: string) => void): Promise<readonly string[]> {
+  const runtime = await Deno.makeTempDir();
+  const path = `${runtime}/notify`;
+  const socket = Deno.listenDatagram({ transport: "unixpacket", path });
+  Deno.env.set("NOTIFY_SOCKET", path);
+  run(runtime);
+  notifySystemd("STOPPING");
+  const texts: string[] = [];
+  while (texts.at(-1) !== "STOPPING=1") {
+    texts.push(new TextDecoder().decode((await socket.receive())[0]));
+  }
+  socket.close();
+  await Deno.remove(runtime, { recursive: true });
+  return texts.slice(0, -1);
+}
+
+const OFF = "WATCHDOG_USEC=315360000000000";
+
+Deno.test("a daemon counts as hung only after deadtime, and after its watchdog device has reset the host", () => {
+  assertEquals(hangTimeout(500, 0), 10_000);
+  assertEquals(hangTimeout(30_000, 0), 60_000);
+  assertEquals(hangTimeout(3000, 60_000), 240_000);
+});
+
+testInOwnProcess(
+  import.meta,
+  "systemd's watchdog follows a new timeout at once, and is off for the next executable",
+  async () => {
+    const sent = await notifications((runtime) => {
+      const watchdog = new HangWatchdog(runtime);
+      for (const timeout of [60_000, 60_000, 90_000]) watchdog.feed(timeout);
+      watchdog.handOver();
+      // The exec has failed.
+      watchdog.feed(90_000);
+    });
+    const fed = (seconds: number) => [`WATCHDOG_USEC=${seconds}000000`, "WATCHDOG=1"];
+    assertEquals(sent, [...fed(60), ...fed(90), OFF, ...fed(90)]);
+  },
+);
+
+testInOwnProcess(
+  import.meta,
+  "an administrator's WatchdogSec applies, also to the next executable, but not to the end of a shutdown",
+  async () => {
+    Deno.env.set("WATCHDOG_USEC", "5000000");
+    const sent = await notifications((runtime) => {
+      const watchdog = new HangWatchdog(runtime);
+      watchdog.feed(60_000);
+      watchdog.handOver();
+      watchdog.suspend();
+    });
+    assertEquals(sent, ["WATCHDOG_USEC=5000000", "WATCHDOG=1", "WATCHDOG_USEC=5000000", OFF]);
+  },
+);
+
+testInOwnProcess(
+  import.meta,
+  "a successor expects a takeover only if a timeout longer than deadtime has expired",
+  async () => {
+    await notifications((runtime) => {
+      const expired = (ago: number, deadtime: number): number | undefined => {
+        Deno.writeTextFileSync(`${runtime}/last-progress`, `${monotonicNow() - ago} 10000`);
+        return new HangWatchdog(runtime).expiredTimeout(deadtime);
+      };
+      assertEquals(expired(10_100, 5000), 10_000);
+      assertEquals(expired(3000, 5000), undefined);
+      assertEquals(expired(10_100, 20_000), undefined);
+    });
+  },
+);

@@ -1,0 +1,75 @@
+/** Tests the successor of a hung daemon. To its peers, a hung daemon looks like a killed one. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { asNodeName, type NodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { LossyRig } from "./lossy_rig.ts";
+
+const TIMEOUT = 10_000;
+const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
+const ADDRESS = { web: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'] };
+
+/** Returns a cluster whose resource has run on n1 until the daemons of `hung` hung for `TIMEOUT`. */
+function afterHang(shape: ClusterShape, hung: "all" | "n1"): LossyRig {
+  const rig = LossyRig.started(clusterConfig({ groups: ["site: web prefer n1"], ...shape }), 4000);
+  assertEquals(rig.activeNodesOf("web"), [n1]);
+  for (const name of hung === "all" ? rig.names : [n1]) rig.kill(name);
+  rig.run(TIMEOUT);
+  rig.steps.length = 0;
+  return rig;
+}
+
+const stopsOn = (rig: LossyRig, name: NodeName): number =>
+  rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "stop").length;
+
+for (const shape of [{ nodes: 2 }, { nodes: 3, resource: ADDRESS }]) {
+  Deno.test(`if all ${shape.nodes} daemons hang, their successors adopt the service, in any order`, () => {
+    for (const delay of [0, 300, 4000]) {
+      for (const isActiveFirst of [true, false]) {
+        const rig = afterHang(shape, "all");
+        for (const name of isActiveFirst ? rig.names : rig.names.toReversed()) {
+          rig.replaceHung(name, TIMEOUT);
+          rig.run(delay / (shape.nodes - 1));
+        }
+        rig.run(3 * TIMEOUT);
+        assertEquals([stopsOn(rig, n1), rig.activeNodesOf("web")], [0, [n1]], `${delay} ms`);
+      }
+    }
+  });
+}
+
+Deno.test("daemons that keep hanging in turn, and never meet, leave the service running", () => {
+  const rig = afterHang({ nodes: 2 }, "all");
+  for (const name of [n1, n2, n1, n2, n1, n2]) {
+    rig.replaceHung(name, TIMEOUT);
+    rig.run(2000);
+    rig.kill(name);
+    rig.run(TIMEOUT / 2);
+  }
+  assertEquals([stopsOn(rig, n1), rig.activeNodesOf("web")], [0, [n1]]);
+});
+
+for (const nodes of [2, 3]) {
+  Deno.test(`one of ${nodes} nodes gives up what a peer took during its hang, and the peer's copy keeps running`, () => {
+    for (const recovery of [[], ['multiple_active = "stop_start"']]) {
+      const rig = afterHang({ nodes, defaults: recovery }, "n1");
+      assertEquals(rig.activeNodesOf("web"), [n1, n2]);
+      rig.replaceHung(n1, TIMEOUT);
+      rig.run(5000);
+      assertEquals([stopsOn(rig, n2), rig.activeNodesOf("web")], [0, [n2]], `${recovery}`);
+      assertEquals(rig.reports(n1).filter(({ kind }) => kind === "releasing").length, 1);
+    }
+  });
+}
+
+Deno.test("a successor that is cut off from the majority stops data at once, and an address after the wait", () => {
+  for (const [resource, wait] of [[{}, 0], [ADDRESS, 1.5 * TIMEOUT]] as const) {
+    const rig = afterHang({ nodes: 3, resource }, "n1");
+    for (const peer of ["n2", "n3"]) rig.partition(n1, peer);
+    rig.replaceHung(n1, TIMEOUT);
+    rig.run(wait);
+    assertEquals(rig.activeNodesOf("web"), [n1, n2]);
+    rig.run(500);
+    assertEquals(rig.activeNodesOf("web"), [n2]);
+  }
+});
