@@ -427,6 +427,11 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
 
 export const MESSAGES_WITHOUT_CODE: readonly Required<Explanation>[] = [
   [
+    ["Hung daemon replaced"],
+    "systemd [restarted the daemon](../operate/failures.md#a-hung-daemon). Unless the host was " +
+    "paused or overloaded, report a bug.",
+  ],
+  [
     ["High load", "Node stalled"],
     "The host was overloaded or paused. Reduce the load or raise `deadtime`.",
   ],

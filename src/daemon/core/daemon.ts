@@ -56,7 +56,7 @@ import { ClusterEventHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
 import { FailoverReadinessMonitor } from "./failover_monitor.ts";
 import { runConfigFileTask } from "./file_task.ts";
-import { hangTimeout, HangWatchdog } from "./hang_watchdog.ts";
+import { hangTimeout, type HangWatchdog } from "./hang_watchdog.ts";
 import { IncidentCache } from "../http/incident_cache.ts";
 import { LiveStatusFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
@@ -130,7 +130,6 @@ export class Daemon {
    */
   readonly #failover: FailoverReadinessMonitor | null;
   readonly #lease: LeaseFile;
-  readonly #hangWatchdog: HangWatchdog;
   readonly #restartHint: EarlyHeartbeatDataWriter;
   readonly #endpoint: StatusHttpServer;
   readonly #nodeHistory: LocalEventAndStatusStore;
@@ -164,6 +163,7 @@ export class Daemon {
     standIn: StandIn | null,
     { store, generation, saved, config: kept }: OpenedStateDirectory,
     private readonly crashLoop: CrashLoopBackoff,
+    private readonly hangWatchdog: HangWatchdog,
     private readonly signals: DaemonSignals,
     earlyHeartbeat: DaemonStateAfterEarlyHeartbeat | null,
     heartbeat: Heartbeat3Identity | null,
@@ -304,7 +304,6 @@ export class Daemon {
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
-    this.#hangWatchdog = new HangWatchdog(paths.runtime);
     this.#restartHint = new EarlyHeartbeatDataWriter(store, paths.runtime, options.version);
     this.#reloader = new ConfigReloader(options, paths.runtime, {
       logger: () => this.#logger,
@@ -322,7 +321,7 @@ export class Daemon {
       version: options.version,
       saved,
       lease: this.#lease.read(),
-      hangTimeout: this.#hangWatchdog.expiredTimeout(config.deadtime),
+      hangTimeout: this.hangWatchdog.expiredTimeout(config.deadtime),
       earlyHeartbeatAt: earlyHeartbeat?.at ?? null,
       heartbeat,
     });
@@ -433,7 +432,7 @@ export class Daemon {
     this.#store.saveAccepted(this.files.text);
     if (standIn !== null) this.#reloader.logActivation(standIn.ok ? null : standIn.problem);
     void guard.runAsync("the report of a hang", async () => {
-      const hang = await this.#hangWatchdog.previousHang();
+      const hang = await this.hangWatchdog.previousHang();
       if (hang !== null) this.#report(hang);
     });
     // The engine's first step can hang too.
@@ -466,7 +465,7 @@ export class Daemon {
   }
 
   #noteProgress(): void {
-    this.#hangWatchdog.feed(hangTimeout(this.#config.deadtime, this.#services.watchdog.timeout));
+    this.hangWatchdog.feed(hangTimeout(this.#config.deadtime, this.#services.watchdog.timeout));
   }
 
   /**
@@ -548,7 +547,7 @@ export class Daemon {
     if (restart !== null) {
       const why = restart.why ?? await this.#prepareRestart();
       if (why === null) {
-        this.#hangWatchdog.suspend();
+        this.hangWatchdog.suspend();
         Deno.exit(0);
       }
       this.#logger.warning(`Restart requires moving resources off this node first: ${why}`);
@@ -587,7 +586,7 @@ export class Daemon {
     if (update === null) return null;
     return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(() => {
       beforeExec();
-      this.#hangWatchdog.handOver();
+      this.hangWatchdog.handOver();
     });
   }
 
@@ -658,7 +657,7 @@ export class Daemon {
   /** Shuts down all components. The links close last, after the final heartbeat has been sent. */
   async #finish(code: EngineExitCode): Promise<void> {
     // The engine has ended, and the rest may wait long for disks and scripts.
-    this.#hangWatchdog.suspend();
+    this.hangWatchdog.suspend();
     this.#external?.close();
     this.#failover?.close();
     this.#unloadedFile.close();
@@ -686,7 +685,7 @@ export class Daemon {
     await Promise.all([this.#notifier.close(), this.#services.closeAlerts()]);
     this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);
-    const problem = await this.signals.reexec(() => this.#hangWatchdog.handOver());
+    const problem = await this.signals.reexec(() => this.hangWatchdog.handOver());
     this.#logger.error(`Cannot re-execute the daemon: ${problem}`);
     this.#end.resolve(1);
   }

@@ -42,6 +42,8 @@ export class HangWatchdog {
   constructor(runtime: string) {
     this.#path = `${runtime}/last-progress`;
     this.#missed = this.#isEnabled ? readExpiredFeeding(this.#path) : null;
+    // If this start fails, a later one must not mistake the record's age for a hang.
+    if (this.#isEnabled) record(this.#path, "");
   }
 
   /**

@@ -11,6 +11,7 @@ import {
 import { Daemon, EXIT_INTERNAL_ERROR, type StandIn } from "./daemon.ts";
 import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
 import type { DaemonStateAfterEarlyHeartbeat } from "./early_heartbeat.ts";
+import { HangWatchdog } from "./hang_watchdog.ts";
 import { saveNodeName } from "./node_name.ts";
 import { reapInheritedChildren } from "../../host/process/child.ts";
 import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
@@ -69,6 +70,7 @@ export async function delayStartAfterCrashes(
 export async function startDaemon(context: DaemonStartContext): Promise<number> {
   const { options, paths, earlyHeartbeat } = context;
   reapInheritedChildren();
+  const hangWatchdog = new HangWatchdog(paths.runtime);
   const files = await readConfigAndKeysAtStartup(options);
   if (!files.ok) {
     earlyHeartbeat?.unlock();
@@ -78,7 +80,7 @@ export async function startDaemon(context: DaemonStartContext): Promise<number> 
   if (!state.ok) {
     return await refuseStart({ problems: [state.problem], status: START_FAILED }, context);
   }
-  const daemon = await launch(context, files.value, state.value);
+  const daemon = await launch(context, files.value, state.value, hangWatchdog);
   if (daemon.ok) return await daemon.value.ended;
   state.value.store.abandon();
   return await refuseStart(daemon.problem, context);
@@ -88,6 +90,7 @@ async function launch(
   { options, paths, crashLoop, signals, earlyHeartbeat, refusals }: DaemonStartContext,
   files: LoadedConfigAndKeys,
   state: OpenedStateDirectory,
+  hangWatchdog: HangWatchdog,
 ): Promise<Result<Daemon, StartFailure>> {
   const fail = (problem: string, status: number) => refuse({ problems: [problem], status });
   const tools = makeAgentDirectories({ ...paths, socket: absolutePath(paths.socket) });
@@ -108,6 +111,7 @@ async function launch(
       standIn?.ok ? standIn.value : null,
       opened,
       crashLoop,
+      hangWatchdog,
       signals,
       earlyHeartbeat,
       heartbeat3Identity,

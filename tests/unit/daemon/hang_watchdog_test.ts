@@ -70,6 +70,7 @@ testInOwnProcess(
         return new HangWatchdog(runtime).expiredTimeout(deadtime);
       };
       assertEquals(expired(10_100, 5000), 10_000);
+      assertEquals(new HangWatchdog(runtime).expiredTimeout(5000), undefined, "a second start");
       assertEquals(expired(3000, 5000), undefined);
       assertEquals(expired(10_100, 20_000), undefined);
     });
