@@ -1,11 +1,12 @@
 /** Facts about this host, for configuration checks and for the output of commands. */
+import { ok, type Result } from "../../base/mod.ts";
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
 import { readNetworkInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
 import { readCaFile, readKeyPair } from "../net/tls_files.ts";
 import { followLinks, readPathComponentPermissions } from "./path.ts";
 import { statOrNull } from "../file/stat.ts";
-import { describeReadError } from "../file/text_file.ts";
+import { describeReadError, PERMISSION_DENIED_MESSAGE } from "../file/text_file.ts";
 
 /** The host name, as `uname -n` prints it. */
 export const hostname = (): string => Deno.hostname();
@@ -26,7 +27,10 @@ export function collectHostFacts(keysFile: string): HostFacts {
       ],
     })),
     keysFile: keysFileFacts(keysFile),
-    tls: { readKeyPair, readCaFile },
+    tls: {
+      readKeyPair: (certFile, keyFile) => unlessPrivate(readKeyPair(certFile, keyFile)),
+      readCaFile: (path) => unlessPrivate(readCaFile(path)),
+    },
     fileExists,
     followLinks,
     wayTo: readPathComponentPermissions,
@@ -54,6 +58,10 @@ export const CHILD_PROCESS_BASE_ENV = {
   PATH: CHILD_PROCESS_PATH_DIRS.join(":"),
   LANG: "C.UTF-8",
 } as const;
+
+/** A file that only root may read is no fault if another user runs `hb check`. */
+const unlessPrivate = (read: Result<unknown, string>): Result<unknown, string> =>
+  !read.ok && read.problem.endsWith(`: ${PERMISSION_DENIED_MESSAGE}`) ? ok(null) : read;
 
 const fileExists = (path: string): boolean => statOrNull(path) !== null;
 
