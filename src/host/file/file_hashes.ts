@@ -97,7 +97,9 @@ export const ENTRY_STATE: readonly string[] = [
 
 /** Returns shell code whose output changes if the result of `hashFiles` does. It reads no file. */
 export const watchSelection = (selection: FileSelection): string =>
-  `set -- ${shellCommand([...findArguments(selection), ...ENTRY_STATE])}; ${LIST}`;
+  selection.paths.length > MAX_ENTRIES
+    ? ":"
+    : `set -- ${shellCommand([...findArguments(selection), ...ENTRY_STATE])}; ${LIST}`;
 
 function findArguments({ paths, exclude, mounts }: FileSelection): readonly string[] {
   const pruned = [

@@ -98,17 +98,30 @@ Deno.test("a child that fails, hangs, floods or exceeds its memory leaves a gap,
   }
 });
 
-Deno.test("too many names leave a gap, and the files in compare are still hashed", async () => {
+Deno.test("a limit leaves a gap, which is confirmed once and ends with its cause", async () => {
   await using web = await site();
-  for (
-    const [count, gap] of [
-      [1500, "outside compare, there are more than 1000 files and directories"],
-      [20_000, "the configuration names over 2000 files"],
-    ] as const
-  ) {
-    await web.shell(`seq ${count} | sed 's|.*|auth_basic_user_file /users/&;|' >etc/main`);
+  const names = (count: number, name: string): string =>
+    `seq ${count} | sed 's|.*|auth_basic_user_file /users/${name};|' >etc/main`;
+  const tooMany = "there are more than 1000 files and directories";
+  const cases = [
+    [names(20_000, "&"), 1, [`all files of web: outside compare, ${tooMany}`]],
+    [`${names(20_000, "&")}; chmod 666 etc/main`, 1, [
+      "all files of web: the configuration names over 2000 files",
+    ]],
+    [names(20_000, "&.log"), 1, []],
+    ["mkdir etc/many; cd etc/many; seq 1001 | xargs touch", undefined, [
+      `the files of web: ${tooMany}`,
+    ]],
+    ["rm -r etc/many", 1, []],
+  ] as const;
+  // Only root's configuration is trusted.
+  for (const [change, hashed, gaps] of cases.slice(Deno.uid() === 0 ? 0 : 1)) {
+    await web.shell(change);
     const { files, fileGaps } = await web.pass();
-    assertEquals([files[0]?.hashes.size, fileGaps], [1, [`all files of web: ${gap}`]]);
+    assertEquals([files[0]?.hashes.size, fileGaps], [hashed, gaps]);
+    await web.pass();
+    const starts = web.starts();
+    assertEquals([(await web.pass()).fileGaps, web.starts()], [gaps, starts]);
   }
 });
 

@@ -14,7 +14,7 @@ import {
 } from "../../../model/mod.ts";
 import { NO_SUCH_FILE_MESSAGE, readText } from "../../../host/file/text_file.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
-import type { Scan, ScanRequest } from "./scan_format.ts";
+import type { ScannedFiles, ScanRequest } from "./scan_format.ts";
 import type { FileScanner } from "./scanner.ts";
 import { readOnceEqual } from "./shared_files.ts";
 
@@ -46,13 +46,9 @@ export async function hashComparedFiles(
   for (const { resource, receipt } of chosen) {
     const [{ id }, request] = [resource, requestFor(resource, mounts)];
     const scan = getOrInsertComputed(scans, JSON.stringify(request), () => scanner.scan(request));
-    const { result } = await scan;
-    if (!result.ok) {
-      fileGaps.push(`the files of ${id}: ${result.problem}`);
-      continue;
-    }
-    files.push(await toComparedFiles(id, result.value, receipt));
-    if (result.value.gap !== null) fileGaps.push(`all files of ${id}: ${result.value.gap}`);
+    const { files: found, gap } = (await scan).scan;
+    if (found !== null) files.push(await toComparedFiles(id, found, receipt));
+    if (gap !== null) fileGaps.push(`${found === null ? "the" : "all"} files of ${id}: ${gap}`);
   }
   const cost = (await Promise.all(scans.values())).reduce((sum, one) => sum + one.cost, 0);
   return { files, fileGaps, cost };
@@ -68,7 +64,7 @@ const requestFor = (
 
 async function toComparedFiles(
   resource: ResourceId,
-  { own: { selection, hashes }, legacy, unused, named }: Scan,
+  { own: { selection, hashes }, legacy, unused, named }: ScannedFiles,
   receipt: Receipt | null,
 ): Promise<ComparedFiles> {
   const own = { resource, selection, hashes: new Map(hashes), received: receipt?.received };

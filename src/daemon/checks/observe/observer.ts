@@ -31,7 +31,7 @@ import { clusterMounts, hashComparedFiles, hasNewDeployment } from "./files.ts";
 import { FirewallWatch } from "./firewall_watch.ts";
 import { ListenerScanner } from "./listeners.ts";
 import { findMissingRequirements } from "./requirements.ts";
-import { FileScanner } from "./scanner.ts";
+import { fileScanner } from "./scanner.ts";
 
 const INTERVAL: Millis = 10_000;
 /** The delay before the scan that confirms a new socket. */
@@ -64,7 +64,6 @@ export class HostObserver {
     { runTool: runSlowly, readFile: readText },
     readRuleSetGeneration,
   );
-  readonly #scanner = new FileScanner();
   readonly #drainTrial = new DrainTrial();
   readonly #listenerTask = new PeriodicTask(async () => {
     await this.#scanListeners(false);
@@ -193,7 +192,7 @@ export class HostObserver {
     const resources = this.#resources;
     const isComparing = resources.some(({ compare }) => compare !== undefined);
     const mounts = isComparing ? await clusterMounts(resources, runSlowly) : [];
-    const { cost, ...hashed } = await hashComparedFiles(resources, mounts, this.#scanner);
+    const { cost, ...hashed } = await hashComparedFiles(resources, mounts, fileScanner);
     // A deployment may have begun during the pass.
     if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;

@@ -25,23 +25,25 @@ export const SCAN_REQUEST = v.object({
 export type ScanRequest = Infer<typeof SCAN_REQUEST>;
 
 /** `ComparedFiles` describes the selections. */
-const SCAN = v.object({
+const SCANNED_FILES = v.object({
   own: HASHED,
   legacy: v.nullable(HASHED),
   /** The leftovers among the own files that the server does not load. */
   unused: WORDS,
   named: v.nullable(HASHES),
-  /** The reason why some files were not compared. */
+});
+export type ScannedFiles = Infer<typeof SCANNED_FILES>;
+
+export const SCAN_RESULT = v.object({
+  files: v.nullable(SCANNED_FILES),
+  /** The reason why some or all files were not hashed. */
   gap: v.nullable(v.string()),
   /**
-   * The *watch*: a shell program that prints other text as soon as a new scan may have another
-   * result. It reads no file's content. Null after an error, which may end without such a change.
+   * The *watch*: a shell program that prints other text as soon as a new scan may find other files.
+   * It reads no file's content. Null if there is none, so that every pass must scan.
    */
   watch: v.nullable(v.string()),
 });
-export type Scan = Infer<typeof SCAN>;
+export type Scan = Infer<typeof SCAN_RESULT>;
 
-export const SCAN_RESULT = v.variant("ok", [
-  v.object({ ok: v.literal(true), value: SCAN }),
-  v.object({ ok: v.literal(false), problem: v.string() }),
-]);
+export const failedScan = (gap: string): Scan => ({ files: null, gap, watch: null });

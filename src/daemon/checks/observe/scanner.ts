@@ -5,7 +5,6 @@
  * prints the same digest. That digest is taken before the scan, so a change during the scan causes
  * another.
  */
-import { refuse, type Result } from "../../../base/mod.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../../host/facts/host.ts";
 import { SHELL_PATH } from "../../../host/process/child.ts";
 import { describeProgramFailure, runProgram } from "../../../host/process/program.ts";
@@ -19,6 +18,7 @@ import {
   parseJson,
 } from "../../../model/mod.ts";
 import {
+  failedScan,
   MAX_RESULT_BYTES,
   type Scan,
   SCAN_RESULT,
@@ -43,7 +43,7 @@ interface Reading {
 }
 
 interface Outcome {
-  readonly result: Result<Scan, string>;
+  readonly scan: Scan;
   /** The time that the next call will need too, even if no file changes. */
   readonly cost: Millis;
 }
@@ -76,19 +76,16 @@ export class FileScanner {
     const digest = watch === null ? null : await digestOf(watch);
     const watching = millisBetween(began, bootNow());
     if (this.#readings.has(request) && digest !== null && digest === last?.digest) {
-      return { result: { ok: true, value: last.scan }, cost: watching };
+      return { scan: last.scan, cost: watching };
     }
-    this.#readings.delete(request);
-    const result = await this.#runChild(request);
-    if (!result.ok || result.value.watch === null) {
-      return { result, cost: millisBetween(began, bootNow()) };
-    }
-    const scan = result.value;
-    this.#readings.set(request, { scan, at: began, digest: scan.watch === watch ? digest : null });
-    return { result, cost: watching };
+    const scan = await this.#runChild(request);
+    // A new gap may come from a passing error, so a second scan must confirm it.
+    const isSettled = scan.watch === watch && (scan.gap === null || scan.gap === last?.scan.gap);
+    this.#readings.set(request, { scan, at: began, digest: isSettled ? digest : null });
+    return { scan, cost: scan.watch === null ? millisBetween(began, bootNow()) : watching };
   }
 
-  async #runChild(request: string): Promise<Result<Scan, string>> {
+  async #runChild(request: string): Promise<Scan> {
     const outcome = await runProgram(shell(LIMITED, ...this.hb, FILE_SCAN_OPTION), {
       timeout: this.timeout,
       input: request,
@@ -96,15 +93,18 @@ export class FileScanner {
       keptBytes: MAX_RESULT_BYTES,
     });
     if (outcome.kind === "exited" && outcome.status === 0) {
-      return parseJson(SCAN_RESULT, outcome.output) ?? refuse("the scan's result is invalid");
+      return parseJson(SCAN_RESULT, outcome.output) ?? failedScan("the scan's result is invalid");
     }
     const why = describeProgramFailure(
       outcome.kind === "exited" ? { ...outcome, output: "" } : outcome,
       `it timed out after ${this.timeout / 1000} s`,
     );
-    return refuse(`the scan failed: ${why}`);
+    return failedScan(`the scan failed: ${why}`);
   }
 }
+
+/** The daemon has one, so that a drain reuses the periodic scans. */
+export const fileScanner: FileScanner = new FileScanner();
 
 const shell = (script: string, ...args: readonly string[]): Parameters<typeof runProgram>[0] => ({
   programs: [SHELL_PATH],

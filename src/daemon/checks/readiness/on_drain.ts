@@ -2,10 +2,9 @@
 import type { Millis, ResourceConfig } from "../../../model/mod.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { findUnloaded } from "../../../host/process/workers.ts";
-import { ownCommand } from "../../../host/system/own_process.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { clusterMounts, hashComparedFiles } from "../observe/files.ts";
-import { FileScanner } from "../observe/scanner.ts";
+import { fileScanner } from "../observe/scanner.ts";
 import type { CompareFiles } from "../observe/shared_files.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { runPreflightCommand } from "./preflight.ts";
@@ -59,11 +58,10 @@ async function explainPendingEdit(
   const { agent, compare = [] } = service;
   if (compare.length === 0) return null;
   if ((await findUnloaded(agent, compare, "trees", run))?.length === 0) return null;
-  const scanner = new FileScanner(ownCommand(), TIMEOUT);
   const { files: [own], fileGaps: [gap] } = await hashComparedFiles(
     [service],
     await clusterMounts(resources, run),
-    scanner,
+    fileScanner,
   );
   if (own === undefined) return `on_drain might load an edit, and hb cannot compare ${gap}`;
   const peers = [...compareFiles(own).values()];

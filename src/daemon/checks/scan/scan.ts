@@ -23,10 +23,12 @@ import {
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import {
+  failedScan,
   MAX_RESULT_BYTES,
   type Scan,
   SCAN_REQUEST,
   SCAN_TIMEOUT,
+  type ScannedFiles,
   type ScanRequest,
 } from "../observe/scan_format.ts";
 import { readStartCommand } from "../observe/start_command.ts";
@@ -39,13 +41,13 @@ const MARGIN: Millis = 10_000;
 const MAX_OUTPUT = 64 * 2 ** 20;
 const MAX_PROBLEM_LENGTH = 400;
 /** A watch must fit into a pipe. */
-const MAX_WATCH_LENGTH = 256 * 1024;
+const MAX_WATCH_LENGTH = 900 * 1024;
 
 /** Takes the request from standard input, and returns the result as one line of JSON. */
 export async function runFileScan(): Promise<string> {
   const input = await readText("/dev/stdin");
   const request = input.ok ? parseJson(SCAN_REQUEST, input.value) : null;
-  if (request === null) return toEscapedJson(refuse("the daemon runs another version of hb"));
+  if (request === null) return toEscapedJson(failedScan("the daemon runs another version of hb"));
   const deadline = instantAfter(bootNow(), SCAN_TIMEOUT - MARGIN);
   const run: RunUtility = (argv, keptBytes) => {
     const left = millisBetween(bootNow(), deadline);
@@ -56,44 +58,44 @@ export async function runFileScan(): Promise<string> {
   const text = toEscapedJson(await scanFiles(request, run));
   return new TextEncoder().encode(text).length < MAX_RESULT_BYTES
     ? text
-    : toEscapedJson(refuse(`the list of files exceeds ${MAX_RESULT_BYTES / 2 ** 20} MiB`));
+    : toEscapedJson(failedScan(`the list of files exceeds ${MAX_RESULT_BYTES / 2 ** 20} MiB`));
 }
 
-async function scanFiles(request: ScanRequest, run: RunUtility): Promise<Result<Scan, string>> {
+async function scanFiles(request: ScanRequest, run: RunUtility): Promise<Scan> {
   const { compare, compareExclude, mounts } = request;
   const watched: FileSelection[] = [];
   const hash = (paths: readonly string[], exclude: readonly string[]) => {
     watched.push({ paths, exclude, mounts });
     return hashFiles({ paths, exclude, mounts }, run);
   };
-  const hashed = ({ hashes }: FileHashes, exclude: readonly string[]): Scan["own"] => ({
+  const hashed = ({ hashes }: FileHashes, exclude: readonly string[]): ScannedFiles["own"] => ({
     selection: JSON.stringify([compare, exclude]),
     hashes: [...hashes],
   });
   const bookkeeping = compare.flatMap(certbotBookkeepingIn);
   const exclude = [...compareExclude, ...bookkeeping];
   const own = await hash(compare, exclude);
-  if (!own.ok) return refuse(shorten(own.problem));
+  if (!own.ok) return { files: null, gap: shorten(own.problem), watch: watchOf(watched, []) };
   const all = bookkeeping.length > 0 ? await hash(compare, compareExclude) : null;
   const list = await listFiles(request, run);
   const paths = list.ok ? pathsIn(list.value, "named") : [];
   const named = paths.length > 0 ? await hash(paths, compareExclude) : null;
-  const problem = !list.ok
-    ? list.problem
-    : list.value.files.length > MAX_NAMED_FILES
-    ? TOO_MANY_NAMES
-    : named?.ok === false
-    ? `outside compare, ${named.problem}`
-    : null;
-  const gap = problem ?? own.value.limit;
-  return ok({
-    own: hashed(own.value, exclude),
-    legacy: all?.ok ? hashed(all.value, compareExclude) : null,
-    unused: list.ok ? [...own.value.hashes.keys()].filter(list.value.isUnused) : [],
-    named: named?.ok ? [...named.value.hashes] : null,
-    gap: gap && shorten(gap),
-    watch: list.ok && problem === null ? watchOf(watched, list.value.includes) : null,
-  });
+  const gaps = [
+    !list.ok && list.problem,
+    named?.ok === false && `outside compare, ${named.problem}`,
+    list.ok && pathsIn(list.value, "untrusted").length > MAX_NAMED_FILES && TOO_MANY_NAMES,
+    own.value.limit,
+  ];
+  return {
+    files: {
+      own: hashed(own.value, exclude),
+      legacy: all?.ok ? hashed(all.value, compareExclude) : null,
+      unused: list.ok ? [...own.value.hashes.keys()].filter(list.value.isUnused) : [],
+      named: named?.ok ? [...named.value.hashes] : null,
+    },
+    gap: gaps.flatMap((gap) => gap ? shorten(gap) : [])[0] ?? null,
+    watch: watchOf(watched, list.ok ? list.value.includes : []),
+  };
 }
 
 const shorten = (problem: string): string => truncateWithEllipsis(problem, MAX_PROBLEM_LENGTH);
