@@ -20,8 +20,12 @@ import {
   safetyPolicyOf,
 } from "../../model/mod.ts";
 
-/** A peer that hung slightly later is replaced within one timeout, and then needs time to start. */
-const TIMEOUTS_TO_WAIT = 1.5;
+/**
+ * A peer that hung slightly later is replaced within one timeout, and a node of a pair gains a lease
+ * without its peer after `initdead`. Half a timeout more covers the start or the fencing.
+ */
+const waitAfterHang = (timeout: Millis, config: ClusterConfig): Millis =>
+  Math.max(timeout, safetyPolicyOf(config).allowsSurvivor ? config.initdead : 0) + timeout / 2;
 
 export class HangRecovery {
   /** The end of the wait for evidence. Null if there was no hang, or the wait is over. */
@@ -35,9 +39,10 @@ export class HangRecovery {
     private readonly membership: Membership,
     timeout: Millis | undefined,
     private readonly heard: InheritedLease["heard"],
+    config: ClusterConfig,
     now: Instant,
   ) {
-    this.#until = timeout === undefined ? null : instantAfter(now, timeout * TIMEOUTS_TO_WAIT);
+    this.#until = timeout === undefined ? null : instantAfter(now, waitAfterHang(timeout, config));
   }
 
   /** Takes in new evidence. Returns true, once, if the resources must be given up. */
@@ -53,13 +58,14 @@ export class HangRecovery {
 
   /**
    * True if these resources may keep running for now, although this node has no lease. The silence
-   * can also be a network partition, so data waits only in a pair that a partition splits anyway.
+   * can also be a network partition, so data waits only if fencing protects it, or in a pair that a
+   * partition splits anyway.
    */
   spares(resources: readonly ResourceId[], config: ClusterConfig): boolean {
     if (this.#until === null || config.watchdog !== null) return false;
-    const { allowsSurvivor, fences } = safetyPolicyOf(config);
+    const { allowsSurvivor, fences, powersOffFirst } = safetyPolicyOf(config);
     const isAddress = (id: ResourceId): boolean =>
       config.resources.some((one) => one.id === id && isVirtualIp(one.agent));
-    return (allowsSurvivor && !fences) || resources.every(isAddress);
+    return powersOffFirst || (allowsSurvivor && !fences) || resources.every(isAddress);
   }
 }

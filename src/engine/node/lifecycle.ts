@@ -215,7 +215,7 @@ export class Lifecycle {
   }
 
   #stopAfterHang(config: ClusterConfig, now: Instant): readonly Event[] {
-    if (!this.hang.settle(this.hasLeaseOrNeedsNone(config, now), now)) return [];
+    if (!this.hang.settle(this.membership.hasQuorumLease(now), now)) return [];
     const keeps = this.#keptWithoutLease(config);
     if (this.#localStop !== null || this.#resourcesToStop(keeps).length === 0) return [];
     return this.#interrupt("this node's daemon hung for longer than deadtime", false, keeps, now);

@@ -109,7 +109,7 @@ export function createNodeParts(init: NodeEngineOptions) {
       exemption,
       shutdown,
       new Interruptions(executor, membership, reports),
-      new HangRecovery(membership, init.hangTimeout, lease?.heard ?? {}, now),
+      new HangRecovery(membership, init.hangTimeout, lease?.heard ?? {}, config, now),
     ),
     links: new LocalLinkStateTracker(self, config.links),
     manualControl: new ManualControl(self, executor, reports, runtimeSettings),

@@ -25,9 +25,11 @@ export interface SafetyPolicy {
   /** A node that reaches neither its peer nor a ping node gives up quorum. */
   readonly detectsIsolation: boolean;
   /**
-   * A node keeps its resources on a one-way link, because its peer must power it off before a
-   * takeover. A primary still stops, because its replica may miss the writes.
+   * A node that keeps its resources without a lease does no harm, because every takeover waits until
+   * it is powered off. That is false with a primary, whose replica may miss the writes.
    */
+  readonly powersOffFirst: boolean;
+  /** For that reason, a node of a pair keeps its resources on a one-way link. */
   readonly awaitsFencing: boolean;
   /** Heartbeats that could be replays delay a takeover. */
   readonly hasTakeoverHold: boolean;
@@ -49,6 +51,9 @@ function derive(config: ClusterConfig): SafetyPolicy {
   const ignoresQuorum = config.noQuorum === "ignore";
   const fences = isFencingEnabled(config.fencing);
   const fencesAtStartup = fences && config.fencing.startup;
+  const powersOffFirst = fencesAtStartup && startedUnfenced(config) === null &&
+    !config.nodes.some(({ name }) => hasStorageOnlyFencingLevel(config.fencing, name)) &&
+    !config.clones.some(({ meta }) => meta.promotable);
   return {
     allowsSurvivor: isPair,
     stopsWithoutQuorum,
@@ -60,9 +65,8 @@ function derive(config: ClusterConfig): SafetyPolicy {
     detectsIsolation: isPair && !ignoresQuorum && config.pings.length > 0 &&
       config.deadtime >= MIN_DEADTIME_FOR_PING_ISOLATION &&
       config.nodes.every(({ witness }) => !witness),
-    awaitsFencing: isPair && fencesAtStartup && startedUnfenced(config) === null &&
-      !config.nodes.some(({ name }) => hasStorageOnlyFencingLevel(config.fencing, name)) &&
-      !config.clones.some(({ meta }) => meta.promotable),
+    powersOffFirst,
+    awaitsFencing: isPair && powersOffFirst,
     hasTakeoverHold: isPair && !ignoresQuorum && !fencesAtStartup,
     hasAddressHold: isPair && stopsWithoutQuorum && !fences,
   };

@@ -22,8 +22,15 @@ function afterHang(shape: ClusterShape, hung: "all" | "n1"): LossyRig {
 const stopsOn = (rig: LossyRig, name: NodeName): number =>
   rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "stop").length;
 
-for (const shape of [{ nodes: 2 }, { nodes: 3, resource: ADDRESS }]) {
-  Deno.test(`if all ${shape.nodes} daemons hang, their successors adopt the service, in any order`, () => {
+const FENCE = ['[[fence]]\nname = "power"\nagent = "fence_first"\nmonitor = "off"'];
+const SHAPES: readonly ClusterShape[] = [
+  { nodes: 2 },
+  { nodes: 3, resource: ADDRESS },
+  { nodes: 3, more: FENCE },
+];
+
+for (const shape of SHAPES) {
+  Deno.test(`if all ${shape.nodes} daemons hang${shape.more ? " with fencing" : ""}, their successors adopt the service, in any order`, () => {
     for (const delay of [0, 300, 4000]) {
       for (const isActiveFirst of [true, false]) {
         const rig = afterHang(shape, "all");
@@ -49,14 +56,34 @@ Deno.test("daemons that keep hanging in turn, and never meet, leave the service 
   assertEquals([stopsOn(rig, n1), rig.activeNodesOf("web")], [0, [n1]]);
 });
 
+Deno.test("a node of a pair keeps the service through a long initdead, if its peer stays hung", () => {
+  const config = clusterConfig({ nodes: 2, groups: ["site: web prefer n1"] });
+  const rig = LossyRig.started({ ...config, initdead: 6 * TIMEOUT }, 4000);
+  for (const name of rig.names) rig.kill(name);
+  rig.run(TIMEOUT);
+  rig.steps.length = 0;
+  rig.replaceHung(n1, TIMEOUT);
+  rig.run(9 * TIMEOUT);
+  assertEquals([stopsOn(rig, n1), rig.activeNodesOf("web")], [0, [n1]]);
+});
+
 for (const nodes of [2, 3]) {
   Deno.test(`one of ${nodes} nodes gives up what a peer took during its hang, and the peer's copy keeps running`, () => {
-    for (const recovery of [[], ['multiple_active = "stop_start"']]) {
-      const rig = afterHang({ nodes, defaults: recovery }, "n1");
+    const settings = [
+      {},
+      { defaults: ['multiple_active = "stop_start"'] },
+      { cluster: ['no_quorum = "ignore"'] },
+    ];
+    for (const setting of settings) {
+      const rig = afterHang({ nodes, ...setting }, "n1");
       assertEquals(rig.activeNodesOf("web"), [n1, n2]);
       rig.replaceHung(n1, TIMEOUT);
       rig.run(5000);
-      assertEquals([stopsOn(rig, n2), rig.activeNodesOf("web")], [0, [n2]], `${recovery}`);
+      assertEquals(
+        [stopsOn(rig, n2), rig.activeNodesOf("web")],
+        [0, [n2]],
+        JSON.stringify(setting),
+      );
       assertEquals(rig.reports(n1).filter(({ kind }) => kind === "releasing").length, 1);
     }
   });
