@@ -61,7 +61,9 @@ export const CHILD_PROCESS_BASE_ENV = {
 
 /** A file that only root may read is no fault if another user runs `hb check`. */
 const unlessPrivate = (read: Result<unknown, string>): Result<unknown, string> =>
-  !read.ok && read.problem.endsWith(`: ${PERMISSION_DENIED_MESSAGE}`) ? ok(null) : read;
+  !read.ok && Deno.uid() !== 0 && read.problem.endsWith(`: ${PERMISSION_DENIED_MESSAGE}`)
+    ? ok(null)
+    : read;
 
 const fileExists = (path: string): boolean => statOrNull(path) !== null;
 
