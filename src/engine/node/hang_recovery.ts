@@ -63,6 +63,7 @@ export class HangRecovery {
    */
   spares(resources: readonly ResourceId[], config: ClusterConfig): boolean {
     if (this.#until === null || config.watchdog !== null) return false;
+    if (this.membership.isolation.isIsolated) return false;
     const { allowsSurvivor, fences, powersOffFirst } = safetyPolicyOf(config);
     const isAddress = (id: ResourceId): boolean =>
       config.resources.some((one) => one.id === id && isVirtualIp(one.agent));

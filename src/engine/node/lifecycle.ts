@@ -215,7 +215,11 @@ export class Lifecycle {
   }
 
   #stopAfterHang(config: ClusterConfig, now: Instant): readonly Event[] {
-    if (!this.hang.settle(this.membership.hasQuorumLease(now), now)) return [];
+    // A peer that ignores quorum takes over even if this node needs no lease.
+    const mayAdopt = safetyPolicyOf(config).ignoresQuorum
+      ? this.membership.hasQuorumLease(now)
+      : this.hasLeaseOrNeedsNone(config, now);
+    if (!this.hang.settle(mayAdopt, now)) return [];
     const keeps = this.#keptWithoutLease(config);
     if (this.#localStop !== null || this.#resourcesToStop(keeps).length === 0) return [];
     return this.#interrupt("this node's daemon hung for longer than deadtime", false, keeps, now);

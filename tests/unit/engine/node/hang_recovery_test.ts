@@ -100,3 +100,23 @@ Deno.test("a successor that is cut off from the majority stops data at once, and
     assertEquals(rig.activeNodesOf("web"), [n2]);
   }
 });
+
+Deno.test('with no_quorum = "freeze", a peer without quorum has taken nothing over', () => {
+  const shape = { nodes: 4, groups: ["site: web prefer n1"], cluster: ['no_quorum = "freeze"'] };
+  const rig = LossyRig.started(clusterConfig(shape), 4000);
+  for (const name of [...rig.names.slice(2), n1]) rig.kill(name);
+  rig.run(TIMEOUT);
+  rig.replaceHung(n1, TIMEOUT);
+  rig.run(3 * TIMEOUT);
+  assertEquals([stopsOn(rig, n1), rig.activeNodesOf("web")], [0, [n1]]);
+});
+
+Deno.test("a successor that reaches no ping node stops its resources without waiting", () => {
+  const more = ['[[ping]]\naddress = "10.0.0.1"'];
+  const rig = afterHang({ nodes: 2, more }, "n1");
+  rig.partition(n1, "n2");
+  rig.external.unreachablePings.add("10.0.0.1<n1");
+  rig.replaceHung(n1, TIMEOUT);
+  rig.run(TIMEOUT / 2);
+  assertEquals(stopsOn(rig, n1), 1);
+});
