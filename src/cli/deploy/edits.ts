@@ -13,15 +13,13 @@ import { isAheadOf, type NodeName } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
 import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
 import type { DeploymentRecord, Version } from "./record.ts";
-import { hashOf, isDigest, type Shared } from "./shared.ts";
+import { hashOf, isDigest, type Shared, wasCompared } from "./shared.ts";
 
 export interface NodeFiles {
   readonly name: NodeName;
   readonly present: Entries;
   readonly record: DeploymentRecord;
   readonly shared: ReadonlyMap<NodeName, Shared>;
-  /** False for a path that the daemon does not hash, so that its absence in `shared` shows nothing. */
-  readonly isCompared: (path: string) => boolean;
   /** The host's own IP addresses, without virtual IPs. */
   readonly addresses: readonly string[];
 }
@@ -59,7 +57,7 @@ function compareContent(node: NodeFiles, path: string, shared: Shared | undefine
   const isSuperseded = base !== undefined && isAheadOf(base.vector, shared.received) &&
     hashOf(base.entry) !== hash;
   const isFile = ((entry ?? base?.entry)?.type ?? "f") === "f";
-  const isHashed = hash === undefined ? node.isCompared(path) : isDigest(hash);
+  const isHashed = hash === undefined ? wasCompared(shared, path) : isDigest(hash);
   if (isSuperseded || !isFile || !isHashed) return "unknown";
   return hashOf(entry) === hash ? "same" : "changed";
 }

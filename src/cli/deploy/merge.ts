@@ -72,8 +72,18 @@ function decide(
     (base === undefined || hasOwnEdit(peer, source, path) ||
       isAheadOf(baseOf(peer, path)?.vector ?? {}, base.vector))
   );
-  const past = pastOf(source, others.map(({ node }) => node), path);
+  const past = pastWithPartners(path, source, others.map(({ node }) => node));
   return { path, past, followers, overruled, isLocal: reasons.includes("local") };
+}
+
+/** A key and its certificate are restored together, so neither has an origin if the other lacks one. */
+function pastWithPartners(path: string, source: Source, peers: readonly Peer[]): Past {
+  const past = pastOf(source, peers, path);
+  const isSplit = past.kind === "edited" &&
+    withPartners(path, source).some((one) =>
+      source.present.has(one) && pastOf(source, peers, one).kind === "unknown"
+    );
+  return isSplit ? { kind: "unknown" } : past;
 }
 
 function changesBase(

@@ -3,7 +3,7 @@
  * rejection and an undo revert only such edits.
  *
  * Invariant: an origin is a version that the deploying node has had, or that a peer has made from a
- * common one. It is never the stock file of a new host.
+ * common one. It is never the stock file of a new host, nor a file that hb has not compared.
  */
 import { DIFFERED } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
@@ -17,6 +17,7 @@ import {
   wasSharedAfterBase,
 } from "./edits.ts";
 import type { Entry } from "./file_tree.ts";
+import { wasCompared } from "./shared.ts";
 
 export type Past =
   /** The file is as it was deployed, or as another tool has left it on all nodes. */
@@ -70,7 +71,10 @@ export function pastOf(source: Deployer, peers: readonly NodeFiles[], path: stri
   return { kind: "unknown" };
 }
 
-/** True if the path was equal at deployment zero, or since. It may be a link or a directory. */
+/** True if hb has seen the path equal, or absent, on both nodes. It may be a link or a directory. */
 const wereAlike = (one: NodeFiles, other: NodeFiles, path: string): boolean =>
-  [one.shared.get(other.name), other.shared.get(one.name)]
-    .every((shared) => shared !== undefined && shared.hashes.get(path) !== DIFFERED);
+  [one.shared.get(other.name), other.shared.get(one.name)].every((shared) => {
+    if (shared === undefined) return false;
+    const hash = shared.hashes.get(path);
+    return hash === undefined ? wasCompared(shared, path) : hash !== DIFFERED;
+  });

@@ -1,12 +1,13 @@
 /** Reads the files that a node last had in common with each peer, as its daemon has saved them. */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { shellCommand } from "../../base/mod.ts";
+import { isWithin, shellCommand } from "../../base/mod.ts";
 import {
+  CERTBOT_BOOKKEEPING,
   DIFFERED,
   type NodeName,
   parseJson,
-  type ResourceId,
+  type ResourceConfig,
   SHARED_FILES_SCHEMA,
   sharedFilesPathOf,
   type VersionVector,
@@ -19,7 +20,17 @@ export interface Shared {
   readonly received: VersionVector;
   /** The SHA-256 or the size of each file, under a path that passes through no link. */
   readonly hashes: ReadonlyMap<string, string>;
+  /** The paths of `compare` that have a hash. Any other may have been added to `compare` since. */
+  readonly roots: readonly string[];
 }
+
+/** True if hb has looked for the path, so that a missing hash shows that there was no such file. */
+export const wasCompared = ({ roots }: Shared, path: string): boolean =>
+  roots.some((root) => isWithin(path, root)) &&
+  !CERTBOT_BOOKKEEPING.includes(certbotDirectoryOf(path));
+
+export const certbotDirectoryOf = (path: string): string =>
+  /\/letsencrypt\/(\w+)\//.exec(path)?.[1] ?? "";
 
 /** False for a mark, and for a large file, of which the daemon saves only the size. */
 export const isDigest = (hash: string): boolean => /^[\da-f]{64}$/.test(hash);
@@ -32,7 +43,7 @@ export const hashOf = (entry: Entry | null): string | undefined =>
 /** A missing or damaged file only withholds evidence, so that a difference counts as an edit. */
 export async function readShared(
   host: RootShellHost,
-  id: ResourceId,
+  { id, compare = [] }: Pick<ResourceConfig, "id" | "compare">,
   peers: readonly NodeName[],
 ): Promise<ReadonlyMap<NodeName, Shared>> {
   const all = new Map<NodeName, Shared>();
@@ -49,7 +60,8 @@ export async function readShared(
       // A link may lead to another file by now.
       return [target, hashes.get(target) ?? hash] as const;
     });
-    all.set(peer, { received: saved.received, hashes: new Map(resolved) });
+    const roots = compare.filter((root) => saved.hashes.some(([path]) => isWithin(path, root)));
+    all.set(peer, { received: saved.received, hashes: new Map(resolved), roots });
   }
   return all;
 }

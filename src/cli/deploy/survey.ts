@@ -1,10 +1,9 @@
 /** Reads the files and the records of the nodes, without changing them. */
 import { configuredVipAddresses } from "../../config/mod.ts";
-import { isWithin } from "../../base/mod.ts";
 import { dirname } from "node:path";
 import { clusterMountsLazily, type FileList, pathsIn, readFileList } from "../../daemon/mod.ts";
 import { type FileSelection, findUnloaded, hashFiles } from "../../host/mod.ts";
-import { CERTBOT_BOOKKEEPING, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
+import type { ClusterConfig, ResourceConfig } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -22,7 +21,7 @@ import {
 } from "./file_tree.ts";
 import { type DeploymentRecord, readAttempts, readRecord } from "./record.ts";
 import { readShared } from "./shared.ts";
-import { certbotDirectoryOf, type Peer, type Source } from "./verdict.ts";
+import type { Peer, Source } from "./verdict.ts";
 
 export interface Survey {
   readonly source: Source;
@@ -117,7 +116,7 @@ export async function readNodeFiles(
   host: RootShellHost,
   entries: Entries,
   record: DeploymentRecord,
-  { id, compare = [] }: ResourceConfig,
+  resource: ResourceConfig,
   config: ClusterConfig,
 ): Promise<NodeFiles> {
   const peers = config.nodes.map(({ name }) => name).filter((name) => name !== host.name);
@@ -125,10 +124,7 @@ export async function readNodeFiles(
     name: host.name,
     present: await withContents(host, entries),
     record,
-    shared: await readShared(host, id, peers),
-    isCompared: (path) =>
-      compare.some((root) => isWithin(path, root)) &&
-      !CERTBOT_BOOKKEEPING.includes(certbotDirectoryOf(path)),
+    shared: await readShared(host, resource, peers),
     addresses: await readOwnAddresses(host, config),
   };
 }

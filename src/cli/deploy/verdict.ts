@@ -16,6 +16,7 @@ import {
 } from "./edits.ts";
 import type { Entry } from "./file_tree.ts";
 import { isGenerated, mayBeGenerated } from "./generated.ts";
+import { certbotDirectoryOf } from "./shared.ts";
 
 export interface Source extends Deployer {
   readonly selected: ReadonlySet<string>;
@@ -54,9 +55,6 @@ export type Verdict = "equal" | "send" | Exception;
 export const withPartners = (path: string, { pairs }: Source): readonly string[] => [
   ...new Set([path, ...pairs.filter((pair) => pair.includes(path)).flat()]),
 ];
-
-export const certbotDirectoryOf = (path: string): string =>
-  /\/letsencrypt\/(\w+)\//.exec(path)?.[1] ?? "";
 
 /** A peer keeps a key and its certificate together, because a mixed pair can pass the preflight. */
 export function judge(path: string, source: Source, peer: Peer, options: Options): Verdict {

@@ -1,4 +1,6 @@
 /** Hosts in memory, on which the plans of `hb deploy` are made and applied. */
+import { relative, resolve } from "node:path";
+import { isWithin } from "../../../src/base/mod.ts";
 import type { Entry } from "../../../src/cli/deploy/file_tree.ts";
 import { commonHashesOf } from "../../../src/cli/deploy/deployment_zero.ts";
 import type { NodePlan } from "../../../src/cli/deploy/draft.ts";
@@ -8,14 +10,15 @@ import type { DeploymentRecord } from "../../../src/cli/deploy/record.ts";
 import { hashOf, type Shared } from "../../../src/cli/deploy/shared.ts";
 import { asNodeName, isAheadOf, type NodeName } from "../../../src/model/mod.ts";
 
-export const ROOT = "/etc";
+/** The only path in `compare`. Names are relative to it, and the configuration names the others. */
+export const ROOT = "/etc/site";
 export const [STOCK_KEY, STOCK_CERTIFICATE] = [
-  "pki/tls/private/localhost.key",
-  "pki/tls/certs/localhost.crt",
+  "../pki/tls/private/localhost.key",
+  "../pki/tls/certs/localhost.crt",
 ];
-const PAIRS = [["key", "cert"], [STOCK_KEY, STOCK_CERTIFICATE]].map((pair) =>
-  pair.map((name) => `${ROOT}/${name}`)
-);
+const PAIRS = [["key", "cert"], ["../key", "../cert"], [STOCK_KEY, STOCK_CERTIFICATE]]
+  .map((pair) => pair.map((name) => resolve(ROOT, name)));
+const isCompared = (path: string): boolean => isWithin(path, ROOT);
 let clock = 0;
 
 const entryOf = (path: string, type: string, text: string): Entry => ({
@@ -32,7 +35,6 @@ export class Host {
   readonly present = new Map([[ROOT, entryOf(ROOT, "d", "")]]);
   readonly attempts: number[] = [];
   readonly shared = new Map<NodeName, Shared>();
-  readonly isCompared = (): boolean => true;
   loaded = new Set<string>();
   /** The files that a rejection of the last deployment would have set aside. */
   edits: readonly string[] = [];
@@ -45,7 +47,7 @@ export class Host {
 
   write(files: Readonly<Record<string, string | null>>): this {
     for (const [name, text] of Object.entries(files)) {
-      const path = `${ROOT}/${name}`;
+      const path = resolve(ROOT, name);
       if (text === null) this.present.delete(path);
       else this.present.set(path, entryOf(path, "f", text));
     }
@@ -55,7 +57,7 @@ export class Host {
   get files(): Readonly<Record<string, string>> {
     const files = [...this.present.values()].filter(({ type }) => type === "f");
     return Object.fromEntries(
-      files.map((one) => [one.path.slice(ROOT.length + 1), atob(one.content)]),
+      files.map((one) => [relative(ROOT, one.path), atob(one.content)]),
     );
   }
 
@@ -65,11 +67,12 @@ export class Host {
 
   plan(peers: readonly Host[], flag?: Flag): readonly NodePlan[] {
     const selected = new Set([...this.present.keys(), ...Object.keys(this.record.versions)]);
+    const unlisted = new Set([...this.present.keys()].filter((path) => !isCompared(path)));
     return planMerge(
-      { ...this, selected, unlisted: new Set(), pairs: PAIRS },
+      { ...this, selected, unlisted, pairs: PAIRS },
       peers.map((one) => ({
         ...one,
-        extras: new Set(one.present.keys()).difference(this.present),
+        extras: new Set([...one.present.keys()].filter(isCompared)).difference(this.present),
       })),
       ++clock,
       { deletes: flag === "delete", isForced: flag === "force" },
@@ -106,7 +109,7 @@ export class Host {
       else this.present.set(path, wanted);
     }
     this.record = record;
-    this.edits = edits.map(({ path }) => path.slice(ROOT.length + 1));
+    this.edits = edits.map(({ path }) => relative(ROOT, path));
   }
 }
 
@@ -115,11 +118,14 @@ export function share(
   hosts: readonly Host[],
   files: Readonly<Record<string, string | null>> = {},
 ): void {
+  for (const host of hosts) host.write(files);
   for (const host of hosts) {
-    const entries = [...host.write(files).present.values()].filter(({ type }) => type === "f");
-    const hashes = new Map(entries.map((one) => [one.path, hashOf(one)!]));
     for (const peer of hosts.filter((one) => one !== host)) {
-      host.shared.set(peer.name, { received: host.record.received, hashes });
+      const entries = [...host.present.values()].filter(({ path, type, content }) =>
+        type === "f" && (isCompared(path) || peer.present.get(path)?.content === content)
+      );
+      const hashes = new Map(entries.map((one) => [one.path, hashOf(one)!]));
+      host.shared.set(peer.name, { received: host.record.received, hashes, roots: [ROOT] });
     }
   }
 }
@@ -129,7 +135,10 @@ export function setUp(hosts: readonly Host[]): void {
     for (const peer of hosts.filter((one) => one !== host)) {
       host.shared.set(peer.name, {
         received: {},
-        hashes: commonHashesOf(host.present, peer.present),
+        roots: [ROOT],
+        hashes: new Map(
+          [...commonHashesOf(host.present, peer.present)].filter(([path]) => isCompared(path)),
+        ),
       });
     }
   }

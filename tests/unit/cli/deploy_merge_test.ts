@@ -247,6 +247,26 @@ Deno.test("with no peer online, an undo does not revert another tool's change of
   assertEquals([n1.undo([]), n1.files.a], [false, "3"]);
 });
 
+Deno.test("an undo reverts a file outside compare only if the nodes have had it in common", () => {
+  for (const [theirs, after] of [["own", "renewed"], ["first", "first"]] as const) {
+    const n1 = new Host(1, { a: "1", "../cert": "first" });
+    const n2 = new Host(2, { a: "1", "../cert": theirs });
+    share([n1, n2]);
+    n1.write({ a: "2", c: "new", "../cert": "renewed" }).deploy([n2], "force");
+    n1.undo([n2]);
+    for (const host of [n1, n2]) assertEquals(host.files, { a: "1", "../cert": after });
+  }
+});
+
+Deno.test("an undo does not restore a certificate without its key", () => {
+  const n1 = new Host(1, { a: "1", "../cert": "1", "../key": "own" });
+  const n2 = new Host(2, { a: "1", "../cert": "1", "../key": "1" });
+  share([n1, n2]);
+  n1.write({ a: "2", "../cert": "2", "../key": "2" }).deploy([n2], "force");
+  n1.undo([n2]);
+  assertEquals(n1.files, { a: "1", "../cert": "2", "../key": "2" });
+});
+
 Deno.test("a generated certificate replaces no other unasked, and a real one replaces it", async () => {
   const root = await Deno.makeTempDir();
   const issue = async (name: string, subject: string, ...signer: string[]) => {

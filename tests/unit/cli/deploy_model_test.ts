@@ -3,6 +3,7 @@
  * each plan with a model that knows who made every version. `SEEDS=N` extends the run.
  */
 import { assert, assertEquals } from "@std/assert";
+import { relative } from "node:path";
 import { Random } from "../../../src/base/random.ts";
 import type { Change } from "../../../src/cli/deploy/changes.ts";
 import type { NodePlan } from "../../../src/cli/deploy/draft.ts";
@@ -11,6 +12,8 @@ import { Host, ROOT, setUp, share } from "./deploy_hosts.ts";
 
 const NAMES = ["a", "b", "c"];
 const STOCK = "stock";
+/** A file outside `compare`, of which each host may begin with a version of its own. */
+const NAMED = "../named";
 
 /** A deployment, and the hosts that know of it and of its undo. */
 interface Entry {
@@ -23,7 +26,7 @@ interface Entry {
   readonly undoneOn: Set<Host>;
 }
 
-const nameOf = ({ path }: Change): string => path.slice(ROOT.length + 1);
+const nameOf = ({ path }: Change): string => relative(ROOT, path);
 const textOf = (entry: Change["old"]): string | null => entry && atob(entry.content);
 
 class Site {
@@ -37,6 +40,8 @@ class Site {
   readonly #holders = new Map<string, Set<Host>>();
   /** The files that all hosts have had in common since the set-up or a deployment. */
   #common: readonly string[];
+  /** The hosts' own versions of `NAMED` that no deployment has had on its node. */
+  readonly #unseen = new Set<string | null | undefined>();
 
   constructor(private readonly random: Random) {
     this.hosts = [1, 2, 3].slice(0, random.chance(0.7) ? 2 : 3)
@@ -45,7 +50,12 @@ class Site {
     if (start === "stray") this.hosts[0]!.write({ stray: "stray" });
     if (start === "fresh") this.hosts.at(-1)!.write({ a: STOCK, b: null });
     this.#common = start === "fresh" ? ["c"] : NAMES;
-    this.steps.push(`${this.hosts.length} ${start} hosts`);
+    const named = random.pick(["no", "common", "own"]);
+    for (const host of named === "no" ? [] : this.hosts) {
+      host.write({ [NAMED]: named === "own" ? `own-${host.name}` : named });
+      if (named === "own") this.#unseen.add(host.files[NAMED]);
+    }
+    this.steps.push(`${this.hosts.length} ${start} hosts with ${named} named files`);
     setUp(this.hosts);
   }
 
@@ -60,6 +70,7 @@ class Site {
     const [name, number] = [random.pick(NAMES), this.steps.length];
     const actions = {
       edit: () => host.write({ [name]: random.chance(0.15) ? null : `edit-${number}` }),
+      renew: () => NAMED in host.files && host.write({ [NAMED]: `renewed-${number}` }),
       tool: () => hosts.forEach((one) => one.write({ [name]: `tool-${number}` })),
       notice: () => this.#notice(),
       absence: () => this.#absent.size > 0 ? this.#absent.clear() : this.#absent.add(host),
@@ -100,11 +111,12 @@ class Site {
   #deploy(host: Host, peers: readonly Host[], flag?: "delete" | "force"): boolean {
     const all = [host, ...peers];
     const [plans, files] = [host.plan(peers, flag), host.files];
-    const [names, last] = [[...NAMES, "stray"], this.#deployed.get(host)];
+    const [names, last] = [[...NAMES, "stray", NAMED], this.#deployed.get(host)];
     const wasDeployed = (name: string): boolean =>
       all.some((one) => this.#deployed.has(one) && this.#deployed.get(one)![name] === files[name]);
     const kept = host.deploy(peers, flag, plans);
     if (kept.includes("conflict")) return false;
+    this.#unseen.delete(files[NAMED]);
     this.#checkCopies(plans);
     this.#noteHolders();
     assertEquals(host.files, files, "a deployment changes no file of its own node");
@@ -134,6 +146,7 @@ class Site {
     for (const edit of edits) {
       const name = nameOf(edit);
       assert(textOf(edit.old) !== STOCK, "a rejection brings back no default site");
+      assert(!this.#unseen.has(textOf(edit.old)), "a rejection brings no other host's own file");
       const isEverywhere = peers.every((one) => one.files[name] === host.files[name]);
       assert(peers.length === 0 || !isEverywhere, "a rejection spares a file that all nodes have");
       host.write({ [name]: textOf(edit.old) });
@@ -155,13 +168,15 @@ class Site {
     for (const change of plans.flatMap(({ changes }) => changes)) {
       assert(entry.names.includes(nameOf(change)), "an undo changes only its deployment's files");
       assert(textOf(change.wanted) !== STOCK, "an undo brings back no default site");
+      assert(!this.#unseen.has(textOf(change.wanted)), "an undo brings no other host's own file");
+      assert(nameOf(change) !== NAMED || change.wanted !== null, "an undo removes no old file");
     }
     this.#checkCopies(plans);
     for (const one of all) {
       const before = one.files;
       one.apply(plans);
       entry.undoneOn.add(one);
-      const changed = NAMES.filter((name) => before[name] !== one.files[name]);
+      const changed = [...NAMES, NAMED].filter((name) => before[name] !== one.files[name]);
       const deployed = Object.fromEntries(changed.map((name) => [name, one.files[name]]));
       this.#deployed.set(one, { ...this.#deployed.get(one), ...deployed });
     }
