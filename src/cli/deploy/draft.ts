@@ -18,7 +18,7 @@ export interface NodePlan {
 }
 
 /** A node that keeps a file for one of these reasons has missed nothing. */
-const INTENDED: readonly (Exception | undefined)[] = ["local", "generated", "issued", "ignored"];
+const INTENDED: readonly (Exception | undefined)[] = ["local", "perHost", "issued", "ignored"];
 
 export class Draft<Node extends NodeFiles = NodeFiles> {
   readonly changes = new Map<string, Change>();

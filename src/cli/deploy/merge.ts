@@ -63,7 +63,7 @@ function decide(
   // A new version here would look like a deployment that the peers have missed.
   const isAlone = (reason: string): boolean =>
     reasons.length > 0 && reasons.every((one) => one === reason);
-  if ((base !== undefined && isAlone("newer")) || isAlone("generated") || isAlone("issued")) {
+  if ((base !== undefined && isAlone("newer")) || isAlone("perHost") || isAlone("issued")) {
     return null;
   }
   const followers = others.filter(({ kept }) => !kept.has(path));

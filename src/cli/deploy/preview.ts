@@ -34,7 +34,7 @@ const EXCEPTIONS: Readonly<Record<Exception, ((path: string) => string) | null>>
   removed: (path) => `omit ${path} (removed there; --force would bring it back)`,
   extra: (path) => `keep ${path} (--delete would remove it)`,
   local: (path) => `keep ${path} (it listens on one node's address; edit it on each node)`,
-  generated: (path) => `keep ${path} (each host has generated its own; --force would replace it)`,
+  perHost: (path) => `keep ${path} (each host has its own; --force would replace it)`,
   issued: (path) => `keep ${path} (this node has only a generated one; --force would replace it)`,
   ignored: null,
 };

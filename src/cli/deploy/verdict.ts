@@ -4,7 +4,8 @@
  * the file too, that is a *conflict*.
  */
 import { Buffer } from "node:buffer";
-import { CERTBOT_BOOKKEEPING, isAheadOf } from "../../model/mod.ts";
+import { CERTBOT_BOOKKEEPING, DIFFERED, isAheadOf } from "../../model/mod.ts";
+import { shareNoName } from "./certificate_names.ts";
 import { isSame } from "./changes.ts";
 import {
   baseOf,
@@ -46,7 +47,7 @@ export type Exception =
   | "removed"
   | "extra"
   | "local"
-  | "generated"
+  | "perHost"
   | "issued"
   | "ignored";
 export type Verdict = "equal" | "send" | Exception;
@@ -81,8 +82,8 @@ function judgeFile(path: string, source: Source, peer: Peer, options: Options): 
   if (ours === null && !peer.extras.has(path)) return "ignored";
   if (ours === null && !options.deletes) return "extra";
   if (options.isForced) return "send";
-  const stock = judgeGenerated(path, source, peer);
-  if (stock !== null) return stock;
+  const own = judgeHostCertificate(path, source, peer);
+  if (own !== null) return own;
   if (descendsFrom(source, peer, path)) return "send";
   if (baseOf(peer, path) === undefined) {
     return theirs !== null && source.unlisted.has(path) ? "unlisted" : "send";
@@ -99,16 +100,31 @@ function judgeFile(path: string, source: Source, peer: Peer, options: Options): 
   return theirs === null && !isTheirEdit && !isOurEdit ? "removed" : "newer";
 }
 
-/** A generated certificate and its key replace no other, unless the two nodes have shared one. */
-function judgeGenerated(path: string, source: Source, peer: Peer): Verdict | null {
-  const certificate = withPartners(path, source).find(mayBeGenerated);
+/**
+ * A host keeps its own certificate and key, unless the two nodes have had one in common. That is a
+ * generated certificate, or one outside `compare` that shares no name with the other node's.
+ */
+function judgeHostCertificate(path: string, source: Source, peer: Peer): Verdict | null {
+  const certificate = withPartners(path, source)
+    .find((one) => mayBeGenerated(one) || source.pairs.some((pair) => pair[1] === one));
   if (certificate === undefined || !peer.present.has(certificate)) return null;
-  const [isOurs, isTheirs] = [source, peer].map((node) =>
-    isGenerated(certificate, textOf(entryOf(node, certificate)))
-  );
+  const [ours, theirs] = [textOf(entryOf(source, certificate)), textOf(entryOf(peer, certificate))];
+  const [isOurs, isTheirs] = [isGenerated(certificate, ours), isGenerated(certificate, theirs)];
   if (isOurs !== isTheirs) return isOurs ? "issued" : "send";
-  const wasCommon = certificate in peer.record.versions || descendsFrom(source, peer, certificate);
-  return isOurs && !wasCommon ? "generated" : null;
+  if (wasCommon(certificate, source, peer)) return null;
+  return isOurs || (source.unlisted.has(certificate) && shareNoName(ours, theirs))
+    ? "perHost"
+    : null;
+}
+
+/** True if the file was once equal on both nodes, or one deployment has reached both. */
+function wasCommon(path: string, source: Source, peer: Peer): boolean {
+  const [ours, theirs] = [source.record.versions[path], peer.record.versions[path]];
+  const areIndependent = ours === undefined || theirs === undefined ||
+    (isAheadOf(ours.vector, theirs.vector) && isAheadOf(theirs.vector, ours.vector));
+  const wasEqual = [source.shared.get(peer.name), peer.shared.get(source.name)]
+    .some((shared) => (shared?.hashes.get(path) ?? DIFFERED) !== DIFFERED);
+  return wasEqual || !areIndependent;
 }
 
 const textOf = (entry: Entry | null): string =>

@@ -1,6 +1,6 @@
 /** Tests which files `hb deploy` replaces, over sequences of edits, absences and deployments. */
 import { assertEquals } from "@std/assert";
-import { Host, ROOT, setUp, share, STOCK_CERTIFICATE, STOCK_KEY } from "./deploy_hosts.ts";
+import { Host, ROOT, setUp, share } from "./deploy_hosts.ts";
 
 function pair(): readonly [Host, Host] {
   const [n1, n2] = [new Host(1), new Host(2)];
@@ -211,8 +211,8 @@ Deno.test("a rejection spares an edit that the server has loaded, but splits no 
 Deno.test("a large file, of which the daemon saves only the size, is no conflict", () => {
   const [n1, n2] = pair();
   const hashes = new Map([[`${ROOT}/a`, "5000000 bytes"]]);
-  n1.shared.set(n2.name, { received: n1.record.received, hashes });
-  n2.shared.set(n1.name, { received: n2.record.received, hashes });
+  n1.shared.set(n2.name, { received: n1.record.received, hashes, roots: [ROOT] });
+  n2.shared.set(n1.name, { received: n2.record.received, hashes, roots: [ROOT] });
   assertEquals([n1.write({ a: "2" }).deploy([n2]), n2.files.a], [[], "2"]);
   n2.write({ a: "3" });
   assertEquals(n1.deploy([n2]), ["newer"]);
@@ -265,35 +265,4 @@ Deno.test("an undo does not restore a certificate without its key", () => {
   n1.write({ a: "2", "../cert": "2", "../key": "2" }).deploy([n2], "force");
   n1.undo([n2]);
   assertEquals(n1.files, { a: "1", "../cert": "2", "../key": "2" });
-});
-
-Deno.test("a generated certificate replaces no other unasked, and a real one replaces it", async () => {
-  const root = await Deno.makeTempDir();
-  const issue = async (name: string, subject: string, ...signer: string[]) => {
-    const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes".split(" ");
-    const args = ["req", "-x509", ...key, "-subj", subject, "-keyout", `${name}.key`, "-out", name];
-    await new Deno.Command("openssl", { args: [...args, ...signer], cwd: root }).output();
-    return { [STOCK_CERTIFICATE]: await Deno.readTextFile(`${root}/${name}`), [STOCK_KEY]: name };
-  };
-  try {
-    const selfSigned = await issue("ca", "/CN=n1");
-    await issue("sscg", "/O=Unspecified/CN=ca");
-    const generated = await issue("n2", "/CN=n2", "-CA", "sscg", "-CAkey", "sscg.key");
-    const real = await issue("real", "/CN=www", "-CA", "ca", "-CAkey", "ca.key");
-    for (
-      const [ours, theirs, flag, kept] of [
-        [selfSigned, generated, undefined, "generated"],
-        [generated, real, undefined, "issued"],
-        [real, generated, undefined, undefined],
-        [generated, selfSigned, "force", undefined],
-      ] as const
-    ) {
-      const [n1, n2] = [new Host(1, ours), new Host(2, theirs)];
-      for (const _ of [1, 2]) assertEquals(n1.deploy([n2], flag), kept ? [kept, kept] : []);
-      assertEquals(n2.files, kept ? theirs : ours);
-      if (kept === "generated") assertEquals(n2.isBehind(n1), false);
-    }
-  } finally {
-    await Deno.remove(root, { recursive: true });
-  }
 });

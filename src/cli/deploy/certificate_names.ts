@@ -1,0 +1,51 @@
+/** Compares the names for which two certificates are valid. */
+import { Buffer } from "node:buffer";
+import { X509Certificate } from "node:crypto";
+
+const FIRST_CERTIFICATE = /-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----/;
+/** The identifier of subjectAltName in DER, and the tags of its names. Source: RFC 5280, 4.2.1.6. */
+const ALT_NAMES = Buffer.from("0603551d11", "hex");
+const [OCTET_STRING, DNS_NAME, IP_ADDRESS] = [0x04, 0x82, 0x87];
+
+/** True if each file begins with a certificate that has names, and no name suits both. */
+export function shareNoName(one: string, other: string): boolean {
+  const [ours, theirs] = [namesOf(one), namesOf(other)];
+  const covers = (names: ReadonlySet<string>, name: string): boolean =>
+    names.has(name) || names.has(name.replace(/^[^.]*/, "*"));
+  return ours.size > 0 && theirs.size > 0 &&
+    !ours.values().some((name) => covers(theirs, name)) &&
+    !theirs.values().some((name) => covers(ours, name));
+}
+
+function namesOf(text: string): ReadonlySet<string> {
+  const [pem = "", base64 = ""] = FIRST_CERTIFICATE.exec(text) ?? [];
+  try {
+    const common = new X509Certificate(pem).subject.match(/(?<=^CN=).+/gm) ?? [];
+    const names = [...common, ...altNamesOf(Buffer.from(base64, "base64"))];
+    return new Set(names.map((name) => name.toLowerCase()));
+  } catch {
+    return new Set();
+  }
+}
+
+/** The X509Certificate of Deno 2.4.2 has no `subjectAltName`. */
+function altNamesOf(der: Buffer): readonly string[] {
+  const at = der.indexOf(ALT_NAMES);
+  if (at < 0) return [];
+  const value = elementsOf(der.subarray(at)).find(({ tag }) => tag === OCTET_STRING);
+  const [list] = value === undefined ? [] : elementsOf(value.body);
+  return [...list === undefined ? [] : elementsOf(list.body)].flatMap(({ tag, body }) =>
+    tag === DNS_NAME ? body.toString("latin1") : tag === IP_ADDRESS ? body.join(".") : []
+  );
+}
+
+/** Splits DER into its consecutive elements. A length above 127 is preceded by its own size. */
+function* elementsOf(der: Buffer): Generator<{ readonly tag: number; readonly body: Buffer }> {
+  for (let at = 0; at < der.length;) {
+    const [tag, first] = [der.readUInt8(at), der.readUInt8(at + 1)];
+    const size = first < 0x80 ? 0 : first - 0x80;
+    const start = at + 2 + size;
+    at = start + (size === 0 ? first : der.readUIntBE(at + 2, size));
+    yield { tag, body: der.subarray(start, at) };
+  }
+}
