@@ -27,7 +27,12 @@ import { formatFailoverTimeline } from "./failover_time.ts";
 import { formatConfigLines } from "../config/config.ts";
 import { AGAINST_ACTIVE_CONFIG_OPTION_VALUE, checkConfigChangeSafety } from "./against.ts";
 import { findFirewallProblems } from "./firewall.ts";
-import { adviseOnExclusions, adviseOnServices, adviseOnStatuses } from "./service_advice.ts";
+import {
+  adviseOnExclusions,
+  adviseOnLogins,
+  adviseOnServices,
+  adviseOnStatuses,
+} from "./service_advice.ts";
 import { checkWalTimeout } from "./wal_timeout.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
@@ -128,6 +133,7 @@ export const checkCommand: Command = {
       if (errors.length === 0) io.print(riskLines(promises));
       conditionAlertAdvice(parsed.config).forEach((line) => io.print(line));
       mailServerAdvice(parsed.config).forEach((line) => io.print(line));
+      adviseOnLogins(parsed, text.value).forEach((line) => io.print(line));
       if (node !== null) {
         const host = io.hostFacts(parsed.config.keysFile);
         const perl = adviseOnPerl(parsed.config, (path) => host.fileExists(path));

@@ -1,6 +1,7 @@
 /** Warns of configurations that do not suit a known service. */
 import { type ConfigParseResult, type ConfigProblem, formatTomlValue } from "../../config/mod.ts";
 import {
+  acceptedStatusesOf,
   type ClusterConfig,
   isStorageAgent,
   type NodeName,
@@ -8,8 +9,9 @@ import {
   serviceKindOf,
   singleInstanceResources,
 } from "../../model/mod.ts";
+import { commandToAccept } from "../../views/status/mod.ts";
 import type { CliIo } from "../io.ts";
-import { acceptsMissingPage, commandToAccept } from "./http_statuses.ts";
+import { acceptsMissingPage, statusesWith, UNAUTHORIZED } from "./http_statuses.ts";
 import { findDataPlaces } from "./data_places.ts";
 import { mariadbChecksFor } from "./mariadb_checks.ts";
 
@@ -72,10 +74,38 @@ export const adviseOnStatuses = (
     const message =
       `Weak health check: the check of ${id} accepts 401, 403 and 404, so it passes ` +
       "if the site is missing. Accept only the status that hb status shows for it. If that is " +
-      `below 400, run: ${commandToAccept(id, [])}`;
+      `neither 403 nor 404, run: ${commandToAccept(id, statusesWith([UNAUTHORIZED]))}`;
     const position = locate(["resource", index, "check", "status"]);
     return [{ severity: "warning", file, ...position, message, isAdvice: true }];
   });
+
+/** The comment that the set-up writes above a check. */
+const GENERATED_CHECK = "# If the check fails on every node, the service keeps running.";
+
+/**
+ * The set-up of 0.8.0 accepted a login prompt only if it had seen one. These lines are no warnings,
+ * because such a cluster is healthy.
+ */
+export function adviseOnLogins(
+  { config, locate }: ConfigParseResult,
+  text: string,
+): readonly string[] {
+  const lines = text.split("\n");
+  return (config?.resources ?? []).flatMap(({ id, check }, index) => {
+    const accepted = acceptedStatusesOf(check);
+    if (accepted === undefined || accepted.includes(UNAUTHORIZED)) return [];
+    const [table, key] = [
+      locate(["resource", index]),
+      locate(["resource", index, "check", "http"]),
+    ];
+    const listed = check?.status ?? statusesWith([]);
+    const isGenerated = lines.slice(table.line, key.line).includes(GENERATED_CHECK) &&
+      statusesWith([]).every((status, at) => listed[at] === status);
+    if (!isGenerated) return [];
+    return `The health check of ${id} would fail if its page asked for a password. To accept a ` +
+      `login prompt, run: ${commandToAccept(id, [...accepted, UNAUTHORIZED])}`;
+  });
+}
 
 const statelessData = ({ agent, stateless }: ResourceConfig): string | null =>
   stateless && serviceKindOf(agent.type) === "data"

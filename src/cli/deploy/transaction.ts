@@ -8,6 +8,7 @@
  */
 import * as v from "valibot";
 import {
+  acceptedStatusesOf,
   brandedNameSchema,
   DEPLOYMENT_REPORT_SCHEMA,
   type DeploymentReport,
@@ -16,7 +17,11 @@ import {
   type NodeName,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
-import { DEPLOYMENT_URL_PATH, possiblyActiveNodesOf } from "../../views/status/mod.ts";
+import {
+  adviseOnPageError,
+  DEPLOYMENT_URL_PATH,
+  possiblyActiveNodesOf,
+} from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { describeUnverified, type Reload } from "../control/verified_reload.ts";
 import { postToDaemon } from "../daemon_client.ts";
@@ -132,13 +137,16 @@ export class Transaction {
     const result = await watchCheck(this.service, hasPassed ? loadTime : 0, this.io);
     if (result === null) return;
     const { verdict, detail } = result;
+    const { id, check } = this.service.resource;
+    const advice = adviseOnPageError(id, acceptedStatusesOf(check), detail);
+    const failure = advice === null ? detail : `${detail}\n${advice}`;
     if (verdict !== "passed" && hasPassed) {
       this.#isRejected = true;
-      this.host.fail(`the health check passed before the reload, but no longer does: ${detail}`);
+      this.host.fail(`the health check passed before the reload, but no longer does: ${failure}`);
     }
     this.#lines.push(
       verdict !== "passed"
-        ? `Warning: the health check still fails: ${detail}`
+        ? `Warning: the health check still fails: ${failure}`
         : "isUntested" in result
         ? `Warning: the health check cannot test this node: ${detail}`
         : `the health check passes (${detail})`,

@@ -1,5 +1,6 @@
 /** Chooses the health check of a backend. Clients do not reach it, so the check uses loopback. */
 import { findUnitPortsLazily } from "../../host/mod.ts";
+import { acceptedAfter } from "../check/http_statuses.ts";
 import type { CliIo } from "../io.ts";
 import { strongestOf, tryChecks } from "./check_trial.ts";
 import { abortProcedure, ProcedureUsageError, runAllOrAbort } from "../ssh/failure.ts";
@@ -40,9 +41,9 @@ export async function chooseBackendCheck(
   const check: RequestedCheck = { kind: "tcp", ...given, port, address };
   if (check.kind === "http") {
     const page = { http: urlOfCheck(address, check), host: check.page?.host };
-    // A backend that does not run yet has no stock page, so its page must answer with a success.
-    const { accepted = [] } = await expectationFrom(await requestStatuses(hosts, page), []);
-    return { ...check, accepted };
+    // A backend that does not run yet has no stock page, so its page must not be missing.
+    const { accepted } = await expectationFrom(await requestStatuses(hosts, page), []);
+    return { ...check, accepted: accepted ?? acceptedAfter([]) };
   }
   if (!choosesKind || check.isDefault) return check;
   const trials = hosts.length === 0

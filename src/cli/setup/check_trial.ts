@@ -6,7 +6,8 @@
  * faulty, and a weaker check would hide that. So a fault ends the search.
  */
 import { shellCommand } from "../../base/mod.ts";
-import { PAGE_ERRORS, statusesWith } from "../check/http_statuses.ts";
+import { PAGE_ERRORS } from "../../views/status/mod.ts";
+import { acceptedAfter, statusesWith } from "../check/http_statuses.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import { urlOfCheck } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -109,7 +110,7 @@ async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> 
     ? "faulty"
     : outcomes[0] ?? "unanswered";
   if (outcome === "rejected") {
-    return { check: { ...check, accepted: [failure ?? 0] }, outcome, text };
+    return { check: { ...check, accepted: acceptedAfter([failure ?? 0]) }, outcome, text };
   }
   const seen = results.flatMap(({ host, response }) =>
     response?.status === undefined ? [] : { host, status: response.status }

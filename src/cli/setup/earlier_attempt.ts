@@ -6,9 +6,14 @@ import {
   linkInterfaceOnNode,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { acceptsMissingPage } from "../check/http_statuses.ts";
+import { acceptsMissingPage, withoutSuccesses } from "../check/http_statuses.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import { generateInitialConfig, HTTP_COMMENT, type InitialConfigNode } from "./first_config.ts";
+import {
+  generateInitialConfig,
+  HTTP_COMMENT,
+  type InitialConfigNode,
+  REJECTION_COMMENT,
+} from "./first_config.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
@@ -61,8 +66,9 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
     compareExclude: service?.compareExclude ?? [],
     onDrain: service?.onDrain,
   };
-  // Release 0.5.0 wrote another comment.
-  const current = text.replace(/^# hb moves the service after no response .*$/m, HTTP_COMMENT);
+  // Release 0.5.0 wrote another comment, and 0.8.0 wrote one for a login prompt.
+  const current = text.replace(/^# hb moves the service after no response .*$/m, HTTP_COMMENT)
+    .replace(new RegExp(`^${REJECTION_COMMENT}\\n(?=status = .* 401]$)`, "m"), "");
   return generateInitialConfig(request, members, pingNode, readiness) === current
     ? { request, members, pingNode, readiness }
     : null;
@@ -75,7 +81,7 @@ export function requestedCheckOf(
 ): SetupCommandOptions["check"] {
   if (resource?.check === undefined) return null;
   const { check } = resource;
-  const accepted = check.status?.filter((one) => one >= 400) ?? [];
+  const accepted = withoutSuccesses(check.status ?? []);
   const endpoint = healthCheckEndpoint(check);
   if (endpoint === null) {
     return { kind: "command", port: 0, command: check.command, user: check.user };

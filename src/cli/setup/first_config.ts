@@ -1,7 +1,8 @@
 /** The cluster.toml that `hb setup` writes. */
 import { formatTomlValue, type NodeLinkAddress } from "../../config/mod.ts";
 import { isCheapToRestart } from "../../model/mod.ts";
-import { PAGE_ERRORS, statusesWith } from "../check/http_statuses.ts";
+import { PAGE_ERRORS } from "../../views/status/mod.ts";
+import { statusesWith, UNAUTHORIZED } from "../check/http_statuses.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
 import type { RequestedCheck, SetupCommandOptions } from "./request.ts";
 
@@ -183,13 +184,15 @@ export function urlOfCheck(host: string, { port, page }: RequestedCheck): string
 export const HTTP_COMMENT =
   "# hb moves the service if it refuses connections, returns errors for 5 s or is frozen for 10 s.";
 
-/** Without `status`, a check accepts 200 to 399. */
+export const REJECTION_COMMENT = "# The working server rejects hb's request with the last status.";
+
+/** Only the file of an earlier attempt by 0.8.0 has no `status`, and so accepts 200 to 399. */
 function statusLines({ accepted }: RequestedCheck): readonly string[] {
   const line = `status = ${formatTomlValue(statusesWith(accepted ?? PAGE_ERRORS))}`;
   if (accepted === undefined) return [line];
-  return accepted.length === 0
-    ? []
-    : ["# The working server rejects hb's request with the last status.", line];
+  const last = accepted.at(-1);
+  if (last === undefined) return [];
+  return last < 400 || last === UNAUTHORIZED ? [line] : [REJECTION_COMMENT, line];
 }
 
 function checkLines(

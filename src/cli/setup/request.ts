@@ -60,7 +60,7 @@ export interface RequestedCheck {
   readonly port: number;
   /** hb chose the kind for this service, so a cluster with another kind matches the request. */
   readonly isDefault?: boolean;
-  /** The HTTP errors with which the working server has answered. Absent if hb has seen no answer. */
+  /** The HTTP statuses that pass besides the usual successes. Absent if hb has seen no answer. */
   readonly accepted?: readonly number[];
   /** The node that has the page, if the first node on which the service runs lacks it. */
   readonly seenOn?: string;

@@ -7,7 +7,8 @@
  * virtual IP. With equal configuration files no host is fresh, so a success is right.
  */
 import { healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
-import { commandToAccept, PAGE_ERRORS } from "../check/http_statuses.ts";
+import { commandToAccept, PAGE_ERRORS } from "../../views/status/mod.ts";
+import { acceptedAfter, statusesWith, UNAUTHORIZED } from "../check/http_statuses.ts";
 import type { CliIo } from "../io.ts";
 import { haveEqualFiles } from "./compared_paths.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
@@ -25,7 +26,6 @@ export interface Expectation extends Pick<RequestedCheck, "accepted" | "seenOn" 
   readonly doubt?: string;
 }
 
-const UNAUTHORIZED = 401;
 /** The check passes on this status, which says nothing about the page. */
 const TOO_MANY_REQUESTS = 429;
 
@@ -53,14 +53,14 @@ async function chooseReference(
 ): Promise<Expectation> {
   const [first] = seen;
   if (first === undefined) return {};
+  const successes = seen.map(({ status }) => status).filter((status) => status < 400);
+  const accepted = acceptedAfter([...successes, first.status]);
   // A login prompt is never a stock page.
-  const logins = seen.some(({ status }) => status === UNAUTHORIZED) ? [UNAUTHORIZED] : [];
-  if (first.status < 400 || first.status === UNAUTHORIZED) return { accepted: logins };
-  const accepted = [...logins, first.status];
+  if (first.status < 400 || first.status === UNAUTHORIZED) return { accepted };
   const better = seen.find(({ status }) => status < 400);
   if (better === undefined) return { accepted };
   return await haveEqualFiles([first.host, better.host], files)
-    ? { accepted: logins, seenOn: better.host.name }
+    ? { accepted: acceptedAfter(successes), seenOn: better.host.name }
     : {
       accepted,
       doubt: `the page gets status ${first.status} on ${first.host.name} and ${better.status} on ` +
@@ -110,7 +110,7 @@ export async function narrowCheck(
     );
   }
   // A fresh host may fail the new check until it has received the site.
-  const command = commandToAccept(id, accepted);
+  const command = commandToAccept(id, statusesWith(accepted));
   const { status, stderr } = await seen[0].host.shell.run(`${command} --force`);
   if (status !== 0) {
     io.printError(`Warning: weak health check: ${stderr.trim()}. On a node, run: ${command}`);

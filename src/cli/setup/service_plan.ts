@@ -5,7 +5,8 @@ import {
   type Millis,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { acceptsMissingPage, PAGE_ERRORS } from "../check/http_statuses.ts";
+import { PAGE_ERRORS } from "../../views/status/mod.ts";
+import { acceptsMissingPage } from "../check/http_statuses.ts";
 import { recordDeploymentZero } from "../deploy/deployment_zero.ts";
 import type { CliIo } from "../io.ts";
 import { adviceAfterSetup, adviceBeforeSetup, findWeakCheck } from "./check_advice.ts";

@@ -11,7 +11,7 @@ import {
   statelessResourcesOf,
   WEB_SERVERS,
 } from "../../model/mod.ts";
-import { PAGE_ERRORS } from "../check/http_statuses.ts";
+import { PAGE_ERRORS } from "../../views/status/mod.ts";
 import { reportsReadOnly } from "../check/mariadb_checks.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";

@@ -171,6 +171,18 @@ export interface HealthCheckStatus extends Infer<typeof HEALTH_CHECK_STATUS_SCHE
 export const checkKindOf = (check: CheckTarget): typeof CHECK_KINDS[number] =>
   CHECK_KINDS.find((kind) => check[kind] !== undefined) ?? "tcp";
 
+/** The statuses from 200 to 399 that HTTP assigns and still uses. `status` cannot hold a range. */
+// deno-fmt-ignore
+const DEFAULT_STATUSES: readonly number[] = [
+  200, 201, 202, 203, 204, 205, 206, 207, 208, 226, 300, 301, 302, 303, 304, 307, 308,
+];
+
+/** The HTTP statuses on which a check passes. Undefined if the status alone does not decide. */
+export const acceptedStatusesOf = (check: HealthCheck | undefined): readonly number[] | undefined =>
+  check?.http === undefined || check.body !== undefined
+    ? undefined
+    : check.status ?? DEFAULT_STATUSES;
+
 export interface HealthCheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */
   readonly host: string;

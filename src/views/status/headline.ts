@@ -7,6 +7,7 @@ import { failoverHeadlineClauses } from "./warnings/failover.ts";
 import { isNodeSilentAndNotFenced, uncleanReasonOf } from "./fence_state.ts";
 import { formatQuorumVotes, joinWithAnd } from "./format.ts";
 import { nagiosResultOf } from "./text/nagios.ts";
+import { sharedPageErrorOf } from "./warnings/page_errors.ts";
 import { pastSplitBrainHeadlineParts } from "./warnings/split_brains.ts";
 import {
   activeResourceStatesOf,
@@ -88,9 +89,12 @@ function unitClauses(
   const running = new Map<string, UnitView[]>();
   for (const { unit, on } of places) {
     const { name } = unit;
-    const failing = activeResourceStatesOf(unit, snapshot).filter(isHealthCheckFailing).map((
-      { node },
-    ) => node);
+    const failing = [
+      ...unit.resources.flatMap((one) => sharedPageErrorOf(one, snapshot)?.nodes ?? []),
+      ...activeResourceStatesOf(unit, snapshot).filter(isHealthCheckFailing).map(({ node }) =>
+        node
+      ),
+    ];
     if (failing.length > 0) {
       problems.push(`${name} fails its health check on ${joinWithAnd([...new Set(failing)])}`);
     }

@@ -130,6 +130,7 @@ export {
   joinWithAnd,
 } from "./format.ts";
 export { describeDrain, describeDrainEnd, drainsOf } from "./warnings/drains.ts";
+export { adviseOnPageError, commandToAccept, PAGE_ERRORS } from "./warnings/page_errors.ts";
 export { describeStrayResource } from "./warnings/strays.ts";
 export { hasMixedVersions } from "./warnings/versions.ts";
 export {

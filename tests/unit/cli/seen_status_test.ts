@@ -1,7 +1,7 @@
 /** Tests which HTTP statuses a generated health check accepts. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { adviseOnStatuses } from "../../../src/cli/check/service_advice.ts";
+import { adviseOnLogins, adviseOnStatuses } from "../../../src/cli/check/service_advice.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { expectationFrom } from "../../../src/cli/setup/seen_status.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
@@ -17,12 +17,14 @@ const expectationFor = (statuses: readonly number[], files: readonly string[] = 
     files,
   );
 
-Deno.test("the check accepts an error only if the site itself has answered with it", async () => {
+Deno.test("the check accepts a login prompt, and another error only if the site has sent it", async () => {
   const cases: readonly (readonly [readonly number[], readonly number[] | undefined])[] = [
-    [[200, 200], []],
-    [[301], []],
-    [[200, 404], []],
-    [[404, 404], [404]],
+    [[200, 200], [401]],
+    [[301], [401]],
+    [[202, 200], [401, 202]],
+    [[200, 403], [401]],
+    [[200, 404], [401]],
+    [[404, 404], [401, 404]],
     [[401, 403], [401]],
     [[200, 401], [401]],
     [[502], undefined],
@@ -35,10 +37,10 @@ Deno.test("the check accepts an error only if the site itself has answered with 
 
 Deno.test("a first node without the page is the reference unless the files are equal", async () => {
   const { accepted, doubt } = await expectationFor([404, 200]);
-  assertEquals(accepted, [404]);
+  assertEquals(accepted, [401, 404]);
   assertMatch(doubt ?? "", /404 on n1 and 200 on n2/);
   assertEquals(await expectationFor([404, 200], ["/etc/nginx"]), {
-    accepted: [],
+    accepted: [401],
     seenOn: "n2",
     lacking: ["n1"],
   });
@@ -52,7 +54,24 @@ Deno.test("hb check advises only on the statuses that hb setup wrote without evi
       .map(({ message }) => message.replace(/.* run: /, ""));
   };
   assertEquals(advise("[200, 204, 301, 302, 303, 307, 308, 401, 403, 404]"), [
-    "hb set resource.s.check.status '[200,204,301,302,303,307,308]'",
+    "hb set resource.s.check.status '[200,204,301,302,303,307,308,401]'",
   ]);
   assertEquals(advise("[200, 204, 301, 302, 303, 307, 308, 404]"), []);
+});
+
+Deno.test("hb check shows how to accept a login prompt only for a generated check", () => {
+  const generated = "# If the check fails on every node, the service keeps running.";
+  const advise = (comment: string, keys: string): readonly string[] => {
+    const text = `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "s"\n` +
+      `agent = "systemd:nginx"\n${comment}\n[resource.check]\nhttp = "http://127.0.0.1/"\n${keys}\n`;
+    return adviseOnLogins(parseConfig(text, "c.toml"), text)
+      .map((line) => line.replace(/.* run: hb set resource.s.check.status /, ""));
+  };
+  assertMatch(advise(generated, "").join(), /^'\[200,201,202,.*,308,401\]'$/);
+  assertEquals(advise(generated, "status = [200, 204, 301, 302, 303, 307, 308, 404]"), [
+    "'[200,204,301,302,303,307,308,404,401]'",
+  ]);
+  assertEquals(advise(generated, "status = [200, 204, 301, 302, 303, 307, 308, 401]"), []);
+  assertEquals(advise(generated, "status = [200]"), []);
+  assertEquals(advise("", ""), []);
 });

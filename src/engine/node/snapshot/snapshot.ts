@@ -427,6 +427,8 @@ export interface ResourceView extends DesiredState {
   readonly overlaps?: true;
   /** The addresses of a virtual IP. Absent for other resources, and in older versions. */
   readonly addresses?: readonly string[];
+  /** The statuses that pass an HTTP check without `body`. Absent in older versions. */
+  readonly acceptedStatuses?: readonly number[];
   /** The nodes on which connections are finishing. Present only for a virtual IP with `drain`. */
   readonly draining?: readonly { readonly node: NodeName; readonly connections: number }[];
   /** Present if the resource runs on every node, and needs no lease. */

@@ -9,6 +9,7 @@ import {
 } from "../../executor/mod.ts";
 import { redactAgentArguments, virtualIpsOf } from "../../../config/mod.ts";
 import {
+  acceptedStatusesOf,
   type ClusterConfig,
   createStoppedDependencyLookup,
   drainOf,
@@ -126,11 +127,13 @@ function viewUnit(
       const desired = desiredStateOf(parts.get(member.id), sources);
       const overlaps = overlapping.includes(member) ? { overlaps: true } as const : {};
       const addresses = virtualIpsOf(member);
+      const acceptedStatuses = acceptedStatusesOf(member.check);
       return idsOf(member).map((id) => ({
         ...viewResource(id, member, desired, sources),
         ...overlaps,
         ...member.stateless && { stateless: true as const },
         ...addresses.length === 0 ? {} : { addresses },
+        ...acceptedStatuses && { acceptedStatuses },
         ...mayDrain(member) ? { draining: drainsOn(id, sources) } : {},
       }));
     }),

@@ -6,7 +6,8 @@ import { type Condition, conditionOf, type NodeName } from "../../../model/mod.t
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import type { MetricSample } from "../metrics/exposition.ts";
-import { countWithNoun, formatAbbreviatedList } from "../format.ts";
+import { countWithNoun, formatAbbreviatedList, joinWithAnd } from "../format.ts";
+import { sharedPageErrorOf } from "./page_errors.ts";
 import { hasPassedReadinessVerification } from "./readiness.ts";
 import { isNodeUp, servicesOf } from "../queries.ts";
 import {
@@ -60,7 +61,7 @@ export function failoverReadinessWarnings(document: StatusDocument): readonly Co
         entries.every(({ state }) => state === "unready")
           ? `Failover at risk: ${
             formatAbbreviatedList(unitsOf(entries))
-          } would move to a node that is not ready ${why}`
+          } would move to a node that is not ready ${why}${describePageError(entries, document)}`
           : `Failover not possible: ${
             formatAbbreviatedList(unitsOf(entries))
           } would be down ${why}`,
@@ -90,6 +91,24 @@ function warnOf(entries: readonly UnitFailoverPrediction[], text: string): Condi
     others.length === 0 ? { node } : {},
   );
   return entries.every(isOnlyStarting) ? { ...condition, inProgress: true } : condition;
+}
+
+/** While a start waits for the check, no other warning shows that the active node fails it too. */
+function describePageError(
+  entries: readonly UnitFailoverPrediction[],
+  { snapshot }: StatusDocument,
+): string {
+  const units = unitsOf(entries);
+  const resources = servicesOf(snapshot).filter(({ name }) => units.includes(name))
+    .flatMap(({ resources }) => resources)
+    .filter(({ on }) => on.some(({ check }) => check?.isStarting));
+  for (const resource of resources) {
+    const shared = sharedPageErrorOf(resource, snapshot);
+    if (shared === null) continue;
+    return `. The check of ${resource.id} gets HTTP status ${shared.status} on ` +
+      `${joinWithAnd(shared.nodes)}. ${shared.advice}`;
+  }
+  return "";
 }
 
 const unitsOf = (entries: readonly UnitFailoverPrediction[]): readonly string[] => [

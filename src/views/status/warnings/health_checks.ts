@@ -13,6 +13,8 @@ import {
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";
 import type { StatusRenderInput, StatusSection } from "../text/section.ts";
+import { joinWithAnd } from "../format.ts";
+import { type SharedPageError, sharedPageErrorOf } from "./page_errors.ts";
 import { allReportedResources, upNodeNames } from "../queries.ts";
 
 interface ActiveCheck extends HealthCheckStatus {
@@ -55,9 +57,10 @@ export function warnOfFailingHealthChecks(
 ): readonly Condition[] {
   const online = upNodeNames(snapshot);
   return snapshot.units.flatMap(({ resources }) =>
-    resources.flatMap(({ id, on }) => {
-      const reports = on.filter(({ node }) => online.has(node));
-      return reports.flatMap((here) => warnOfCheck(id, here, reports) ?? []);
+    resources.flatMap((resource) => {
+      const reports = resource.on.filter(({ node }) => online.has(node));
+      const shared = sharedPageErrorOf(resource, snapshot);
+      return reports.flatMap((here) => warnOfCheck(resource.id, here, reports, shared) ?? []);
     })
   );
 }
@@ -71,6 +74,7 @@ function warnOfCheck(
   id: ResourceId,
   here: ResourceStatusOnNode,
   all: readonly ResourceStatusOnNode[],
+  shared: SharedPageError | null,
 ): Condition | null {
   const { node, check, promoted } = here;
   if (check?.frequentError !== undefined) {
@@ -93,10 +97,18 @@ function warnOfCheck(
     if (!isHealthCheckFailing(here) || isServed) {
       const code = check.state === "failing" ? "check_failing" : "check_cannot_run";
       const isHeldBack = check.symptom === "busy" && !allowsReaction(check, "move");
-      return conditionOf(code, isHeldBack ? `${text}.${adviceOnPatience(id)}` : text, {
-        node,
-        resource: id,
-      });
+      const advice = isHeldBack ? `.${adviceOnPatience(id)}` : shared ? `. ${shared.advice}` : "";
+      return conditionOf(code, text + advice, { node, resource: id });
+    }
+    if (shared !== null) {
+      // Each node yields the same text, so the status and the alert have one warning for all.
+      return conditionOf(
+        "check_failing_everywhere",
+        `${HEALTH_CHECK_STATE_PHRASES.failing}: ${check.name} of ${id} on ` +
+          `${joinWithAnd(shared.nodes)}: HTTP status ${shared.status}. It passes on no node, so ` +
+          `${id} keeps running.${nextAttempt(all)} ${shared.advice}`,
+        { resource: id },
+      );
     }
     return conditionOf(
       "check_failing_everywhere",
