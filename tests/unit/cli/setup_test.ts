@@ -279,6 +279,21 @@ Deno.test("hb setup replaces the unedited file of an attempt that never started 
     assertStringIncludes(output, "node2.example.com: write /etc/hb/cluster.toml");
   }
   const text = await generatedBy(WEB);
+  const successes = "status = [200, 204, 301, 302, 303, 307, 308";
+  const comment = "# The working server rejects hb's request with the last status.\n";
+  // Release 0.8.0 wrote the first three.
+  for (
+    const lines of [
+      "",
+      `${comment}${successes}, 401]\n`,
+      `${comment}${successes}, 404]\n`,
+      `${successes}, 401]\n`,
+      `${comment}${successes}, 401, 404]\n`,
+    ]
+  ) {
+    const { status, output } = await repeat(text.replace(/^status = .*\n/m, lines));
+    assertEquals([status, text.includes(successes)], [0, true], output);
+  }
   for (const refused of [repeat(`${text}# mine\n`), repeat(text, { "state.json": 0 })]) {
     assertStringIncludes((await refused).output, "existing cluster found");
   }

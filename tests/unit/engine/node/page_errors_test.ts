@@ -4,6 +4,7 @@ import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from 
 import type { HealthCheckResult } from "../../../../src/model/mod.ts";
 import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
 import { statusWarningsOf } from "../../../../src/views/status/mod.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { MINUTE, n1, ServiceRig } from "./service_rig.ts";
 
 const answer = (status: number): HealthCheckResult => ({
@@ -13,26 +14,25 @@ const answer = (status: number): HealthCheckResult => ({
   ...status < 500 && { isClientError: true },
 });
 
-const siteWith = (keys: string, stateless = true): ServiceRig =>
-  new ServiceRig({
-    nodes: 2,
-    groups: ["web: vip nginx prefer n1"],
-    resource: {
-      vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
-      nginx: [
-        'agent = "ocf:heartbeat:nginx"',
-        `stateless = ${stateless}`,
-        `check = { http = "http://127.0.0.1/", interval = "500ms", ${keys} }`,
-      ],
-    },
-  });
+const shapeOf = (keys: string, stateless = true): ClusterShape => ({
+  nodes: 2,
+  groups: ["web: vip nginx prefer n1"],
+  resource: {
+    vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
+    nginx: [
+      'agent = "ocf:heartbeat:nginx"',
+      `stateless = ${stateless}`,
+      `check = { http = "http://127.0.0.1/", interval = "500ms", ${keys} }`,
+    ],
+  },
+});
 
 const commandFor = (status: number): string =>
   `run: hb set resource.nginx.check.status '[200,418,${status}]'`;
 
 for (const [status, stateless] of [[401, true], [403, true], [404, false]] as const) {
   Deno.test(`one warning names all nodes with status ${status}, and extends the list`, () => {
-    const site = siteWith("status = [200, 418]", stateless).boot();
+    const site = new ServiceRig(shapeOf("status = [200, 418]", stateless)).boot();
     site.check = () => answer(status);
     site.during(2 * MINUTE);
     const [warning, ...others] = statusWarningsOf(site.status())
@@ -41,11 +41,16 @@ for (const [status, stateless] of [[401, true], [403, true], [404, false]] as co
     assertStringIncludes(warning!.text, `of nginx on n1 and n2: HTTP status ${status}.`);
     assertStringIncludes(warning!.text, commandFor(status));
     assertMatch(statusHeadlineOf(site.status()).clauses[0]!, /health check on n1 and n2$/);
+    const accepting = clusterConfig(shapeOf(`status = [200, 418, ${status}]`, stateless));
+    for (const name of site.names) site.reload(name, accepting);
+    site.check = () => null;
+    assertEquals(site.during(20_000), []);
+    assertMatch(site.nagios(), /^CLUSTER OK/);
   });
 }
 
 Deno.test("the status names all nodes while their starts wait for the page", () => {
-  const site = siteWith("status = [200, 418]");
+  const site = new ServiceRig(shapeOf("status = [200, 418]"));
   site.check = () => answer(401);
   site.boot().during(8000);
   assertMatch(site.nagios(), /^CLUSTER WARN.* gets HTTP status 401 on n1 and n2/);
@@ -62,7 +67,7 @@ for (
   ] as const
 ) {
   Deno.test(`the status does not advise accepting an error if ${title}`, () => {
-    const site = siteWith(keys).boot();
+    const site = new ServiceRig(shapeOf(keys)).boot();
     site.check = (node) => node === n1 ? first : second;
     site.during(MINUTE);
     assertMatch(site.nagios(), /Health check failed/);
