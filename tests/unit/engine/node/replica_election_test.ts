@@ -108,6 +108,28 @@ Deno.test("a locked primary with more data is unlocked, also without auto_rejoin
   }
 });
 
+Deno.test("a lock file stays while the standby may take over, or the locked node may not", async () => {
+  for (
+    const [command, own, duties] of [
+      [null, "a50", []],
+      ["ban data n2", "a50", ["unlock"]],
+      ["ban data n2", "a30", []],
+    ] as const
+  ) {
+    const pair = synchronousPair();
+    // The agent's election has yet to give the standby a score.
+    pair.host(n2).scoreAfter = ({ action }) => action === "start" ? "-INFINITY" : null;
+    await hb(pair, n1, "stop data");
+    pair.lockPrimary();
+    pair.tell(n1, { copy: copy(own), isLocked: true, startedAt: 5 });
+    pair.tell(n2, { copy: copy("a50") });
+    if (command !== null) await hb(pair, n1, command);
+    await hb(pair, n1, "start data --no-wait");
+    pair.during(1500);
+    assertEquals([pair.duties, pair.primaries], [duties, []], `${command} ${own}`);
+  }
+});
+
 Deno.test("the proof for a rewind ends if either server has started again, or the data is older", () => {
   const pair = synchronousPair();
   pair.lockPrimary();
