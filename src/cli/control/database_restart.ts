@@ -30,8 +30,10 @@ export function progressInPlace(
   const requests = restartRequestsIn(target, document);
   const failed = requests.find(({ value }) => value !== RESTART.due && value !== RESTART.running);
   if (failed) return { kind: "failed", text: `on ${failed.node}: ${failed.value}` };
-  const next = requests.find(({ value }) => value === RESTART.running) ?? requests[0];
-  if (next) return { kind: "waiting", what: `it is restarting on ${next.node}` };
+  const running = requests.find(({ value }) => value === RESTART.running);
+  if (running) return { kind: "waiting", what: `it is restarting on ${running.node}` };
+  const due = requests.map(({ node }) => node).join(", ");
+  if (due !== "") return { kind: "waiting", what: `its restart is still due on ${due}` };
   const now = serversOf(target, document);
   const left = serversOf(target, before).find(({ here, facts }) =>
     here.state === "started" &&

@@ -12,7 +12,7 @@ import {
   type RawAgentRunResult,
   type ResourceAgentOperation,
 } from "../../engine/executor/mod.ts";
-import { type ResourceId, truncateWithEllipsis } from "../../model/mod.ts";
+import { OVERLOADED_SERVER, type ResourceId, truncateWithEllipsis } from "../../model/mod.ts";
 import type { Answer, Server } from "./server.ts";
 
 export interface Instance {
@@ -106,11 +106,11 @@ const isVerdictOfOwnQuery = ({ resource }: ResourceAgentOperation, failure: Fail
   (failure.kind === "timedOut" || failure.status === OCF.error);
 
 function describeProblem(failure: Failure, { refusal, remedy }: Answer): string {
-  if (refusal === "full") return "it has no free connection slot";
+  if (refusal === "full") return OVERLOADED_SERVER.full;
   const [line] = failure.output.split("\n").map((one) => one.trim())
     .filter((one) => one !== "" && !/\b(INFO|DEBUG):/.test(one));
   const cause = failure.kind === "timedOut"
-    ? "it has timed out"
+    ? OVERLOADED_SERVER.hung
     : line?.replace(/^ocf-exit-reason:/, "") ?? `it has exited with ${failure.status}`;
   return truncateWithEllipsis(cause.replace(/\.$/, ""), MAX_CAUSE) + (remedy ? `. ${remedy}` : "");
 }

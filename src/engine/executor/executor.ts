@@ -312,6 +312,11 @@ export class Executor {
     return record && resourceReportOf(record, this.#rules.agents, this.digest, now);
   }
 
+  /** A report's `busy` omits monitors. */
+  isMonitoring(id: ResourceId): boolean {
+    return this.#records.get(id)?.running?.operation.action === "monitor";
+  }
+
   /** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
   isUnpromoted(id: ResourceId): boolean {
     const record = this.#records.get(id);

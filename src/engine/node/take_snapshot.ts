@@ -88,7 +88,7 @@ export interface SnapshotSources
   readonly links: Pick<LocalLinkStateTracker, "all">;
   readonly observations: Pick<ObservationTracker, "all" | "flaws">;
   readonly outbox: Pick<Outbox, "datagrams">;
-  readonly replicas: Pick<Replicas, "verdicts" | "verified" | "unjoined" | "factsOn">;
+  readonly replicas: Pick<Replicas, "verdicts" | "verified" | "unjoined" | "factsOn" | "restarts">;
   readonly settingExpiry: Pick<SettingExpiry, "timeLeft" | "view">;
   readonly strays: Pick<StrayResourceTracker, "report">;
   readonly throttle: Pick<LoadThrottle, "view">;
@@ -194,7 +194,9 @@ export function takeSnapshot(
       ...sources.inbox.counters(),
     },
   };
-  const duties = verdicts.flatMap((verdict) => dutiesOf(verdict, snapshot, config));
+  const duties = verdicts.flatMap((verdict) =>
+    dutiesOf(verdict, snapshot, config, (id) => sources.replicas.restarts.progressOf(id, now))
+  );
   return duties.length > 0 ? { ...snapshot, duties } : snapshot;
 }
 

@@ -90,3 +90,9 @@ export interface RedisReport extends Infer<typeof REDIS> {}
 export interface DatabaseReport extends PgsqlReport, RedisReport {}
 
 export type DatabaseReports = Readonly<Record<string, DatabaseReport>>;
+
+/** The `agentProblem` of a server that is full or partly hung. Peers compare these released texts. */
+export const OVERLOADED_SERVER = {
+  full: "it has no free connection slot",
+  hung: "it has timed out",
+};

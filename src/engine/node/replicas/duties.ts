@@ -2,7 +2,9 @@
  * Derives from a verdict what each node must do for its PostgreSQL instance, besides running the
  * agent. `daemon/databases/pgsql/duty_runner.ts` performs a duty, and the status explains it.
  *
- * Invariant: a lock file is deleted only on a node that hb would promote, and no other.
+ * Invariants:
+ * - A lock file is deleted only on a node that hb would promote, and no other.
+ * - A primary with standbys gets its turn in a restart only while one of them could replace it.
  */
 import {
   banAppliesToNode,
@@ -11,9 +13,11 @@ import {
   isFencingEnabled,
   isPgsql,
   isSynchronousPgsql,
+  type NodeName,
   type PgsqlReport,
   rejoinBanId,
   type ResourceConfig,
+  type ResourceId,
   RESTART,
   restartAttributeName,
   SYNCHRONOUS_STANDBY,
@@ -29,6 +33,8 @@ import {
 } from "../snapshot/snapshot.ts";
 import { isLockedOut } from "./locked_out.ts";
 import { restartOrder } from "./restart_order.ts";
+import { type RestartProgress, STANDBY_WAIT } from "./restart_progress.ts";
+import { findStartObstacle } from "./start_obstacle.ts";
 import type { Verdict } from "./verdict.ts";
 
 type Cluster = Pick<ClusterStatusSnapshot, "nodes" | "units" | "quorum" | "maintenance" | "bans">;
@@ -41,16 +47,19 @@ const FIT_MARKS: readonly (string | undefined)[] = [
   "STREAMING|ASYNC",
 ];
 
+const CHANGED: Task = { kind: "cancel", reason: "the state of the clone has changed" };
+
 export const dutiesOf = (
   verdict: Verdict,
   cluster: Cluster,
   config: ClusterConfig,
+  progressOf: (id: ResourceId) => RestartProgress,
 ): readonly PgsqlDuty[] =>
   cluster.units.filter(({ name }) => name === verdict.unit).flatMap(({ resources }) => resources)
     .flatMap((view) => {
       const resource = config.resources.find(({ id, agent }) => id === view.id && isPgsql(agent));
       if (resource === undefined) return [];
-      const clone = new PgsqlClone(verdict, view, resource, cluster, config);
+      const clone = new PgsqlClone(verdict, view, resource, cluster, config, progressOf(view.id));
       return view.on.flatMap((here) => clone.dutyOf(here) ?? []);
     });
 
@@ -61,6 +70,7 @@ class PgsqlClone {
     private readonly resource: ResourceConfig,
     private readonly cluster: Cluster,
     private readonly config: ClusterConfig,
+    private readonly progress: RestartProgress,
   ) {}
 
   dutyOf(here: ResourceStatusOnNode): PgsqlDuty | null {
@@ -162,6 +172,11 @@ class PgsqlClone {
     const first = servers.find(({ instance }) => instance === primary);
     // The daemon reads no duty during a restart, so only an earlier daemon can have left this.
     if (own?.request === RESTART.running) return { kind: "cancel", reason: "hb has restarted" };
+    const hasLostServer = this.progress.participants.some((node) =>
+      !servers.some((one) => one.node === node) ||
+      !this.#nodes.some((one) => one.name === node && isNodeUp(one))
+    );
+    if (own?.isDue && hasLostServer) return CHANGED;
     const running = servers.find(({ request }) => request === RESTART.running);
     if (running) {
       return running === first && here.state === "started" ? { kind: "reconnect" } : null;
@@ -170,12 +185,29 @@ class PgsqlClone {
     const isIntact = servers.every(({ instance, limits }) =>
       instance.state === "started" && limits
     );
-    if (!first || !isIntact || !this.#isManaged(here)) {
-      return { kind: "cancel", reason: "the state of the clone has changed" };
-    }
-    const order = restartOrder(first, servers.filter((one) => one !== first));
+    if (!first || !isIntact || !this.#isManaged(here)) return CHANGED;
+    const obstacle = findStartObstacle([this.view], this.#nodes);
+    if (obstacle !== null) return { kind: "cancel", reason: obstacle };
+    const standbys = servers.filter((one) => one !== first);
+    const order = restartOrder(first, standbys);
     if (!order.ok) return { kind: "cancel", reason: order.problem };
-    return order.value[0] === here.node ? { kind: "restart" } : null;
+    if (order.value[0] !== here.node) return null;
+    return own === first && standbys.length > 0
+      ? this.#awaitStandby(standbys)
+      : { kind: "restart" };
+  }
+
+  /** Holds the primary's turn back until a standby could replace it, because it may not start again. */
+  #awaitStandby(standbys: readonly (PgsqlReport & { readonly node: NodeName })[]): Task | null {
+    const { isOverdue, isMonitoring } = this.progress;
+    // Without a link, the mark lasts only until the primary's next monitor.
+    const hasSuccessor = standbys.some(({ node, isLinked }) =>
+      isLinked && this.#nodes.some((one) => one.name === node && this.#isElectable(one))
+    );
+    if (hasSuccessor) return isMonitoring && !isOverdue ? null : { kind: "restart" };
+    const reason = `no standby could be promoted within ${STANDBY_WAIT / 1000} s, so the primary ` +
+      "has not restarted; see hb status";
+    return isOverdue ? { kind: "cancel", reason } : null;
   }
 
   #mayTakeOver(node: NodeView): boolean {

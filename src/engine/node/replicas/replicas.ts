@@ -19,6 +19,7 @@ import {
   includesCopy,
   type InheritedLease,
   type Instant,
+  isPgsql,
   isUniqueClone,
   type NodeName,
   type OutdatedReplica,
@@ -43,6 +44,7 @@ import {
 import { dataNodesOf, Instances, type View } from "./instances.ts";
 import { KnownRecords } from "./known_records.ts";
 import { Recorder, type RecorderParts } from "./recorder.ts";
+import { Restarts } from "./restart_progress.ts";
 import { without } from "./survivors.ts";
 import type { Verdict } from "./verdict.ts";
 import { isProven } from "./verification.ts";
@@ -58,6 +60,7 @@ export function hasReplicas(unit: Unit): boolean {
 type Exclusion = Pick<OutdatedReplica, "cause" | "primary" | "since">;
 
 export class Replicas {
+  readonly restarts: Restarts;
   readonly #known: KnownRecords;
   readonly #instances: Instances;
   readonly #recorder: Recorder;
@@ -68,6 +71,7 @@ export class Replicas {
     lease: InheritedLease | null,
     now: Instant,
   ) {
+    this.restarts = new Restarts(parts.executor);
     this.#known = new KnownRecords(parts, config, lease, now);
     this.#instances = new Instances(parts);
     this.#recorder = new Recorder(parts, this.#instances);
@@ -88,8 +92,12 @@ export class Replicas {
   /** Returns the settings with this node's records brought up to date. */
   settle(view: View, now: Instant): RuntimeSettingsByKey {
     this.#known.update(view.config, now);
+    const clones = view.units.filter(({ clone }) => clone?.meta.promotable);
+    for (const { id, agent } of clones.flatMap(({ members }) => members)) {
+      if (isPgsql(agent)) this.restarts.update(id, view, now);
+    }
     // Clones that are not protected get a record too, or it would be wrong when that changes.
-    return view.units.filter(({ clone }) => clone?.meta.promotable).reduce(
+    return clones.reduce(
       (settings, unit) => this.#recorder.update(unit, { ...view, settings }, now),
       view.settings,
     );

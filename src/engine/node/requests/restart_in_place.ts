@@ -1,8 +1,9 @@
-/** Decides whether `hb restart` can keep the roles of a PostgreSQL clone. */
+/** Decides whether `hb restart` may stop a database, and can keep the roles of a PostgreSQL clone. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
   colocatedUnits,
+  DependencyGraph,
   describeLoweredLimits,
   isIpAddressAgent,
   isPgsql,
@@ -13,6 +14,7 @@ import {
   type Unit,
 } from "../../../model/mod.ts";
 import { restartOrder } from "../replicas/restart_order.ts";
+import { findStartObstacle } from "../replicas/start_obstacle.ts";
 import { type ClusterStatusSnapshot, isNodeUp } from "../snapshot/snapshot.ts";
 
 export interface RestartInPlace {
@@ -27,6 +29,10 @@ export function planRestartInPlace(
   snapshot: ClusterStatusSnapshot,
 ): Result<RestartInPlace, string> | null {
   const ids = partsSelectedBy(config, name).flatMap(({ resources }) => resources);
+  const stopped = stoppedWith(ids, config, units);
+  const resources = snapshot.units.flatMap(({ resources }) => resources);
+  const obstacle = findStartObstacle(resources.filter(({ id }) => stopped.has(id)), snapshot.nodes);
+  if (obstacle !== null) return refuse(obstacle);
   const [id, other] = ids;
   const unit = units.find(({ clone, members: [first, second] }) =>
     clone?.meta.promotable && first?.id === id && first && isPgsql(first.agent) && !second
@@ -34,8 +40,7 @@ export function planRestartInPlace(
   if (id === undefined || other || !unit || hasDependents(unit, config)) {
     return refuseLowered(ids, snapshot);
   }
-  const instances = snapshot.units.flatMap(({ resources }) => resources)
-    .filter((one) => one.id === id).flatMap(({ on }) => on)
+  const instances = resources.filter((one) => one.id === id).flatMap(({ on }) => on)
     .filter(({ state, busy }) => state !== "stopped" || busy === "start")
     .map(({ node, state, promoted, busy }) => {
       const { standing, databases } = snapshot.nodes.find((one) => one.name === node) ?? {};
@@ -50,6 +55,23 @@ export function planRestartInPlace(
   }
   const order = restartOrder(primary, instances.filter((one) => one !== primary));
   return order.ok ? ok({ resource: id, nodes: order.value }) : order;
+}
+
+/** These resources, the later members of their groups, and all that depend on them. */
+function stoppedWith(
+  ids: readonly ResourceId[],
+  config: ClusterConfig,
+  units: readonly Unit[],
+): ReadonlySet<ResourceId> {
+  const orders = config.orders.filter(({ symmetrical }) => symmetrical);
+  const orderSets = config.orderSets.filter(({ symmetrical }) => symmetrical);
+  const graph = new DependencyGraph({ ...config, orders, orderSets }, units);
+  const selected = new Set<string>(ids);
+  return new Set(units.flatMap(({ name, members }) => {
+    const isDependent = graph.missing(name, (needed) => selected.has(needed)) !== null;
+    const first = isDependent ? 0 : members.findIndex(({ id }) => selected.has(id));
+    return first < 0 ? [] : members.slice(first).map(({ id }) => id);
+  }));
 }
 
 /** Refuses a restart by the agent if no server would start again. */

@@ -66,3 +66,28 @@ export function synchronousPair(keys?: string): Pair {
   pair.mark("STREAMING|SYNC");
   return pair;
 }
+
+const limits = { max_connections: 100 };
+export const PRIMARY = {
+  ...live("a50 b90"),
+  isPrimary: true,
+  synchronized: ["n2"],
+  startedAt: 5,
+  limits,
+};
+export const STANDBY = {
+  ...live("a50 b90"),
+  isPrimary: false,
+  isLinked: true,
+  startedAt: 7,
+  limits,
+};
+
+export function pairWith(standby: DatabaseReport = {}, primary: DatabaseReport = {}): Pair {
+  const pair = synchronousPair();
+  pair.host(n1).scoreAfter = ({ action }) => action === "demote" ? "-INFINITY" : null;
+  pair.tell(n1, { ...PRIMARY, ...primary });
+  pair.tell(n2, { ...STANDBY, ...standby });
+  pair.during(2000);
+  return pair;
+}
