@@ -121,11 +121,12 @@ Deno.test("a lock file stays while the standby may take over, or the locked node
     pair.host(n2).scoreAfter = ({ action }) => action === "start" ? "-INFINITY" : null;
     await hb(pair, n1, "stop data");
     pair.lockPrimary();
-    pair.tell(n1, { copy: copy(own), isLocked: true, startedAt: 5 });
+    pair.tell(n1, { copy: copy("a50"), isLocked: true, startedAt: 5 });
     pair.tell(n2, { copy: copy("a50") });
     if (command !== null) await hb(pair, n1, command);
     await hb(pair, n1, "start data --no-wait");
     pair.during(1500);
+    pair.tell(n1, { copy: copy(own), isLocked: true, startedAt: 5 });
     assertEquals([pair.duties, pair.primaries], [duties, []], `${command} ${own}`);
   }
 });
