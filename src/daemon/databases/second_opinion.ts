@@ -5,7 +5,7 @@
  * user whose `su` fails. To stop a working database for that is worse than no manager. The same
  * agent also reports such a server as stopped without having touched it.
  *
- * Invariant: a server that answers counts neither as failed nor as stopped.
+ * Invariant: a server that answers does not count as failed, and one that runs not as stopped.
  */
 import {
   OCF,
@@ -88,9 +88,9 @@ export class SecondOpinion {
     outcome: RawAgentRunResult,
     server: Server,
   ): Promise<RawAgentRunResult> {
-    const answer = await server.ask();
+    const answer = await server.find();
     if (answer === null || (action === "demote" && answer.isPrimary !== true)) return outcome;
-    this.warn(`Agent overruled: ${id} still answers after its ${action}, so hb stops it`);
+    this.warn(`Agent overruled: ${id} still runs after its ${action}, so hb stops it`);
     const output = "ocf-exit-reason:the server still runs";
     return await server.stop(timeout)
       ? outcome

@@ -67,6 +67,14 @@ Deno.test("the probe reads a dump's position, also of a stopped or restarted Red
       assertEquals((await new RedisServer(params).ask())?.refusal, limit === 1 ? "full" : null);
     }
 
+    await cli("config", "set", "lua-time-limit", "1");
+    const script = cli("eval", "while true do end", "0");
+    await eventually(async () => await new RedisServer(params).ask() === null);
+    const busy = await new RedisServer(params).find();
+    await cli("script", "kill");
+    await script;
+    assertEquals(busy, { isPrimary: undefined }, "a busy server has not stopped");
+
     if (Deno.uid() !== 0) return;
     await Deno.chown(`${rundir}/redis.sock`, 65534, null);
     assertMatch(

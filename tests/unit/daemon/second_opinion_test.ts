@@ -22,11 +22,18 @@ async function review(
   action: string,
   outcome: RawAgentRunResult,
   answer: Answer | null,
-  { opinion = new SecondOpinion(() => {}), params = {}, stops = true, ...instance } = {},
+  {
+    opinion = new SecondOpinion(() => {}),
+    params = {},
+    stops = true,
+    found = answer as Pick<Answer, "isPrimary"> | null,
+    ...instance
+  } = {},
 ) {
   let note = "";
   const server = {
     ask: () => Promise.resolve(answer),
+    find: () => Promise.resolve(found),
     stop: () => Promise.resolve((note = " stopped") && stops),
   };
   const operation = { action, resource: { id: "db", params }, timeout: TIMEOUT };
@@ -83,4 +90,11 @@ Deno.test("a server that outlasts its agent's stop or demotion is stopped, or th
   assertEquals(await review("stop", exited(0), PRIMARY, { stops: false }), "1 stopped");
   assertEquals(await review("demote", exited(0), PRIMARY), "0 stopped");
   assertEquals(await review("demote", exited(0), FULL), "0");
+});
+
+Deno.test("a server that runs but refuses every client has failed, and has not stopped", async () => {
+  const found = { isPrimary: true };
+  assertEquals(await review("monitor", exited(7), null, { found }), "7");
+  assertEquals(await review("stop", exited(0), null, { found }), "0 stopped");
+  assertEquals(await review("demote", exited(0), null, { found }), "0 stopped");
 });

@@ -27,7 +27,7 @@ export async function runPgsqlLogin(args: readonly string[]): Promise<string> {
   }
 }
 
-/** Returns "ready", "password", "unknown" or an SQLSTATE. */
+/** Returns "ready", "password", "damaged", "unknown" or an SQLSTATE. */
 async function logIn(connection: Deno.Conn, user: string, database: string): Promise<string> {
   const startup = Buffer.from(
     `${"\0".repeat(8)}user\0${user}\0database\0${database}\0application_name\0hb\0\0`,
@@ -54,5 +54,8 @@ function resultOf(type: string, body: Buffer): string | null {
   if (type === "Z") return "ready";
   if (type === "R") return body.readInt32BE() === 0 ? null : "password";
   if (type !== "E") return null;
-  return /\0C(\w{5})\0/.exec(`\0${body.toString("latin1")}`)?.[1] ?? "unknown";
+  const fields = `\0${body.toString("latin1")}`;
+  const state = /\0C(\w{5})\0/.exec(fields)?.[1] ?? "unknown";
+  // A database also counts as missing if its directory is. Only then does the detail have a path.
+  return state === "3D000" && /\0D[^\0]*(base|pg_tblspc)\/\d/.test(fields) ? "damaged" : state;
 }

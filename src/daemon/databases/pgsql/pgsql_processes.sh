@@ -27,7 +27,6 @@ case $task in
   address)
     echo "process:$1"
     [ ! -e "$data/standby.signal" ] && [ ! -e "$data/recovery.conf" ] || echo standby:true
-    [ ! -d "$data/base/1" ] || echo data:true
     # The lines are the port, the first socket directory, the first address, and the state.
     sed -n '8{/^ready/q}; 8q1' "$data/postmaster.pid" || exit 0
     sed -nE '4s/^/port:/p; 6s/^[*]$/localhost/; 5,6s/^./host:&/p' "$data/postmaster.pid"

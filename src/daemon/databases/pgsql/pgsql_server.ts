@@ -6,16 +6,23 @@ import { ENV, holdsWithin, idsOf, type Params, TIMEOUT, valuesIn } from "../prob
 import type { Answer, Server } from "../server.ts";
 import { visitProcesses } from "./pgsql_processes.ts";
 
-/** Any other refusal, such as one for a recovery or for damaged files, hits every client. */
+/**
+ * Any other refusal, such as one for a recovery or for damaged files, hits every client. That
+ * includes 42501: a superuser needs no right to connect, so it means a read-only or forbidden file.
+ */
 const REFUSALS: Readonly<Record<string, Answer["refusal"]>> = {
   ready: null,
   password: "login",
   "28000": "login", // pg_hba.conf, or a role that must not log in
   "3D000": "login", // no such database
-  "42501": "login", // no right to connect to it
   "55000": "login", // it accepts no connections
   "53300": "full",
 };
+
+/** Undefined if the result of a login is no sign of life. */
+export const refusalOf = (result: string): Answer["refusal"] | undefined => REFUSALS[result];
+
+const isPrimaryIn = (address: string): boolean => valuesIn(address, "standby").length === 0;
 
 export class PgsqlServer implements Server {
   constructor(private readonly params: Params) {}
@@ -34,20 +41,21 @@ export class PgsqlServer implements Server {
       keep: "stdout",
     });
     const result = outcome.kind === "exited" ? outcome.output.trim() : "";
-    // PostgreSQL also reports a database as missing if its files are.
-    const isDamaged = result === "3D000" && valuesIn(output, "data").length === 0;
-    const refusal = isDamaged ? undefined : REFUSALS[result];
+    const refusal = refusalOf(result);
     if (refusal === undefined) return null;
     const remedy = `Let the user ${owner} log in to ${database} without a prompt, as with this ` +
       `first line in pg_hba.conf: local all ${owner} peer`;
-    const isPrimary = valuesIn(output, "standby").length === 0;
-    return { isPrimary, refusal, ...refusal === "login" && { remedy } };
+    return { isPrimary: isPrimaryIn(output), refusal, ...refusal === "login" && { remedy } };
+  }
+
+  async find(): ReturnType<Server["find"]> {
+    const output = await visitProcesses(this.params, "address");
+    return valuesIn(output, "process").length > 0 ? { isPrimary: isPrimaryIn(output) } : null;
   }
 
   /** As the agent does, this escalates from a fast shutdown to an immediate one. */
   async stop(timeout: Millis): Promise<boolean> {
-    const isGone = async (): Promise<boolean> =>
-      valuesIn(await visitProcesses(this.params, "address"), "process").length === 0;
+    const isGone = async (): Promise<boolean> => await this.find() === null;
     await visitProcesses(this.params, "INT");
     if (await holdsWithin(Math.max(timeout - 2 * TIMEOUT, TIMEOUT), isGone)) return true;
     await visitProcesses(this.params, "QUIT");

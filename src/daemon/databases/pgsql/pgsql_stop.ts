@@ -1,8 +1,8 @@
 /**
- * Keeps a node from being fenced for a PostgreSQL server that does not run.
+ * Keeps a node from being fenced for a PostgreSQL server that its agent cannot stop.
  *
- * The agent validates its parameters before every action. If the volume is missing or a parameter is
- * wrong, its stop fails or never ends.
+ * The agent validates its parameters before every action. If the volume is missing or read-only, or
+ * a parameter is wrong, its stop fails or never ends, and does not signal the server.
  *
  * Invariant: such a stop counts as done only if the kernel shows no process of the server.
  */
@@ -16,12 +16,14 @@ const GRACE: Millis = 10_000;
 
 export interface StopHost {
   readonly isAbsent: () => Promise<boolean>;
+  /** Requests a fast shutdown. A server that the agent is stopping ignores that. */
+  readonly shutDown: () => Promise<unknown>;
   readonly warn: () => void;
 }
 
 export async function stopUnlessAbsent(
   run: RunAgent,
-  { isAbsent, warn }: StopHost,
+  { isAbsent, shutDown, warn }: StopHost,
   grace: Millis = GRACE,
 ): Promise<RawAgentRunResult> {
   const patience = new AbortController();
@@ -29,6 +31,7 @@ export async function stopUnlessAbsent(
   const outcome = await inspectDuring(run({ signal: patience.signal }), async () => {
     const isGone = await isAbsent();
     if (isGone && wasAbsent) patience.abort();
+    if (!isGone) await shutDown();
     wasAbsent = isGone;
   }, grace / 2);
   const hasFailed = outcome.kind === "timedOut" ||

@@ -1,7 +1,7 @@
 /** Runs an operation of any `ocf:heartbeat:pgsql` resource, also one that does not replicate. */
 import type { RawAgentRunResult, ResourceAgentOperation } from "../../../engine/executor/mod.ts";
 import type { RunAgent } from "../../agent/run_agent.ts";
-import { cutStuckArchiver, isServerAbsent } from "./pgsql_processes.ts";
+import { cutStuckArchiver, isServerAbsent, visitProcesses } from "./pgsql_processes.ts";
 import { awaitRecovery, type RecoveryHost } from "./pgsql_recovery.ts";
 import { stopUnlessAbsent } from "./pgsql_stop.ts";
 
@@ -22,6 +22,7 @@ export function runPgsql(
   if (action !== "stop") return run();
   return stopUnlessAbsent(run, {
     isAbsent: () => isServerAbsent(params),
+    shutDown: () => visitProcesses(params, "INT"),
     warn: () =>
       host.warn(
         `Stop not needed: the agent of ${id} cannot finish its stop, but no server process ` +

@@ -7,6 +7,7 @@ import { parseInfo, requestInfo, saysFull } from "./redis_info.ts";
 
 /** `-BUSY` and `-LOADING` are missing, because they hit every client. */
 const REFUSED_LOGIN = /^-(NOAUTH|WRONGPASS|NOPERM|ERR unknown command)/m;
+const ANY_REFUSAL = /^-[A-Z]/m;
 
 export class RedisServer implements Server {
   constructor(private readonly params: Params) {}
@@ -27,17 +28,27 @@ export class RedisServer implements Server {
     return REFUSED_LOGIN.test(text) ? { isPrimary: undefined, refusal: "login", remedy } : null;
   }
 
+  async find(): ReturnType<Server["find"]> {
+    const text = await this.#requestInfo();
+    const info = parseInfo(text);
+    if (info !== null) return { isPrimary: info.role === "primary" };
+    return ANY_REFUSAL.test(text) ? { isPrimary: undefined } : null;
+  }
+
   /** Only the server's own answer names its process, so this fails without a login. */
   async stop(timeout: Millis): Promise<boolean> {
-    const config = await readRedisConfig(this.params);
-    const text = await requestInfo(this.params, config.ok ? config.value.password : undefined);
-    const pid = parseInfo(text)?.pid;
+    const pid = parseInfo(await this.#requestInfo())?.pid;
     if (!pid) return false;
     const send = async (signal: string): Promise<boolean> => {
       const outcome = await runAs(userOf(this.params), 'kill -s "$1" "$2"', [signal, `${pid}`]);
       return outcome.kind !== "exited" || outcome.status === 0;
     };
     await send("TERM");
-    return await holdsWithin(timeout, async () => !await send("0") && await this.ask() === null);
+    return await holdsWithin(timeout, async () => !await send("0") && await this.find() === null);
+  }
+
+  async #requestInfo(): Promise<string> {
+    const config = await readRedisConfig(this.params);
+    return await requestInfo(this.params, config.ok ? config.value.password : undefined);
   }
 }
