@@ -49,7 +49,7 @@ import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts
 /** Runs the agent. A wrapper can end it before or after its timeout. */
 export type RunAgent = (limits?: Limits) => Promise<RawAgentRunResult>;
 
-type Limits = Pick<RunProgramOptions, "signal" | "extension">;
+type Limits = Pick<RunProgramOptions, "signal" | "extension" | "onOutput">;
 
 interface OperationWrapper {
   around(
@@ -137,9 +137,9 @@ export class AgentRunner {
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
-    const run: RunAgent = ({ signal: early, extension } = {}) => {
+    const run: RunAgent = ({ signal: early, ...limits } = {}) => {
       early?.addEventListener("abort", () => this.cancel(operation.id));
-      return this.#runAlone(operation, signal, extension);
+      return this.#runAlone(operation, signal, limits);
     };
     // A built-in agent has no processes to track.
     const outcome = isVirtualIp(operation.resource.agent)
@@ -180,7 +180,7 @@ export class AgentRunner {
   async #runAlone(
     operation: ResourceAgentOperation,
     signal: AbortSignal,
-    extension: Limits["extension"],
+    limits: Omit<Limits, "signal">,
   ): Promise<RawAgentRunResult> {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
@@ -192,7 +192,7 @@ export class AgentRunner {
         : undefined;
     const outcome = await this.#runQueued(this.#starts.begin(operation), {
       signal,
-      extension,
+      ...limits,
       spawned,
       ...spared,
     });

@@ -23,6 +23,8 @@ export interface RunProgramOptions {
   readonly extension?: () => Millis;
   /** Called when the process has been spawned. */
   readonly spawned?: (child: SpawnedChild) => void;
+  /** Called periodically with the end of the output so far, in which secrets are not redacted. */
+  readonly onOutput?: (text: string) => void;
   /**
    * The value for the environment variable HB_RUN, by which hb identifies the program's
    * descendants.
@@ -74,7 +76,10 @@ export async function runProgram(
   options: RunProgramOptions,
 ): Promise<RawAgentRunResult> {
   const output = new ProgramOutputFile(options.keptBytes);
-  const trimming = setInterval(() => output.trim(), TRIM_EVERY);
+  const trimming = setInterval(() => {
+    output.trim();
+    options.onOutput?.(output.read(options.keptBytes ?? DEFAULT_OUTPUT_TAIL_BYTES));
+  }, TRIM_EVERY);
   const input = options.input === undefined ? null : new ProgramInputPipe(options.input);
   try {
     if (output.isLacking || input?.isLacking) {

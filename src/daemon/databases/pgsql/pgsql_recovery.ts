@@ -12,6 +12,9 @@ import type { RunAgent } from "../../agent/run_agent.ts";
 import { inspectDuring, isServerAbsent, visitProcesses } from "./pgsql_processes.ts";
 import { valuesIn } from "../probe.ts";
 
+/** The agent logs this after `pg_ctl start`. Until then, a missing server proves nothing. */
+const LAUNCHED = "PostgreSQL start command sent";
+
 export interface RecoveryHost {
   readonly delaysFailover: () => boolean;
   readonly warn: (text: string) => void;
@@ -37,14 +40,21 @@ export function awaitRecovery(
     return Math.min(left, 1000);
   };
   const patience = new AbortController();
-  // The agent would wait for a server that has exited during its promotion.
-  const needsServer = action === "promote" && params["restart_on_promote"] === undefined;
-  return inspectDuring(run({ extension, signal: patience.signal }), async () => {
+  // The agent would wait for a server that has exited.
+  let needsServer = action === "promote" && params["restart_on_promote"] === undefined;
+  let isLaunched = false;
+  const onOutput = (text: string): void => {
+    isLaunched ||= text.includes(LAUNCHED);
+  };
+  return inspectDuring(run({ extension, onOutput, signal: patience.signal }), async () => {
     const output = await visitProcesses(params, "recovery");
     if (needsServer && output === "" && await isServerAbsent(params)) {
-      host.warn(`Promotion failed: the server of ${id} has exited; see its log`);
+      const step = action === "promote" ? "Promotion" : "Start";
+      host.warn(`${step} failed: the server of ${id} has exited; see its log`);
       return patience.abort();
     }
+    // pg_ctl returns before its child is the server, so only the next inspection requires one.
+    needsServer ||= isLaunched;
     const titles = valuesIn(output, "startup");
     // A standby that has started replays forever, even if its agent cannot connect.
     const isAwaited = action === "promote" || valuesIn(output, "status").includes("starting");
