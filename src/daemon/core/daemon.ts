@@ -283,14 +283,16 @@ export class Daemon {
       log: (level, text) => this.#logger[level](text),
       pgsql: (id) => this.#databases.pgsql(id),
     });
+    const agents = buildAgentExecutionEnvironment(config.name, self, paths);
     this.#databases = new Databases(self, {
+      agents,
       config: () => this.#config,
       snapshot: () => this.#driver.snapshot(),
       report: (facts) => this.#driver.post({ kind: "databases", facts }),
       warn: (text) => this.#logger.warning(text),
     });
     this.#runner = new AgentRunner(
-      buildAgentExecutionEnvironment(config.name, self, paths),
+      agents,
       (operation, outcome, took) =>
         this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
       (resource) => this.#driver.post({ kind: "processEnded", resource }),

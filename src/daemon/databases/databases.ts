@@ -4,7 +4,13 @@
  * It kills a failed PostgreSQL server that is frozen, extends the timeout of a recovery that makes
  * progress, and keeps the Redis files that a resynchronization would destroy.
  */
-import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
+import {
+  type AgentExecutionEnvironment,
+  agentInvocationOf,
+  createOneOffOperation,
+  type RawAgentRunResult,
+  type ResourceAgentOperation,
+} from "../../engine/executor/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {
   type ClusterConfig,
@@ -31,6 +37,7 @@ import { RedisServer } from "./redis/redis_server.ts";
 import { SecondOpinion } from "./second_opinion.ts";
 
 export interface DatabasesHost {
+  readonly agents: AgentExecutionEnvironment;
   readonly config: () => ClusterConfig;
   readonly snapshot: () => ClusterStatusSnapshot;
   readonly report: (facts: DatabaseReports | undefined) => void;
@@ -97,6 +104,7 @@ export class Databases {
       params: () => this.#resourceOf(id)?.params ?? {},
       instance: () => this.#instanceOf(id),
       primary: () => this.#instanceOf(id)?.primary,
+      agentEnv: () => this.#agentEnvOf(id),
       isAgentFailing: () => this.#opinion.isOverruled(id),
       onChange: () => this.#report(),
     };
@@ -104,6 +112,12 @@ export class Databases {
 
   #resourceOf(id: ResourceId): ResourceConfig | undefined {
     return this.#resources.find((one) => one.id === id);
+  }
+
+  #agentEnvOf(id: ResourceId): Readonly<Record<string, string>> {
+    const resource = this.#resourceOf(id);
+    const start = resource && createOneOffOperation(resource, "start", 0);
+    return (start && agentInvocationOf(start, this.daemon.agents))?.env ?? {};
   }
 
   #instanceOf(id: ResourceId): DatabaseInstance | undefined {

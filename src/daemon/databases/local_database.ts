@@ -15,6 +15,8 @@ export interface LocalHost extends WatchHost {
   readonly config: () => ClusterConfig;
   readonly snapshot: () => ClusterStatusSnapshot;
   readonly instance: () => DatabaseInstance | undefined;
+  /** The variables with which hb runs the agent's start. */
+  readonly agentEnv: () => Readonly<Record<string, string>>;
   readonly isAgentFailing: () => boolean;
   readonly warn: (text: string) => void;
 }

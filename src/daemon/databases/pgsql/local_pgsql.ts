@@ -27,7 +27,11 @@ export class LocalPgsql implements LocalDatabase {
   #turn: Promise<unknown> = Promise.resolve();
   #restart: AbortController | null = null;
 
-  constructor(private readonly id: ResourceId, private readonly host: LocalHost) {
+  constructor(
+    private readonly id: ResourceId,
+    private readonly host: LocalHost,
+    private readonly restartServer: typeof restartPgsql = restartPgsql,
+  ) {
     this.watch = new DatabaseWatch(new PgsqlProbe(), host);
   }
 
@@ -39,8 +43,8 @@ export class LocalPgsql implements LocalDatabase {
   /** Restarts the server in its role. Returns the reason for a failure, or null. */
   async restart(): Promise<string | null> {
     const { signal } = this.#restart = new AbortController();
-    const problem = await restartPgsql(
-      this.host.params(),
+    const problem = await this.restartServer(
+      { params: this.host.params(), agentEnv: this.host.agentEnv() },
       (work) => this.#inTurn(async () => signal.aborted ? "hb must stop it" : await work(signal)),
     );
     this.#restart = null;

@@ -39,9 +39,12 @@ case $step in
     "$@" -c CHECKPOINT && echo "links:$(count_links "$@")"
     ;;
   stop) "$bin/pg_ctl" -s -D "$data" -m fast -t 86400 stop ;;
-  # Only `restart` repeats the options of the last start. It also starts a stopped server.
+  # The agent also lets the shell expand these parameters.
   launch)
-    "$bin/pg_ctl" -s -D "$data" -l "$logfile" -W restart >/dev/null 2>&1 || fail "pg_ctl has failed"
+    cd "$data" || exit
+    options="-c config_file=$config${OCF_RESKEY_pghost:+ -h $OCF_RESKEY_pghost}"
+    eval "${OCF_RESKEY_pgctl:-$bin/pg_ctl} ${OCF_RESKEY_ctl_opt:-} -D $data -l $logfile" \
+      "-o '$options ${OCF_RESKEY_start_opt:-}' -W start" >/dev/null 2>&1 || fail "pg_ctl has failed"
     for _ in $(seq 100); do
       [ ! -s "$data/postmaster.pid" ] || exit 0
       sleep 0.05

@@ -2,14 +2,17 @@
  * Restarts a PostgreSQL server in its role. The agent cannot do that: it starts every server as a
  * standby, and refuses to start a former primary.
  *
- * Invariant: after an abort, the server is either not started again, or has a PID file.
+ * Invariants:
+ * - After an abort, the server is either not started again, or has a PID file.
+ * - The server gets the user, limits, options and environment of the agent's start, except for the
+ *   monitor's password and the variables that describe an operation.
  */
 import { shellProgram } from "../../../base/mod.ts";
 import type { RawAgentRunResult } from "../../../engine/executor/mod.ts";
 import { describeProgramFailure, runProgram } from "../../../host/process/program.ts";
 import { newProcessTreeId } from "../../../host/process/kill.ts";
 import { type Millis, pgsqlServerOf } from "../../../model/mod.ts";
-import { ENV, numberIn, type Params } from "../probe.ts";
+import { numberIn, type Params } from "../probe.ts";
 import { cutStuckArchiver } from "./pgsql_processes.ts";
 import SCRIPT from "./pgsql_restart.sh" with { type: "text" };
 
@@ -18,53 +21,64 @@ const TIMEOUTS = { prepare: 600_000, stop: 120_000, launch: 30_000, await: 120_0
 
 type Step = keyof typeof TIMEOUTS;
 
+export interface Restartable {
+  readonly params: Params;
+  readonly agentEnv: Readonly<Record<string, string>>;
+}
+
 /**
  * Returns the reason for a failure, or null.
  * @param exclusively runs its work while no operation of the agent does. A stop aborts the signal.
  */
 export async function restartPgsql(
-  params: Params,
+  server: Restartable,
   exclusively: (work: (signal: AbortSignal) => Promise<string | null>) => Promise<string | null>,
 ): Promise<string | null> {
-  const prepared = await runStep(params, "prepare");
+  const prepared = await runStep(server, "prepare");
   if (prepared.kind !== "exited" || prepared.status !== 0) return problemOf(prepared);
   const links = numberIn(prepared.output, "links") ?? 0;
   return await exclusively(async (signal) => {
-    const stopped = await cutStuckArchiver(params, runStep(params, "stop", links, signal));
+    const stopped = await cutStuckArchiver(server.params, runStep(server, "stop", links, signal));
     if (signal.aborted) return "hb must stop it";
-    return problemOf(stopped) ?? problemOf(await runStep(params, "launch")) ??
-      problemOf(await runStep(params, "await", links, signal));
+    return problemOf(stopped) ?? problemOf(await runStep(server, "launch")) ??
+      problemOf(await runStep(server, "await", links, signal));
   });
 }
 
 const problemOf = (outcome: RawAgentRunResult): string | null =>
   describeProgramFailure(outcome, "timed out")?.replace(/^exit status \d+; /, "") ?? null;
 
-/** runuser gives the server the limits that it gets from the agent. */
+/** The agent's way to the server's user: its library sets PATH and the locale, and PAM the limits. */
+const AS_OWNER = `. "$OCF_ROOT/lib/heartbeat/ocf-shellfuncs"
+exec runuser --session-command "$@"`;
+
 function runStep(
-  params: Params,
+  { params, agentEnv }: Restartable,
   step: Step,
   links = 0,
   signal?: AbortSignal,
 ): Promise<RawAgentRunResult> {
   const { owner, data, bin, psql, host, port } = pgsqlServerOf(params);
+  const [config, logfile] = [
+    params["config"] || `${data}/postgresql.conf`,
+    params["logfile"] || "/dev/null",
+  ];
+  const libraries = params["pglibs"] ?? "/usr/lib";
+  const { OCF_RESKEY_monitor_password: password = "", ...inherited } = agentEnv;
   const timeout: Millis = TIMEOUTS[step];
   return runProgram({
-    programs: ["/usr/bin/env"],
+    programs: ["/bin/sh"],
     args: [
-      ...["runuser", "-u", owner, "--"],
-      ...params["pglibs"] ? ["env", `LD_LIBRARY_PATH=${params["pglibs"]}`] : [],
-      ...["sh", "-c", shellProgram(SCRIPT), "hb", step, data, bin],
-      params["config"] || `${data}/postgresql.conf`,
-      params["logfile"] || "/dev/null",
-      `${links}`,
+      ...["-c", AS_OWNER, "hb", shellProgram(SCRIPT), "--", owner],
+      ...["hb", step, data, bin, config, logfile, `${links}`],
       ...[psql, "-XAtqw", "-U", owner, "-d", params["pgdb"] || "template1"],
       ...host ? ["-h", host] : [],
     ],
     env: {
-      PATH: ENV.PATH,
+      ...inherited,
       PGPORT: port,
-      ...step !== "launch" && { PGPASSWORD: params["monitor_password"] ?? "" },
+      ...libraries !== "" && { LD_LIBRARY_PATH: libraries },
+      ...step !== "launch" && { PGPASSWORD: password },
     },
   }, { timeout, signal, sparedMark: newProcessTreeId() });
 }
