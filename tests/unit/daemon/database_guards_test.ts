@@ -1,6 +1,8 @@
 /** Tests when the daemon kills, abandons or delays an operation of a database's agent. */
 import { assertEquals } from "@std/assert";
 import type { RunAgent } from "../../../src/daemon/agent/run_agent.ts";
+import type { LocalHost } from "../../../src/daemon/databases/local_database.ts";
+import { LocalPgsql } from "../../../src/daemon/databases/pgsql/local_pgsql.ts";
 import { PgsqlFreeze } from "../../../src/daemon/databases/pgsql/pgsql_freeze.ts";
 import { stopUnlessAbsent } from "../../../src/daemon/databases/pgsql/pgsql_stop.ts";
 import { LocalRedis } from "../../../src/daemon/databases/redis/local_redis.ts";
@@ -8,8 +10,8 @@ import type {
   RawAgentRunResult,
   ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
-import type { Instant, RedisReport, ResourceId } from "../../../src/model/mod.ts";
-import { Pair, REDIS } from "../engine/node/database_pair.ts";
+import type { AgentAction, Instant, RedisReport, ResourceId } from "../../../src/model/mod.ts";
+import { Pair, PGSQL, REDIS } from "../engine/node/database_pair.ts";
 import { n1, n2 } from "../engine/node/service_rig.ts";
 
 const exited = (status: number): RawAgentRunResult => ({
@@ -18,6 +20,25 @@ const exited = (status: number): RawAgentRunResult => ({
   output: "",
   notes: [],
 });
+
+const ID = "db" as ResourceId;
+/** No server has these files. */
+const PARAMS = { pgdata: "/nonexistent", pgctl: "/nonexistent/pg_ctl", socketdir: "/nonexistent" };
+
+const hostOf = (pair: Pair): LocalHost => ({
+  config: () => pair.config,
+  snapshot: () => pair.status().snapshot,
+  instance: () => undefined,
+  primary: () => undefined,
+  params: () => PARAMS,
+  agentEnv: () => ({}),
+  isAgentFailing: () => false,
+  onChange: () => {},
+  warn: () => {},
+});
+
+const operationOf = (action: AgentAction): ResourceAgentOperation =>
+  ({ action, resource: { id: ID, params: PARAMS } }) as unknown as ResourceAgentOperation;
 
 Deno.test("hb kills only a PostgreSQL that has failed, must stop and is frozen", async () => {
   for (
@@ -59,12 +80,24 @@ Deno.test("a stop that fails or hangs counts only if no server process exists", 
     const [run, isAbsent, status] of [[hang, true, 0], [fail, true, 0], [fail, false, 5]] as const
   ) {
     let warnings = 0;
-    const host = { isAbsent: () => Promise.resolve(isAbsent), warn: () => warnings++ };
+    const host = {
+      isAbsent: () => Promise.resolve(isAbsent),
+      shutDown: () => Promise.resolve(),
+      warn: () => warnings++,
+    };
     assertEquals([await stopUnlessAbsent(run, host, 2), warnings], [
       exited(status),
       Number(isAbsent),
     ]);
   }
+
+  let isAbsent = false;
+  const host = {
+    isAbsent: () => Promise.resolve(isAbsent),
+    shutDown: () => Promise.resolve(isAbsent = true),
+    warn: () => {},
+  };
+  assertEquals(await stopUnlessAbsent(hang, host, 2), exited(0), "hb shuts the server down");
 });
 
 /** Runs one operation on the Redis of n1. */
@@ -79,14 +112,8 @@ async function runRedis(
     hasIgnoredDump: false,
   };
   const warnings: string[] = [];
-  const redis = new LocalRedis("db" as ResourceId, {
-    config: () => pair.config,
-    snapshot: () => pair.status().snapshot,
-    instance: () => undefined,
-    primary: () => undefined,
-    params: () => ({}),
-    isAgentFailing: () => false,
-    onChange: () => {},
+  const redis = new LocalRedis(ID, {
+    ...hostOf(pair),
     warn: (text) => warnings.push(text.split(":")[0]!),
   }, probe);
   await redis.watch.refresh();
@@ -104,4 +131,47 @@ Deno.test("a Redis demotion awaits the replicas, except after a lost lease", asy
     const { warnings } = await runRedis(pair, facts, { action: "demote", isLocal });
     assertEquals(warnings, isLocal ? [] : ["Replica behind"]);
   }
+});
+
+Deno.test("a stop or a demotion aborts a restart in place, and every operation waits for it", async () => {
+  for (const action of ["stop", "demote", "monitor", "notify"] as const) {
+    const [begun, ended] = [Promise.withResolvers<AbortSignal>(), Promise.withResolvers<null>()];
+    const pgsql = new LocalPgsql(
+      ID,
+      hostOf(new Pair(PGSQL)),
+      (_, exclusively) =>
+        exclusively((signal) => {
+          begun.resolve(signal);
+          return ended.promise;
+        }),
+    );
+    const restart = pgsql.restart();
+    const signal = await begun.promise;
+    const steps: string[] = [];
+    const outcome = pgsql.around(operationOf(action), () => {
+      steps.push("agent");
+      return Promise.resolve(exited(0));
+    });
+    await pgsql.watch.refresh();
+    steps.push("restart");
+    ended.resolve(null);
+    await Promise.all([restart, outcome]);
+    pgsql.watch.close();
+    assertEquals(signal.aborted, action === "stop" || action === "demote", action);
+    assertEquals(steps, ["restart", "agent"], action);
+  }
+});
+
+Deno.test("a restart that a stop has overtaken during its checkpoint does not begin", async () => {
+  const checkpoint = Promise.withResolvers<void>();
+  const pgsql = new LocalPgsql(ID, hostOf(new Pair(PGSQL)), async (_, exclusively) => {
+    await checkpoint.promise;
+    return await exclusively(() => Promise.resolve("begun"));
+  });
+  const restart = pgsql.restart();
+  await pgsql.around(operationOf("stop"), () => Promise.resolve(exited(0)));
+  checkpoint.resolve();
+  const problem = await restart;
+  pgsql.watch.close();
+  assertEquals(problem, "hb must stop it");
 });

@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { RedisCopies } from "../../../src/daemon/databases/redis/redis_copies.ts";
 import { parseInfo } from "../../../src/daemon/databases/redis/redis_info.ts";
+import { bind, copyOfFile, type Stamp } from "../../../src/daemon/databases/redis/redis_stamp.ts";
 import {
   compareCopies,
   dataCopy,
@@ -30,4 +31,17 @@ Deno.test("the dump of a resynchronization is ahead of the primary's dump from a
     }
     assertEquals(compareCopies(copies.stored, copy("a50")), "ahead");
   }
+});
+
+Deno.test("a stamp describes a file that has grown, but not one that was replaced or cut", () => {
+  const log = (text: string) =>
+    ({ kind: "log", size: text.length, head: Buffer.from(text) }) as const;
+  const seen = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n";
+  const memory = { history: "a", copy: copy("a50"), isLive: true };
+  const stamp = { memory, file: bind(log(seen), copy("a50"), null) } as Stamp;
+  const compare = (text: string) => compareCopies(copyOfFile(log(text), stamp), copy("a50"));
+  assertEquals(
+    [seen, seen + seen, seen.replace("a", "b"), seen.slice(0, -3)].map(compare),
+    ["equal", "ahead", "unknown", "unknown"],
+  );
 });
