@@ -48,6 +48,17 @@ export const nodeAttributesOrUtilizationOf = (
   ...RUNTIME_SETTING_KINDS[kind].valuesIn(settings, node),
 });
 
+/** The setting of one permanent attribute, with its timestamp. Empty if it was never set. */
+export function permanentAttributeEntry(
+  settings: RuntimeSettingsByKey,
+  node: NodeName,
+  name: string,
+): RuntimeSettingsByKey {
+  const key = RUNTIME_SETTING_KINDS.attribute.keyOf([node, name]);
+  const setting = settings[key];
+  return setting === undefined ? {} : { [key]: setting };
+}
+
 export const setClusterProperty = (
   settings: RuntimeSettingsByKey,
   name: string,

@@ -10,6 +10,7 @@ export {
   clusterPropertiesInRuntimeSettings,
   explainInvalidAttributeNameOrValue,
   nodeAttributesOrUtilizationOf,
+  permanentAttributeEntry,
   setClusterProperty,
   setNodeAttributeOrUtilization,
 } from "./attributes.ts";

@@ -20,6 +20,9 @@ export abstract class DatabaseAgent {
   /** Called whenever a replica has copied the primary's data. */
   abstract onCopy(name: NodeName): void;
 
+  /** Called when the replication connections end, without waiting for a timeout. */
+  onReset(): void {}
+
   onAcceptedLoss(_name: NodeName): void {}
 
   /** The replica that must have a write before this primary acknowledges it. */
@@ -61,6 +64,7 @@ export abstract class DatabaseAgent {
     const { cluster } = this.site;
     const daemon = cluster.daemons.get(at);
     if (daemon === undefined) return;
-    cluster.deliver(at, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+    const input = { kind: "request", id: 0, request, wall: cluster.now } as const;
+    cluster.deliver(at, daemon, request.kind === "attribute" ? { ...input, confirm: true } : input);
   }
 }

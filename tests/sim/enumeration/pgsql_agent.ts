@@ -20,8 +20,10 @@ import { DatabaseAgent } from "./database_agent.ts";
 import type { Obstacle } from "./exemptions.ts";
 import { DATA, DEADTIME } from "./shapes.ts";
 
-/** `wal_sender_timeout`, in the proportion of the guide's setting for a fast fence device. */
+/** `wal_sender_timeout` */
 const SENDER_TIMEOUT: Millis = 3 * DEADTIME;
+/** The agent reads a mark back as soon as hb has replied. */
+const REPLY_TIME: Millis = 100;
 const DUTY_INTERVAL: Millis = 2000;
 /** The number of monitors without a primary before a standby may be promoted. */
 const ELECTION = 2;
@@ -96,6 +98,10 @@ export class PgsqlAgent extends DatabaseAgent {
     this.#streamedAt.set(name, this.site.cluster.now);
   }
 
+  override onReset(): void {
+    this.#streamedAt.clear();
+  }
+
   override awaitedBy(primary: NodeName): NodeName | undefined {
     return this.#standbys.get(primary);
   }
@@ -141,7 +147,7 @@ export class PgsqlAgent extends DatabaseAgent {
     if (!this.#hasDuties) this.#performDuties();
   }
 
-  #markStandbys(primary: NodeName, id: ResourceId): void {
+  #markStandbys(primary: NodeName, id: ResourceId, isReadBack = false): void {
     const { site, replicas } = this;
     const marks = this.#marksOn(primary, id);
     this.#mark(primary, primary, id, "LATEST", marks);
@@ -153,7 +159,12 @@ export class PgsqlAgent extends DatabaseAgent {
       if (replicas.streams(name) && !this.#standbys.has(primary)) this.#standbys.set(primary, name);
       const isAwaited = this.#standbys.get(primary) === name;
       const mark = !isAttached ? "DISCONNECT" : isAwaited ? "STREAMING|SYNC" : "STREAMING|ASYNC";
-      if (!this.#mark(primary, name, id, mark, marks)) return;
+      if (!this.#mark(primary, name, id, mark, marks)) {
+        if (isReadBack) return;
+        return site.cluster.at(instantAfter(site.cluster.now, REPLY_TIME), () => {
+          if (site.holders(DATA).includes(primary)) this.#markStandbys(primary, id, true);
+        });
+      }
       if (isAwaited && !isAttached) this.#standbys.delete(primary);
     }
   }
@@ -190,7 +201,7 @@ export class PgsqlAgent extends DatabaseAgent {
     );
   }
 
-  /** Returns false if hb refuses the mark. The agent then repeats it, and does nothing else. */
+  /** Returns false if hb has not stored the mark. The agent then repeats it, and does nothing else. */
   #mark(
     at: NodeName,
     node: NodeName,

@@ -57,6 +57,13 @@ export const SEQUENCE_BUGS: readonly SequenceBug[] = [
     finds: /^stale: n3 promotes data without/m,
   },
   {
+    bug: "a primary commits alone before its standby knows",
+    file: "src/engine/node/requests/standby_mark.ts",
+    guards: [["request.value !== SYNCHRONOUS_STANDBY", "false"]],
+    sequence: "pgsql-two-fenced/sever:n1",
+    finds: /^stale: n\d promotes data without/m,
+  },
+  {
     bug: "a restored standby counts as a survivor",
     file: "src/engine/node/replicas/election.ts",
     guards: [['own.holding.kind === "live"', "true"]],

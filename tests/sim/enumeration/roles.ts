@@ -64,6 +64,7 @@ const STACK_TARGETS: Targets = {
   ),
   "reboot": ["active"],
   "partition": ["active"],
+  "sever": ["active", "successor"],
   "break-db": ["active"],
   "glitch-fs": ["successor"],
   "glitch-vip": ["successor"],

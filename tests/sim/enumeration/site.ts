@@ -282,6 +282,17 @@ export class SimulatedSite {
     this.isolated.set(node, repairs);
   }
 
+  /** Isolates the node also from the fence devices, and ends the replication connections at once. */
+  sever(node: NodeName): void {
+    const { unreachable } = this.cluster.external.devices;
+    const paths = HOSTS.map((other) => `${fenceDeviceOf(other)}<${node}`);
+    this.isolate(node);
+    for (const path of paths) unreachable.add(path);
+    const repair = (): void => paths.forEach((path) => unreachable.delete(path));
+    this.isolated.set(node, [...this.isolated.get(node) ?? [], repair]);
+    this.replicas.agent.onReset();
+  }
+
   heal(name: NodeName): void {
     for (const repair of this.isolated.get(name) ?? []) repair();
     this.isolated.delete(name);

@@ -151,6 +151,7 @@ function hostSteps(
     cluster.run(DEADTIME / 2);
     site.start(node);
   };
+  const canIsolate = isUp && site.isolated.size === 0;
   return [
     ...lossIf(isUp, "stop", node, stop),
     ...returnIf(!cluster.daemons.has(node), "start", node, () => site.start(node)),
@@ -159,7 +160,8 @@ function hostSteps(
     ...lossIf(isUp, "crash", node, () => site.crash(node)),
     ...lossIf(isUp, "hang", node, () => site.hang(node)),
     ...returnIf(site.isHung(node), "resume", node, () => site.resume(node)),
-    ...lossIf(isUp && site.isolated.size === 0, "partition", node, () => site.isolate(node)),
+    ...lossIf(canIsolate, "partition", node, () => site.isolate(node)),
+    ...lossIf(canIsolate && site.replicas.isSynchronous, "sever", node, () => site.sever(node)),
     ...returnIf(site.isolated.has(node), "heal", node, () => site.heal(node)),
     ...commandIf(!site.isFull(node), "fill", node, () => site.setFull(node, true)),
     ...commandIf(site.isFull(node), "free", node, () => site.setFull(node, false)),

@@ -43,6 +43,7 @@ Deno.test("simulator: sequences of faults and commands that revealed bugs in the
     "three/stop:n1,copy",
     "redis-two-fenced/glitch-data:n2",
     "pgsql-two-fenced/lag:n2,move:n2",
+    "pgsql-three-fenced/sever:n1",
     "pgsql-three-fenced/lag:n2,lag:n3,lose-ping:n1",
     "group-two-fenced/glitch-fs:n2,break-db:n1",
     "redis-three/jam-data:n1,standby:n1",

@@ -18,6 +18,9 @@
  * write. The winner's second write also overrides a tentative write that an isolated node delivers
  * later.
  *
+ * A mark that releases a standby (`standby_mark.ts`) also runs steps 2 and 3 twice. Step 1 keeps an
+ * isolated primary from storing even the first write.
+ *
  * The guard (`guard.ts`) judges a move, standby or ban between steps 1 and 2.
  *
  * Two standbys with `keepServices` must not each count on the other's node. A node reports such a
@@ -54,6 +57,7 @@ import type { Outbox } from "../messaging/outbox.ts";
 import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
 import type { Replicas } from "../replicas/replicas.ts";
 import { CatchUp } from "./catch_up.ts";
+import { releasesStandby } from "./standby_mark.ts";
 
 interface Parts extends ConfirmationParts {
   readonly lifecycle: Lifecycle;
@@ -121,8 +125,11 @@ const ADVISED: RequiredCommandConfirmations = { quorum: true, save: "advised" };
  */
 function requirementsOf(
   request: AdminOrAgentRequest,
-  { self, leadership }: Parts,
+  parts: Parts,
 ): RequiredCommandConfirmations | null {
+  const { self, leadership } = parts;
+  // A standby whose disk is full or hangs must not block the primary's commits.
+  if (releasesStandby(request, parts)) return ADVISED;
   switch (request.kind) {
     case "ban":
       if (request.validateOnly) return null;
@@ -257,7 +264,8 @@ export class CommandQueue {
       ? `the readiness check of ${verifying.join(", ")} took more than ` +
         `${PEER_DATA_WITHIN / 1000} s, so hb used the previous result`
       : undefined;
-    const isTentative = command.request.kind === "ban" && needs.allMembers === true;
+    const isTentative = (command.request.kind === "ban" && needs.allMembers === true) ||
+      releasesStandby(command.request, this.parts);
     return this.#write({ ...waiting, warnings: [warning, stale] }, isTentative, now);
   }
 
@@ -323,7 +331,7 @@ export class CommandQueue {
     const hasChanges = (peer: NodeName): boolean =>
       hasPeerReceivedRuntimeSettings(this.parts, peer, changes);
     const missing = findPartyYetToConfirmCommand(this.parts, needs, hasChanges, now);
-    const save = needs.save && !isTentative
+    const save = needs.save && !(isTentative && command.request.kind === "ban")
       ? settingsReplicationProgressOf(this.parts, changes, now)
       : null;
     const awaitsDisks = save?.isPending &&

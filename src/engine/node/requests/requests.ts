@@ -5,7 +5,6 @@
 import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansOfUnitOnNode,
-  dataStatusName,
   describeBan,
   errorIfRuntimeSettingsTooLarge,
   type Event,
@@ -13,7 +12,6 @@ import {
   formatClearBanCommand,
   INFINITY,
   type Instant,
-  isSynchronousPgsql,
   type NodeName,
   partsSelectedBy,
   recordSettingsAuthor,
@@ -62,8 +60,11 @@ import type { Executor } from "../../executor/mod.ts";
 import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import { planRestartInPlace } from "./restart_in_place.ts";
+import type { ConfirmationParts } from "./confirmation.ts";
+import { valueToStore } from "./standby_mark.ts";
 
-export interface AdminRequestContext extends OverrideParts, ActiveConfigWithRuntimeState {
+export interface AdminRequestContext
+  extends OverrideParts, ConfirmationParts, ActiveConfigWithRuntimeState {
   readonly attributes: TransientAttributes;
   readonly entries: NodeEntries;
   readonly executor: Executor;
@@ -249,18 +250,6 @@ const isRepeatedByAgent = (
 type AttributeRequest = AdminOrAgentRequest & { readonly kind: "attribute" };
 
 /**
- * A synchronous primary commits alone once it has marked its standby, and retries until it has. A
- * node without quorum is about to stop, and the majority would promote that standby unaware.
- */
-const marksStandbyWithoutQuorum = (
-  { node, name, fromAgent }: AttributeRequest,
-  { self, config, snapshot }: AdminRequestContext,
-): boolean =>
-  fromAgent === true && node !== self && !["ignore", "freeze"].includes(config.noQuorum) &&
-  config.resources.some((one) => name === dataStatusName(one.id) && isSynchronousPgsql(one)) &&
-  !snapshot().quorum.held;
-
-/**
  * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
  * transient one goes to `TransientAttributes`.
  */
@@ -294,8 +283,10 @@ function acceptAttribute(
     ) {
       return ok(settings);
     }
-    if (marksStandbyWithoutQuorum(request, view)) return refuse(`${self} has no quorum`);
-    return setNodeAttributeOrUtilization(settings, { kind, node, name, value }, self, seconds);
+    const stored = valueToStore(request, value, view);
+    if (!stored.ok) return stored;
+    const attribute = { kind, node, name, value: stored.value } as const;
+    return setNodeAttributeOrUtilization(settings, attribute, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";
   const isDeleted = node === self && value === null &&
