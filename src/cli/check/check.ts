@@ -33,7 +33,6 @@ import {
   adviseOnServices,
   adviseOnStatuses,
 } from "./service_advice.ts";
-import { checkWalTimeout } from "./wal_timeout.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
 import { checkSystemdUnitsEnabledAtBoot } from "./units.ts";
@@ -117,10 +116,6 @@ export const checkCommand: Command = {
       ...await adviseOnServices(parsed, node, file, io),
       ...adviseOnStatuses(parsed, file),
       ...adviseOnExclusions(parsed, text.value, file),
-      ...await checkWalTimeout(parsed, node, file, {
-        runTool: io.runTool,
-        readEvents: () => readStoredEvents(given, io).then((read) => read.ok ? read.value : []),
-      }),
     ];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
       problems,

@@ -121,7 +121,7 @@ function fenceStep(config: ClusterConfig, last: Millis | null): Step {
  * The delays and calls of the first fencing level, for the slowest node that is not a witness. Null
  * if that level waits for an administrator.
  */
-export function fencingTime(
+function fencingTime(
   config: ClusterConfig,
   callTime: (device: FenceDeviceConfig) => Millis,
 ): Millis | null {
