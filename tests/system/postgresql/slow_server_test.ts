@@ -63,6 +63,7 @@ class Server {
   start(): Promise<string | null> {
     const { snapshot } = statusDocumentOf({});
     const databases = new Databases(HOST.node, {
+      agents: HOST,
       config: () => fail("no clone is configured"),
       snapshot: () => snapshot,
       report() {},
