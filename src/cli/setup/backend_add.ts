@@ -7,8 +7,10 @@
  */
 import { addResourcesToGroup } from "../../config/mod.ts";
 import {
+  earlyBackendsOf,
   type GroupConfig,
   healthCheckEndpoint,
+  isCheckedAsSite,
   mayDrain,
   type Millis,
   type ResourceConfig,
@@ -72,8 +74,7 @@ export async function planBackend(
   }
   const table = generateResourceTable(options, readiness).join("\n") + "\n";
   const id = resourceNameOf(options);
-  const joined = addResourcesToGroup(group.name, [id])(cluster.text.replace(/\n?$/, "\n") + table);
-  const text = joined.ok ? joined.value : abortProcedure(joined.problem);
+  const text = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
   const backend = parseConfigOrAbort(text).resources.find((one) => one.id === id)!;
   printTables(table, notes, given, io);
   const what = `add ${id} to the group ${group.name}`;
@@ -109,6 +110,21 @@ export async function planBackend(
       ),
     finish: finishWith(backend),
   };
+}
+
+/** Puts the backend last, unless it would then wait for a proxy's check that needs the backend. */
+export function joinGroup(text: string, group: GroupConfig, id: string): string {
+  const joined = addResourcesToGroup(group.name, [id])(text);
+  const appended = joined.ok ? joined.value : abortProcedure(joined.problem);
+  const config = parseConfigOrAbort(appended);
+  const [previous, last] = statelessClonesOf(config, group.name).slice(-2)
+    .map(({ of }) => config.resources.find((one) => one.id === of));
+  const waitsForProxy = previous !== undefined && last?.id === id &&
+    isCheckedAsSite(previous, config) && !earlyBackendsOf(previous, config).includes(last.id);
+  if (!waitsForProxy) return appended;
+  // In the output of `hb config`, the proxy is a clone outside the list, and cannot be preceded.
+  const inserted = addResourcesToGroup(group.name, [id], { before: previous.id })(text);
+  return inserted.ok ? inserted.value : appended;
 }
 
 function membersOf(

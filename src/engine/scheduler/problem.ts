@@ -143,8 +143,8 @@ export interface Member {
   readonly isVirtualIp?: boolean;
   /** For a virtual IP that may drain: the stateless resources that serve its connections. */
   readonly drainsTo?: readonly ResourceId[];
-  /** The resources that its health check may need (`model/config/backends.ts`). */
-  readonly backends?: readonly ResourceId[];
+  /** The resources that wait only for its process (`model/config/backends.ts`). */
+  readonly earlyBackends?: readonly ResourceId[];
 }
 
 /** What is known about one resource on one node. */

@@ -67,16 +67,16 @@ function stack(below: Service, above: Service): Relations {
         first: [below],
         then: above,
         strength: "support",
-        needsOnlyProcess: !isRole && mayNeed(below, above),
+        needsOnlyProcess: !isRole && isProxyOf(below, above),
       },
       { ...shared, ...going("down", "down"), first: [above], then: below, strength: "condition" },
     ],
   };
 }
 
-/** True if the health check of `first` may need the unit of `then`. */
-const mayNeed = ({ member: { backends } }: Service, { unit }: Service): boolean =>
-  backends !== undefined && unit.members.some(({ id }) => backends.includes(id));
+/** True if the unit of `then` has an early backend of `first`. */
+const isProxyOf = ({ member: { earlyBackends = [] } }: Service, { unit }: Service): boolean =>
+  earlyBackends.length > 0 && unit.members.some(({ id }) => earlyBackends.includes(id));
 
 const going = (firstGoes: Direction, thenGoes: Direction) => ({ firstGoes, thenGoes });
 
@@ -162,7 +162,7 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
   const scope = isLocal ? "node" : "cluster";
   // An administrator's own order always waits for the check.
   const needsOnlyProcess = one.id === statelessOrderId(first.unit.name, then.unit.name) &&
-    mayNeed(first, then);
+    isProxyOf(first, then);
   const link = (
     before: readonly (readonly Service[])[],
     firstGoes: Direction,

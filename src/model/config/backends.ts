@@ -2,18 +2,19 @@
  * A *backend* of a resource is a member of its group that its health check may need, such as the
  * application behind a proxy.
  *
- * A start normally ends when the check passes, and the next member waits for that. A proxy would
- * then wait for a backend that waits for the proxy. So a backend waits only for the process of an
- * earlier member, and a check may fail while hb starts a backend.
+ * A check may fail while hb starts a backend. Stateless members are each other's backends. In other
+ * groups, only a known web server or proxy has backends: the members after it.
  *
- * Stateless members are each other's backends. In other groups the order protects data, so only a
- * known web server or proxy has backends: the members after it.
+ * A start ends when the check passes, and the next member waits for that, because it may need the
+ * earlier one. A proxy would then wait for a backend that waits for the proxy. So an *early* backend,
+ * one that is known to be behind a proxy, waits only for the proxy's process.
  */
 import { getOrInsertComputed } from "../../base/mod.ts";
 import { serviceOfAgent } from "../known_services.ts";
 import type { ResourceId } from "../names.ts";
 import { isIpAddressAgent } from "./agent_ref.ts";
 import type { ClusterConfig } from "./cluster.ts";
+import { healthCheckEndpoint } from "./health_check.ts";
 import type { ResourceConfig } from "./resource_config.ts";
 import { statelessClonesOf } from "./stateless.ts";
 
@@ -51,3 +52,31 @@ function isBackend(other: ResourceConfig, of: ResourceConfig, isLater: boolean):
 
 const isProxy = ({ agent }: ResourceConfig): boolean =>
   ["web", "proxy"].includes(serviceOfAgent(agent)?.kind ?? "");
+
+/** The early backends of a resource. */
+export function earlyBackendsOf(
+  proxy: ResourceConfig,
+  config: ClusterConfig,
+): readonly ResourceId[] {
+  const backends = backendsIn(config).get(proxy.id) ?? [];
+  if (backends.length === 0 || isProxy(proxy)) return backends;
+  // `hb service add` writes this layout, also for a proxy that hb does not know by name.
+  if (!isCheckedAsSite(proxy, config)) return [];
+  return config.resources.filter((one) => backends.includes(one.id) && isCheckedOnLoopback(one))
+    .map(({ id }) => id);
+}
+
+/** True if the check requests a page from a virtual IP, as clients do. */
+export function isCheckedAsSite(resource: ResourceConfig, { resources }: ClusterConfig): boolean {
+  const host = resource.check?.http === undefined ? undefined : checkedHost(resource);
+  return host !== undefined &&
+    resources.some(({ agent, params: { address, ip } }) =>
+      isIpAddressAgent(agent) && (address ?? ip)?.split(/[\s/]/).includes(host)
+    );
+}
+
+const isCheckedOnLoopback = (resource: ResourceConfig): boolean =>
+  ["127.0.0.1", "::1"].includes(checkedHost(resource) ?? "");
+
+const checkedHost = ({ check }: ResourceConfig): string | undefined =>
+  check && healthCheckEndpoint(check)?.host;

@@ -5,6 +5,9 @@ import { asNodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
+import { joinGroup } from "../../../src/cli/setup/backend_add.ts";
+import { parseConfigOrAbort } from "../../../src/cli/ssh/failure.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const n1 = asNodeName("n1");
 const KEYS = "the keys";
@@ -132,6 +135,39 @@ Deno.test("hb service add plans only the new service, and refuses what it cannot
   ) assertMatch(await add(options), new RegExp(`^\\[(1|64)\\].*${pattern.source}`, "s"));
   await run(rig, "maintenance on");
   assertMatch(await add(APP), /^\[1\].*maintenance mode/s);
+});
+
+Deno.test("hb service add puts an application first only if it would wait for its proxy", () => {
+  const membersWith = (proxy: string, keys: readonly string[]): string => {
+    const text = `[cluster]
+name = "web"
+${TWO_NODES}
+[[group]]
+name = "web"
+members = ["vip", "proxy"]
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "192.168.1.100/24" }
+[[resource]]
+name = "proxy"
+agent = "systemd:${proxy}"
+stateless = true
+check = { http = "http://[vip]/" }
+[[resource]]
+name = "app"
+agent = "systemd:app"
+${keys.join("\n")}
+`;
+    const joined = joinGroup(text, parseConfigOrAbort(text).groups[0]!, "app");
+    return /members = \[(.*)\]/.exec(joined)![1]!.replaceAll(/[",]/g, "");
+  };
+  const STATELESS = "stateless = true";
+  assertEquals(membersWith("envoy", [STATELESS]), "vip app proxy");
+  assertEquals(membersWith("nginx", [STATELESS]), "vip proxy app");
+  assertEquals(membersWith("envoy", []), "vip proxy app");
+  const checked = [STATELESS, 'check = { tcp = "127.0.0.1:8000" }'];
+  assertEquals(membersWith("envoy", checked), "vip proxy app");
 });
 
 Deno.test("hb alert add tests the alert that it has added, and succeeds without a delivery", async () => {

@@ -19,6 +19,9 @@ interface Layout {
   readonly members?: string;
   readonly stateless?: boolean;
   readonly checksShop?: boolean;
+  /** The agent of the resource `nginx`. */
+  readonly proxy?: string;
+  readonly proxyCheck?: string;
   readonly more?: readonly string[];
 }
 
@@ -27,7 +30,8 @@ class Site extends ServiceRig {
   warmUp = WARM_UP;
   readonly #startedAt = new Map<NodeName, number>();
 
-  constructor({ members = "vip nginx shop", stateless = true, checksShop = true, more }: Layout) {
+  constructor(layout: Layout) {
+    const { members = "vip nginx shop", stateless = true, checksShop = true, more } = layout;
     const keys = (unit: string) => [
       `agent = "ocf:heartbeat:${unit}"`,
       `stateless = ${stateless}`,
@@ -37,7 +41,7 @@ class Site extends ServiceRig {
       groups: [`web: ${members} prefer n1`],
       resource: {
         vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
-        nginx: [...keys("nginx"), checkOn(80)],
+        nginx: [...keys(layout.proxy ?? "nginx"), layout.proxyCheck ?? checkOn(80)],
         ...members.includes("shop") &&
           { shop: [...keys("Dummy"), ...checksShop ? [checkOn(8000)] : []] },
       },
@@ -71,9 +75,18 @@ class Site extends ServiceRig {
   }
 }
 
-const LAYOUTS: readonly Layout[] = ["vip nginx shop", "vip shop nginx"].flatMap((members) =>
-  [true, false].map((checksShop) => ({ members, checksShop }))
-);
+const UNKNOWN_PROXY: Layout = {
+  proxy: "envoy",
+  proxyCheck: 'check = { http = "http://[vip]/", interval = "500ms" }',
+};
+
+const LAYOUTS: readonly Layout[] = [
+  ...["vip nginx shop", "vip shop nginx"].flatMap((members) =>
+    [true, false].map((checksShop) => ({ members, checksShop }))
+  ),
+  UNKNOWN_PROXY,
+  { ...UNKNOWN_PROXY, members: "vip shop nginx", checksShop: false },
+];
 
 Deno.test("in any order of stateless members, the address arrives once the application listens", () => {
   for (const layout of LAYOUTS) {
@@ -101,6 +114,39 @@ Deno.test("an explicit order still waits for the check", () => {
   site.check = () => null;
   site.during(2000);
   assertEquals(site.nodesRunning("shop"), [n1, n2]);
+});
+
+Deno.test("a stateless member waits for the check of an earlier one that is no proxy", async () => {
+  for (
+    const layout of [
+      { proxy: "cache" },
+      { proxy: "cache", proxyCheck: 'check = { tcp = "10.0.0.100:6000" }' },
+      { ...UNKNOWN_PROXY, checksShop: false },
+    ]
+  ) {
+    const site = new Site(layout);
+    site.check = () => null;
+    site.settle();
+    await hb(site, n2, "standby n2");
+    site.check = (node, id) => node === n2 && id === "nginx" ? REFUSED : null;
+    await hb(site, n2, "online n2 --no-wait");
+    site.during(8000);
+    assertEquals(site.runsOn(n2), ["nginx"], JSON.stringify(layout));
+    site.check = () => null;
+    assertEquals(site.during(2000), ["start shop n2"]);
+    assertEquals(site.failures(), 0);
+  }
+});
+
+Deno.test("a standby's application does not wait for its proxy's check", async () => {
+  for (const layout of LAYOUTS) {
+    const site = new Site(layout).settle();
+    await hb(site, n2, "standby n2");
+    await hb(site, n2, "online n2 --no-wait");
+    site.during(WARM_UP + 3000);
+    assertMatch(site.nagios(), /^CLUSTER OK/, JSON.stringify(layout));
+    assertEquals(site.failures(), 0);
+  }
 });
 
 Deno.test("a restart of the application fails neither a request nor the proxy", async () => {

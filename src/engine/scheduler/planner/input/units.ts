@@ -1,8 +1,8 @@
 /** Turns the units of cluster.toml, with the runtime settings applied, into the scheduler's. */
 import { isCheckAgent, nodeAttributeForCheckResult } from "../../../executor/mod.ts";
 import {
-  backendsIn,
   colocationClosureOf,
+  earlyBackendsOf,
   effectiveMetaAttributes,
   INFINITY,
   isFailbackAllowed,
@@ -70,7 +70,7 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
       isStateless: resource.stateless,
       isVirtualIp: isVirtualIp(resource.agent),
       drainsTo: mayDrain(resource) ? servicesBehind(id, config).map(({ id }) => id) : undefined,
-      backends: backendsIn(config).get(id),
+      earlyBackends: earlyBackendsOf(resource, config),
     };
   }
 
