@@ -76,12 +76,27 @@ hostScenario(
     await expectWith("SupplementaryGroups=absent", /the group absent/);
     await expectWith("WorkingDirectory=/srv/absent", /the working directory \/srv\/absent/);
     await expectWith("EnvironmentFile=/etc/absent", /the environment file \/etc\/absent/);
+    const oneshot = "[Service]\nType=oneshot\nExecStart=/bin/true\n";
+    await n2.write("/etc/systemd/system/secrets.service", oneshot);
+    await n2.write("/usr/lib/systemd/system/packaged.service", oneshot);
+    const after = (dependency: string, unit: string): string =>
+      `EnvironmentFile=/etc/absent\n[Unit]\n${dependency}=${unit}.service\nAfter=${unit}.service`;
+    for (
+      const forgotten of [
+        after("Wants", "packaged"),
+        after("Wants", "absent"),
+        after("Requires", "systemd-journald"),
+        "EnvironmentFile=/etc/absent\n[Unit]\nWants=secrets.service",
+      ]
+    ) await expectWith(forgotten, /would fail to start .* the environment file \/etc\/absent/);
     await n2.shell("echo 'tmpfs /srv/my-data tmpfs noauto' >>/etc/fstab");
     for (
       const harmless of [
         "EnvironmentFile=-/etc/absent\nWorkingDirectory=-/srv/absent",
         "DynamicUser=yes\nUser=absent\nStateDirectory=absent\nWorkingDirectory=/var/lib/absent",
         "EnvironmentFile=/run/absent",
+        after("Requires", "packaged"),
+        after("Wants", "secrets"),
         "WorkingDirectory=/srv/my-data/app",
       ]
     ) await expectWith(harmless, /^CLUSTER OK/);

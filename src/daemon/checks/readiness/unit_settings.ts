@@ -18,7 +18,8 @@ const CREATED = {
 
 export const UNIT_SETTINGS: readonly string[] = [
   ...["User", "Group", "SupplementaryGroups", "DynamicUser", "WorkingDirectory"],
-  ...["EnvironmentFiles", "Requires", "BindPaths", "BindReadOnlyPaths", ...Object.keys(CREATED)],
+  ...["Requires", "BindsTo", "Wants", "After"],
+  ...["EnvironmentFiles", "BindPaths", "BindReadOnlyPaths", ...Object.keys(CREATED)],
 ];
 
 /** Another unit usually creates such a file just before the start. */
@@ -36,6 +37,11 @@ export async function findMissingSetting(
     [...shown.matchAll(new RegExp(`^${name}=(.+)$`, "gm"))].map(([, value = ""]) => value);
   const wordsOf = (name: string): readonly string[] =>
     valuesOf(name).flatMap((value) => value.split(" "));
+  // systemctl quotes a name that contains a backslash.
+  const unitsOf = (name: string): readonly string[] =>
+    wordsOf(name).map((one) =>
+      one.startsWith('"') ? one.slice(1, -1).replaceAll("\\\\", "\\") : one
+    );
 
   const isDynamic = valuesOf("DynamicUser").includes("yes");
   const accounts = [
@@ -70,7 +76,7 @@ export async function findMissingSetting(
     if (!await isMissing(path)) continue;
     const reason = `the ${noun} ${path} of ${unit} does not exist`;
     const mayAppear = VOLATILE.some((root) => isWithin(path, root)) ||
-      await hasUnmountedParent(path, wordsOf("Requires"));
+      await hasUnmountedParent(path, unitsOf("Requires")) || await startsServiceFirst(unitsOf);
     return mayAppear
       ? { kind: "inconclusive", reason }
       : { kind: "file", path, reason, isData: true };
@@ -83,11 +89,7 @@ const isMissing = (path: string): Promise<boolean> =>
 
 /** systemd mounts the file systems that a unit requires, such as that of its working directory. */
 async function hasUnmountedParent(path: string, required: readonly string[]): Promise<boolean> {
-  // systemctl quotes a name that contains a backslash.
-  const mounts = required.map((name) =>
-    name.startsWith('"') ? name.slice(1, -1).replaceAll("\\\\", "\\") : name
-  )
-    .filter((name) => name.endsWith(".mount") && name !== "-.mount");
+  const mounts = required.filter((name) => name.endsWith(".mount") && name !== "-.mount");
   if (mounts.length === 0) return false;
   const { output } = await runHostUtility(
     ["systemctl", "show", "--property=Where,ActiveState", "--", ...mounts],
@@ -96,4 +98,26 @@ async function hasUnmountedParent(path: string, required: readonly string[]): Pr
   return output.split("\n\n").some((text) =>
     !/^ActiveState=active$/m.test(text) && isWithin(path, /^Where=(.+)$/m.exec(text)?.[1] ?? "/")
   );
+}
+
+/**
+ * True if systemd would first start another service, which may create the path. A package's service
+ * that is only wanted does not count: RHEL's httpd always wants httpd-init, which is inactive.
+ */
+async function startsServiceFirst(
+  unitsOf: (setting: string) => readonly string[],
+): Promise<boolean> {
+  const required = [...unitsOf("Requires"), ...unitsOf("BindsTo")];
+  const earlier = [...required, ...unitsOf("Wants")]
+    .filter((name) => name.endsWith(".service") && unitsOf("After").includes(name));
+  for (const name of earlier) {
+    const { output } = await runHostUtility(
+      ["systemctl", "show", "--property=LoadState,ActiveState,FragmentPath", "--", name],
+      TIMEOUT,
+    );
+    const willStart = /^LoadState=loaded$/m.test(output) && !/^ActiveState=active$/m.test(output);
+    const isPackaged = /^FragmentPath=(\/usr)?\/lib\//m.test(output);
+    if (willStart && (required.includes(name) || !isPackaged)) return true;
+  }
+  return false;
 }
