@@ -42,10 +42,12 @@ export interface VipOnInterface {
   /**
    * Probes for a duplicate. Returns the MAC of another host that has the address, or null if none
    * replies or the interface has no MAC.
+   * @param counts selects the hosts whose replies count; by default, all other hosts.
    */
   probeDuplicate(
     timing: DuplicateAddressProbeTiming,
     signal: AbortSignal,
+    counts?: (mac: string) => boolean,
   ): Promise<Result<string | null, SystemError>>;
   /** The same probe for a random address nearby. A proxy ARP router answers that too. */
   probeNeighbour: VipOnInterface["probeDuplicate"];
@@ -91,13 +93,16 @@ export function createVipOnInterface(
     ...vip.preferredLifetime === Infinity ? [] : ["preferred_lft", String(vip.preferredLifetime)],
   ];
   const probeFor =
-    (target: IpAddress): VipOnInterface["probeDuplicate"] => async (timing, signal) => {
+    (target: IpAddress): VipOnInterface["probeDuplicate"] =>
+    async (timing, signal, counts = () =>
+      true) => {
       if (mac === null) return ok(null);
       const question = typeof target === "number"
         ? buildArpProbe(target, index, mac)
         : buildIpv6DuplicateAddressProbe(target, index, mac);
       const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
-      return await probeForDuplicateAddress(question, new Set(own), timing, signal);
+      const isOther = (sender: string): boolean => !own.includes(sender) && counts(sender);
+      return await probeForDuplicateAddress(question, isOther, timing, signal);
     };
   return {
     name,
@@ -112,7 +117,7 @@ export function createVipOnInterface(
       make: () => addAddressToInterface(index, wanted),
     },
     probeDuplicate: probeFor(address),
-    probeNeighbour: (timing, signal) => probeFor(randomNeighbourOf(address))(timing, signal),
+    probeNeighbour: (...args) => probeFor(randomNeighbourOf(address))(...args),
     advertise: (isPresent = false) =>
       isPresent ? announce(address, place) : announceIfHeld(address, place.name),
   };

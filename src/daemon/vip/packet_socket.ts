@@ -69,11 +69,11 @@ export interface DuplicateAddressProbe {
 /**
  * Probes for a duplicate address. Returns the MAC of another host that has it, or null if none
  * replies.
- * @param own the MACs of this host.
+ * @param counts selects the hosts whose replies count.
  */
 export async function probeForDuplicateAddress(
   probe: DuplicateAddressProbe,
-  own: ReadonlySet<string>,
+  counts: (mac: string) => boolean,
   { probes, wait }: DuplicateAddressProbeTiming,
   signal: AbortSignal,
 ): Promise<Result<string | null, SystemError>> {
@@ -82,7 +82,7 @@ export async function probeForDuplicateAddress(
   let otherMac: string | null = null;
   const unsubscribe = receiver.value.subscribe(probe.address, (frame) => {
     const mac = probe.claimantIn(frame);
-    if (mac !== null && !own.has(mac)) otherMac ??= mac;
+    if (mac !== null && counts(mac)) otherMac ??= mac;
   });
   try {
     for (let sent = 0; sent < probes && otherMac === null && !signal.aborted; sent++) {

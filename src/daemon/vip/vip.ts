@@ -415,13 +415,37 @@ function probeInBackground(
   timing: DuplicateAddressProbeTiming = PROBE_TIMING,
 ): void {
   workQueue.add("background", async () => {
-    const known = arpSender.rivalOf(address);
-    const other = await address.probeDuplicate(known === null ? timing : PROBE_TIMING, signal);
-    if (!other.ok) return;
-    const isNew = other.value !== null && other.value !== known;
-    const proxy = isNew ? await address.probeNeighbour(PROBE_TIMING, signal) : null;
-    arpSender.noteAnswer(address, proxy?.ok && proxy.value === other.value ? null : other.value);
+    const probes = arpSender.rivalOf(address) === null ? timing : PROBE_TIMING;
+    const routers = new Set<string | null>();
+    for (;;) {
+      const other = await address.probeDuplicate(probes, signal, (mac) => !routers.has(mac));
+      if (!other.ok) return;
+      const isRouter = other.value !== null &&
+        await isProxyRouter(other.value, { address, signal });
+      // A cancelled probe sends nothing, so its silence proves nothing.
+      if (signal.aborted) return;
+      if (!isRouter) return arpSender.noteAnswer(address, other.value);
+      routers.add(other.value);
+    }
   });
+}
+
+/** One neighbour would not do, because it may be another address of a real host. */
+const PROBED_NEIGHBOURS = 3;
+
+/** A busy router replies late, and a missed reply would raise a false alarm. */
+const ROUTER_TIMING: DuplicateAddressProbeTiming = { probes: 5, wait: 200 };
+
+/** True if this MAC also answers for random addresses nearby, whichever host answers first. */
+async function isProxyRouter(
+  suspect: string,
+  { address, signal }: Pick<ActionContext, "address" | "signal">,
+): Promise<boolean> {
+  for (let probed = 0; probed < PROBED_NEIGHBOURS; probed++) {
+    const reply = await address.probeNeighbour(ROUTER_TIMING, signal, (mac) => mac === suspect);
+    if (!reply.ok || reply.value === null) return false;
+  }
+  return true;
 }
 
 /**

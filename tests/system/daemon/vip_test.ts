@@ -199,34 +199,72 @@ namespaceTest(
   },
 );
 
-/** Answers every ARP request, as some routers do. Linux's own proxy ARP ignores probes. */
-const PROXY_ARP = `
-import socket
-s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x806)); s.bind(("eth0", 0))
-mac = s.getsockname()[4]; s.settimeout(4)
-try:
-  for _ in range(200):
-    f = s.recv(99)
-    if f[21] == 1: s.send(f[6:12] + mac + f[12:21] + bytes([2]) + mac + f[38:42] + f[22:32])
-except TimeoutError: pass`;
+/**
+ * Answers the probes for every address, as some routers do; Linux's own proxy ARP ignores probes.
+ * While the file exists, it answers only for addresses that end in 100. Kernels reply first.
+ */
+const ROUTER = `
+import os, socket
+s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3)); s.bind(("eth0", 0))
+mac = s.getsockname()[4]; s.settimeout(0.1)
+while not os.path.exists("/run/done"):
+  try: f = s.recv(99)
+  except TimeoutError: continue
+  if f[12:14] == bytes([8, 6]) and f[21] == 1 and f[28:32] == bytes(4):
+    last, reply = f[41], f[12:21] + bytes([2]) + mac + f[38:42] + f[22:32]
+  elif f[12:14] == bytes([0x86, 0xdd]) and f[54] == 135 and f[22:38] == bytes(16):
+    last, reply = f[77], f[12:54] + bytes([136]) + f[55:]
+  else: continue
+  if last == 100 or not os.path.exists("/run/narrow"):
+    s.send(f[6:12] + mac + reply)`;
 
-namespaceTest(
-  "a host that takes the virtual IP later is reported, but proxy ARP is not",
-  async () => {
-    await using spaces = await TestNamespaces.open(HOSTS, LAN);
-    await using one = new NamespaceChild(spaces, "host1");
-    const params = { address: "10.9.0.100", interface: "eth0", garp_refresh: "1s" };
-    await one.ask({ kind: "lease" });
-    await ask(one, "start", params);
-    await spaces.sh([`ip netns exec host3 timeout 5 python3 -c '${PROXY_ARP}' || [ $? = 124 ]`]);
-    assertEquals((await ask(one, "monitor", params)).notes, []);
-    await spaces.sh(["ip -n host2 addr add 10.9.0.100/24 dev eth0"]);
-    const mac = (await spaces.sh(["ip -n host2 -o link show eth0"])).match(/ether (\S+)/)?.[1];
-    assertEquals(await waitForNotes(one, params), [
-      { kind: "addressAnswered", address: "10.9.0.100", mac },
-    ]);
-  },
-);
+for (
+  const [version, addressAt] of [
+    ["IPv4", (last: number): string => `10.9.0.${last}/24`],
+    ["IPv6", (last: number): string => `fd00::${last.toString(16)}/64`],
+  ] as const
+) {
+  namespaceTest(
+    `a host that takes the virtual IP later is reported, but a proxy router is not (${version})`,
+    async () => {
+      await using spaces = await TestNamespaces.open(HOSTS, LAN);
+      await using one = new NamespaceChild(spaces, "host1");
+      const add = (host: string, last: number): string =>
+        `ip -n ${host} addr add ${addressAt(last)} dev eth0 ${version === "IPv6" ? "nodad" : ""}`;
+      const answerOf = async (host: string | null) => [{
+        kind: "addressAnswered",
+        address: addressAt(100).split("/")[0],
+        mac: host &&
+          (await spaces.sh([`ip -n ${host} -o link show eth0`])).match(/ether (\S+)/)?.[1],
+      }];
+      const params = { address: addressAt(100), interface: "eth0", garp_refresh: "1s" };
+      // Every other address is in use, so a real host always replies before the router.
+      const others = Array.from({ length: 251 }, (_, at) => at + 4).filter((last) => last !== 100);
+      await spaces.sh([
+        "ip netns add crowd; ip link add port4 type veth peer name eth0 netns crowd",
+        "ip link set port4 master bridge up; ip -n crowd link set eth0 up; touch /run/narrow",
+        "ip -n host1 addr add fd00::1/64 dev eth0 nodad",
+        ...others.map((last) => add("crowd", last)),
+      ]);
+      const router = spaces.sh([`ip netns exec host3 timeout 120 python3 -c '${ROUTER}'`]);
+      try {
+        await one.ask({ kind: "lease" });
+        await ask(one, "start", params);
+        assertEquals(await waitForNotes(one, params), await answerOf("host3"));
+        await spaces.sh(["rm /run/narrow"]);
+        assertEquals(await waitForNotes(one, params), await answerOf(null));
+        await sleepMillis(3000);
+        assertEquals((await ask(one, "monitor", params)).notes, []);
+        await spaces.sh([add("host2", 100)]);
+        assertEquals(await waitForNotes(one, params), await answerOf("host2"));
+      } finally {
+        await ask(one, "stop", params);
+        await spaces.sh(["touch /run/done"]);
+        await router;
+      }
+    },
+  );
+}
 
 namespaceTest(
   "the monitor of a virtual IP reports when an address conflict with another host begins and when it ends",
