@@ -96,3 +96,6 @@ export const OVERLOADED_SERVER = {
   full: "it has no free connection slot",
   hung: "it has timed out",
 };
+
+/** Ends the `agentProblem` of a server that lacks the password of its edited file. Peers compare it. */
+export const RESTART_LOADS_PASSWORD = "or load the file's password with hb restart";

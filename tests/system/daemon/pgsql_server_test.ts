@@ -73,8 +73,11 @@ class Database implements Disposable {
     return outcome.kind === "exited" ? outcome.status : outcome.kind;
   }
 
-  restart(signal: AbortSignal = new AbortController().signal): Promise<string | null> {
-    const agentEnv = agentInvocationOf(this.#start, this.#host)!.env;
+  restart(
+    signal: AbortSignal = new AbortController().signal,
+    more: Readonly<Record<string, string>> = {},
+  ): Promise<string | null> {
+    const agentEnv = { ...agentInvocationOf(this.#start, this.#host)!.env, ...more };
     return restartPgsql({ params: this.params, agentEnv }, (work) => work(signal));
   }
 
@@ -103,6 +106,8 @@ Deno.test(
     assertEquals(await database.restart(), null);
     assert(startedAt() !== time);
     assertEquals(database.inheritance(), before.filter((line) => !line.includes(PASSWORD)));
+    const tracing = { OCF_RESKEY_trace_ra: "1", OCF_RESKEY_trace_dir: database.home };
+    assertEquals(await database.restart(undefined, tracing), null);
   },
 );
 

@@ -75,6 +75,13 @@ Deno.test("the probe reads a dump's position, also of a stopped or restarted Red
     await script;
     assertEquals(busy, { isPrimary: undefined }, "a busy server has not stopped");
 
+    for (const [password, isCurable] of [["next", true], ["'next'", false]] as const) {
+      const config = `${rundir}/edited.conf`;
+      await Deno.writeTextFile(config, `requirepass ${password}\n`);
+      const { remedy } = await new RedisServer({ ...params, config }).ask() ?? {};
+      assertEquals(remedy?.endsWith("hb restart"), isCurable, password);
+    }
+
     if (Deno.uid() !== 0) return;
     await Deno.chown(`${rundir}/redis.sock`, 65534, null);
     assertMatch(

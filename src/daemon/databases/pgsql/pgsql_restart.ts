@@ -48,8 +48,11 @@ export async function restartPgsql(
 const problemOf = (outcome: RawAgentRunResult): string | null =>
   describeProgramFailure(outcome, "timed out")?.replace(/^exit status \d+; /, "") ?? null;
 
-/** The agent's way to the server's user: its library sets PATH and the locale, and PAM the limits. */
-const AS_OWNER = `. "$OCF_ROOT/lib/heartbeat/ocf-shellfuncs"
+/**
+ * The agent's way to the server's user: its library sets PATH and the locale, and PAM the limits.
+ * With `trace_ra`, that library would name a file after the script, and write the password into it.
+ */
+const AS_OWNER = `OCF_TRACE_RA=0; . "$OCF_ROOT/lib/heartbeat/ocf-shellfuncs"
 exec runuser --session-command "$@"`;
 
 function runStep(

@@ -44,7 +44,7 @@ export class PgsqlServer implements Server {
     const refusal = refusalOf(result);
     if (refusal === undefined) return null;
     const remedy = `Let the user ${owner} log in to ${database} without a prompt, as with this ` +
-      `first line in pg_hba.conf: local all ${owner} peer`;
+      `first line in pg_hba.conf and a reload: local all ${owner} peer`;
     return { isPrimary: isPrimaryIn(output), refusal, ...refusal === "login" && { remedy } };
   }
 

@@ -1,5 +1,5 @@
 /** Asks a Redis server for a sign of life, or stops it. */
-import type { Millis } from "../../../model/mod.ts";
+import { type Millis, RESTART_LOADS_PASSWORD } from "../../../model/mod.ts";
 import { holdsWithin, type Params, runAs } from "../probe.ts";
 import type { Answer, Server } from "../server.ts";
 import { readRedisConfig, userOf } from "./redis_files.ts";
@@ -7,6 +7,7 @@ import { parseInfo, requestInfo, saysFull } from "./redis_info.ts";
 
 /** `-BUSY` and `-LOADING` are missing, because they hit every client. */
 const REFUSED_LOGIN = /^-(NOAUTH|WRONGPASS|NOPERM|ERR unknown command)/m;
+const WRONG_PASSWORD = /^-(NOAUTH|WRONGPASS)/m;
 const ANY_REFUSAL = /^-[A-Z]/m;
 
 export class RedisServer implements Server {
@@ -24,7 +25,10 @@ export class RedisServer implements Server {
       return { isPrimary: info.role === "primary", refusal: null, ...isQuoted && { remedy } };
     }
     if (saysFull(text)) return { isPrimary: undefined, refusal: "full" };
-    const remedy = `Set requirepass in ${file} to the server's password, and allow INFO`;
+    const isEdited = WRONG_PASSWORD.test(text) && config.ok && !config.value.isPasswordQuoted &&
+      !config.value.isIncomplete;
+    const remedy = `Set requirepass in ${file} to the server's password, ` +
+      (isEdited ? RESTART_LOADS_PASSWORD : "and allow INFO");
     return REFUSED_LOGIN.test(text) ? { isPrimary: undefined, refusal: "login", remedy } : null;
   }
 

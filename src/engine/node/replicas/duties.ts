@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - A lock file is deleted only on a node that hb would promote, and no other.
- * - A primary with standbys gets its turn in a restart only while one of them could replace it.
+ * - A primary with standbys gets its turn in a restart only while one has the data to replace it.
  */
 import {
   banAppliesToNode,

@@ -181,13 +181,14 @@ Deno.test("an agent that fails during the restart ends it", async () => {
   assertMatch(cancellation(pair), /could not start db on n1 again: no password/);
 });
 
-Deno.test("the refusal covers what a server depends on, but no full or hung server", async () => {
+Deno.test("the refusal covers what a server depends on, but no server that a restart may cure", async () => {
   const needed = ["store", "disk", "db", "base"];
   for (
     const [problem, isRefused] of [
       ["no password", true],
       ["it has no free connection slot", false],
       ["it has timed out", false],
+      ["WRONGPASS. Set requirepass, or load the file's password with hb restart", false],
     ] as const
   ) {
     const rig = new ServiceRig({
