@@ -12,7 +12,12 @@ import {
   type RawAgentRunResult,
   type ResourceAgentOperation,
 } from "../../engine/executor/mod.ts";
-import { OVERLOADED_SERVER, type ResourceId, truncateWithEllipsis } from "../../model/mod.ts";
+import {
+  dataStatusName,
+  OVERLOADED_SERVER,
+  type ResourceId,
+  truncateWithEllipsis,
+} from "../../model/mod.ts";
 import type { Answer, Server } from "./server.ts";
 
 export interface Instance {
@@ -100,10 +105,15 @@ export class SecondOpinion {
 
 type Failure = Exclude<RawAgentRunResult, { readonly kind: "notSpawned" }>;
 
-/** `monitor_sql` is the administrator's own test. psql's status 2 means that it never ran. */
+/**
+ * `monitor_sql` is the administrator's own test. psql's status 2 means that it never ran. A monitor
+ * that waits to mark its standby, as during the fencing, has already passed it.
+ */
 const isVerdictOfOwnQuery = ({ resource }: ResourceAgentOperation, failure: Failure): boolean =>
   resource.params["monitor_sql"] !== undefined && !/\brc=2\b/.test(failure.output) &&
-  (failure.kind === "timedOut" || failure.status === OCF.error);
+  (failure.kind === "timedOut"
+    ? !failure.output.includes(dataStatusName(resource.id))
+    : failure.status === OCF.error);
 
 function describeProblem(failure: Failure, { refusal, remedy }: Answer): string {
   if (refusal === "full") return OVERLOADED_SERVER.full;

@@ -82,6 +82,9 @@ Deno.test("an administrator's own query decides, unless it never ran", async () 
   const params = { monitor_sql: "select from orders" };
   assertEquals(await review("monitor", exited(1, "rc=1"), PRIMARY, { params }), "1");
   assertEquals(await review("monitor", exited(1, "rc=2"), PRIMARY, { params }), "8 rc=2");
+  assertEquals(await review("monitor", timedOut(TIMEOUT), PRIMARY, { params }), "timedOut");
+  const marking = { ...timedOut(TIMEOUT), output: "INFO: Changing db-data-status on n2" };
+  assertEquals(await review("monitor", marking, PRIMARY, { params }), "8 it has timed out");
 });
 
 Deno.test("a server that outlasts its agent's stop or demotion is stopped, or the stop fails", async () => {
