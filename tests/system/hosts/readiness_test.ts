@@ -79,12 +79,14 @@ hostScenario(
     const oneshot = "[Service]\nType=oneshot\nExecStart=/bin/true\n";
     await n2.write("/etc/systemd/system/secrets.service", oneshot);
     await n2.write("/usr/lib/systemd/system/packaged.service", oneshot);
+    await n2.write("/etc/systemd/system/daemon.service", "[Service]\nExecStart=/bin/sleep 9\n");
     const after = (dependency: string, unit: string): string =>
       `EnvironmentFile=/etc/absent\n[Unit]\n${dependency}=${unit}.service\nAfter=${unit}.service`;
     for (
       const forgotten of [
         after("Wants", "packaged"),
         after("Wants", "absent"),
+        after("Requires", "daemon"),
         after("Requires", "systemd-journald"),
         "EnvironmentFile=/etc/absent\n[Unit]\nWants=secrets.service",
       ]

@@ -101,7 +101,7 @@ async function hasUnmountedParent(path: string, required: readonly string[]): Pr
 }
 
 /**
- * True if systemd would first start another service, which may create the path. A package's service
+ * True if systemd would first run a oneshot service, which may create the path. A package's service
  * that is only wanted does not count: RHEL's httpd always wants httpd-init, which is inactive.
  */
 async function startsServiceFirst(
@@ -112,10 +112,11 @@ async function startsServiceFirst(
     .filter((name) => name.endsWith(".service") && unitsOf("After").includes(name));
   for (const name of earlier) {
     const { output } = await runHostUtility(
-      ["systemctl", "show", "--property=LoadState,ActiveState,FragmentPath", "--", name],
+      ["systemctl", "show", "--property=Type,LoadState,ActiveState,FragmentPath", "--", name],
       TIMEOUT,
     );
-    const willStart = /^LoadState=loaded$/m.test(output) && !/^ActiveState=active$/m.test(output);
+    const willStart = /^Type=oneshot$/m.test(output) && /^LoadState=loaded$/m.test(output) &&
+      !/^ActiveState=active$/m.test(output);
     const isPackaged = /^FragmentPath=(\/usr)?\/lib\//m.test(output);
     if (willStart && (required.includes(name) || !isPackaged)) return true;
   }
