@@ -7,24 +7,37 @@ const FIRST_CERTIFICATE = /-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICAT
 const ALT_NAMES = Buffer.from("0603551d11", "hex");
 const [OCTET_STRING, DNS_NAME, IP_ADDRESS] = [0x04, 0x82, 0x87];
 
-/** True if each file begins with a certificate that has names, and no name suits both. */
-export function shareNoName(one: string, other: string): boolean {
-  const [ours, theirs] = [namesOf(one), namesOf(other)];
-  const covers = (names: ReadonlySet<string>, name: string): boolean =>
-    names.has(name) || names.has(name.replace(/^[^.]*/, "*"));
-  return ours.size > 0 && theirs.size > 0 &&
-    !ours.values().some((name) => covers(theirs, name)) &&
-    !theirs.values().some((name) => covers(ours, name));
+interface Certificate {
+  readonly names: ReadonlySet<string>;
+  readonly isSelfSigned: boolean;
 }
 
-function namesOf(text: string): ReadonlySet<string> {
+/**
+ * True if each file begins with a certificate that has names, and no name suits both. A self-signed
+ * one beside an issued one does not count, because it may be a placeholder for that one.
+ */
+export function areForDifferentHosts(one: string, other: string): boolean {
+  const [ours, theirs] = [parse(one), parse(other)];
+  const suits = ({ names }: Certificate, name: string): boolean =>
+    names.has(name) || names.has(name.replace(/^[^.]*/, "*"));
+  return ours !== null && theirs !== null && ours.isSelfSigned === theirs.isSelfSigned &&
+    !ours.names.values().some((name) => suits(theirs, name)) &&
+    !theirs.names.values().some((name) => suits(ours, name));
+}
+
+/** Returns null unless the text has a certificate with a name. */
+function parse(text: string): Certificate | null {
   const [pem = "", base64 = ""] = FIRST_CERTIFICATE.exec(text) ?? [];
   try {
-    const common = new X509Certificate(pem).subject.match(/(?<=^CN=).+/gm) ?? [];
-    const names = [...common, ...altNamesOf(Buffer.from(base64, "base64"))];
-    return new Set(names.map((name) => name.toLowerCase()));
+    const { subject, issuer } = new X509Certificate(pem);
+    const all = [
+      ...subject.match(/(?<=^CN=).+/gm) ?? [],
+      ...altNamesOf(Buffer.from(base64, "base64")),
+    ];
+    const names = new Set(all.map((name) => name.toLowerCase()));
+    return names.size === 0 ? null : { names, isSelfSigned: subject === issuer };
   } catch {
-    return new Set();
+    return null;
   }
 }
 

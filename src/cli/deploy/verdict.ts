@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { CERTBOT_BOOKKEEPING, DIFFERED, isAheadOf } from "../../model/mod.ts";
-import { shareNoName } from "./certificate_names.ts";
+import { areForDifferentHosts } from "./certificate_names.ts";
 import { isSame } from "./changes.ts";
 import {
   baseOf,
@@ -112,7 +112,7 @@ function judgeHostCertificate(path: string, source: Source, peer: Peer): Verdict
   const [isOurs, isTheirs] = [isGenerated(certificate, ours), isGenerated(certificate, theirs)];
   if (isOurs !== isTheirs) return isOurs ? "issued" : "send";
   if (wasCommon(certificate, source, peer)) return null;
-  return isOurs || (source.unlisted.has(certificate) && shareNoName(ours, theirs))
+  return isOurs || (source.unlisted.has(certificate) && areForDifferentHosts(ours, theirs))
     ? "perHost"
     : null;
 }

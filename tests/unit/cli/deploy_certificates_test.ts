@@ -76,6 +76,13 @@ Deno.test("certificates outside compare belong to their hosts only if they share
   }
 });
 
+Deno.test("a self-signed placeholder beside an issued certificate fails the deployment", async () => {
+  using ca = authority("../cert", "../key");
+  const n2 = new Host(2, await ca.issue("ca", "/CN=localhost"));
+  const n1 = new Host(1, await ca.issue("real", "/CN=www", ...signedBy("ca")));
+  assertEquals(n1.deploy([n2]), ["unlisted", "unlisted"]);
+});
+
 Deno.test("a certificate for new names replaces one that is in compare, was equal or was deployed", async () => {
   for (
     const [place, step] of [["", "none"], ["../", "share"], ["../", "force"], ["../", "missed"]]
