@@ -77,4 +77,4 @@ export {
 } from "./checks/probe/preflight_unit.ts";
 export { readStartCommand } from "./checks/observe/start_command.ts";
 export { adviseOnPerl } from "./agent/perl.ts";
-export { type FileList, pathsIn, readFileList } from "./checks/scan/file_list.ts";
+export { type FileList, isExcluded, pathsIn, readFileList } from "./checks/scan/file_list.ts";

@@ -31,8 +31,9 @@ export async function recordDeploymentZero(
       const path = sharedFilesPathOf(id, peer.host.name);
       if (await host.succeeds(sh`[ -e ${path} ]`)) continue;
       const hashes = [...commonHashesOf(entries, peer.entries)];
+      const saved = { format: 1, received: {}, hashes, selection: [compare, compareExclude] };
       await host.run(sh`umask 077; mkdir -p "$(dirname ${path})"`);
-      await host.write(path, JSON.stringify({ format: 1, received: {}, hashes }), "600");
+      await host.write(path, JSON.stringify(saved), "600");
     }
   }
 }

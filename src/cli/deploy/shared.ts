@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { isWithin, shellCommand } from "../../base/mod.ts";
+import { isExcluded } from "../../daemon/mod.ts";
 import {
   CERTBOT_BOOKKEEPING,
   DIFFERED,
@@ -20,13 +21,13 @@ export interface Shared {
   readonly received: VersionVector;
   /** The SHA-256 or the size of each file, under a path that passes through no link. */
   readonly hashes: ReadonlyMap<string, string>;
-  /** The paths of `compare` that have a hash. Any other may have been added to `compare` since. */
-  readonly roots: readonly string[];
+  /** The values of `compare` and `compare_exclude` at that time. */
+  readonly selection: readonly [roots: readonly string[], exclude: readonly string[]];
 }
 
 /** True if hb has looked for the path, so that a missing hash shows that there was no such file. */
-export const wasCompared = ({ roots }: Shared, path: string): boolean =>
-  roots.some((root) => isWithin(path, root)) &&
+export const wasCompared = ({ selection: [roots, exclude] }: Shared, path: string): boolean =>
+  roots.some((root) => isWithin(path, root)) && !isExcluded(path, exclude) &&
   !CERTBOT_BOOKKEEPING.includes(certbotDirectoryOf(path));
 
 export const certbotDirectoryOf = (path: string): string =>
@@ -60,8 +61,10 @@ export async function readShared(
       // A link may lead to another file by now.
       return [target, hashes.get(target) ?? hash] as const;
     });
-    const roots = compare.filter((root) => saved.hashes.some(([path]) => isWithin(path, root)));
-    all.set(peer, { received: saved.received, hashes: new Map(resolved), roots });
+    // A record of 0.8.0 has no selection. A path without a hash may have been added to it since.
+    const selection = saved.selection ??
+      [compare.filter((root) => saved.hashes.some(([path]) => isWithin(path, root))), []];
+    all.set(peer, { received: saved.received, hashes: new Map(resolved), selection });
   }
   return all;
 }

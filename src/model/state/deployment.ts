@@ -55,6 +55,8 @@ export const SHARED_FILES_SCHEMA = v.object({
   format: v.literal(1),
   received: VERSION_VECTOR_SCHEMA,
   hashes: v.array(v.tuple([v.string(), v.string()])),
+  /** The values of `compare` and `compare_exclude` at that time. Absent up to 0.8.0. */
+  selection: v.optional(v.tuple([v.array(v.string()), v.array(v.string())])),
 });
 
 /** In place of a hash: the path differed at the set-up. */

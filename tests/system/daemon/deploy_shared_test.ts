@@ -13,12 +13,24 @@ Deno.test({
     assert(shell.ok);
     try {
       const host = new RootShellHost(asNodeName("n1"), shell.value);
-      const hashes = [["/site/main", "0"], ["/letsencrypt/live/a", "0"]];
-      host.read = () => Promise.resolve(JSON.stringify({ format: 1, received: {}, hashes }));
-      const resource = { id: asResourceId("web"), compare: ["/site", "/letsencrypt", "/added"] };
-      const shared = (await readShared(host, resource, [n2])).get(n2)!;
-      const paths = ["/site/new", "/added/cert", "/outside", "/letsencrypt/archive/a"];
-      assertEquals(paths.filter((path) => wasCompared(shared, path)), ["/site/new"]);
+      const resource = { id: asResourceId("web"), compare: ["/site", "/empty", "/added"] };
+      const paths = ["/site/new", "/site/own.local", "/empty/new", "/added/cert", "/outside"];
+      const compared = async (names: string[], selection?: string[][]): Promise<string[]> => {
+        const saved = {
+          format: 1,
+          received: {},
+          hashes: names.map((one) => [one, "0"]),
+          selection,
+        };
+        host.read = () => Promise.resolve(JSON.stringify(saved));
+        const shared = (await readShared(host, resource, [n2])).get(n2)!;
+        return paths.filter((path) => wasCompared(shared, path));
+      };
+      assertEquals(
+        await compared(["/site/main", "/added/named"], [["/site", "/empty"], ["*.local"]]),
+        ["/site/new", "/empty/new"],
+      );
+      assertEquals(await compared(["/site/main"]), ["/site/new", "/site/own.local"], "0.8.0");
     } finally {
       await shell.value.close();
     }

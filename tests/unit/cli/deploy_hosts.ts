@@ -125,7 +125,11 @@ export function share(
         type === "f" && (isCompared(path) || peer.present.get(path)?.content === content)
       );
       const hashes = new Map(entries.map((one) => [one.path, hashOf(one)!]));
-      host.shared.set(peer.name, { received: host.record.received, hashes, roots: [ROOT] });
+      host.shared.set(peer.name, {
+        received: host.record.received,
+        hashes,
+        selection: [[ROOT], []],
+      });
     }
   }
 }
@@ -135,7 +139,7 @@ export function setUp(hosts: readonly Host[]): void {
     for (const peer of hosts.filter((one) => one !== host)) {
       host.shared.set(peer.name, {
         received: {},
-        roots: [ROOT],
+        selection: [[ROOT], []],
         hashes: new Map(
           [...commonHashesOf(host.present, peer.present)].filter(([path]) => isCompared(path)),
         ),

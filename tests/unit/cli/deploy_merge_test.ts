@@ -211,8 +211,8 @@ Deno.test("a rejection spares an edit that the server has loaded, but splits no 
 Deno.test("a large file, of which the daemon saves only the size, is no conflict", () => {
   const [n1, n2] = pair();
   const hashes = new Map([[`${ROOT}/a`, "5000000 bytes"]]);
-  n1.shared.set(n2.name, { received: n1.record.received, hashes, roots: [ROOT] });
-  n2.shared.set(n1.name, { received: n2.record.received, hashes, roots: [ROOT] });
+  n1.shared.set(n2.name, { received: n1.record.received, hashes, selection: [[ROOT], []] });
+  n2.shared.set(n1.name, { received: n2.record.received, hashes, selection: [[ROOT], []] });
   assertEquals([n1.write({ a: "2" }).deploy([n2]), n2.files.a], [[], "2"]);
   n2.write({ a: "3" });
   assertEquals(n1.deploy([n2]), ["newer"]);

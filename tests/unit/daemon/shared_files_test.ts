@@ -9,7 +9,12 @@ Deno.test("a named file stays shared after it has changed, and the others are sa
   const state = await Deno.makeTempDir();
   const save = async (main: string, named: string, equal: string, stamp: number) => {
     const filesOf = (path: string, hash: string) => (
-      { resource: NGINX, selection: "", hashes: new Map([[path, hash]]), received: { n1: stamp } }
+      {
+        resource: NGINX,
+        selection: "[[],[]]",
+        hashes: new Map([[path, hash]]),
+        received: { n1: stamp },
+      }
     );
     const match = { isEqual: equal.includes("main"), equalNamed: equal.split(" ") };
     const shared = new SharedFiles(state, () => new Map([[PEER, match]]), console.log);

@@ -45,12 +45,12 @@ export async function readOnceEqual(id: ResourceId): Promise<readonly string[]> 
  */
 function nextSaved(
   last: Saved | null,
-  { received = {}, hashes, named }: ComparedFiles,
+  { received = {}, hashes, named, selection }: ComparedFiles,
   { isEqual, equalNamed }: FileMatch,
 ): Saved | null {
   if (!isEqual && last === null) return null;
   const next: Saved = isEqual || last === null
-    ? { format: 1, received, hashes: [...hashes] }
+    ? { format: 1, received, hashes: [...hashes], selection: JSON.parse(selection) }
     : last;
   const hasDeployed = isAheadOf(next.received, last?.received ?? {});
   const earlier = (last?.hashes ?? [])

@@ -62,7 +62,7 @@ const wayTo = (path: string): readonly string[] =>
   path.split("/").map((_, at, names) => names.slice(0, at + 1).join("/") || "/");
 
 /** A pattern without a slash applies to each name on the way, as in `find -name`. */
-const isExcluded = (path: string, patterns: readonly string[]): boolean =>
+export const isExcluded = (path: string, patterns: readonly string[]): boolean =>
   patterns.length > 0 &&
   wayTo(path).slice(1).some((part) =>
     patterns.some((one) => matchesGlob(one, one.includes("/") ? part : basename(part)))
