@@ -33,7 +33,7 @@ export async function abortIfVirtualIpsAreClaimed(
       `${unit} also manages the virtual IP ${vip}, and ${
         isActive ? "is running" : "starts at the next boot"
       }. Two nodes would have the address. Remove it from the configuration of ${unit}, or run: ` +
-        `systemctl disable --now ${unit}`,
+        `systemctl disable --now ${unit}. To migrate, see docs/migrate/from-${unit}.md`,
     );
   }
 }

@@ -99,6 +99,7 @@ Deno.test("hb setup generates resources, health checks and interface names that 
       'http = "https://[vip]/up?a=1"\n  host = "shop.example"',
     ],
     [`${WEB} --port 443`, "passes even if nginx responds with errors"],
+    [`${WEB} --port 443`, "in a second network, add a "],
     [WEB, "port 80 only redirects to HTTPS", {
       ...RUNNING,
       "/dev/tcp": "HTTP/1.1 301 Moved\r\nLocation: https://shop.example/\r\n",

@@ -88,6 +88,7 @@ function describeFiles(node: NodeName, resource: string, files: readonly FileDif
   // Without these options, a deployment spares a peer's own edits and additions.
   const removal = files.some(({ missingOn }) => missingOn !== null) ? " --delete" : "";
   return `Files differ: ${parts.join(", ")}. ${resource} may behave differently after a ` +
-    "failover. Add them to compare_exclude, or on the node with the correct files run: " +
+    "failover. If they must differ, add them to compare_exclude with hb config edit. Otherwise, " +
+    "on the node with the correct files, run: " +
     `hb deploy ${resource} --force` + removal;
 }

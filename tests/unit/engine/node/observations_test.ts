@@ -286,9 +286,9 @@ Deno.test("only a lasting difference between files is a warning, which names the
   assertEquals(
     cluster.wait(50).warnings(n2),
     "Files differ: /etc/edited differs between n1 and n2, /etc/new exists on n2 but not on n1, " +
-      "/etc/old exists on n1 but not on n2. nginx may behave differently after a failover. Add " +
-      "them to compare_exclude, or on the node with the correct files run: hb deploy nginx " +
-      "--force --delete",
+      "/etc/old exists on n1 but not on n2. nginx may behave differently after a failover. If " +
+      "they must differ, add them to compare_exclude with hb config edit. Otherwise, on the node " +
+      "with the correct files, run: hb deploy nginx --force --delete",
   );
   assertEquals(cluster.unready(), "");
   const digests = cluster.rig.messagesSentBy(n2).flatMap((message) =>
