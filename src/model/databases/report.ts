@@ -98,4 +98,5 @@ export const OVERLOADED_SERVER = {
 };
 
 /** Ends the `agentProblem` of a server that lacks the password of its edited file. Peers compare it. */
-export const RESTART_LOADS_PASSWORD = "or load the file's password with hb restart";
+export const RESTART_LOADS_PASSWORD =
+  "or change the passwords in every node's file and run hb restart";

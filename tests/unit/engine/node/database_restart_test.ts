@@ -188,7 +188,10 @@ Deno.test("the refusal covers what a server depends on, but no server that a res
       ["no password", true],
       ["it has no free connection slot", false],
       ["it has timed out", false],
-      ["WRONGPASS. Set requirepass, or load the file's password with hb restart", false],
+      [
+        "WRONGPASS. Set requirepass, or change the passwords in every node's file and run hb restart",
+        false,
+      ],
     ] as const
   ) {
     const rig = new ServiceRig({
