@@ -5,10 +5,8 @@
  * connections. The new node lists in `forward-VIP` the nodes to which it hands their segments, and
  * the addresses to which it has sent some.
  */
-import type { ClusterConfig } from "./config/cluster.ts";
 import type { ResourceConfig } from "./config/resource_config.ts";
 import { isVirtualIp } from "./config/agent_ref.ts";
-import { colocatedUnits, isBinding } from "./config/colocation_graph.ts";
 import type { NodeName, ResourceId } from "./names.ts";
 
 /** The DC puts this key into the `meta` of a stop that may drain. */
@@ -24,11 +22,6 @@ export const isDrainOff = (drain: string = "off"): boolean => drain === "off" ||
 
 export const mayDrain = ({ agent, params }: Pick<ResourceConfig, "agent" | "params">): boolean =>
   !isDrainOff(params["drain"]) && isVirtualIp(agent);
-
-/** The stateless resources that serve a virtual IP: those that its unit must run beside. */
-export const servicesBehind = (vip: string, config: ClusterConfig): readonly ResourceConfig[] =>
-  colocatedUnits(config, [vip], "primaries", isBinding).flatMap(({ members }) => members)
-    .filter(({ stateless }) => stateless);
 
 export const drainAttributeName = (vip: ResourceId): string => `drain-${vip}`;
 export const forwardAttributeName = (vip: ResourceId): string => `forward-${vip}`;

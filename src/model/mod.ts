@@ -74,6 +74,7 @@ export * from "./config/secret.ts";
 export * from "./state/settings.ts";
 export * from "./state/stop_evidence.ts";
 export * from "./config/single_instance.ts";
+export * from "./config/services_behind.ts";
 export * from "./config/stateless.ts";
 export * from "./drain.ts";
 export * from "./known_services.ts";

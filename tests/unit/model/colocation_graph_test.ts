@@ -26,3 +26,17 @@ Deno.test("a negative colocation affects a placement, but makes no companion", (
   const [all, near] = [colocationClosureOf(config, ["proxy"]), companionsOf(config, ["proxy"])];
   assertEquals([...all.difference(near)], ["rival"]);
 });
+
+Deno.test("a colocation with a group or one of its services leads to all its stateless members", () => {
+  const service = ['agent = "ocf:sim:proxy"', "stateless = true"];
+  const { config } = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip nginx php"],
+    alone: ["byGroup", "byMember"],
+    resource: { nginx: service, php: service },
+    more: [tie("byGroup", "web", "INFINITY"), tie("byMember", "nginx", "INFINITY")],
+  });
+  for (const name of ["vip", "byGroup", "byMember"]) {
+    assertEquals(servicesBehind(name, config).map(({ id }) => id).join(), "nginx,php", name);
+  }
+});

@@ -8,7 +8,7 @@ import {
   type NodeName,
   type ResourceId,
   type Score,
-  statelessClonesOf,
+  serviceDependenciesOf,
   statelessResourcesIn,
   stripInstanceSuffix,
   type Unit,
@@ -135,13 +135,15 @@ const missingPings: Rule = (unit, { nodes }) => {
 };
 
 /**
- * A group follows its stateless members. The colocation alone accepts a node whose instance has yet
- * to start. While another node can serve, the group leaves an instance that has failed, and does not
- * move to one that is still starting. A first start waits for the preferred node.
+ * An address follows the stateless services behind it. A colocation alone accepts a node whose
+ * instance has yet to start. While another node can serve, the address leaves an instance that has
+ * failed, and does not move to one that is still starting. A first start goes to the preferred node.
  */
 const missingInstances: Rule = (unit, { config, nodes }) => {
-  const ids = statelessClonesOf(config, unit.name).map(({ of }) => of as ResourceId);
-  if (ids.length === 0) return [];
+  if (unit.clone !== null) return [];
+  const { behind, followed } = serviceDependenciesOf(unit.name, config);
+  if (behind.length === 0) return [];
+  const [ids, followedIds] = [memberIdsOf(behind), memberIdsOf(followed)];
   const missingOn = (node: ClusterNodeState): readonly ResourceId[] =>
     ids.filter((id) => {
       const { state, changing } = resourceStatusOn(node, { id });
@@ -157,13 +159,16 @@ const missingInstances: Rule = (unit, { config, nodes }) => {
   );
   return online.flatMap((node) => {
     const wouldMoveHere = active.length > 0 && !active.includes(node.name);
+    const isUnfit = (id: ResourceId): boolean =>
+      isRecovering(id, node) || (isAnyProven && isStillStarting(id, node));
     return missingOn(node)
-      .filter((id) =>
-        wouldMoveHere || isRecovering(id, node) || (isAnyProven && isStillStarting(id, node))
-      )
+      .filter((id) => wouldMoveHere || (followedIds.includes(id) && isUnfit(id)))
       .map((id) => ban(unit.name, node.name, `${id} is not running`, { kind: "soft" }));
   });
 };
+
+const memberIdsOf = (units: readonly Unit[]): readonly ResourceId[] =>
+  units.flatMap(({ members }) => members.map(({ id }) => id));
 
 const isStillStarting = (id: ResourceId, { resources }: ClusterNodeState): boolean =>
   resources?.[id]?.check?.isStarting === true;

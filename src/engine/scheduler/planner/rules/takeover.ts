@@ -16,6 +16,7 @@ import {
   FLAWS,
   INFINITY,
   type ResourceConfig,
+  serviceDependenciesOf,
   type Unit,
 } from "../../../../model/mod.ts";
 import { flawsOf } from "./flaws.ts";
@@ -77,11 +78,11 @@ function unrankedFlawOf(
 
 const PRIMARIES = new WeakMap<Unit, readonly Unit[]>();
 
+/** The units beside which this one runs, and the stateless services behind it. */
 const primariesOf = (unit: Unit, { config }: ClusterState): readonly Unit[] =>
-  getOrInsertComputed(
-    PRIMARIES,
-    unit,
-    () =>
-      colocatedUnits(config, [unit.name], "primaries", ({ score }) => score > 0)
-        .filter(({ name }) => name !== unit.name),
-  );
+  getOrInsertComputed(PRIMARIES, unit, () => {
+    const colocated = colocatedUnits(config, [unit.name], "primaries", ({ score }) => score > 0);
+    const services = unit.clone === null ? serviceDependenciesOf(unit.name, config).behind : [];
+    const byName = new Map([...colocated, ...services].map((one) => [one.name, one]));
+    return [...byName.values()].filter(({ name }) => name !== unit.name);
+  });
