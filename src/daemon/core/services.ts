@@ -259,6 +259,7 @@ export class DaemonBackgroundServices {
   review(interfaces: NetworkInterfaces): void {
     updateVipsAfterInterfaceChange(interfaces);
     this.readiness.noteInterfaceChange();
+    this.#strays.review(interfaces);
     this.#addresses.review(interfaces, this.config);
   }
 

@@ -127,14 +127,19 @@ export class GratuitousArpSender {
 
   /**
    * Records the result of checking whether another host also uses one of this host's addresses.
-   * `mac` is the other host's MAC, or null if no other host replied.
+   * `mac` is the other host's MAC, or null if no other host replied. The end of a conflict sends
+   * gratuitous ARP, because neighbours may have cached the other host's MAC.
    */
   noteAnswer(address: VipOnInterface, mac: string | null): void {
     const key = keyOf(address);
-    if (!this.#held.has(key) || (this.#rivals.get(key) ?? null) === mac) return;
+    const known = this.#held.get(key);
+    if (known === undefined || (this.#rivals.get(key) ?? null) === mac) return;
     if (mac === null) this.#rivals.delete(key);
     else this.#rivals.set(key, mac);
     this.#notes.set(key, { kind: "addressAnswered", address: address.name, mac });
+    if (mac === null && known.refresh.isAllowed()) {
+      this.#repeat(known.address, known.refresh, 0, bootNow());
+    }
   }
 
   /** The MAC of the other host that answers for the address, or null. */

@@ -21,6 +21,7 @@ import {
   resourceHierarchyByName,
   type ResourceId,
   type RuntimeResourceOverrides,
+  type StrayUnitOrAddress,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
@@ -251,6 +252,7 @@ export interface SplitBrainResolverInput {
    * never disconnected.
    */
   readonly cutOffFor: (node: NodeName) => number | null;
+  readonly straysOn: (node: NodeName) => readonly StrayUnitOrAddress[];
 }
 
 /**
@@ -262,6 +264,8 @@ export class SplitBrainResolver {
   readonly #announce = new Set<UnitName>();
   #units: readonly Unit[] = [];
   #members: ReadonlySet<NodeName> = new Set();
+  /** The virtual IPs that a member has outside of hb's control. */
+  #duplicated: ReadonlySet<ResourceId> = new Set();
 
   /**
    * For each resource, group or clone in a split brain, the node chosen to keep running it. The
@@ -294,7 +298,7 @@ export class SplitBrainResolver {
       ),
     );
     this.#units = view.units;
-    this.#announceAfterReturns(view, nodes);
+    this.#announceEndedDuplicates(view, nodes);
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
       const activeNodes = isWronglyActiveOnSeveralNodes(unit, nodes, view)
@@ -331,22 +335,34 @@ export class SplitBrainResolver {
   }
 
   /**
-   * Requests gratuitous ARP for the virtual IPs that a rejoining node stopped while it had no lease.
-   * The DC sees no split brain then, but neighbors may have cached that node's MAC address.
+   * Requests gratuitous ARP for each virtual IP whose duplicate has ended without a stop by the DC,
+   * because neighbors may have cached the other node's MAC address. Either the last stray copy is
+   * gone, or a rejoining node stopped the address while it had no lease.
    */
-  #announceAfterReturns(
-    { config, units, cutOffFor }: SplitBrainResolverInput,
+  #announceEndedDuplicates(
+    { config, units, cutOffFor, straysOn }: SplitBrainResolverInput,
     nodes: readonly ClusterNodeState[],
   ): void {
     const members = nodes.filter(isMember);
-    for (const { name, resources } of members) {
-      if (this.#members.has(name) || (cutOffFor(name) ?? Infinity) > config.deadtime) continue;
-      const hasMoved = ({ id, agent }: ResourceConfig): boolean =>
-        isVirtualIp(agent) && !!resources?.[id]?.history.some(({ action }) => action === "stop") &&
-        nodes.some((node) => node.resources?.[id]?.state === "started");
-      for (const unit of units) if (unit.members.some(hasMoved)) this.#announce.add(unit.name);
-    }
+    const returned = members.filter(({ name }) =>
+      !this.#members.has(name) && (cutOffFor(name) ?? Infinity) <= config.deadtime
+    );
+    const duplicated = new Set(
+      members.flatMap(({ name }) => straysOn(name))
+        .flatMap(({ kind, resource }) => kind === "address" ? [resource] : []),
+    );
+    const removed = this.#duplicated.difference(duplicated);
     this.#members = new Set(members.map(({ name }) => name));
+    this.#duplicated = duplicated;
+    if (returned.length === 0 && removed.size === 0) return;
+    const wasStoppedAlone = (id: ResourceId): boolean =>
+      returned.some(({ resources }) =>
+        resources?.[id]?.history.some(({ action }) => action === "stop")
+      );
+    const hasEnded = ({ id, agent }: ResourceConfig): boolean =>
+      isVirtualIp(agent) && (removed.has(id) || wasStoppedAlone(id)) &&
+      nodes.some((node) => node.resources?.[id]?.state === "started");
+    for (const unit of units) if (unit.members.some(hasEnded)) this.#announce.add(unit.name);
   }
 
   /**

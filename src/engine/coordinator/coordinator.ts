@@ -50,6 +50,7 @@ import {
   LastActiveNodeTracker,
   ResourceUnitMoveTracker,
   SplitBrainResolver,
+  type SplitBrainResolverInput,
 } from "./active_nodes.ts";
 import { FailcountCleanupBarrier, type FailcountCleanupBarrierInput } from "./cleanup_wait.ts";
 import {
@@ -85,6 +86,7 @@ export interface CoordinatorInput
   readonly nodes: readonly NodeStateWithoutDcOrders[];
   readonly removed: RemovedResources;
   readonly cutOffFor: (node: NodeName) => number | null;
+  readonly straysOn: SplitBrainResolverInput["straysOn"];
   /**
    * True while this node shuts down. The DC then does not log blocked resources, because they are
    * expected.

@@ -34,6 +34,7 @@ import type { ActiveConfigWithRuntimeState, ConfigTransactions } from "../reconf
 import type { NodeGeneration } from "../wire/mod.ts";
 import { deriveNodeStates, type NodeStateParts } from "./node_states.ts";
 import type { ManualStarts } from "./resources/manual_starts.ts";
+import type { StrayResourceTracker } from "./resources/strays.ts";
 import type { TransientAttributes } from "./settings/attributes.ts";
 import type { Replicas } from "./replicas/replicas.ts";
 import type { Safeguards } from "./safeguards/safeguards.ts";
@@ -44,6 +45,7 @@ interface Parts extends NodeStateParts {
   readonly removed: RemovedResources;
   readonly replicas: Pick<Replicas, "verdicts" | "positions">;
   readonly safeguards: Safeguards;
+  readonly strays: Pick<StrayResourceTracker, "report">;
   readonly transactions: Pick<ConfigTransactions, "isBehind" | "installationOn">;
   readonly wall: Pick<WallClock, "at">;
 }
@@ -207,6 +209,8 @@ export class Coordination {
       removed: this.parts.removed,
       cutOffFor: (name: NodeName) =>
         name === self ? view.cutOffFor : reports.of(name)?.cutOffFor ?? null,
+      straysOn: (name: NodeName) =>
+        (name === self ? this.parts.strays.report : reports.of(name))?.strays ?? [],
       settingsOf: (name: NodeName) => name === self ? view.settings : reports.settingsOf(name),
       leaving: phase === "leaving" || phase === "left",
     };

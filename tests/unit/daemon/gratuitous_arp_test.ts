@@ -72,3 +72,24 @@ Deno.test("gratuitous ARP is sent again when the interface regains its carrier o
   isAssigned = false;
   assertEquals(await after({}), 0);
 });
+
+Deno.test("gratuitous ARP is sent when a conflict ends, but not while it lasts or without permission", async () => {
+  const sentAfter = async (
+    answers: readonly (string | null)[],
+    isAllowed = true,
+  ): Promise<number> => {
+    const arpSender = new GratuitousArpSender();
+    let sentCount = 0;
+    const address = addressOf(() => sentCount += 1);
+    arpSender.found(address, { interval: Infinity, delay: Infinity, isAllowed: () => isAllowed });
+    for (const mac of answers) arpSender.noteAnswer(address, mac);
+    await new Promise<void>((resolve) => setTimeout(() => workQueue.add("background", resolve), 0));
+    arpSender.stop(address);
+    return sentCount;
+  };
+  const [one, other] = ["02:00:00:00:00:07", "02:00:00:00:00:08"];
+  assertEquals(await sentAfter([one, null]), 1);
+  assertEquals(await sentAfter([one, null], false), 0);
+  assertEquals(await sentAfter([one, one, other]), 0);
+  assertEquals(await sentAfter([null, null]), 0);
+});

@@ -18,7 +18,7 @@ import {
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
-import { readNetworkInterfaces } from "../../../host/net/interfaces.ts";
+import { type NetworkInterfaces, readNetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import {
   findVirtualIpsOnLocalInterfaces,
@@ -56,6 +56,7 @@ export class StrayCandidateScanner {
     addresses: [],
     services: [],
   };
+  #addressCount = 0;
   #lastReport = "[]";
   readonly #failing = new Set<"units" | "services">();
   readonly #task = new PeriodicTask((isCancelled) => this.#scan(isCancelled), PART);
@@ -79,6 +80,19 @@ export class StrayCandidateScanner {
       this.#owners = indexResourcesByVirtualIp(this.#resources);
       this.#services = new StrayServiceFinder(this.self, config, run);
     });
+  }
+
+  /** Scans soon after an address is removed, because the end of a duplicate needs gratuitous ARP. */
+  review(interfaces: NetworkInterfaces): void {
+    const count = [...interfaces.values()]
+      .reduce(
+        (sum, { addresses, ipv6Addresses }) => sum + addresses.length + ipv6Addresses.length,
+        0,
+      );
+    if (count < this.#addressCount && this.#found.addresses.length > 0) {
+      this.#task.runAfter(RECHECK);
+    }
+    this.#addressCount = count;
   }
 
   close(): void {

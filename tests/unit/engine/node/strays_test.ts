@@ -3,7 +3,12 @@
  * logic, but fake the list of services and addresses found on each host.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { asResourceId, type NodeName, type StrayResource } from "../../../../src/model/mod.ts";
+import {
+  asNodeName,
+  asResourceId,
+  type NodeName,
+  type StrayResource,
+} from "../../../../src/model/mod.ts";
 import { alertForEvent } from "../../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../../src/views/status/text/nagios.ts";
@@ -137,4 +142,28 @@ Deno.test("no service is reported as running outside hb's control in maintenance
     scan(rig, n2, [UNIT, ENABLED], 3);
     assertEquals(logged(rig, n1), ["strayFound", "strayFound", "strayCleared", "strayCleared"]);
   }
+});
+
+Deno.test("the active node sends gratuitous ARP once, when the last stray copy of its address is gone", () => {
+  const rig = Rig.settled({
+    nodes: 3,
+    ...WEB,
+    resource: { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24" }'] },
+  });
+  const n3 = asNodeName("n3");
+  const announcements = (): readonly number[] =>
+    [n1, n2, n3].map((name) =>
+      rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "announce")
+        .length
+    );
+  scan(rig, n2, [UNIT]);
+  scan(rig, n2, []);
+  scan(rig, n2, [ADDRESS]);
+  scan(rig, n3, [ADDRESS]);
+  scan(rig, n2, []);
+  rig.run(1000);
+  assertEquals(announcements(), [0, 0, 0]);
+  scan(rig, n3, []);
+  rig.run(5000);
+  assertEquals(announcements(), [1, 0, 0]);
 });
