@@ -170,6 +170,10 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "The interface has " +
     "[lost its default route](../operate/troubleshooting.md#clients-cannot-reach-the-virtual-ip).",
   ],
+  vip_prefix_too_wide: [
+    ["Virtual IP prefix too wide"],
+    "Run the command in the message. See [prefix length](../operate/virtual-ips.md#prefix-length).",
+  ],
   stray_resource: [
     ["active outside of hb", "Unit enabled", "Activation unit active"],
     "Run the command in the message. See [Resources outside of hb](../operate/strays.md).",

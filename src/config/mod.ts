@@ -38,6 +38,13 @@ export {
   type InterfaceFacts,
   type KeysFileFacts,
 } from "./host/host.ts";
+export {
+  describeWidePrefix,
+  findNarrowerSubnet,
+  findWidePrefixes,
+  type InterfaceSubnet,
+  subnetOn,
+} from "./host/wide_prefix.ts";
 export { missingRequirements, type Requirement, requirementsOf } from "./host/requirements.ts";
 export { explainInvalidAttributeName } from "./schema/constraint_values.ts";
 export {

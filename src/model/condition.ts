@@ -80,6 +80,7 @@ export const CONDITIONS = {
   certificate_expiring: warning("partition", "Renew the certificate on every node"),
   vip_unreachable: critical("partition", "Check the node's network"),
   vip_not_routed: warning("partition", "Restore the node's default route"),
+  vip_prefix_too_wide: warning("partition", "Give the virtual IP the prefix of the nodes' subnet"),
   stray_resource: warning("partition", "Stop or disable the copy that hb does not control"),
   draining: notice("partition", "Wait until the connections have ended"),
   resource_warning: warning("partition", "Fix the cause on the node"),

@@ -66,7 +66,7 @@ export const resourceAddCommand: Command = defineEditCommand({
     "and hb agent meta AGENT shows their parameters. The resource starts immediately, unless\n" +
     "you add --set target_role=stopped. Use hb set to change it later.",
   examples: [
-    { args: "vip hb:vip address=10.0.0.9/24 interface=eth0", purpose: "Add a virtual IP" },
+    { args: "vip hb:vip address=10.0.0.9 interface=eth0", purpose: "Add a virtual IP" },
     { args: "nginx systemd:nginx --group web --set monitor=5s", purpose: "Add nginx to a group" },
   ],
   options: [

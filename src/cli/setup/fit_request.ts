@@ -9,7 +9,7 @@ import { abortProcedure, ProcedureUsageError, runAllOrAbort } from "../ssh/failu
 import { urlOfCheck } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { distinctPorts, readUnitPorts, type ServicePort, tcpPortsOf } from "./listeners.ts";
-import { listeningAddressesOnPort } from "./network.ts";
+import { fitPrefix, listeningAddressesOnPort } from "./network.ts";
 import type { RequestedCheck, SetupRequest } from "./request.ts";
 import { expectationFrom, requestStatuses } from "./seen_status.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
@@ -28,7 +28,10 @@ export async function fitRequest(
   earlier: EarlierFile | null,
   io: CliIo,
 ): Promise<SetupRequest> {
-  const fitted = await fitPortAndKind(request, hosts, earlier, io);
+  // A repeated command keeps the prefix with which the cluster has started.
+  const isKept = earlier?.hasStarted && earlier.text.includes(`"${request.vip}/${request.prefix}"`);
+  const prefix = isKept ? request.prefix : await fitPrefix(request, hosts, io);
+  const fitted = await fitPortAndKind({ ...request, prefix }, hosts, earlier, io);
   const { service, check, vip } = fitted;
   if (service === null || check?.kind !== "http" || check.accepted !== undefined) return fitted;
   const page = { http: urlOfCheck(vip, check), host: check.page?.host };

@@ -1,10 +1,17 @@
 /** Discovers and tests the network of the hosts. */
-import { isInNetwork, parseIpNetwork } from "../../config/mod.ts";
+import {
+  findNarrowerSubnet,
+  type InterfaceSubnet,
+  isInNetwork,
+  parseIpNetwork,
+  subnetOn,
+} from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
-import type { InspectedHostAddress } from "../ssh/addresses.ts";
+import { type InspectedHostAddress, readAddresses } from "../ssh/addresses.ts";
+import type { CliIo } from "../io.ts";
 
 /** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
 export const findHostAddressInSameSubnet = (
@@ -27,6 +34,41 @@ export function requireAddressInSubnet(
     inventory.host.fail(
       `no interface is in the subnet of ${other}; found ${found.join(", ") || "no address"}`,
     );
+}
+
+/** Returns the prefix length for a virtual IP: that of the hosts, if the typed one is wider. */
+export async function fitPrefix(
+  { vip, prefix }: { readonly vip: string; readonly prefix: number | null },
+  hosts: readonly RootShellHost[],
+  io: Pick<CliIo, "printError">,
+): Promise<number | null> {
+  if (prefix === null) return null;
+  const narrower = await runAllOrAbort(hosts, async (host) => {
+    const own = (await readAddresses(host)).filter(({ address }) => address !== vip)
+      .flatMap((one) => subnetOn(one.interface, `${one.address}/${one.prefix}`));
+    const find = (routes: readonly InterfaceSubnet[]): InterfaceSubnet | null =>
+      findNarrowerSubnet(`${vip}/${prefix}`, own, () => routes);
+    return find([]) && find(await readOnLinkRoutesTo(vip, host));
+  });
+  const fitted = Math.max(prefix, ...narrower.map((subnet) => subnet?.prefix ?? 0));
+  if (fitted !== prefix) {
+    io.printError(
+      `Warning: using ${vip}/${fitted}, the prefix of the hosts' subnet, because /${prefix} would ` +
+        "cut off clients in the neighboring subnets",
+    );
+  }
+  return fitted;
+}
+
+/** The routes that match the address, have no gateway, and do not derive from an address. */
+async function readOnLinkRoutesTo(
+  address: string,
+  host: RootShellHost,
+): Promise<readonly InterfaceSubnet[]> {
+  const family = address.includes(":") ? "-6" : "-4";
+  const listing = await host.run(sh`ip -o ${family} route show match ${address}`);
+  return [...listing.matchAll(/^(\S+) dev (\S+)(?!.* proto kernel)(?: |$)/gm)]
+    .flatMap(([, to = "", name = ""]) => subnetOn(name, to === "default" ? `${address}/0` : to));
 }
 
 /** The address from which the host reaches `peer`, possibly through a router. */

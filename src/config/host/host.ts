@@ -19,6 +19,7 @@ import { explainExposedSecretFile } from "./path_trust.ts";
 import { checkSecretFiles, type HostFilePermissionLookup } from "./host_safety.ts";
 import { findInsecureFilePermissions } from "./host_trust.ts";
 import { missingRequirements, requirementsOf } from "./requirements.ts";
+import { describeWidePrefix, findWidePrefixes, type ReadOnLinkRoutes } from "./wide_prefix.ts";
 import type { ConfigParseResult } from "../parse.ts";
 import { type ConfigProblem, ConfigProblemList } from "../toml/problem.ts";
 
@@ -27,6 +28,8 @@ export interface HostFacts extends HostFilePermissionLookup {
   /** The host name, as printed by `uname -n`. */
   readonly hostname: string;
   readonly interfaces: readonly InterfaceFacts[];
+  /** Absent if the host has no such routes. */
+  readonly readOnLinkRoutes?: ReadOnLinkRoutes;
   readonly keysFile: KeysFileFacts;
   /** The agents' meta-data. Absent if the agents were not queried. */
   readonly agents?: AgentMetadataByName;
@@ -119,6 +122,13 @@ export function checkConfigAgainstHost(
       );
     }
   });
+  const { interfaces, readOnLinkRoutes = () => [] } = facts;
+  for (
+    const wide of omitsAdvice ? [] : findWidePrefixes(resources, node, interfaces, readOnLinkRoutes)
+  ) {
+    const index = resources.findIndex(({ id }) => id === wide.resource);
+    problems.advice(locate(["resource", index, "params"]), describeWidePrefix(wide, "this host"));
+  }
   return problems.inOrder();
 }
 

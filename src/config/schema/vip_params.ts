@@ -24,8 +24,8 @@ const MAX_LABEL = 15;
 export const VIP_PARAMS = {
   address: {
     since: "0.1.0",
-    help: 'The virtual IP with its prefix length, e.g. "10.0.0.100/24" or "2001:db8::100/64", ' +
-      "or a list of addresses. The prefix length defaults to that of the interface. " +
+    help: 'The virtual IP, e.g. "10.0.0.100" or "2001:db8::100/64", or a list of addresses. ' +
+      "The prefix length defaults to that of the interface's subnet, and for IPv6 to 128. " +
       "Changing the list does not interrupt the addresses that remain in it.",
     explain: (text, { interface: name, interfaces }) => {
       const words = splitSpaceSeparatedParam(text);

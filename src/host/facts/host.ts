@@ -3,6 +3,7 @@ import { ok, type Result } from "../../base/mod.ts";
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
 import { readNetworkInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
+import { readOnLinkRoutes } from "../net/routes.ts";
 import { readCaFile, readKeyPair } from "../net/tls_files.ts";
 import { followLinks, readPathComponentPermissions } from "./path.ts";
 import { statOrNull } from "../file/stat.ts";
@@ -26,6 +27,7 @@ export function collectHostFacts(keysFile: string): HostFacts {
         ...found.ipv6Addresses.map(({ address, prefix }) => `${formatIpv6(address)}/${prefix}`),
       ],
     })),
+    readOnLinkRoutes,
     keysFile: keysFileFacts(keysFile),
     tls: {
       readKeyPair: (certFile, keyFile) => unlessPrivate(readKeyPair(certFile, keyFile)),

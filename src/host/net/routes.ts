@@ -1,7 +1,8 @@
 /** Reads and changes routes (rtnetlink(7)). */
-import type { VipRoute } from "../../config/mod.ts";
-import { ok, parseIp, type Result } from "../../base/mod.ts";
+import type { InterfaceSubnet, VipRoute } from "../../config/mod.ts";
+import { ipv4FromBytes, ok, parseIp, type Result } from "../../base/mod.ts";
 import { AF_INET, AF_INET6, cInt, type FfiByteBuffer, type SystemError } from "../system/libc.ts";
+import { readNetworkInterfaces } from "./interfaces.ts";
 import { ipAddressBytes, ipv4Bytes } from "./ip.ts";
 import {
   buildNetlinkBody,
@@ -19,6 +20,7 @@ const RTM_GETROUTE = 26;
 const RTMSG = 12;
 const RT_TABLE_MAIN = 254;
 const RTN_UNICAST = 1;
+const RTPROT_KERNEL = 2;
 const RTPROT_STATIC = 4;
 const RTA_DST = 1;
 const RTA_OIF = 4;
@@ -180,19 +182,60 @@ function interfaceOf(attributes: ReadonlyMap<number, FfiByteBuffer>): number | n
 /** A router may have a million routes. The kernel lists a table by destination, from 0.0.0.0. */
 const MAX_ROUTES = 1000;
 
+interface MainRoute extends DefaultRoute {
+  readonly prefix: number;
+  readonly protocol: number;
+}
+
+/** Returns the main table's unicast routes in the kernel's order, and whether more may follow. */
+function mainRoutes(
+  family: number,
+): Result<{ readonly routes: readonly MainRoute[]; readonly isPartial: boolean }, SystemError> {
+  const asked = new Uint8Array(RTMSG);
+  asked[0] = family;
+  asked[4] = RT_TABLE_MAIN;
+  const dump = dumpSelectedNetlinkObjects(MAX_ROUTES, RTM_GETROUTE, asked);
+  if (!dump.ok) return dump;
+  const routes = dump.value.flatMap(({ type, body }): readonly MainRoute[] => {
+    const fixed = new Uint8Array(body.buffer, body.byteOffset, RTMSG);
+    const [actual, prefix = 0, , , table, protocol = 0, , kind] = fixed;
+    const isWanted = type === RTM_NEWROUTE && actual === family && table === RT_TABLE_MAIN &&
+      kind === RTN_UNICAST;
+    return isWanted
+      ? [{ fixed, attributes: readNetlinkAttributes(body, RTMSG), prefix, protocol }]
+      : [];
+  });
+  return ok({ routes, isPartial: dump.value.length >= MAX_ROUTES });
+}
+
 /** Returns the main table's IPv4 default routes through the interface, in the kernel's order. */
 function defaultRoutes(index: number): Result<readonly DefaultRoute[], SystemError> {
-  const asked = new Uint8Array(RTMSG);
-  asked[0] = AF_INET;
-  asked[4] = RT_TABLE_MAIN;
-  const routes = dumpSelectedNetlinkObjects(MAX_ROUTES, RTM_GETROUTE, asked);
-  if (!routes.ok) return routes;
-  return ok(routes.value.flatMap(({ type, body }) => {
-    const [family, prefix, , , table, , , kind] = new Uint8Array(body.buffer, body.byteOffset, 8);
-    const attributes = readNetlinkAttributes(body, RTMSG);
-    const isWanted = type === RTM_NEWROUTE && family === AF_INET && prefix === 0 &&
-      table === RT_TABLE_MAIN && kind === RTN_UNICAST && interfaceOf(attributes) === index;
-    const fixed = new Uint8Array(body.buffer, body.byteOffset, RTMSG);
-    return isWanted ? [{ fixed, attributes }] : [];
-  }));
+  const main = mainRoutes(AF_INET);
+  if (!main.ok) return main;
+  return ok(
+    main.value.routes.filter(({ prefix, attributes }) =>
+      prefix === 0 && interfaceOf(attributes) === index
+    ),
+  );
+}
+
+/** See `ReadOnLinkRoutes`. */
+export function readOnLinkRoutes(): readonly InterfaceSubnet[] | null {
+  const interfaces = readNetworkInterfaces();
+  if (!interfaces.ok) return null;
+  const names = new Map([...interfaces.value.values()].map(({ index, name }) => [index, name]));
+  const found: InterfaceSubnet[] = [];
+  for (const family of [AF_INET, AF_INET6]) {
+    const main = mainRoutes(family);
+    if (!main.ok || main.value.isPartial) return null;
+    for (const { prefix, protocol, attributes } of main.value.routes) {
+      const name = names.get(interfaceOf(attributes) ?? 0);
+      const hasGateway = attributes.has(RTA_GATEWAY) || attributes.has(RTA_VIA);
+      if (name === undefined || hasGateway || protocol === RTPROT_KERNEL) continue;
+      const bytes = Uint8Array.from(attributes.get(RTA_DST) ?? new Uint8Array(16));
+      const address = family === AF_INET ? ipv4FromBytes(bytes) : bytes;
+      found.push({ interface: name, address, prefix });
+    }
+  }
+  return found;
 }

@@ -63,6 +63,17 @@ const FILE_DIGESTS = v.object({
 });
 export interface FileDigests extends Infer<typeof FILE_DIGESTS> {}
 
+/** A virtual IP whose prefix is wider than the subnet of the host. */
+const WIDE_PREFIX = v.object({
+  resource: brandedNameSchema<ResourceId>(),
+  /** The address with its configured prefix length. */
+  address: LENGTH_LIMITED_TEXT_SCHEMA,
+  hostPrefix: WHOLE_NUMBER_SCHEMA,
+  /** The command that corrects the prefix. */
+  command: LENGTH_LIMITED_TEXT_SCHEMA,
+});
+export interface WidePrefix extends Infer<typeof WIDE_PREFIX> {}
+
 export const OBSERVATIONS_SCHEMA = v.object({
   ports: v.array(SERVICE_PORT),
   /** A port is omitted if its state is unknown. */
@@ -72,6 +83,8 @@ export const OBSERVATIONS_SCHEMA = v.object({
   namedFiles: v.optional(v.array(FILE_DIGESTS)),
   /** Describes each file or program that a key needs and the host lacks. Absent if empty. */
   missing: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
+  /** Absent if empty. */
+  widePrefixes: v.optional(v.array(WIDE_PREFIX)),
   /** Describes each limit or error that left the observations incomplete. */
   gaps: v.array(LENGTH_LIMITED_TEXT_SCHEMA),
 });

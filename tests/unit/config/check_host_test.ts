@@ -1,9 +1,10 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import {
   checkConfigAgainstHost,
   formatConfigProblem,
   type HostFacts,
   parseConfig,
+  subnetOn,
 } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
@@ -332,4 +333,42 @@ Deno.test("a virtual IP that is the host's only address causes a warning, and th
     "give the host an address of its own",
   ]);
   assertEquals(problemsWith("10.1.0.1/24", "10.1.0.100/24"), []);
+});
+
+const IN_SMALL_SUBNET = ["10.1.0.65/26", "fd00::1/64"];
+
+function checkPrefix(
+  address: string,
+  addresses: readonly string[] = IN_SMALL_SUBNET,
+  facts: Partial<HostFacts> = {},
+): readonly string[] {
+  const text = TEXT.replace('"10.1.0.100/24"', `"${address}", interface = "eth0"`);
+  return check({ ...withInterface("eth0", { addresses }), ...facts }, text);
+}
+
+Deno.test("a prefix that is wider than the host's subnet is reported with both prefixes and a command", () => {
+  const advice = (...args: Parameters<typeof checkPrefix>): string => checkPrefix(...args).join();
+  const expected =
+    /warning: .* 10.1.0.100\/24, .* \/26, .*hb set resource.vip.params.address 10.1.0.100\/26$/;
+  assertMatch(advice("10.1.0.100/24"), expected);
+  assertMatch(advice("10.1.0.100/24", [...IN_SMALL_SUBNET, "10.1.0.100/24"]), expected);
+  const readOnLinkRoutes =
+    () => [...subnetOn("eth1", "10.1.0.0/24"), ...subnetOn("eth0", "10.1.0.0/25")];
+  assertMatch(advice("10.1.0.100/24", IN_SMALL_SUBNET, { readOnLinkRoutes }), expected);
+  assertMatch(advice("fd00::100/48"), /address fd00::100\/64$/);
+  assertMatch(advice("10.1.0.99 10.1.0.100/24"), /10.1.0.100\/24, .* hb config edit$/);
+});
+
+Deno.test("a prefix is accepted if it diverts no traffic, or if the subnet is unknown", () => {
+  const healthy = ["10.1.0.100", "10.1.0.100/26", "10.1.0.100/32", "10.9.0.1/24", "fd00::9/128"];
+  for (const address of healthy) assertEquals(checkPrefix(address), [], address);
+  assertEquals(checkPrefix("10.1.0.100/24", ["10.1.0.65/32"]), []);
+  assertEquals(checkPrefix("fd00::100/64", ["10.1.0.65/26", "fd00::1/128"]), []);
+  assertEquals(checkPrefix("10.1.0.100/24", [...IN_SMALL_SUBNET, "10.1.0.200/24"]), []);
+  for (const routes of [subnetOn("eth0", "10.1.0.0/24"), null]) {
+    assertEquals(
+      checkPrefix("10.1.0.100/24", IN_SMALL_SUBNET, { readOnLinkRoutes: () => routes }),
+      [],
+    );
+  }
 });

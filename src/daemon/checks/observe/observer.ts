@@ -3,7 +3,7 @@
  * files and the requirements that it lacks. Each has its own task, so that a hung mount or firewalld delays nothing else.
  */
 import { getOrInsertComputed, ok, refuse } from "../../../base/mod.ts";
-import type { InterfaceFacts, Requirement } from "../../../config/mod.ts";
+import { findWidePrefixes, type InterfaceFacts, type Requirement } from "../../../config/mod.ts";
 import {
   type ClientFirewall,
   NOTHING_OBSERVED,
@@ -19,6 +19,7 @@ import { isTryingFiles } from "../../../host/facts/deployment.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { readRuleSetGeneration } from "../../../host/net/nftables.ts";
+import { readOnLinkRoutes } from "../../../host/net/routes.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { bootNow } from "../../../host/system/clock.ts";
@@ -96,8 +97,19 @@ export class HostObserver {
   async refresh(resources: readonly ResourceConfig[]): Promise<void> {
     if (resources !== this.#resources) guard.run(PORT_SCAN, () => this.#configure(resources));
     this.#requirementTask.runNow();
+    guard.run("the check of prefixes", () => this.#comparePrefixes());
     const scan = this.#listeners && this.#scanListeners(true);
     await awaitWithTimeout(REFRESH_LIMIT, Promise.all([scan, this.#refreshFiles()]));
+  }
+
+  #comparePrefixes(): void {
+    const widePrefixes = findWidePrefixes(
+      this.#resources,
+      this.self,
+      this.interfaces(),
+      readOnLinkRoutes,
+    );
+    if (widePrefixes.length > 0 || this.#facts.widePrefixes?.length) this.#update({ widePrefixes });
   }
 
   async #refreshFiles(): Promise<void> {

@@ -5,6 +5,7 @@ import type {
   NodeName,
   Observations,
   ResourceId,
+  WidePrefix,
 } from "../../../model/mod.ts";
 import {
   type FileDifference,
@@ -33,6 +34,7 @@ export interface NodeDifferences {
   }[];
   /** Describes each file or program that a key needs and the node lacks. */
   readonly missing?: readonly string[];
+  readonly widePrefixes?: readonly WidePrefix[];
   /** Describes what the node could not compare. */
   readonly notCompared?: readonly string[];
 }
@@ -96,6 +98,7 @@ export function differencesOf(
     ...closedPorts.length > 0 && { closedPorts },
     ...differentFiles.length > 0 && { differentFiles },
     ...own.missing && { missing: own.missing },
+    ...own.widePrefixes && { widePrefixes: own.widePrefixes },
     ...own.gaps.length > 0 && { notCompared: own.gaps },
   };
 }

@@ -1,6 +1,6 @@
 /** The facts that the daemon gathers for this node's observations. They never leave the node. */
 import { ok, type Result } from "../../../base/mod.ts";
-import type { ResourceId, ServicePort, VersionVector } from "../../../model/mod.ts";
+import type { ResourceId, ServicePort, VersionVector, WidePrefix } from "../../../model/mod.ts";
 
 export interface Listener extends Pick<ServicePort, "protocol" | "address" | "port"> {
   /** The resources that serve clients on the socket. */
@@ -60,6 +60,7 @@ export interface ObservedHost {
   readonly files: readonly ComparedFiles[];
   /** Describes the files that were skipped. */
   readonly fileGaps: readonly string[];
+  readonly widePrefixes?: readonly WidePrefix[];
   /** The files and programs that the configuration needs and this host lacks. */
   readonly missing?: Result<
     readonly { readonly resource?: ResourceId; readonly message: string }[],

@@ -167,12 +167,14 @@ export class ObservationTracker {
       key,
       now,
     );
+    const widePrefixes = (this.#host.widePrefixes ?? []).filter(({ resource }) => mayRun(resource));
     const isTruncated = Math.max(ports.length, firewall.length) > MAX_PORTS;
     this.#publish({
       ports: ports.slice(0, MAX_PORTS),
       firewall: firewall.slice(0, MAX_PORTS),
       files: compared.files,
       ...namedFiles.length > 0 && { namedFiles },
+      ...widePrefixes.length > 0 && { widePrefixes: widePrefixes.slice(0, MAX_GAPS) },
       missing: (missing.ok ? missing.value : [])
         .filter(({ resource }) => resource === undefined || mayRun(resource))
         .map(({ message }) => message),

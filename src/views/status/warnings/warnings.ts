@@ -40,6 +40,7 @@ import {
 import { warnOfDatabases, warnOfFailingAgents } from "./databases.ts";
 import { warnOfDrains } from "./drains.ts";
 import { warnOfDifferences } from "./differences.ts";
+import { warnOfWidePrefixes } from "./wide_prefixes.ts";
 import { standbyReadinessWarnings } from "./readiness.ts";
 import { warnOfRecoveringInstances } from "./recoveries.ts";
 import { warnOfInternalErrors } from "./internal_errors.ts";
@@ -96,6 +97,7 @@ export function statusWarningsOf(document: StatusDocument): readonly Condition[]
     () => warnOfLinks(snapshot),
     () => standbyReadinessWarnings(snapshot),
     () => warnOfDifferences(snapshot),
+    () => warnOfWidePrefixes(snapshot),
     () => warnOfFailingAgents(snapshot),
     () => warnOfDatabases(snapshot),
     () => warnOfLockedFormerPgsqlPrimaries(snapshot),
