@@ -33,6 +33,7 @@ import {
   adviseOnServices,
   adviseOnStatuses,
 } from "./service_advice.ts";
+import { adviseOnUntiedAddresses } from "./untied_addresses.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
 import { checkSystemdUnitsEnabledAtBoot } from "./units.ts";
@@ -132,7 +133,10 @@ export const checkCommand: Command = {
       if (node !== null) {
         const host = io.hostFacts(parsed.config.keysFile);
         const perl = adviseOnPerl(parsed.config, (path) => host.fileExists(path));
-        [...await journalAdvice(parsed.config, io), ...perl].forEach((line) => io.print(line));
+        const untied = await adviseOnUntiedAddresses(parsed.config, io);
+        [...await journalAdvice(parsed.config, io), ...perl, ...untied].forEach((line) =>
+          io.print(line)
+        );
       }
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, io);

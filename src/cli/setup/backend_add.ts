@@ -24,6 +24,7 @@ import { discoverService } from "./choose_config.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { sendFinalRequest } from "./final_request.ts";
 import { generateResourceTable, resourceNameOf } from "./first_config.ts";
+import { followersOf, tieFollower, unitsToFollow } from "./followers.ts";
 import { Handover, undoHandovers } from "./handover.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import {
@@ -74,10 +75,15 @@ export async function planBackend(
   }
   const table = generateResourceTable(options, readiness).join("\n") + "\n";
   const id = resourceNameOf(options);
-  const text = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
-  const backend = parseConfigOrAbort(text).resources.find((one) => one.id === id)!;
+  const joined = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
+  const config = parseConfigOrAbort(joined);
+  const backend = config.resources.find((one) => one.id === id)!;
+  const followers = followersOf(cluster.config, group.name).map(({ name }) => name);
+  const primaries = unitsToFollow(config, group.name);
+  const text = followers.reduce((all, name) => tieFollower(all, config, name, primaries), joined);
   printTables(table, notes, given, io);
-  const what = `add ${id} to the group ${group.name}`;
+  const what = `add ${id} to the group ${group.name}` +
+    (followers.length === 0 ? "" : `, and tie ${followers.join(", ")} to it`);
   const commit = prepareConfigCommitStep(what, cluster, text, given, io, { isShown: true });
   await validateOnAllNodes(cluster, text, given, io);
 

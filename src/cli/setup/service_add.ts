@@ -1,5 +1,10 @@
 /** `hb service add`: adds a service to the running cluster, with a new or an existing virtual IP. */
-import { guaranteesOf, listConfigObjects, parseDurationMillis } from "../../config/mod.ts";
+import {
+  configuredVipAddresses,
+  guaranteesOf,
+  listConfigObjects,
+  parseDurationMillis,
+} from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatMillis,
@@ -10,11 +15,13 @@ import { splitBrainProtectionLines } from "../check/check.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
+import { asFurtherAddress, planAddress, resourceOfService } from "./address_add.ts";
 import { findBackend, planBackend } from "./backend_add.ts";
 import { discoverService, requestedResources } from "./choose_config.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { fitRequest } from "./fit_request.ts";
 import { deadtimeFor, generateServiceTables, resourceNameOf } from "./first_config.ts";
+import { followersOf } from "./followers.ts";
 import { undoHandovers } from "./handover.ts";
 import { collectHostInventory, type HostInspectionResult } from "./inventory.ts";
 import {
@@ -60,12 +67,18 @@ export const serviceAddCommand: Command = {
     "With a virtual IP that the cluster already has, the service joins that address's group, as\n" +
     "an application behind a proxy does. hb then tests it first, checks it on loopback, and opens\n" +
     "no port.\n\n" +
+    "With a stateless service that the cluster already has, the command adds a further address,\n" +
+    "which follows that service and the other services of its group.\n\n" +
     "hb connects to the nodes by their names. Otherwise, list every node except witnesses as\n" +
     "[USER@]HOST or an SSH alias, as in hb setup.",
   examples: [
     {
       args: "--vip 192.168.1.100 --service shop --stateless",
       purpose: "Add the application behind the proxy on 192.168.1.100",
+    },
+    {
+      args: "--vip 2001:db8::100 --service nginx --stateless --name web6",
+      purpose: "Give the cluster's nginx a second address",
     },
     {
       args: "--vip 192.168.1.101 --service haproxy --port 8080 --stateless",
@@ -104,13 +117,21 @@ async function planAddition(
   io: CliIo,
 ): Promise<ProcedurePlan> {
   const cluster = await fetchClusterStatusConfigAndKeys(given, io);
+  const further = asFurtherAddress(typed, cluster.config);
+  if (further !== null) {
+    if (further.existing === undefined) requireRoom([typed.name, typed.vipName ?? ""], cluster);
+    return await planAddress(further, cluster, await inspectNodes(cluster, connect), given, io);
+  }
   const isAdded = (some: SetupRequest): boolean =>
     requestedResources(some, cluster.config)?.[0]?.id === some.vipName;
   const isResumed = isAdded({ ...typed, check: null });
-  const backend = isResumed ? null : asBackend(typed, cluster.config, given);
+  const backend = isResumed
+    ? null
+    : asBackend(onFirstAddress(typed, cluster.config), cluster.config, given);
   if (backend !== null) {
     if (findBackend(backend, cluster) === undefined) {
-      requireRoom(backend, [resourceNameOf(backend)], cluster);
+      requireNewService(backend, cluster.config);
+      requireRoom([resourceNameOf(backend)], cluster);
     }
     const hosts = (await inspectNodes(cluster, connect)).map(({ host }) => host);
     return await planBackend(backend, cluster, hosts, given, io);
@@ -175,6 +196,17 @@ async function planAddition(
   };
 }
 
+/** Replaces the address of a follower by that of the group which it follows. */
+function onFirstAddress(request: SetupRequest, config: ClusterConfig): SetupRequest {
+  const address = resourceOfVirtualIp(config, request.vip);
+  const group = config.groups.find(({ name }) =>
+    followersOf(config, name).some(({ members }) => members.some(({ id }) => id === address?.id))
+  );
+  const resources = config.resources.filter(({ id }) => group?.members.includes(id));
+  const [vip = request.vip] = configuredVipAddresses({ ...config, resources });
+  return { ...request, vip };
+}
+
 /** Null unless the options name a service for the group of an existing virtual IP. */
 function asBackend(
   request: SetupRequest,
@@ -199,24 +231,26 @@ function requireOwnGroup(request: SetupRequest, cluster: ClusterStatusConfigAndK
         `service beside it, omit --name and --replicated; ${owner.id} must be in a group`,
     );
   }
-  requireRoom(request, [name, vipName, resourceNameOf(request)], cluster);
+  requireNewService(request, cluster.config);
+  requireRoom([name, vipName, resourceNameOf(request)], cluster);
 }
 
-/** Aborts if the cluster already has the service or one of the names, or would not start it now. */
-function requireRoom(
-  { service }: SetupRequest,
-  names: readonly string[],
-  { config, text, snapshot }: ClusterStatusConfigAndKeys,
-): void {
-  const manager = config.resources.find(({ agent }) =>
-    agent.class === "systemd" && agent.type.replace(/\.service$/, "") === service
+function requireNewService({ service }: SetupRequest, config: ClusterConfig): void {
+  const manager = resourceOfService(config, service);
+  if (manager === undefined) return;
+  abortProcedure(
+    `The resource ${manager.id} already manages ${service}. To give it another address, ` +
+      (manager.stateless
+        ? "specify an unused one and --stateless"
+        : "use hb resource add with --group"),
   );
-  if (manager !== undefined) {
-    abortProcedure(
-      `The resource ${manager.id} already manages ${service}. To give it another address, use ` +
-        "hb resource add",
-    );
-  }
+}
+
+/** Aborts if the cluster already has one of the names, or would not start a resource now. */
+function requireRoom(
+  names: readonly string[],
+  { text, snapshot }: ClusterStatusConfigAndKeys,
+): void {
   const taken = listConfigObjects(text).find((object) => names.includes(object.name));
   if (taken !== undefined) {
     abortProcedure(

@@ -1,11 +1,12 @@
 /** `hb link`, `hb alert` and `hb service add` on a simulated cluster. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
-import { asNodeName } from "../../../src/model/mod.ts";
+import { asNodeName, statelessClonesOf } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
 import { joinGroup } from "../../../src/cli/setup/backend_add.ts";
+import { followersOf, tieFollower, unitsToFollow } from "../../../src/cli/setup/followers.ts";
 import { parseConfigOrAbort } from "../../../src/cli/ssh/failure.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -127,6 +128,7 @@ Deno.test("hb service add plans only the new service, and refuses what it cannot
       [`${APP.replace("101", "100")} --name other`, /already belongs to vip/],
       ["--vip 192.168.1.100 --service app", /TCP port of app/],
       ["--vip 192.168.1.101 --service nginx", /nginx already manages nginx/],
+      ["--vip 192.168.1.101 --service nginx --stateless", /nginx already manages nginx/],
       [`${APP} --name web`, /group web already exists/],
       [`${APP} n1`, /List a host for n2/],
       [APP.replace("192.168.1", "10.9.9"), /no interface is in the subnet/],
@@ -135,6 +137,76 @@ Deno.test("hb service add plans only the new service, and refuses what it cannot
   ) assertMatch(await add(options), new RegExp(`^\\[(1|64)\\].*${pattern.source}`, "s"));
   await run(rig, "maintenance on");
   assertMatch(await add(APP), /^\[1\].*maintenance mode/s);
+});
+
+const STATELESS_SITE = {
+  nodes: 2,
+  groups: ["web: vip nginx shop"],
+  resource: {
+    vip: ['agent = "hb:vip"', 'params = { address = "192.168.1.100/24", drain = "90s" }'],
+    nginx: ['agent = "systemd:nginx"', "stateless = true", 'check = { http = "http://[vip]/" }'],
+    shop: ['agent = "systemd:shop"', "stateless = true"],
+  },
+} as const;
+
+Deno.test("hb service add plans a second address for a stateless service that listens on it", async () => {
+  const rig = Rig.settled(STATELESS_SITE);
+  const add = (options: string, bound = "0.0.0.0") => {
+    const host = {
+      "-- nginx": "LoadState=loaded\nActiveState=active\nUnitFileState=disabled",
+      "ss -Hln": `LISTEN 0 511 ${bound}:80 0.0.0.0:*`,
+    };
+    const line = `service add --vip 192.168.1.101 --service nginx ${options} --dry-run`;
+    return run(rig, line, { n1: host, n2: host });
+  };
+  const plan = await add("--stateless --name blog");
+  assertMatch(plan, /^\[0\].*members = \["blog-vip"\].*drain = "90s".*tcp = "\[blog-vip\]:80"/s);
+  assertEquals(plan.split("Plan:\n")[1]?.match(/(?<=^ {2})\w+: .*/gm), [
+    "cluster: add blog with the virtual IP 192.168.1.101, tied to nginx, shop",
+  ]);
+  assertMatch(await add("--stateless", "192.168.1.100"), /^\[1\].*would not accept connections/s);
+  assertMatch(await add("--stateless --name web"), /^\[1\].*group web already exists/s);
+  assertMatch(await add("--stateless --check http"), /^\[1\].*keeps its health check/s);
+  assertMatch(await add(""), /^\[1\].*already manages nginx.*--stateless/s);
+});
+
+Deno.test("a second address is tied once to each stateless member, and to a single instance", () => {
+  const tie = (text: string): string => {
+    const config = parseConfigOrAbort(text);
+    return tieFollower(text, config, "blog", unitsToFollow(config, "web"));
+  };
+  const tiesWith = (appIsStateless: boolean): readonly string[] => {
+    const text = tie(`[cluster]
+name = "web"
+${TWO_NODES}
+[[group]]
+name = "web"
+members = ["vip", "nginx", "app"]
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "192.168.1.100/24" }
+[[resource]]
+name = "blog"
+agent = "hb:vip"
+params = { address = "2001:db8::100/64" }
+[[resource]]
+name = "nginx"
+agent = "systemd:nginx"
+stateless = true
+[[resource]]
+name = "app"
+agent = "systemd:app"
+stateless = ${appIsStateless}
+`);
+    assertEquals(tie(text), text);
+    const config = parseConfigOrAbort(text);
+    assertEquals(followersOf(config, "web").map(({ name }) => `${name}`), ["blog"]);
+    assertEquals(statelessClonesOf(config, "blog"), [], "hb stop blog would stop the services");
+    return config.colocations.filter(({ resource }) => resource === "blog").map((one) => one.with);
+  };
+  assertEquals(tiesWith(true), ["nginx-clone", "app-clone"]);
+  assertEquals(tiesWith(false), ["nginx-clone", "web"]);
 });
 
 Deno.test("hb service add puts an application first only if it would wait for its proxy", () => {
