@@ -14,6 +14,7 @@ import {
   BLOG,
   CERTIFICATE,
   DOCUMENT_ROOT,
+  FOLLOWER_ADDRESS,
   KEY,
   SECOND,
   type Server,
@@ -47,6 +48,8 @@ export class Cluster {
   readonly server: Server;
   readonly unit: string;
   readonly nodes: readonly BootedHost[];
+  /** The server's virtual IPs. */
+  readonly addresses: readonly string[];
   readonly #client: Client;
   #page = 0;
   #certificate = 0;
@@ -56,6 +59,7 @@ export class Cluster {
     this.server = SERVERS[shape.server];
     this.unit = this.server.unit;
     this.nodes = lab.hosts;
+    this.addresses = [SERVICE_ADDRESS, ...shape.addresses ? [FOLLOWER_ADDRESS] : []];
     this.#client = new Client(lab, { ...this.server.service, request: VISIT });
   }
 
@@ -89,6 +93,9 @@ export class Cluster {
       ${hasDefaultTimers(this.shape) ? "" : `hb set cluster.deadtime ${DEADTIME_SECONDS}s`}
       hb alert add pager /usr/local/bin/pager-alert`);
     await eventuallyMatches(() => first.shell("journalctl -t pager"), / pager\[\d+\]: test/);
+    for (const address of this.addresses.slice(1)) {
+      await first.shell(`hb service add --vip ${address} --service ${this.unit} --stateless --yes`);
+    }
   }
 
   async onAll(script: string): Promise<void> {
@@ -162,7 +169,10 @@ export class Cluster {
     const flag = `${this.#client.directory}/watching`;
     await Deno.writeTextFile(flag, "");
     const requests = this.#client.run(`while [ -e watching ]; do
-      curl -q -fsS --stderr - --noproxy '*' -m 5 -o /dev/null http://${SERVICE_ADDRESS}/ || true
+      for address in ${this.addresses.join(" ")}; do
+        curl -q -fsS --stderr - --noproxy '*' -m 5 -o /dev/null --connect-to "::$address:" \
+          http://${SERVICE_ADDRESS}/ || true
+      done
       sleep 0.1
     done`);
     try {
@@ -194,7 +204,11 @@ export class Cluster {
     }
   }
 
-  async awaitSites(when: string, address = SERVICE_ADDRESS): Promise<void> {
+  async awaitSites(when: string): Promise<void> {
+    for (const address of this.addresses) await this.awaitSitesOn(address, when);
+  }
+
+  async awaitSitesOn(address: string, when: string): Promise<void> {
     const pages = this.#expectedPages();
     await Deno.writeTextFile(`${this.#client.directory}/urls`, Object.keys(pages).join("\n"));
     const expected = Object.values(pages).join(", ");

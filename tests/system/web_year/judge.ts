@@ -31,7 +31,7 @@ export async function checkSites(cluster: Cluster): Promise<void> {
   const views = (await cluster.nodes[0]!.status())?.snapshot.nodes ?? [];
   for (const node of cluster.nodes) {
     if (views.some(({ name, standby }) => standby && name === node.name)) continue;
-    await cluster.awaitSites(`on ${node.name} while the status is OK`, addressOf(node));
+    await cluster.awaitSitesOn(addressOf(node), `on ${node.name} while the status is OK`);
   }
 }
 

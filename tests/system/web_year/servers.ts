@@ -17,6 +17,9 @@ export const APP_PORT = 8000;
 export const BLOG = { port: 8443, certificate: "/etc/ssl/private/blog.pem" } as const;
 export const SECOND = { address: SERVICE_ADDRESS.replace(/\d+$/, "101"), port: 8083 } as const;
 
+/** The server's second virtual IP, in the shape that has one. */
+export const FOLLOWER_ADDRESS = SERVICE_ADDRESS.replace(/\d+$/, "102");
+
 export interface Server {
   readonly service: Service;
   /** Also the name of hb's resource, and of the directory in /etc. */

@@ -3,9 +3,18 @@ export interface Shape {
   readonly server: "nginx" | "haproxy" | "apache";
   readonly mode: "stateless" | "single";
   readonly nodes: 2 | 3;
+  /** `hb service add` gives the server a second virtual IP, which prefers another node. */
+  readonly addresses?: "two-addresses";
 }
 
-export const SHAPES: readonly Shape[] = (["nginx", "haproxy", "apache"] as const).flatMap((
+const TWO_ADDRESSES: Shape = {
+  server: "apache",
+  mode: "stateless",
+  nodes: 2,
+  addresses: "two-addresses",
+};
+
+const ONE_ADDRESS: readonly Shape[] = (["nginx", "haproxy", "apache"] as const).flatMap((
   server,
 ) =>
   (["stateless", "single"] as const).flatMap((mode) =>
@@ -13,7 +22,12 @@ export const SHAPES: readonly Shape[] = (["nginx", "haproxy", "apache"] as const
   )
 );
 
-export const titleOf = ({ server, mode, nodes }: Shape): string => `${server} ${mode} ${nodes}`;
+export const titleOf = ({ server, mode, nodes, addresses }: Shape): string =>
+  [server, mode, nodes, addresses ?? []].flat().join(" ");
+
+export const SHAPES: readonly Shape[] = ONE_ADDRESS.map((shape) =>
+  titleOf(shape) === "apache stateless 2" ? TWO_ADDRESSES : shape
+);
 
 /** The release gate's clusters. Each server has both modes and both sizes. */
 export const GATE_SHAPES: readonly Shape[] = [
@@ -21,8 +35,8 @@ export const GATE_SHAPES: readonly Shape[] = [
   { server: "nginx", mode: "single", nodes: 3 },
   { server: "haproxy", mode: "stateless", nodes: 3 },
   { server: "haproxy", mode: "single", nodes: 2 },
-  { server: "apache", mode: "stateless", nodes: 3 },
-  { server: "apache", mode: "single", nodes: 2 },
+  TWO_ADDRESSES,
+  { server: "apache", mode: "single", nodes: 3 },
 ];
 
 /** The README's cluster keeps the timers of `hb setup`. The others get a longer deadtime. */

@@ -1,5 +1,5 @@
 /**
- * `deno task test web-year -- [SERVER] [stateless|single] [2|3] [--hb EXECUTABLE] STEP…`
+ * `deno task test web-year -- [SERVER] [stateless|single] [2|3] [two-addresses] [--hb EXECUTABLE] STEP…`
  *
  * The default shape is `nginx stateless 2`. Without steps, it divides those that CI omits among
  * the release gate's clusters, as far as they have the given server, mode and size.

@@ -167,7 +167,7 @@ Deno.test("hb service add plans a second address for a stateless service that li
   assertMatch(await add("--stateless", "192.168.1.100"), /^\[1\].*would not accept connections/s);
   assertMatch(await add("--stateless --name web"), /^\[1\].*group web already exists/s);
   assertMatch(await add("--stateless --check http"), /^\[1\].*keeps its health check/s);
-  assertMatch(await add(""), /^\[1\].*already manages nginx.*--stateless/s);
+  assertMatch(await add("--name blog"), /^\[1\].*already manages nginx.*--stateless/s);
 });
 
 Deno.test("a second address is tied once to each stateless member, and to a single instance", () => {
