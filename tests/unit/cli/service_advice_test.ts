@@ -1,6 +1,7 @@
 /** The warnings of `hb check` about known services, and the manual's table of them. */
 import { assertEquals } from "@std/assert";
 import { adviseOnExclusions, adviseOnServices } from "../../../src/cli/check/service_advice.ts";
+import { adviseOnUntiedAddresses } from "../../../src/cli/check/untied_addresses.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { asNodeName, KNOWN_SERVICES } from "../../../src/model/mod.ts";
 import { readPage, sectionText } from "../../contracts/docs/markdown.ts";
@@ -75,4 +76,38 @@ Deno.test("hb check names the files that an earlier hb setup excluded because th
   ]);
   assertEquals(advise('["rndc.key"] # each host generates its own'), []);
   assertEquals(advise('["/etc/bind/db"] # each node has its own version'), []);
+});
+
+Deno.test("hb check notes an address that a stateless server listens on, unless it is tied", async () => {
+  const [ANY, OTHER] = ["00000000", "6401A8C0"];
+  const advise = async (bound: string, address: string, more = ""): Promise<readonly string[]> => {
+    const { config } = parseConfig(
+      `[cluster]\nname = "c"\n${TWO_NODES}
+[[resource]]\nname = "nginx"\nagent = "systemd:nginx"\nstateless = true
+[[resource]]\nname = "blog"\nagent = "hb:vip"\nparams = { address = "${address}" }\n${more}`,
+      "c.toml",
+    );
+    const outputs: Readonly<Record<string, string>> = {
+      systemctl: "Id=nginx.service",
+      awk: `tcp ${bound}:0050 7`,
+      sh: "socket:[7]\t1\t/system.slice/nginx.service\tnginx",
+    };
+    const lines = await adviseOnUntiedAddresses(config!, {
+      runTool: ([program]) => Promise.resolve({ status: 0, output: outputs[program]! }),
+    });
+    return lines.map((line) => line.split("run: ")[1]!);
+  };
+  assertEquals(await advise(ANY, "192.168.1.101/24"), [
+    "hb service add --vip 192.168.1.101 --service nginx --stateless",
+  ]);
+  assertEquals((await advise(OTHER, "192.168.1.100")).length, 1);
+  assertEquals(await advise(OTHER, "192.168.1.101"), []);
+  assertEquals(await advise(ANY, "2001:db8::100"), []);
+  for (
+    const tie of [
+      '[[colocation]]\nresource = "blog"\nwith = "nginx"',
+      '[[group]]\nname = "web"\nmembers = ["blog", "nginx"]',
+      '[[location]]\nresource = "blog"\nrule = "not_defined ok"\nscore = "-INFINITY"',
+    ]
+  ) assertEquals(await advise(ANY, "192.168.1.101", tie), []);
 });
