@@ -19,6 +19,7 @@ import type { ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { printTables, type ProcedurePlan } from "../ssh/procedure.ts";
+import { fitRequest } from "./fit_request.ts";
 import { generateServiceTables, urlOfCheck } from "./first_config.ts";
 import { groupOfService, mayFollow, tieFollower, unitOf, unitsToFollow } from "./followers.ts";
 import type { HostInspectionResult } from "./inventory.ts";
@@ -92,7 +93,12 @@ export async function planAddress(
   }
   await runAllOrAbort(hosts, (host) => checkService(host, { vip, unit, port }, server));
 
-  const tables = existing ? "" : generateAddressTables(request, port, cluster.config, nodes);
+  const { prefix } = existing
+    ? request
+    : await fitRequest({ ...request, service: null, check: null }, hosts, null, io);
+  const tables = existing
+    ? ""
+    : generateAddressTables({ ...request, prefix }, port, cluster.config, nodes);
   const untied = existing ? cluster.text : cluster.text.replace(/\n?$/, "\n") + tables;
   const name = existing ? unitOf(cluster.config, existing.id).name : request.name;
   const text = tieFollower(untied, cluster.config, name, primaries);
