@@ -5,7 +5,11 @@ import type { NodeView, ResourceView } from "../../../../src/engine/node/snapsho
 import { RESTART_LOADS_PASSWORD } from "../../../../src/model/mod.ts";
 
 Deno.test("an edited password is an obstacle while a replica's start waits for its primary", () => {
-  const nodes = ["n1", "n2"].map((name) => ({ name, standing: "online" })) as NodeView[];
+  const nodes = ["n1", "n2"].map((name) => ({
+    name,
+    standing: "online",
+    because: "heard",
+  })) as NodeView[];
   const isRefused = (busy: string | null): boolean => {
     const on = [{ node: "n1", agentProblem: RESTART_LOADS_PASSWORD }, { node: "n2", busy }];
     return findStartObstacle([{ id: "db", on } as unknown as ResourceView], nodes) !== null;
