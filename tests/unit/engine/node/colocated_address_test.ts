@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
-import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
+import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const SLOW = 20_000;
 const FAILBACK = ["stop vip2 n1", "start vip2 n2"];
@@ -24,9 +24,9 @@ const SERVICE = ['agent = "ocf:heartbeat:Dummy"', "stateless = true", 'monitor =
 
 /** The group `web` prefers n1, and `vip2` prefers n2. */
 class Sites extends ServiceRig {
-  constructor(more: readonly string[], vip2 = address(102)) {
+  constructor(more: readonly string[], vip2 = address(102), nodes = 2) {
     super({
-      nodes: 2,
+      nodes,
       cluster: ["auto_failback = true"],
       groups: ["web: vip1 nginx php prefer n1"],
       alone: ["vip2"],
@@ -163,3 +163,18 @@ Deno.test("a restart of each daemon in turn, as in an upgrade, moves no address"
   }
   assertEquals([rig.nodesRunning("vip1"), rig.nodesRunning("vip2")], [[n1], [n2]]);
 });
+
+for (const event of ["standby", "power loss"]) {
+  Deno.test(`after a ${event}, an address passes over its preferred node that is starting`, () => {
+    const rig = new Sites([tie("vip2", "nginx")], address(102), 3).boot();
+    rig.standby(n2, true);
+    rig.during(3000);
+    rig.slowStart(n2, "nginx").standby(n2, false);
+    rig.during(1000);
+    const [from, to] = rig.runsOn(n1).includes("vip2") ? [n1, n3] : [n3, n1];
+    if (event === "standby") rig.standby(from, true);
+    else rig.crash(from);
+    const starts = rig.secondAddressDuring(SLOW / 2).filter((one) => one.startsWith("start"));
+    assertEquals(starts, [`start vip2 ${to}`]);
+  });
+}

@@ -14,6 +14,7 @@ import {
   type Unit,
 } from "../../../../model/mod.ts";
 import type { Obstacle, Preference } from "../../problem.ts";
+import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { membersBannedByConfigMismatch } from "./other_config.ts";
@@ -139,7 +140,8 @@ const missingPings: Rule = (unit, { nodes }) => {
  * instance has yet to start. While another node can serve, the address leaves an instance that has
  * failed, and does not move to one that is still starting. A first start goes to the preferred node.
  */
-const missingInstances: Rule = (unit, { config, nodes }) => {
+const missingInstances: Rule = (unit, input) => {
+  const { config, nodes } = input;
   if (unit.clone !== null) return [];
   const { behind, followed } = serviceDependenciesOf(unit.name, config);
   if (behind.length === 0) return [];
@@ -152,6 +154,7 @@ const missingInstances: Rule = (unit, { config, nodes }) => {
   const online = nodes.filter(({ standing }) => standing === "online");
   if (online.every((node) => missingOn(node).length > 0)) return [];
   const active = nodesWithActiveUnitMember(unit, nodes);
+  const last = active.length > 0 ? [] : lastActiveNodesOfUnit(unit, input);
   // The checks of all nodes can restart together, and one of them fails first.
   const isAnyProven = online.some((node) =>
     missingOn(node).length === 0 &&
@@ -159,8 +162,9 @@ const missingInstances: Rule = (unit, { config, nodes }) => {
   );
   return online.flatMap((node) => {
     const wouldMoveHere = active.length > 0 && !active.includes(node.name);
+    const wouldFailOverHere = last.length > 0 && !last.includes(node.name);
     const isUnfit = (id: ResourceId): boolean =>
-      isRecovering(id, node) || (isAnyProven && isStillStarting(id, node));
+      wouldFailOverHere || isRecovering(id, node) || (isAnyProven && isStillStarting(id, node));
     return missingOn(node)
       .filter((id) => wouldMoveHere || (followedIds.includes(id) && isUnfit(id)))
       .map((id) => ban(unit.name, node.name, `${id} is not running`, { kind: "soft" }));
