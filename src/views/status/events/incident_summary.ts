@@ -139,13 +139,28 @@ const isFault = ({ event }: RecordedEvent): boolean =>
 
 /**
  * Returns the event that caused the incident. Only events before hb's first action are considered.
- * The cause is the first fault among them. If there is no fault, it is the last deliberate change,
+ * The cause is the first fault that explains it. If there is no fault, it is the last deliberate change,
  * such as a command or a shutdown.
  */
 function causeOf(events: readonly DescribedIncidentEvent[]): DescribedIncidentEvent | undefined {
   const before = beforeReaction(events);
-  return before.find((one) => isFault(one) && !isLinkToLostNode(one, before)) ??
+  const faults = before.filter((one) => isFault(one) && !isLinkToLostNode(one, before));
+  return faults.find((one) => !isBystander(one, faults, events[before.length])) ??
     before.findLast(({ event }) => CHANGES.has(event.kind));
+}
+
+/** True for a resource's failure on one node, if hb stops a resource on another that has a fault. */
+function isBystander(
+  fault: DescribedIncidentEvent,
+  faults: readonly DescribedIncidentEvent[],
+  reaction: DescribedIncidentEvent | undefined,
+): boolean {
+  if (fault.event.kind !== "operation" || reaction === undefined) return false;
+  const { event } = reaction;
+  if (!("action" in event) || (event.action !== "stop" && event.action !== "demote")) return false;
+  const left = event.kind === "action" ? event.node : reaction.node;
+  return fault.node !== left &&
+    faults.some(({ event, node }) => event.kind === "operation" && node === left);
 }
 
 /**

@@ -81,8 +81,6 @@ export interface UnitDowntime {
  */
 function maxPauseAfter(event: Event): Millis {
   switch (event.kind) {
-    case "unitRestarted":
-      return event.timeout + 1000;
     case "fencing":
       return 120_000;
     case "peerDead":
@@ -229,13 +227,16 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
   // shorten the deadline that another node had set.
   const ends = new Map<NodeName, WallTime>();
   let rejoinEnd = -Infinity;
+  // No event marks the end of a restart outside of hb, so it awaits only the next significant one.
+  let restartEnd = -Infinity;
   for (const one of events) {
     const { wall, event } = one;
     if (event.kind === "drained") rejoinSince(beginOf(one), incidents);
     if (event.kind === "daemonHung") mergeSince(beginOf(one), incidents);
     // The results of a dead node's last actions are missing, which would keep the incident open.
     const recovery = event.kind === "peerDead" ? incidents.at(-1)?.findLast(isRecovery) : undefined;
-    const end = recovery?.wall ?? Math.max(rejoinEnd, ...ends.values(), ...ordered.values());
+    const end = recovery?.wall ??
+      Math.max(rejoinEnd, restartEnd, ...ends.values(), ...ordered.values());
     const isNewFault = event.kind === "peerDead" && isPlannedWork(incidents.at(-1) ?? []);
     const pause = beginOf(one) - end;
     if (isNewFault || (pause > 0 && pause > maxDelayOf(event, incidents.at(-1) ?? []))) {
@@ -244,6 +245,8 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
     }
     incidents.at(-1)?.push(one);
     ends.set(one.node, wall + maxPauseAfter(event));
+    if (event.kind === "unitRestarted") restartEnd = wall + event.timeout + 1000;
+    else if (isSignificant(event)) restartEnd = -Infinity;
     if (event.kind === "watchdogReset") rejoinEnd = wall + REJOIN;
     if (event.kind === "action") ordered.set(event.resource, wall + REMOTE_ACTION_WAIT);
     if (event.kind === "operation") ordered.delete(event.resource);

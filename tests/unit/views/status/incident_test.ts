@@ -251,3 +251,28 @@ Deno.test("a boot hides the failover before it only if something fails or moves"
   );
   assertEquals((await incidentOf([], [boot, instance]))?.from, 90_000);
 });
+
+const restartOf = (resource: string) => ({ kind: "unitRestarted", resource, timeout: 110_000 });
+const failureOf = (resource: string) => ({ ...operation("monitor", false), resource });
+
+Deno.test("a restart does not join a later fault of another node to its incident", async () => {
+  const incident = await incidentOf(
+    [[1000, restartOf("nginx")], [34_000, failureOf("app")], [59_200, operation("start")]],
+    [[9000, restartOf("nginx")], [59_000, failureOf("app")], [59_100, operation("stop")]],
+  );
+  assertMatch(incident?.cause ?? "", /^app failed on n2/);
+  assertEquals(incident?.from, 59_000);
+});
+
+Deno.test("a restart that never ends belongs to the incident of its failure", async () => {
+  const incident = await incidentOf([], [[1000, restartOf("app")], [111_000, failureOf("app")]]);
+  assertEquals(incident?.from, 1000);
+});
+
+Deno.test("the cause of a move is the failure on the node that the service left", async () => {
+  const incident = await incidentOf(
+    [[1000, failureOf("app")], [1100, restartOf("app")], [26_200, operation("start")]],
+    [[26_000, failureOf("app")], [26_100, operation("stop")]],
+  );
+  assertMatch(incident?.cause ?? "", /^app failed on n2/);
+});
