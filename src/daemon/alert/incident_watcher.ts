@@ -6,6 +6,10 @@
  * silent if the incident's first recovery was on another node that is still reachable.
  *
  * The outbox records that starts await this examination, so that the next daemon can do it.
+ *
+ * The time of a recovery does not show that it is new, because a clock step gives old events the
+ * times of new ones. So the watcher omits the events from before a step back, and remembers the
+ * history line of each recovery that it has reported.
  */
 import {
   type AlertConfig,
@@ -20,6 +24,7 @@ import {
   type Alert,
   alertForIncident,
   type ClusterEventTimeline,
+  type IncidentNarrative,
   isAnyResourceBusy,
   narrateIncidents,
 } from "../../views/status/mod.ts";
@@ -34,8 +39,13 @@ const MAX_WAIT: Millis = 120_000;
 const INTERVAL: Millis = 1000;
 /** The error of a peer's timestamp after its conversion to this node's clock. */
 const CLOCK_ERROR: Millis = 1000;
+/** More incidents than a timeline holds. */
+const REMEMBERED = 500;
 
 const STARTS: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]);
+
+const isStart = (event: Event): boolean =>
+  event.kind === "operation" && event.good && STARTS.has(event.action);
 
 export interface IncidentWatcherHost {
   readonly outbox: Pick<Outbox, "unexaminedSince">;
@@ -48,8 +58,12 @@ export interface IncidentWatcherHost {
 }
 
 export class IncidentWatcher {
-  /** The local starts that no poll has examined yet. `wall` is the time of the first. */
-  #starts: { readonly wall: WallTime; readonly first: Instant; last: Instant } | null = null;
+  /**
+   * The local starts that no poll has examined yet. `walls` has the time of the first, and of each
+   * that the clock dates before all earlier ones.
+   */
+  #starts: { readonly walls: WallTime[]; readonly first: Instant; last: Instant } | null = null;
+  #reported = new Set<string>();
   readonly #task = new PeriodicTask(() => this.poll(), "the incident alerts");
 
   constructor(private readonly host: IncidentWatcherHost) {}
@@ -60,7 +74,7 @@ export class IncidentWatcher {
   }
 
   onEvent(event: Event): void {
-    if (event.kind !== "operation" || !event.good || !STARTS.has(event.action)) return;
+    if (!isStart(event)) return;
     if (!this.host.alerts().some(({ on }) => on.includes("incident"))) return;
     this.host.outbox.unexaminedSince ??= this.host.wall();
     this.#noteStart(this.host.wall());
@@ -69,7 +83,8 @@ export class IncidentWatcher {
   #noteStart(wall: WallTime): void {
     const now = this.host.now();
     if (this.#starts === null) this.#task.runAfter(QUIET);
-    this.#starts ??= { wall, first: now, last: now };
+    this.#starts ??= { walls: [], first: now, last: now };
+    if (this.#starts.walls.every((earlier) => wall < earlier)) this.#starts.walls.push(wall);
     this.#starts.last = now;
   }
 
@@ -80,25 +95,60 @@ export class IncidentWatcher {
   /** Returns the delay before the next poll. */
   async poll(): Promise<Millis> {
     if (this.#starts === null) return Infinity;
-    const [{ wall, first, last }, now] = [this.#starts, this.host.now()];
+    const [{ walls, first, last }, now] = [this.#starts, this.host.now()];
     const snapshot = this.host.snapshot();
     const isOver = millisBetween(last, now) >= QUIET && !isAnyResourceBusy(snapshot);
     if (!isOver && millisBetween(first, now) < MAX_WAIT) return INTERVAL;
     this.#starts = null;
-    await this.#examine(wall, snapshot);
+    await this.#examine(walls, snapshot);
     return INTERVAL;
   }
 
-  async #examine(since: WallTime, snapshot: ClusterStatusSnapshot): Promise<void> {
-    const { self, events, sources } = await this.host.timeline();
-    for (const { from, summary } of narrateIncidents(events, self)) {
-      const sender = summary.recoveries.find(({ node }) =>
-        sources.some((one) => one.node === node)
-      );
-      if (summary.isPlanned || sender?.node !== self || sender.at < since - CLOCK_ERROR) continue;
-      if (isExpired(sender.at, this.host.wall())) continue;
+  async #examine(walls: readonly WallTime[], snapshot: ClusterStatusSnapshot): Promise<void> {
+    const timeline = await this.host.timeline();
+    const now = this.host.wall();
+    const incidents = walls.flatMap((since) => incidentsSince(since, timeline, now));
+    for (const { from, summary, line } of incidents) {
+      if (this.#reported.has(line)) continue;
+      this.#reported.add(line);
       void this.host.send(alertForIncident(summary, from, snapshot), this.host.alerts());
     }
-    this.host.outbox.unexaminedSince = this.#starts?.wall ?? null;
+    this.#reported = new Set([...this.#reported].slice(-REMEMBERED));
+    this.host.outbox.unexaminedSince = this.#starts?.walls[0] ?? null;
   }
+}
+
+interface OwnIncident extends IncidentNarrative {
+  /** The history line of the recovery, which no clock step changes. */
+  readonly line: string;
+}
+
+/** The incidents that this node must report for its starts from `since` on. */
+function incidentsSince(
+  since: WallTime,
+  { self, events: all, sources }: ClusterEventTimeline,
+  now: WallTime,
+): readonly OwnIncident[] {
+  const starts = all.filter(({ node, event }) => node === self && isStart(event));
+  const firsts = starts.filter(({ wall }) => Math.abs(wall - since) <= CLOCK_ERROR);
+  // If the clock was set back after the start, the incident itself is on the old clock.
+  const isOnOldClock = since > now ||
+    (firsts.length > 0 && firsts.every((one) => one.isOnOldClock));
+  const events = isOnOldClock ? all : all.filter((one) => !one.isOnOldClock);
+  const until = isOnOldClock ? since + MAX_WAIT : now;
+  const found = narrateIncidents(events, self).flatMap((incident) => {
+    const { recoveries, isPlanned } = incident.summary;
+    const sender = recoveries.find(({ node }) => sources.some((one) => one.node === node));
+    if (isPlanned || sender?.node !== self || isExpired(sender.at, now)) return [];
+    if (sender.at < since - CLOCK_ERROR || sender.at > until + CLOCK_ERROR) return [];
+    const recovery = events.findLast(({ wall, event }) =>
+      wall === sender.at && (event.kind === "serves" || isStart(event))
+    );
+    return recovery === undefined ? [] : { ...incident, line: recovery.line };
+  });
+  // The step of a single clock separates the nodes' events, and each part looks like an incident.
+  const withStart = found.filter(({ from, to }) =>
+    starts.some(({ wall }) => from <= wall && wall <= to)
+  );
+  return withStart.length > 0 ? withStart : found;
 }

@@ -17,6 +17,8 @@ import { alert } from "./alerts_rig.ts";
 
 class Watched {
   readonly rig: Rig;
+  /** How far each wall clock is ahead of the simulated time. */
+  readonly #offsets = new Map<NodeName, number>();
   readonly #texts: string[] = [];
   readonly #histories = new Map<NodeName, string[]>();
   readonly #hosts = new Map<NodeName, IncidentWatcherHost>();
@@ -30,14 +32,14 @@ class Watched {
       const fetch = (peer: NodeName) =>
         Promise.resolve(
           snapshot().nodes.some((node) => node.name === peer && isNodeUp(node))
-            ? ok({ ...tailOf(peer), clockOffset: 0 })
+            ? ok({ ...tailOf(peer), clockOffset: this.#wall(peer) - this.#wall(name) })
             : refuse("unreachable"),
         );
       const peers = rig.names.filter((peer) => peer !== name);
       this.#hosts.set(name, {
         outbox: { unexaminedSince: null },
         now: () => rig.now,
-        wall: () => rig.now,
+        wall: () => this.#wall(name),
         snapshot,
         timeline: () => buildClusterEventTimeline(name, tailOf(name), peers, fetch),
         alerts: () => [alert("/bin/true", { on: ["incident"] })],
@@ -48,9 +50,24 @@ class Watched {
     }
     rig.onEffect = (name, effect) => {
       if (effect.kind !== "report") return;
-      this.#histories.get(name)!.push(JSON.stringify({ at: rig.now, event: effect.event }));
+      this.#histories.get(name)!.push(
+        JSON.stringify({ at: this.#wall(name), event: effect.event }),
+      );
       this.#watchers.get(name)!.onEvent(effect.event);
     };
+  }
+
+  #wall(name: NodeName): number {
+    return this.rig.now + (this.#offsets.get(name) ?? 0);
+  }
+
+  stepClocks(names: readonly NodeName[], step: number): void {
+    for (const name of names) this.#offsets.set(name, (this.#offsets.get(name) ?? 0) + step);
+  }
+
+  failService(name: NodeName): void {
+    const { running } = this.rig.host(name);
+    running.delete([...running].at(-1)!);
   }
 
   restartWatcher(name: NodeName): void {
@@ -98,8 +115,7 @@ Deno.test("if the daemon ends before it reports an incident, the next daemon doe
 Deno.test("each restart of a failed resource is reported once", async () => {
   const cluster = new Watched(2, [WEB]);
   for (let count = 0; count < 2; count++) {
-    const running = cluster.rig.host(n1).running;
-    running.delete([...running].at(-1)!);
+    cluster.failService(n1);
     const [text = "", ...others] = await cluster.run(8);
     assertMatch(text, /n1: Incident: web recovered on n1. Cause: nginx failed on n1.* at least/);
     assertEquals(others, []);
@@ -140,4 +156,38 @@ Deno.test("the start of a clone instance long after its node's boot is no incide
     narrateIncidents(events.map((event, wall) => ({ wall, event: event as Event })), n1)
       .flatMap(({ summary }) => summary.recoveries.map(({ name }) => name));
   assertEquals([recoveriesAfter(start), recoveriesAfter(failure, start)], [[], ["nginx"]]);
+});
+
+const CLOCK_STEPS = [[n1, n2], [n1], [n2]].flatMap((names) =>
+  [-600_000, -25_000, 25_000, 600_000].map((step) => ({ names, step }))
+);
+
+Deno.test("after a clock step, only a new incident is reported", async () => {
+  for (const { names, step } of CLOCK_STEPS) {
+    for (const isDaemonNew of [false, true]) {
+      const cluster = new Watched(2, [WEB]);
+      const counts: number[] = [];
+      for (let round = 0; round < 3; round++) {
+        cluster.failService(n1);
+        counts.push((await cluster.run(20)).length);
+        if (round === 0) cluster.stepClocks(names, step);
+        if (isDaemonNew) cluster.restartWatcher(n1);
+      }
+      assertEquals(counts, [1, 1, 1], JSON.stringify({ names, step, isDaemonNew }));
+    }
+  }
+});
+
+Deno.test("an incident is reported once if the clock steps while its alert waits", async () => {
+  for (const { names, step } of CLOCK_STEPS) {
+    const cluster = new Watched(2, [WEB]);
+    const counts: number[] = [];
+    for (let round = 0; round < 3; round++) {
+      cluster.failService(n1);
+      assertEquals(await cluster.run(2), []);
+      if (round === 1) cluster.stepClocks(names, step);
+      counts.push((await cluster.run(28)).length);
+    }
+    assertEquals(counts, [1, 1, 1], JSON.stringify({ names, step }));
+  }
 });

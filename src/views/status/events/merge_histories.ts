@@ -24,6 +24,8 @@ export interface ParsedHistoryFileEvent extends RecordedEvent {
   readonly text: string;
   /** The unparsed line of history.jsonl. */
   readonly line: string;
+  /** Set in a timeline if the node's clock was later set back to a time before this event. */
+  readonly isOnOldClock?: true;
 }
 
 export interface ClusterEventTimeline {
@@ -69,6 +71,20 @@ function parseLine(line: string): readonly ParsedHistoryFileEvent[] {
   }
 }
 
+/** A smaller step back hardly changes the order of events. */
+const CLOCK_STEP: Millis = 1000;
+
+/** @param history the events of one node, in the order in which it recorded them. */
+function markOldClock(
+  history: readonly ParsedHistoryFileEvent[],
+): readonly ParsedHistoryFileEvent[] {
+  let earliestLater = Infinity;
+  return history.toReversed().map((event): ParsedHistoryFileEvent => {
+    earliestLater = Math.min(earliestLater, event.wall);
+    return event.wall > earliestLater + CLOCK_STEP ? { ...event, isOnOldClock: true } : event;
+  }).reverse();
+}
+
 /**
  * Joins the lines of the history file with the recent lines that the daemon keeps in memory,
  * without duplicates. The file lacks some recent lines if the disk was full.
@@ -95,7 +111,7 @@ export async function buildClusterEventTimeline(
   const sources: NodeTimelineCoverage[] = [];
   const missing: ClusterEventTimeline["missing"][number][] = [];
   const add = (node: NodeName, { lines, truncated, clockOffset }: PeerEventHistory): void => {
-    const added = parseEventHistoryLines(lines)
+    const added = markOldClock(parseEventHistoryLines(lines))
       .map((event) => ({ ...event, node, wall: event.wall - clockOffset }));
     const completeSince = truncated ? added[0]?.wall ?? Infinity : -Infinity;
     sources.push({ node, completeSince, clockOffset });
