@@ -94,6 +94,7 @@ export class Executor {
     cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
     isPaused: (record) => this.#paused.isPaused(record),
     backendsOf: (record) => this.#backendsOf(record),
+    mayEndStartEarly: ({ id }) => this.#rules.earlyStarts?.has(id) === true,
     changed: (record, events) => this.#noteChange(record, events),
     finish: (record, end, now) => this.#conclude(record, end, now),
     save: () => this.#saved += 1,

@@ -10,9 +10,11 @@ import {
   formatAgentRef,
   type NodeName,
   type ResourceConfig,
+  type ResourceId,
 } from "../../model/mod.ts";
 import { AGENT_TRAITS_WITHOUT_METADATA, type AgentTraitsMap } from "./agent/agent_traits.ts";
 import { type EffectiveCloneMetaAttributes, resourceInstancesOf } from "./clone_traits.ts";
+import { earlyStartsIn } from "./monitoring/early_starts.ts";
 
 export interface ResourceExecutorConfig {
   /**
@@ -30,6 +32,7 @@ export interface ResourceExecutorConfig {
   readonly retryFailed: boolean;
   readonly virtualIps?: ReadonlySet<string>;
   readonly backends?: Backends;
+  readonly earlyStarts?: ReadonlySet<ResourceId>;
 }
 
 /**
@@ -52,6 +55,7 @@ export const deriveResourceExecutorConfig = (
   retryFailed: config.retryFailed,
   virtualIps: configuredVipAddresses(config),
   backends: backendsIn(config),
+  earlyStarts: earlyStartsIn(config),
 });
 
 const isWitness = ({ nodes }: ClusterConfig, self: NodeName): boolean =>

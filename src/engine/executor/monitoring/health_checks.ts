@@ -6,7 +6,7 @@
  *   stopped.
  * - A successful start or promotion is not reported until the health check passes or the operation
  *   times out. Meanwhile, the agent's monitor runs between the checks, to detect a service that has
- *   exited.
+ *   exited. The start of a stateless service may end earlier (`early_starts.ts`).
  * - A restart outside of hb gets the same grace period (`unit_restart.ts`), and so does the restart
  *   of a backend (`backends.ts`).
  */
@@ -79,6 +79,7 @@ export interface HealthCheckSchedulerCallbacks {
   cancel(operation: number): void;
   isPaused(record: ExecutorResourceState): boolean;
   backendsOf(record: ExecutorResourceState): readonly Backend[];
+  mayEndStartEarly(record: ExecutorResourceState): boolean;
   changed(record: ExecutorResourceState, events: readonly Event[]): void;
   /** Finishes the start, migration or promotion that waited for the health check to pass. */
   finish(record: ExecutorResourceState, end: FinishedOperation, now: Instant): void;
@@ -507,11 +508,10 @@ export class HealthCheckScheduler {
           !shouldStopWaitingForHealthCheck(record, check, result, waited)));
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
       watch.dueAt = instantAfter(now, Math.min(check.interval, 1000, Math.max(20, waited / 4)));
-      // The address waits for the start, but the server can already serve its other pages.
-      const lacksOnlyPage = record.config?.stateless && "isClientError" in result &&
-        waited >= BRIEF;
+      const hasResponded = result.cause === "status" || result.cause === "body";
+      const endsEarly = hasResponded && waited >= BRIEF && this.owner.mayEndStartEarly(record);
       const endsStart = waiting !== null && result.verdict === "failed" &&
-        (lacksOnlyPage || now >= until) &&
+        (endsEarly || now >= until) &&
         !shouldFailOperationOnFailedCheck(record, waiting.action);
       if (endsStart) [startup.waiting, startup.isShown, startup.monitorDueAt] = [null, true, NEVER];
       const isStarting = startup.isShown && result.verdict === "failed";

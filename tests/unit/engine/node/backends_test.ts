@@ -8,8 +8,10 @@ import { hb } from "../../cli/simulated_cluster.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 const BAD_GATEWAY: HealthCheckResult = { verdict: "failed", cause: "status", detail: "status 502" };
-const NOT_FOUND: HealthCheckResult = { ...BAD_GATEWAY, detail: "status 404", isClientError: true };
+const NOT_FOUND: HealthCheckResult = { ...BAD_GATEWAY, detail: "status 404" };
+const MAINTENANCE: HealthCheckResult = { ...BAD_GATEWAY, detail: "status 503", isTemporary: true };
 const REFUSED: HealthCheckResult = { verdict: "failed", cause: "refused", detail: "refused" };
+const FAILBACK = ["auto_failback = true"];
 const WARM_UP = 13_000;
 
 const checkOn = (port: number): string =>
@@ -22,6 +24,7 @@ interface Layout {
   /** The agent of the resource `nginx`. */
   readonly proxy?: string;
   readonly proxyCheck?: string;
+  readonly cluster?: readonly string[];
   readonly more?: readonly string[];
 }
 
@@ -38,6 +41,7 @@ class Site extends ServiceRig {
     ];
     super({
       nodes: 2,
+      cluster: layout.cluster,
       groups: [`web: ${members} prefer n1`],
       resource: {
         vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
@@ -88,12 +92,15 @@ const LAYOUTS: readonly Layout[] = [
   { ...UNKNOWN_PROXY, members: "vip shop nginx", checksShop: false },
 ];
 
-Deno.test("in any order of stateless members, the address arrives once the application listens", () => {
+Deno.test("in any order of stateless members, the address waits for the application's check", () => {
   for (const layout of LAYOUTS) {
     const site = new Site(layout).boot();
     const waited = site.until(() => site.nodesRunning("vip").length > 0, WARM_UP);
-    assert(waited !== null && site.serves(), JSON.stringify(layout));
-    site.during(5000);
+    // Only its own check shows when the application listens. Otherwise, the proxy's 502 suffices.
+    const isChecked = layout.checksShop ?? true;
+    assert(waited !== null && site.serves() === isChecked, JSON.stringify(layout));
+    site.during(WARM_UP);
+    assert(site.serves());
     assertEquals(site.failures(), 0);
   }
 });
@@ -166,8 +173,9 @@ Deno.test("a restart of the application fails neither a request nor the proxy", 
 
 Deno.test("a proxy that fails beside a settled application loses the address at once", () => {
   const site = new Site({ checksShop: false }).settle();
-  site.check = (node) => node === n1 ? BAD_GATEWAY : null;
-  assertEquals(site.during(1500), ["stop vip n1", "start vip n2"]);
+  const [active, standby] = site.runsOn(n1).includes("vip") ? [n1, n2] : [n2, n1];
+  site.check = (node) => node === active ? BAD_GATEWAY : null;
+  assertEquals(site.during(1500), [`stop vip ${active}`, `start vip ${standby}`]);
 });
 
 Deno.test("a standby is not ready until its instances have started, but sends no alert", async () => {
@@ -221,4 +229,73 @@ Deno.test("the first start avoids the preferred node if only that node lacks the
   site.check = (node) => node === n1 ? NOT_FOUND : null;
   site.boot().during(4000);
   assertEquals(site.nodesRunning("vip"), [n2]);
+});
+
+Deno.test("any HTTP response brings the address up, but leaves the nodes unready", () => {
+  const wrongText: HealthCheckResult = { ...BAD_GATEWAY, cause: "body" };
+  for (const layout of [{ members: "vip nginx" }, { checksShop: false }]) {
+    for (const answer of [MAINTENANCE, BAD_GATEWAY, wrongText, REFUSED]) {
+      const site = new Site(layout);
+      site.check = () => answer;
+      site.boot().during(4000);
+      assertEquals(site.nodesRunning("vip"), answer === REFUSED ? [] : [n1], answer.detail);
+      assertMatch(site.nagios(), answer === REFUSED ? /^CLUSTER CRIT/ : /still starting on n2/);
+    }
+  }
+});
+
+Deno.test("a maintenance page stays reachable during a rolling reboot", () => {
+  const site = new Site({ members: "vip nginx", cluster: FAILBACK });
+  site.check = () => null;
+  site.settle().check = () => MAINTENANCE;
+  site.during(8000);
+  site.crash(n2);
+  site.during(5000);
+  site.start(n2);
+  site.during(10_000);
+  site.crash(n1);
+  site.during(5000);
+  assertEquals(site.nodesRunning("vip"), [n2]);
+  site.start(n1);
+  for (let step = 0; step < 100; step++) {
+    site.run(200);
+    const holders = site.nodesRunning("vip");
+    assert(
+      holders.length > 0 || site.until(() => site.nodesRunning("vip").length > 0, 500) !== null,
+    );
+  }
+});
+
+Deno.test("a failback waits while the proxy responds with 502", async () => {
+  for (const layout of LAYOUTS) {
+    const site = new Site({ ...layout, cluster: FAILBACK }).settle();
+    await hb(site, n1, "standby n1");
+    await hb(site, n1, "online n1 --no-wait");
+    site.until(() => site.listens(n1) || !site.runsOn(n2).includes("vip"), MINUTE);
+    assert(site.listens(n1), JSON.stringify(layout));
+    site.during(5000);
+    assertEquals(site.nodesRunning("vip"), [n1]);
+  }
+});
+
+Deno.test("an HTTP error releases no service that waits for the check", async () => {
+  for (
+    const layout of [
+      { proxy: "cache" },
+      { more: ['[[order]]\nfirst = "nginx"\nthen = "shop"'] },
+    ]
+  ) {
+    for (const answer of [MAINTENANCE, NOT_FOUND]) {
+      const site = new Site(layout);
+      site.check = () => null;
+      await hb(site.settle(), n2, "standby n2");
+      site.check = (node, id) => node === n2 && id === "nginx" ? answer : null;
+      await hb(site, n2, "online n2 --no-wait");
+      site.during(20_000);
+      assertEquals(site.runsOn(n2), ["nginx"], JSON.stringify(layout));
+      site.check = () => null;
+      site.during(2000);
+      assertEquals(site.nodesRunning("shop"), [n1, n2]);
+    }
+  }
 });

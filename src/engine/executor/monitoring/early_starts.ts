@@ -1,0 +1,54 @@
+/**
+ * The start of a stateless service may end *early*, on any HTTP response, because an error page
+ * serves clients better than no address. An ended start releases everything that is ordered after
+ * it, so it cannot end early if another service needs its check to pass.
+ */
+import {
+  type ClusterConfig,
+  earlyBackendsOf,
+  isIpAddressAgent,
+  namesOfUnit,
+  type ResourceConfig,
+  type ResourceId,
+  statelessOrderId,
+  type Unit,
+  unitsOf,
+} from "../../../model/mod.ts";
+
+/** The resources whose start may end early. */
+export function earlyStartsIn(config: ClusterConfig): ReadonlySet<ResourceId> {
+  const units = unitsOf(config);
+  return new Set(units.flatMap((unit) =>
+    unit.members
+      .filter((one) => one.stateless && one.check?.http !== undefined)
+      .filter((one) => waitersOf(one, unit, units, config).every(isAddress))
+      .map(({ id }) => id)
+  ));
+}
+
+const isAddress = ({ agent }: ResourceConfig): boolean => isIpAddressAgent(agent);
+
+/** The resources that start only after the start of `first`, a member of `unit`, has ended. */
+function waitersOf(
+  first: ResourceConfig,
+  unit: Unit,
+  units: readonly Unit[],
+  config: ClusterConfig,
+): readonly ResourceConfig[] {
+  const [names, backends] = [namesOfUnit(unit), earlyBackendsOf(first, config)];
+  const membersOf = (name: string): readonly ResourceConfig[] =>
+    units.find((one) => namesOfUnit(one).includes(name))?.members ?? [];
+  const unlessEarly = (members: readonly ResourceConfig[]): readonly ResourceConfig[] =>
+    members.some(({ id }) => backends.includes(id)) ? [] : members;
+  return [
+    ...unlessEarly(unit.members.slice(unit.members.indexOf(first) + 1)),
+    ...config.orders.filter((order) => names.includes(order.first)).flatMap(({ id, then }) =>
+      id === statelessOrderId(unit.name, then) ? unlessEarly(membersOf(then)) : membersOf(then)
+    ),
+    ...config.orderSets.flatMap(({ sets }) => {
+      const sequence = sets.flatMap(({ resources }) => resources);
+      const at = sequence.findIndex((name) => names.includes(name));
+      return at < 0 ? [] : sequence.slice(at + 1).flatMap(membersOf);
+    }),
+  ];
+}
