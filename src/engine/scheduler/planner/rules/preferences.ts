@@ -182,6 +182,25 @@ function isRecovering(id: ResourceId, node: ClusterNodeState): boolean {
   return state !== "on" && state !== "unknown" && (node.resources?.[id]?.failcount ?? 0) > 0;
 }
 
+/** An address that serves an error page stays, unless another node's instances have started. */
+const errorPages: Rule = (unit, { config, nodes }) => {
+  if (unit.clone !== null) return [];
+  const ids = memberIdsOf(serviceDependenciesOf(unit.name, config).behind);
+  const runs = (node: ClusterNodeState): boolean =>
+    ids.map((id) => resourceStatusOn(node, { id }))
+      .every(({ state, changing }) => state === "on" && !changing);
+  const isStarting = (node: ClusterNodeState): boolean =>
+    ids.some((id) => isStillStarting(id, node));
+  const online = nodes.filter(({ standing }) => standing === "online");
+  if (!online.some(isStarting)) return [];
+  const active = nodesWithActiveUnitMember(unit, nodes);
+  if (!online.some((node) => active.includes(node.name) && runs(node) && isStarting(node))) {
+    return [];
+  }
+  return online.filter((node) => !active.includes(node.name) && (!runs(node) || isStarting(node)))
+    .map(({ name }) => ban(unit.name, name, `${name} is still starting`, { kind: "soft" }));
+};
+
 const RULES: readonly Rule[] = [
   moves,
   promotionBackoffs,
@@ -192,6 +211,7 @@ const RULES: readonly Rule[] = [
   missingUnfencing,
   missingPings,
   missingInstances,
+  errorPages,
 ];
 
 export const obstaclesOf = ({ nodes, units }: ScheduleInput): readonly Obstacle[] => [
