@@ -19,7 +19,6 @@ import type { ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { printTables, type ProcedurePlan } from "../ssh/procedure.ts";
-import { fitRequest } from "./fit_request.ts";
 import { generateServiceTables, urlOfCheck } from "./first_config.ts";
 import { groupOfService, mayFollow, tieFollower, unitOf, unitsToFollow } from "./followers.ts";
 import type { HostInspectionResult } from "./inventory.ts";
@@ -29,7 +28,7 @@ import {
   prepareConfigCommitStep,
   validateOnAllNodes,
 } from "./local_cluster.ts";
-import { abortIfVirtualIpsInUse, requireAddressInSubnet } from "./network.ts";
+import { abortIfVirtualIpsInUse, fitPrefix, requireAddressInSubnet } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import { planPorts } from "./ports.ts";
 import { NO_READINESS_KEYS } from "./readiness_keys.ts";
@@ -93,9 +92,7 @@ export async function planAddress(
   }
   await runAllOrAbort(hosts, (host) => checkService(host, { vip, unit, port }, server));
 
-  const { prefix } = existing
-    ? request
-    : await fitRequest({ ...request, service: null, check: null }, hosts, null, io);
+  const prefix = existing ? null : await fitPrefix(request, hosts, io);
   const tables = existing
     ? ""
     : generateAddressTables({ ...request, prefix }, port, cluster.config, nodes);

@@ -151,12 +151,12 @@ const STATELESS_SITE = {
 
 Deno.test("hb service add plans a second address for a stateless service that listens on it", async () => {
   const rig = Rig.settled(STATELESS_SITE);
-  const add = (options: string, bound = "0.0.0.0") => {
+  const add = (options: string, bound = "0.0.0.0", prefix = "") => {
     const host = {
       "-- nginx": "LoadState=loaded\nActiveState=active\nUnitFileState=disabled",
       "ss -Hln": `LISTEN 0 511 ${bound}:80 0.0.0.0:*`,
     };
-    const line = `service add --vip 192.168.1.101 --service nginx ${options} --dry-run`;
+    const line = `service add --vip 192.168.1.101${prefix} --service nginx ${options} --dry-run`;
     return run(rig, line, { n1: host, n2: host });
   };
   const plan = await add("--stateless --name blog");
@@ -165,6 +165,7 @@ Deno.test("hb service add plans a second address for a stateless service that li
     "cluster: add blog with the virtual IP 192.168.1.101, tied to nginx, shop",
   ]);
   assertMatch(await add("--stateless", "192.168.1.100"), /^\[1\].*would not accept connections/s);
+  assertMatch(await add("--stateless", "0.0.0.0", "/16"), /address = "192.168.1.101\/24"/);
   assertMatch(await add("--stateless --name web"), /^\[1\].*group web already exists/s);
   assertMatch(await add("--stateless --check http"), /^\[1\].*keeps its health check/s);
   assertMatch(await add("--name blog"), /^\[1\].*already manages nginx.*--stateless/s);
