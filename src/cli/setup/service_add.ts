@@ -1,10 +1,5 @@
 /** `hb service add`: adds a service to the running cluster, with a new or an existing virtual IP. */
-import {
-  configuredVipAddresses,
-  guaranteesOf,
-  listConfigObjects,
-  parseDurationMillis,
-} from "../../config/mod.ts";
+import { guaranteesOf, listConfigObjects, parseDurationMillis } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatMillis,
@@ -21,7 +16,6 @@ import { discoverService, requestedResources } from "./choose_config.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { fitRequest } from "./fit_request.ts";
 import { deadtimeFor, generateServiceTables, resourceNameOf } from "./first_config.ts";
-import { followersOf } from "./followers.ts";
 import { undoHandovers } from "./handover.ts";
 import { collectHostInventory, type HostInspectionResult } from "./inventory.ts";
 import {
@@ -125,9 +119,7 @@ async function planAddition(
   const isAdded = (some: SetupRequest): boolean =>
     requestedResources(some, cluster.config)?.[0]?.id === some.vipName;
   const isResumed = isAdded({ ...typed, check: null });
-  const backend = isResumed
-    ? null
-    : asBackend(onFirstAddress(typed, cluster.config), cluster.config, given);
+  const backend = isResumed ? null : asBackend(typed, cluster.config, given);
   if (backend !== null) {
     if (findBackend(backend, cluster) === undefined) {
       requireNewService(backend, cluster.config);
@@ -194,17 +186,6 @@ async function planAddition(
       service.printAdvice();
     },
   };
-}
-
-/** Replaces the address of a follower by that of the group which it follows. */
-function onFirstAddress(request: SetupRequest, config: ClusterConfig): SetupRequest {
-  const address = resourceOfVirtualIp(config, request.vip);
-  const group = config.groups.find(({ name }) =>
-    followersOf(config, name).some(({ members }) => members.some(({ id }) => id === address?.id))
-  );
-  const resources = config.resources.filter(({ id }) => group?.members.includes(id));
-  const [vip = request.vip] = configuredVipAddresses({ ...config, resources });
-  return { ...request, vip };
 }
 
 /** Null unless the options name a service for the group of an existing virtual IP. */

@@ -171,6 +171,21 @@ Deno.test("hb service add plans a second address for a stateless service that li
   assertMatch(await add("--name blog"), /^\[1\].*already manages nginx.*--stateless/s);
 });
 
+Deno.test("an application for a second address joins that address's group", async () => {
+  const rig = Rig.settled({
+    ...STATELESS_SITE,
+    groups: [...STATELESS_SITE.groups, "blog: second"],
+    resource: {
+      ...STATELESS_SITE.resource,
+      second: ['agent = "hb:vip"', 'params = { address = "192.168.1.101/24" }'],
+    },
+    more: ['[[colocation]]\nresource = "blog"\nwith = "nginx"'],
+  });
+  const host = { "-- wiki": "LoadState=loaded\nActiveState=active\nUnitFileState=disabled" };
+  const line = "service add --vip 192.168.1.101 --service wiki --stateless --check none --dry-run";
+  assertMatch(await run(rig, line, { n1: host, n2: host }), /add wiki to the group blog$/m);
+});
+
 Deno.test("a second address is tied once to each stateless member, and to a single instance", () => {
   const tie = (text: string): string => {
     const config = parseConfigOrAbort(text);
