@@ -17,17 +17,22 @@ export async function printServicesDisabledAtBoot(io: CliIo): Promise<void> {
     ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config?.resources ?? []
     : [];
   const disabled: string[] = [];
-  for (const { agent } of resources) {
+  const single: string[] = [];
+  for (const { agent, stateless } of resources) {
     if (agent.class !== "systemd" && agent.class !== "lsb") continue;
     // Match any line of the output, because for an init script systemctl first prints a line about
     // systemd-sysv-install.
     const { output } = await io.runTool(["systemctl", "is-enabled", agent.type]);
-    if (/^disabled$/m.test(output)) disabled.push(agent.type);
+    if (!/^disabled$/m.test(output)) continue;
+    disabled.push(agent.type);
+    if (!stateless) single.push(agent.type);
   }
   if (disabled.length === 0) return;
   io.print([
     `Managed units stay disabled: nothing starts ${disabled.join(", ")} on this host now.`,
-    "To run them without hb, make sure that no other node runs them, then run:",
+    single.length === 0
+      ? "To run them without hb, run:"
+      : `To run them without hb, make sure that no other node runs ${single.join(", ")}, then run:`,
     `  systemctl enable --now ${shellCommand(disabled)}`,
   ]);
 }

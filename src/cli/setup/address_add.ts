@@ -123,7 +123,10 @@ export async function planAddress(
       await awaitServiceRespondingOnVip(target, [address], hosts, timeout, io);
       io.print([
         `${name} runs on a node on which ${services} ${primaries.length > 1 ? "work" : "works"}.`,
-        `To test a failover, run: hb drill ${name}`,
+        // With auto_failback, hb refuses a drill away from the preferred node.
+        config.autoFailback
+          ? "To test a failover, run on each node in turn: hb standby --keep-services && hb online"
+          : `To test a failover, run: hb drill ${name}`,
       ]);
       ports.warnings.forEach((line) => io.printError(line));
     },

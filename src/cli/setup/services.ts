@@ -209,7 +209,7 @@ async function checkPort(
   host.fail(
     `${unit.name} is running but would not accept connections to ${vip} port ${port}` +
       `${others && `; it listens on ${others}`}. Correct the port, or make the service listen on ` +
-      "all addresses",
+      `all ${vip.includes(":") ? "IPv6 " : ""}addresses`,
   );
 }
 
