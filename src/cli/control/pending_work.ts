@@ -43,6 +43,9 @@ export function describeFirstPendingOperation(
   const resources = units.flatMap((unit) => unit.resources).filter(({ id }) => matters(id));
   const [operation] = describeOperationsInProgress(resources, document);
   if (operation !== undefined) return operation;
+  // A stateless start ends on any HTTP response, and its check continues.
+  const starting = resources.find(({ on }) => on.some(({ check }) => check?.isStarting));
+  if (starting !== undefined) return `the start of ${starting.id}`;
   if (restartRequestsIn({ resources }, document).length > 0) return "a restart";
   // A node that is not online stops its service after the drain.
   const drain = drainsOf(document.snapshot).find(({ node, resource }) =>

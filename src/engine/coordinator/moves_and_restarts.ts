@@ -106,7 +106,11 @@ export const updateRequestedMoves = (
       const isTied = (id: string) => tied.has(resourceIdWithoutInstanceNumber(id as ResourceId));
       const hasPendingActions = actions.some(({ resource }) => isTied(resource)) ||
         nodes.some(({ ordered }) => Object.keys(ordered).some(isTied));
-      return hasPendingActions ? all : clearPendingMove(all, name, self, 0);
+      // A stateless start ends on any HTTP response, and the move waits for its check instead.
+      const awaitsCheck = unit !== undefined && !hasArrived(unit, target) &&
+        Object.entries(target?.resources ?? {})
+          .some(([id, { check }]) => check?.isStarting && isTied(id));
+      return hasPendingActions || awaitsCheck ? all : clearPendingMove(all, name, self, 0);
     }
     if (to !== null) return all;
     const chosen = destinations.find((node) => node === placement?.node) ??

@@ -79,6 +79,8 @@ export type HealthCheckResult =
     readonly detail: string;
     /** Set if the HTTP status was 503, by which the service says that it is not ready yet. */
     readonly isTemporary?: true;
+    /** Set if the HTTP status was 4xx, so that the server works and only this page does not. */
+    readonly isClientError?: true;
     /** Set if the server closed the connection in the TLS handshake, as a full one does. */
     readonly isHangUp?: true;
     /** Set if a TCP check has connected, but the server accepts none of its waiting clients. */

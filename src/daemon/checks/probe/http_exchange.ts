@@ -57,7 +57,13 @@ export async function performHttpHealthCheck(
     const accepted = check.status ?? ["200 to 399"];
     const expected = accepted.length > MAX_LISTED ? "" : `, expected ${accepted.join(" or ")}`;
     const temporary = head.status === 503 ? { isTemporary: true } as const : {};
-    return { verdict: "failed", cause: "status", detail: `${detail}${expected}`, ...temporary };
+    return {
+      verdict: "failed",
+      cause: "status",
+      detail: `${detail}${expected}`,
+      ...temporary,
+      ...head.status >= 400 && head.status < 500 && { isClientError: true },
+    };
   }
   if (check.body === undefined || await contains(response.body(head), check.body)) {
     return { verdict: "passed", cause: null, detail };

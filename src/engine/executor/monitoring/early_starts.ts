@@ -1,7 +1,7 @@
 /**
  * The start of a stateless service may end *early*, on any HTTP response, because an error page
  * serves clients better than no address. An ended start releases everything that is ordered after
- * it, so it cannot end early if another service needs its check to pass.
+ * it, so only a 4xx status ends it early if another service needs its check to pass.
  */
 import {
   type ClusterConfig,

@@ -509,7 +509,10 @@ export class HealthCheckScheduler {
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
       watch.dueAt = instantAfter(now, Math.min(check.interval, 1000, Math.max(20, waited / 4)));
       const hasResponded = result.cause === "status" || result.cause === "body";
-      const endsEarly = hasResponded && waited >= BRIEF && this.owner.mayEndStartEarly(record);
+      // After a 4xx status, the server can already serve its other pages, also to a later member.
+      const lacksOnlyPage = record.config?.stateless && "isClientError" in result;
+      const endsEarly = waited >= BRIEF &&
+        (lacksOnlyPage || (hasResponded && this.owner.mayEndStartEarly(record)));
       const endsStart = waiting !== null && result.verdict === "failed" &&
         (endsEarly || now >= until) &&
         !shouldFailOperationOnFailedCheck(record, waiting.action);

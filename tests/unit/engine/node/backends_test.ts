@@ -8,7 +8,7 @@ import { hb } from "../../cli/simulated_cluster.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 const BAD_GATEWAY: HealthCheckResult = { verdict: "failed", cause: "status", detail: "status 502" };
-const NOT_FOUND: HealthCheckResult = { ...BAD_GATEWAY, detail: "status 404" };
+const NOT_FOUND: HealthCheckResult = { ...BAD_GATEWAY, detail: "status 404", isClientError: true };
 const MAINTENANCE: HealthCheckResult = { ...BAD_GATEWAY, detail: "status 503", isTemporary: true };
 const REFUSED: HealthCheckResult = { verdict: "failed", cause: "refused", detail: "refused" };
 const FAILBACK = ["auto_failback = true"];
@@ -278,14 +278,14 @@ Deno.test("a failback waits while the proxy responds with 502", async () => {
   }
 });
 
-Deno.test("an HTTP error releases no service that waits for the check", async () => {
+Deno.test("a server error releases no service that waits for the check", async () => {
   for (
     const layout of [
       { proxy: "cache" },
       { more: ['[[order]]\nfirst = "nginx"\nthen = "shop"'] },
     ]
   ) {
-    for (const answer of [MAINTENANCE, NOT_FOUND]) {
+    for (const answer of [MAINTENANCE, BAD_GATEWAY]) {
       const site = new Site(layout);
       site.check = () => null;
       await hb(site.settle(), n2, "standby n2");
@@ -298,4 +298,40 @@ Deno.test("an HTTP error releases no service that waits for the check", async ()
       assertEquals(site.nodesRunning("shop"), [n1, n2]);
     }
   }
+});
+
+Deno.test("a missing page delays neither a later member nor the address", () => {
+  const site = new Site({ proxy: "cache" });
+  site.check = (_, id) => id === "nginx" ? NOT_FOUND : null;
+  site.boot().during(8000);
+  assertEquals([site.nodesRunning("shop"), site.nodesRunning("vip")], [[n1, n2], [n1]]);
+});
+
+Deno.test("hb move and hb restart wait for a server that answers with errors as it warms up", async () => {
+  const site = new Site({ members: "vip nginx" });
+  site.check = () => null;
+  site.settle();
+  const startedAt = new Map<string, number>();
+  site.agent = (node, { action }) => {
+    if (action === "start" && !startedAt.has(node)) startedAt.set(node, site.now);
+    return null;
+  };
+  site.check = (node) =>
+    site.now - (startedAt.get(node) ?? -Infinity) < 20_000 ? MAINTENANCE : null;
+  await hb(site, n1, "standby n2");
+  await hb(site, n1, "online n2 --no-wait");
+  site.during(1000);
+  assertMatch(await hb(site, n1, "move web n2"), /^\[0\] web now runs on n2/);
+  startedAt.clear();
+  assertMatch(await hb(site, n1, "restart nginx"), /^\[0\] nginx has restarted/);
+});
+
+Deno.test("an address with an error page leaves a node that has lost its carrier", () => {
+  const site = new Site({ members: "vip nginx" });
+  site.check = () => MAINTENANCE;
+  site.boot().during(8000);
+  const lost = { kind: "attribute", scope: "reboot", name: "cable-vip", value: "out" } as const;
+  site.sendRequest(n1, { ...lost, node: n1 });
+  site.during(1000);
+  assertEquals(site.nodesRunning("vip"), [n2]);
 });

@@ -11,6 +11,7 @@ const answer = (status: number): HealthCheckResult => ({
   verdict: "failed",
   cause: "status",
   detail: `HTTP status ${status}`,
+  ...status < 500 && { isClientError: true },
 });
 
 const shapeOf = (keys: string, stateless = true): ClusterShape => ({

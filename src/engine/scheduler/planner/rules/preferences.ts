@@ -3,9 +3,11 @@ import {
   banAppliesToNode,
   type ClusterNodeState,
   describeOutdatedReplica,
+  FLAWS,
   formatClearBanCommand,
   INFINITY,
   type NodeName,
+  rankOfFlaws,
   type ResourceId,
   type Score,
   serviceDependenciesOf,
@@ -14,6 +16,7 @@ import {
   type Unit,
 } from "../../../../model/mod.ts";
 import type { Obstacle, Preference } from "../../problem.ts";
+import { flawsOf } from "./flaws.ts";
 import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -151,7 +154,7 @@ const missingInstances: Rule = (unit, input) => {
       const { state, changing } = resourceStatusOn(node, { id });
       return state !== "on" || changing || isStillStarting(id, node);
     });
-  const online = nodes.filter(({ standing }) => standing === "online");
+  const online = bestConnectedNodes(unit, input);
   if (online.every((node) => missingOn(node).length > 0)) return [];
   const active = nodesWithActiveUnitMember(unit, nodes);
   const last = active.length > 0 ? [] : lastActiveNodesOfUnit(unit, input);
@@ -171,6 +174,18 @@ const missingInstances: Rule = (unit, input) => {
   });
 };
 
+/** The online nodes with the best network. Any other serves no client, whatever runs there. */
+function bestConnectedNodes(unit: Unit, input: ScheduleInput): readonly ClusterNodeState[] {
+  const online = input.nodes.filter(({ standing }) => standing === "online");
+  const ranks = online.map((node) =>
+    rankOfFlaws(
+      flawsOf(unit, node, input).filter(({ kind }) => FLAWS[kind].network && !FLAWS[kind].isHint),
+    )
+  );
+  const best = Math.min(...ranks);
+  return online.filter((_, at) => ranks[at] === best);
+}
+
 const memberIdsOf = (units: readonly Unit[]): readonly ResourceId[] =>
   units.flatMap(({ members }) => members.map(({ id }) => id));
 
@@ -183,7 +198,8 @@ function isRecovering(id: ResourceId, node: ClusterNodeState): boolean {
 }
 
 /** An address that serves an error page stays, unless another node's instances have started. */
-const errorPages: Rule = (unit, { config, nodes }) => {
+const errorPages: Rule = (unit, input) => {
+  const { config, nodes } = input;
   if (unit.clone !== null) return [];
   const ids = memberIdsOf(serviceDependenciesOf(unit.name, config).behind);
   const runs = (node: ClusterNodeState): boolean =>
@@ -191,8 +207,8 @@ const errorPages: Rule = (unit, { config, nodes }) => {
       .every(({ state, changing }) => state === "on" && !changing);
   const isStarting = (node: ClusterNodeState): boolean =>
     ids.some((id) => isStillStarting(id, node));
-  const online = nodes.filter(({ standing }) => standing === "online");
-  if (!online.some(isStarting)) return [];
+  if (!nodes.some(isStarting)) return [];
+  const online = bestConnectedNodes(unit, input);
   const active = nodesWithActiveUnitMember(unit, nodes);
   if (!online.some((node) => active.includes(node.name) && runs(node) && isStarting(node))) {
     return [];
