@@ -335,3 +335,23 @@ Deno.test("an address with an error page leaves a node that has lost its carrier
   site.during(1000);
   assertEquals(site.nodesRunning("vip"), [n2]);
 });
+
+Deno.test("an address stays on a node without a route, if the other is still starting", async () => {
+  const site = new Site({ members: "vip nginx" });
+  site.check = () => null;
+  await hb(site.settle(), n1, "standby n2");
+  site.check = (node) => node === n2 ? MAINTENANCE : null;
+  const lost = { kind: "attribute", scope: "reboot", name: "route-vip", value: "out" } as const;
+  site.sendRequest(n1, { ...lost, node: n1 });
+  await hb(site, n1, "online n2 --no-wait");
+  assertEquals(site.during(20_000).filter((action) => action.includes("vip")), []);
+});
+
+Deno.test("hb move takes an address with an error page to another node that answers", async () => {
+  const site = new Site({ members: "vip nginx" });
+  site.check = () => MAINTENANCE;
+  site.boot().during(8000);
+  await hb(site, n1, "move web n2 --no-wait");
+  site.during(1000);
+  assertEquals(site.nodesRunning("vip"), [n2]);
+});

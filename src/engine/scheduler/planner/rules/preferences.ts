@@ -3,20 +3,18 @@ import {
   banAppliesToNode,
   type ClusterNodeState,
   describeOutdatedReplica,
-  FLAWS,
   formatClearBanCommand,
   INFINITY,
   type NodeName,
-  rankOfFlaws,
   type ResourceId,
   type Score,
   serviceDependenciesOf,
   statelessResourcesIn,
   stripInstanceSuffix,
   type Unit,
+  virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
 import type { Obstacle, Preference } from "../../problem.ts";
-import { flawsOf } from "./flaws.ts";
 import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -154,7 +152,7 @@ const missingInstances: Rule = (unit, input) => {
       const { state, changing } = resourceStatusOn(node, { id });
       return state !== "on" || changing || isStillStarting(id, node);
     });
-  const online = bestConnectedNodes(unit, input);
+  const online = connectedNodes(unit, input);
   if (online.every((node) => missingOn(node).length > 0)) return [];
   const active = nodesWithActiveUnitMember(unit, nodes);
   const last = active.length > 0 ? [] : lastActiveNodesOfUnit(unit, input);
@@ -174,16 +172,13 @@ const missingInstances: Rule = (unit, input) => {
   });
 };
 
-/** The online nodes with the best network. Any other serves no client, whatever runs there. */
-function bestConnectedNodes(unit: Unit, input: ScheduleInput): readonly ClusterNodeState[] {
-  const online = input.nodes.filter(({ standing }) => standing === "online");
-  const ranks = online.map((node) =>
-    rankOfFlaws(
-      flawsOf(unit, node, input).filter(({ kind }) => FLAWS[kind].network && !FLAWS[kind].isHint),
-    )
+/** The online nodes, but none without a carrier if another has one, because it serves no client. */
+function connectedNodes({ members }: Unit, { nodes }: ScheduleInput): readonly ClusterNodeState[] {
+  const online = nodes.filter(({ standing }) => standing === "online");
+  const connected = online.filter(({ attributes }) =>
+    members.every(({ id }) => virtualIpConnectivityOf(id, attributes) !== "none")
   );
-  const best = Math.min(...ranks);
-  return online.filter((_, at) => ranks[at] === best);
+  return connected.length > 0 ? connected : online;
 }
 
 const memberIdsOf = (units: readonly Unit[]): readonly ResourceId[] =>
@@ -208,12 +203,15 @@ const errorPages: Rule = (unit, input) => {
   const isStarting = (node: ClusterNodeState): boolean =>
     ids.some((id) => isStillStarting(id, node));
   if (!nodes.some(isStarting)) return [];
-  const online = bestConnectedNodes(unit, input);
+  const online = connectedNodes(unit, input);
   const active = nodesWithActiveUnitMember(unit, nodes);
   if (!online.some((node) => active.includes(node.name) && runs(node) && isStarting(node))) {
     return [];
   }
-  return online.filter((node) => !active.includes(node.name) && (!runs(node) || isStarting(node)))
+  const isRequested = ({ name }: ClusterNodeState): boolean => input.moves[unit.name]?.to === name;
+  return online.filter((node) =>
+    !active.includes(node.name) && (!runs(node) || (isStarting(node) && !isRequested(node)))
+  )
     .map(({ name }) => ban(unit.name, name, `${name} is still starting`, { kind: "soft" }));
 };
 
