@@ -38,7 +38,7 @@ import { type FailingShell, MAX_NAMED_FILES, TOO_MANY_NAMES } from "./named_file
 const UTILITY_TIMEOUT: Millis = 30_000;
 /** The scan ends its utilities this long before the daemon would kill it, and orphan them. */
 const MARGIN: Millis = 10_000;
-const MAX_OUTPUT = 64 * 2 ** 20;
+const MAX_OUTPUT = 32 * 2 ** 20;
 const MAX_PROBLEM_LENGTH = 400;
 /** A watch must fit into a pipe. */
 const MAX_WATCH_LENGTH = 900 * 1024;
@@ -134,8 +134,8 @@ function shellOf(run: RunUtility): FailingShell {
   const runScript = async (script: string): ReturnType<RunUtility> => {
     const result = await run(["sh", "-c", script], MAX_OUTPUT);
     if (result.status === 124) fail(`reading the configuration ${result.output}`);
-    const isCut = new TextEncoder().encode(result.output).length > MAX_OUTPUT / 2;
-    return isCut ? fail(`an include matches over ${MAX_OUTPUT / 2 ** 21} MiB`) : result;
+    if (result.isTruncated) fail(`an include matches over ${MAX_OUTPUT / 2 ** 20} MiB`);
+    return result;
   };
   return {
     run: async (script) => (await runScript(script)).output,
