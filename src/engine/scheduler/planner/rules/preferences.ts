@@ -148,10 +148,7 @@ const missingInstances: Rule = (unit, input) => {
   if (behind.length === 0) return [];
   const [ids, followedIds] = [memberIdsOf(behind), memberIdsOf(followed)];
   const missingOn = (node: ClusterNodeState): readonly ResourceId[] =>
-    ids.filter((id) => {
-      const { state, changing } = resourceStatusOn(node, { id });
-      return state !== "on" || changing || isStillStarting(id, node);
-    });
+    ids.filter((id) => !isRunning(id, node) || isStillStarting(id, node));
   const online = connectedNodes(unit, input);
   if (online.every((node) => missingOn(node).length > 0)) return [];
   const active = nodesWithActiveUnitMember(unit, nodes);
@@ -184,6 +181,11 @@ function connectedNodes({ members }: Unit, { nodes }: ScheduleInput): readonly C
 const memberIdsOf = (units: readonly Unit[]): readonly ResourceId[] =>
   units.flatMap(({ members }) => members.map(({ id }) => id));
 
+function isRunning(id: ResourceId, node: ClusterNodeState): boolean {
+  const { state, changing } = resourceStatusOn(node, { id });
+  return state === "on" && !changing;
+}
+
 const isStillStarting = (id: ResourceId, { resources }: ClusterNodeState): boolean =>
   resources?.[id]?.check?.isStarting === true;
 
@@ -197,9 +199,7 @@ const errorPages: Rule = (unit, input) => {
   const { config, nodes } = input;
   if (unit.clone !== null) return [];
   const ids = memberIdsOf(serviceDependenciesOf(unit.name, config).behind);
-  const runs = (node: ClusterNodeState): boolean =>
-    ids.map((id) => resourceStatusOn(node, { id }))
-      .every(({ state, changing }) => state === "on" && !changing);
+  const runs = (node: ClusterNodeState): boolean => ids.every((id) => isRunning(id, node));
   const isStarting = (node: ClusterNodeState): boolean =>
     ids.some((id) => isStillStarting(id, node));
   if (!nodes.some(isStarting)) return [];
