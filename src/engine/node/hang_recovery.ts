@@ -57,9 +57,9 @@ export class HangRecovery {
   }
 
   /**
-   * True if these resources may keep running for now, although this node has no lease. The silence
-   * can also be a network partition, so data waits only if fencing protects it, or in a pair that a
-   * partition splits anyway.
+   * True if these resources may keep running during the wait, although this node has no lease. The
+   * silence can also be a network partition, so data waits only if fencing protects it, or in a
+   * pair that a partition splits anyway.
    */
   spares(resources: readonly ResourceId[], config: ClusterConfig): boolean {
     if (this.#until === null || config.watchdog !== null) return false;
