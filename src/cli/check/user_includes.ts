@@ -18,7 +18,7 @@ export async function adviseOnUserIncludes(
     const includes = await listUserIncludesLazily(resource, runTool);
     if (includes.length === 0 || !await testsAsRootLazily(agent)) continue;
     const message = `Non-root users can modify the configuration of ${id}: ` +
-      `${formatAbbreviatedList(includes)}. They can act as root at the next reload or preflight. ` +
+      `${formatAbbreviatedList(includes)}. They can act as root, because the preflight reads it. ` +
       "If they need not edit it, let only root write to it and to its directories";
     const position = locate(["resource", index, "preflight"]);
     findings.push({ severity: "warning", file, ...position, message, isAdvice: true });

@@ -46,10 +46,6 @@ export const SCAN_RESULT = v.object({
    * It reads no file's content. Null if there is none, so that every pass must scan.
    */
   watch: v.nullable(v.string()),
-  /** The includes that another user than root can change. Absent if they are unknown. */
-  userIncludes: v.optional(WORDS),
-  /** If there are any, the wall time of root's last edit of a file that only root can change. */
-  rootEditedAt: v.optional(v.number()),
 });
 export type Scan = Infer<typeof SCAN_RESULT>;
 

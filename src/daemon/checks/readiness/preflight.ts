@@ -61,7 +61,7 @@ export async function runPreflightCommand(
   };
 }
 
-export const summarizeFailure = async (output: string): Promise<string> =>
+const summarizeFailure = async (output: string): Promise<string> =>
   summarize(await redactServerOutput(output, (argv) => runHostUtility(argv, READ_TIMEOUT)));
 
 /**

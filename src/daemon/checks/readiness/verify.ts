@@ -32,7 +32,6 @@ import { explainMissingIpv6, type Ipv6Probe, probeIpv6 } from "./ipv6.ts";
 import { runPreflightBesideUnit } from "./outdated_preflight.ts";
 import { runPreflightCommand } from "./preflight.ts";
 import { DECISION_TIMEOUT, type PreflightTest } from "./test_schedule.ts";
-import { runUnprivilegedTest } from "./unprivileged.ts";
 
 type Test = () => Promise<StandbyReadinessProblem | null>;
 
@@ -89,14 +88,11 @@ export async function verifyAgentsAndRunPreflights(
       // A resource with `overlap` must be able to start before its virtual IP has moved. Its
       // preflight command therefore fails the test if it cannot bind to that address.
       const key = JSON.stringify([agent, preflight, overlap]);
-      const test: PreflightTest = (unprivileged) =>
-        unprivileged
-          ? runUnprivilegedTest(preflight, unprivileged.files, signal)
-          : runPreflightBesideUnit(
-            resource,
-            (command) =>
-              runPreflightCommand(agent, command, overlap ? new Set() : addresses, signal),
-          );
+      const test: PreflightTest = () =>
+        runPreflightBesideUnit(
+          resource,
+          (command) => runPreflightCommand(agent, command, overlap ? new Set() : addresses, signal),
+        );
       problem = await once(
         key,
         async () =>

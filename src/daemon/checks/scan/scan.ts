@@ -2,14 +2,7 @@
  * The child process that scans a resource's files (`../observe/scan_format.ts`). Other users may
  * write those files, so the daemon imports nothing from this folder.
  */
-import {
-  isWithin,
-  ok,
-  refuse,
-  type Result,
-  shellCommand,
-  toEscapedJson,
-} from "../../../base/mod.ts";
+import { ok, refuse, type Result, shellCommand, toEscapedJson } from "../../../base/mod.ts";
 import { type FileHashes, hashFiles } from "../../../host/file/file_hashes.ts";
 import { ENTRY_STATE, MAX_FILES, watchSelection } from "../../../host/file/file_listing.ts";
 import { readText } from "../../../host/file/text_file.ts";
@@ -37,7 +30,7 @@ import {
 import { readStartCommand } from "../observe/start_command.ts";
 import { type FileList, pathsIn, readFileList } from "./file_list.ts";
 import { type FailingShell, TOO_MANY_NAMES } from "./include_reader.ts";
-import { findRootEdit, findUserIncludes } from "./user_includes.ts";
+import { findUserIncludes } from "./user_includes.ts";
 
 const UTILITY_TIMEOUT: Millis = 30_000;
 /** The scan ends its utilities this long before the daemon would kill it, and orphan them. */
@@ -87,18 +80,8 @@ async function scanFiles(request: ScanRequest, run: RunUtility): Promise<Scan> {
   const own = await hash(compare, exclude);
   const list = await listFiles(request, run);
   const includes = list.ok ? list.value.includes : [];
-  const userIncludes = list.ok ? await findUserIncludes(run, includes) : undefined;
-  const rootEditedAt = list.ok && userIncludes?.length
-    ? await findRootEdit(run, namedByRoot(list.value, mounts))
-    : undefined;
   if (!own.ok) {
-    return {
-      files: null,
-      gap: shorten(own.problem),
-      watch: watchOf(watched, includes),
-      userIncludes,
-      rootEditedAt,
-    };
+    return { files: null, gap: shorten(own.problem), watch: watchOf(watched, includes) };
   }
   const all = bookkeeping.length > 0 ? await hash(compare, compareExclude, LEGACY_LIMIT) : null;
   const paths = list.ok ? pathsIn(list.value, "named") : [];
@@ -119,15 +102,8 @@ async function scanFiles(request: ScanRequest, run: RunUtility): Promise<Scan> {
     },
     gap: gaps.flatMap((gap) => gap ? shorten(gap) : [])[0] ?? null,
     watch: watchOf(watched, includes),
-    userIncludes,
-    rootEditedAt,
   };
 }
-
-/** It omits the cluster's file systems, which may hang. */
-const namedByRoot = ({ files }: FileList, mounts: readonly string[]): readonly string[] =>
-  files.filter(({ isTrusted, place }) => isTrusted && place !== "host").map(({ path }) => path)
-    .filter((path) => !mounts.some((mount) => isWithin(path, mount)));
 
 /** Lists the user includes of a syntax test in this process, for a command. */
 export async function listUserIncludes(

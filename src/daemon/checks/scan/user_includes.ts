@@ -22,8 +22,8 @@ export async function findUserIncludes(
 }
 
 /**
- * Narrows a pattern to the matches that a user can change or add, so that root's edit of another
- * match is still tested. A directory stands for its content, as in httpd.
+ * Narrows a pattern to the matches that a user can change or add. A directory stands for its
+ * content, as in httpd.
  */
 async function exposedParts(
   run: RunUtility,
@@ -41,24 +41,6 @@ async function exposedParts(
     parts.push(...await exposedParts(run, join(path, name), rest));
   }
   return parts.sort();
-}
-
-/** Returns when root last changed one of these files, or a link to it, that no user can change. */
-export async function findRootEdit(
-  run: RunUtility,
-  paths: readonly string[],
-): Promise<number | undefined> {
-  const changes = paths.flatMap((path) => {
-    try {
-      const times = [Deno.lstatSync(path), Deno.statSync(path)].map(({ ctime }) => Number(ctime));
-      return [{ path, at: Math.max(...times) }];
-    } catch {
-      return [];
-    }
-  });
-  for (const { path, at } of changes.sort((one, other) => other.at - one.at)) {
-    if (await isTrusted(run, path)) return at;
-  }
 }
 
 /** The shell's test is slow, so it decides only for a missing path, a sticky one or an ACL. */
