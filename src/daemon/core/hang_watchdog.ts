@@ -76,7 +76,6 @@ export class HangWatchdog {
     const last = this.#last;
     if (last?.timeout === timeout && at - last.at < timeout / FEEDINGS_PER_TIMEOUT) return;
     this.#last = { at, timeout };
-    // The timeout is sent every time, because systemd's socket drops messages if it is full.
     setTimeoutOfSystemd(timeout);
     notifySystemd("WATCHDOG");
     record(this.#path, `${at} ${timeout}`);

@@ -35,6 +35,32 @@ testInOwnProcess(
   },
 );
 
+testInOwnProcess(
+  import.meta,
+  "a busy systemd receives the newest value of each field, in their order",
+  async () => {
+    const directory = await Deno.makeTempDir();
+    const path = `${directory}/socket`;
+    const socket = Deno.listenDatagram({ transport: "unixpacket", path });
+    Deno.env.set("NOTIFY_SOCKET", path);
+    while (sendToUnixSocket(path, "other") === null);
+    notifySystemd("READY");
+    notifySystemd("RELOADING");
+    for (const text of ["old", "new"]) notifySystemd("STATUS", text);
+    notifySystemd("READY");
+    const messages = [];
+    const timer = setTimeout(() => socket.close(), 10_000);
+    for await (const [bytes] of socket) {
+      const text = new TextDecoder().decode(bytes);
+      if (text !== "other") messages.push(text);
+      if (text === "READY=1") socket.close();
+    }
+    clearTimeout(timer);
+    await Deno.remove(directory, { recursive: true });
+    assertEquals(messages, ["RELOADING=1", "STATUS=new", "READY=1"]);
+  },
+);
+
 Deno.test("a socket name that begins with @ is treated as abstract, not as a file", () => {
   assertEquals(sendToUnixSocket("@hb-test-nobody-listens", "x")?.name, "ECONNREFUSED");
 });
