@@ -47,12 +47,17 @@ export function readStatus({ nodes }: Cluster): Promise<Reading> {
   return until("the status is steady", RECOVERY_MS, readIfSteady, undefined, POLL_MS);
 }
 
-/** Waits for OK, and passes the text of each other status to `react`. */
+/**
+ * Waits for OK, and passes the text of each other status to `react`.
+ *
+ * @param remedyDue the time until which hb may print the remedy, according to the manual.
+ */
 export async function awaitOk(
   cluster: Cluster,
   react?: (text: string) => Promise<void>,
+  remedyDue = 0,
 ): Promise<void> {
-  const deadline = labNow() + RECOVERY_MS;
+  const deadline = Math.max(labNow(), remedyDue) + RECOVERY_MS;
   while (true) {
     const { isOk, text } = await readStatus(cluster);
     if (isOk) return;
@@ -71,6 +76,7 @@ export async function followRemedies(
   cluster: Cluster,
   home: BootedHost,
   fixCause?: (text: string) => Promise<boolean>,
+  remedyDue?: number,
 ): Promise<void> {
   const done = new Set<string>();
   await awaitOk(cluster, async (text) => {
@@ -83,5 +89,5 @@ export async function followRemedies(
       const { code, output } = await runOnTerminal(cluster.named(name), command, "y");
       return assertEquals(code, 0, `The remedy fails:\n${text}\n${line}\n${output}`);
     }
-  });
+  }, remedyDue);
 }

@@ -67,19 +67,21 @@ export async function judgeMistake(
   node: BootedHost,
 ): Promise<void> {
   let isUndone = false;
-  const recover = (): Promise<void> =>
+  const recover = (remedyDue?: number): Promise<void> =>
     followRemedies(cluster, step.hasCorrectFiles ? node : cluster.peerOf(node), async (text) => {
       if (isUndone || !step.cause?.test(text)) return false;
       await step.undo?.(cluster, node);
       isUndone = true;
       return true;
-    });
+    }, remedyDue);
 
   await step.play(cluster, node);
+  // A failed check can warn minutes before the comparison names its cause.
+  const remedyDue = labNow() + step.noticedIn * 1000;
   const isNoticed = await awaitWarning(cluster, step.noticedIn);
   if (isNoticed) {
     if (step.disqualifies) await checkNotReady(cluster, node);
-    await recover();
+    await recover(remedyDue);
   }
 
   // Each trial can hide a mistake from the later ones: a restart loads files, and a boot frees ports.
