@@ -133,6 +133,12 @@ Deno.test("a Redis demotion awaits the replicas, except after a lost lease", asy
   }
 });
 
+/** Each operation starts a sample, whose child process must not outlive the test. */
+async function close({ watch }: LocalPgsql): Promise<void> {
+  await watch.refresh();
+  watch.close();
+}
+
 Deno.test("a stop or a demotion aborts a restart in place, and every operation waits for it", async () => {
   for (const action of ["stop", "demote", "monitor", "notify"] as const) {
     const [begun, ended] = [Promise.withResolvers<AbortSignal>(), Promise.withResolvers<null>()];
@@ -156,7 +162,7 @@ Deno.test("a stop or a demotion aborts a restart in place, and every operation w
     steps.push("restart");
     ended.resolve(null);
     await Promise.all([restart, outcome]);
-    pgsql.watch.close();
+    await close(pgsql);
     assertEquals(signal.aborted, action === "stop" || action === "demote", action);
     assertEquals(steps, ["restart", "agent"], action);
   }
@@ -172,6 +178,6 @@ Deno.test("a restart that a stop has overtaken during its checkpoint does not be
   await pgsql.around(operationOf("stop"), () => Promise.resolve(exited(0)));
   checkpoint.resolve();
   const problem = await restart;
-  pgsql.watch.close();
+  await close(pgsql);
   assertEquals(problem, "hb must stop it");
 });
