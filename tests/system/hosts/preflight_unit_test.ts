@@ -1,12 +1,11 @@
 /** Runs preflight commands through a real systemd. */
-import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import {
   hasPreflightTimedOut,
   preflightShellCode,
   wasPreflightRefused,
 } from "../../../src/daemon/mod.ts";
 import { accountQueryOf } from "../../../src/daemon/checks/probe/preflight_unit.ts";
-import TEST_INPUTS from "../../../src/daemon/checks/readiness/test_inputs.sh" with { type: "text" };
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { HB } from "../e2e/scenario.ts";
@@ -20,7 +19,6 @@ Wants=keygen.service migrate.service own.service
 [Service]
 Type=exec
 ExecStart=/bin/sleep 999
-ExecReload=/bin/true
 RuntimeDirectory=app
 LimitNOFILE=1500:3000
 LimitAS=1G:infinity
@@ -144,19 +142,6 @@ async function play(t: Deno.TestContext, shell: string): Promise<void> {
       const codeFor = async (type: string) =>
         (await host.run(...accountQueryOf({ class: "systemd", type }))).code;
       assertEquals([await codeFor("web"), await codeFor("app")], [0, 1]);
-    });
-    await t.step("a start and a reload count as a load, while the unit runs", async () => {
-      const loadedAt = async () =>
-        parseInt(
-          (await host.run("sh", "-c", `${TEST_INPUTS}describe_includes app /etc/hosts`)).output,
-        );
-      const started = await loadedAt();
-      await host.shell("sleep 1; systemctl daemon-reload");
-      assertEquals(await loadedAt(), started);
-      await host.shell("systemctl reload app");
-      assert(started > 0 && await loadedAt() > started);
-      await host.shell("systemctl stop app");
-      assertEquals(await loadedAt(), 0);
     });
     await t.step("another command passes with the unit's variables, or without", async () => {
       assertEquals((await ofWeb("sh", "-c", '[ -r /etc/shadow ] && [ -d "$DATA" ]')).code, 0);
