@@ -115,9 +115,12 @@ bareHostScenario(
 
       console.log("the standby loses power, and rejoins by itself");
       const lostAt = await first.powerOff();
-      await assertServes(second, writer);
+      // The standby may be back before ten more commits have been compared.
+      await Promise.all([
+        awaitStatus(second, /Failover not possible/),
+        assertServes(second, writer),
+      ]);
       console.log(`ten more commits took ${Math.round(labNow() - lostAt)} ms`);
-      await awaitStatus(second, /Failover not possible/);
       await awaitStatus(second, PROTECTED);
       await assertServes(second, writer);
     } finally {
