@@ -3,7 +3,7 @@
  * resources running without a daemon.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { sleepMillis, until } from "../../../src/cli/demo/lab/until.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { awaitBothReportActive, type BootedCluster, hostScenario } from "./host_scenario.ts";
@@ -101,6 +101,8 @@ hostScenario(
 );
 
 const HANG = "systemctl kill --kill-who=main --signal=STOP hb";
+/** `hb why` counts a fault within 10 s of a hang towards the incident of that hang. */
+const INCIDENT_ENDS_MS = 11_000;
 
 hostScenario(
   "systemd replaces a hung daemon, whose successor adopts the service or gives it up",
@@ -124,6 +126,7 @@ hostScenario(
     assert(!journal.includes("Result of stop"), journal);
     assertEquals(probe.firstFrom("n2", 0), null, "the service moved");
 
+    await sleepMillis(INCIDENT_ENDS_MS);
     await n1.shell(HANG);
     await awaitReport(n2, /n1 was declared dead.*Hung daemon replaced/s);
     await awaitBothReportActive(hosts, "n2");
