@@ -168,6 +168,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["named"],
+    aliases: ["bind9", "named-chroot"],
     kind: "dns",
     ports: [53],
     bindsEachAddress: true,

@@ -1,0 +1,79 @@
+/**
+ * Decides which resources a node may take over after a mere timeout.
+ *
+ * A silent node may still run its resources: behind a network partition, with a hung daemon, or in
+ * a slow stop. A resource that must run once therefore *needs proof* of its stop, unless the file
+ * accepts the risk. The proof is a fencing, a watchdog's reset, a clean shutdown or
+ * `hb fence confirm`. The addresses of such a resource need it too, because they would otherwise
+ * lead clients away from a copy that still works.
+ */
+import { getOrInsertComputed } from "../../base/mod.ts";
+import type { ResourceId } from "../names.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../state/overrides.ts";
+import { isServiceAgent } from "./agent_ref.ts";
+import { type ClusterConfig, mustStopWithoutQuorum } from "./cluster.ts";
+import { colocatedUnits, isBinding, namesOfUnit } from "./colocation_graph.ts";
+import type { ColocationConstraint } from "./constraint.ts";
+import { effectiveMetaAttributes, resourceHierarchyByName } from "./part.ts";
+import { resourcesThatMustRunOnce, runsEverywhere } from "./run_once.ts";
+import { safetyPolicyOf } from "./safety_policy.ts";
+import { servicesBehind } from "./services_behind.ts";
+import { type Unit, unitsOf } from "./unit.ts";
+
+/** The resources that must run once, and for which the file does not accept a second copy. */
+function protectedResources(config: ClusterConfig): readonly ResourceId[] {
+  const { defaults, fencing, heartbeat, nodes } = config;
+  const acceptsRisk = !fencing.enabled || !mustStopWithoutQuorum(config) || heartbeat !== null;
+  if (acceptsRisk || nodes.filter(({ witness }) => !witness).length < 2) return [];
+  const parts = resourceHierarchyByName(config);
+  return [...resourcesThatMustRunOnce(config)].filter((id) => {
+    const part = parts.get(id);
+    const { requires } = part
+      ? effectiveMetaAttributes(part, defaults, NO_RUNTIME_RESOURCE_OVERRIDES)
+      : defaults;
+    return requires !== "nothing" && requires !== "quorum";
+  });
+}
+
+/** The resources whose takeover waits for an administrator, because nothing else gives proof. */
+export function resourcesWithoutFailover(config: ClusterConfig): readonly ResourceId[] {
+  const { fences, needsLease } = safetyPolicyOf(config);
+  return fences || (needsLease && config.watchdog !== null) ? [] : protectedResources(config);
+}
+
+const NEED_PROOF = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
+
+/** The protected resources, and all that run only together with one of them. */
+export const resourcesNeedingProof = (config: ClusterConfig): ReadonlySet<ResourceId> =>
+  getOrInsertComputed(NEED_PROOF, config, () => {
+    const units = unitsTiedTo(protectedResources(config), config);
+    return new Set(units.flatMap(({ members }) => members.map(({ id }) => id)));
+  });
+
+/**
+ * A dependent follows its primary. A primary stays with its dependent only if it is a bare address:
+ * a web server must not wait for a job that is colocated with it.
+ */
+function unitsTiedTo(resources: readonly ResourceId[], config: ClusterConfig): readonly Unit[] {
+  const units = new Map(
+    unitsOf(config).flatMap((unit) => namesOfUnit(unit).map((name) => [name, unit] as const)),
+  );
+  const isOnOneNode = (name: string, role: ColocationConstraint["withRole"]): boolean => {
+    const unit = units.get(name);
+    if (unit === undefined || runsEverywhere(unit, config)) return false;
+    return !unit.clone?.meta.promotable || role === "promoted";
+  };
+  const isTie = (one: ColocationConstraint): boolean =>
+    isBinding({ ...one, resourceRole: null }) && isOnOneNode(one.resource, one.resourceRole) &&
+    isOnOneNode(one.with, one.withRole);
+  const isBare = (name: string): boolean =>
+    servicesBehind(name, config).length === 0 &&
+    units.get(name)?.members.some(({ agent }) => isServiceAgent(agent)) === false;
+  const own = colocatedUnits(
+    config,
+    resources,
+    "primaries",
+    (one) => isTie(one) && isBare(one.with),
+  );
+  return colocatedUnits(config, own.map(({ name }) => name), "dependents", isTie);
+}
