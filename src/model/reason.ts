@@ -46,8 +46,8 @@ export type StartOrPromoteWaitReason = DiscriminatedUnionOnKind<WaitingReasons>;
 interface WaitingReasons {
   /** An operation of the resource is in progress. */
   operation: { resource: ResourceId; node: NodeName };
-  /** The resource's state on the node is unknown. */
-  unknown: { resource: ResourceId; node: NodeName };
+  /** The resource's state on the node is unknown. `isLost`: the node has timed out. */
+  unknown: { resource: ResourceId; node: NodeName; isLost?: true };
   /** The node's configuration lacks the resource, so the node has not probed it. */
   notConfigured: { resource: ResourceId; node: NodeName };
   notUnfenced: { node: NodeName };

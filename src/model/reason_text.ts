@@ -22,7 +22,10 @@ const FORMATTERS: {
   failedThere: ({ resource }) => `${resource} failed there (on_fail = "fence")`,
   told: ({ text }) => text,
   operation: ({ resource, node }) => `an operation of ${resource} is still in progress on ${node}`,
-  unknown: ({ resource, node }) => `the state of ${resource} on ${node} is not known yet`,
+  unknown: ({ resource, node, isLost }) =>
+    isLost
+      ? `${node} is unreachable and may still run ${resource}`
+      : `the state of ${resource} on ${node} is not known yet`,
   notConfigured: ({ resource, node }) =>
     `${node} has not probed ${resource} because its cluster.toml does not define it. ` +
     `Copy the file to ${node} and run there: systemctl reload hb`,

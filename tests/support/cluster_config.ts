@@ -5,6 +5,7 @@ import {
   asNodeName,
   type ClusterConfig,
   type NodeName,
+  resourcesNeedingProof,
 } from "../../src/model/mod.ts";
 
 /** A minimal configuration with two nodes and one link. Tests append their own tables. */
@@ -33,7 +34,18 @@ export interface ClusterShape {
   readonly interfaces?: readonly string[];
   /** Additional TOML lines for the end of the file. */
   readonly more?: readonly string[];
+  /** Keeps the default, with which a takeover waits for proof. See `acceptingTimeouts`. */
+  readonly needsProof?: true;
 }
+
+/**
+ * Sets `[fencing] enabled = false` if a takeover would otherwise wait. The test agents are unknown
+ * services, but most tests are about the timeouts that an address or a web server relies on.
+ */
+export const acceptingTimeouts = (config: ClusterConfig): ClusterConfig =>
+  config.fencing.devices.length > 0 || resourcesNeedingProof(config).size === 0
+    ? config
+    : { ...config, fencing: { ...config.fencing, enabled: false } };
 
 /**
  * Builds a cluster configuration from `shape`, with keepalive 200 ms, warntime 1 s, deadtime 2 s
@@ -69,7 +81,7 @@ export function clusterConfig(shape: ClusterShape): ClusterConfig {
   ].join("\n");
   const { config, problems } = parseConfig(text, "test.toml");
   if (config === null) throw new Error(problems.map(({ message }) => message).join("\n"));
-  return config;
+  return shape.needsProof ? config : acceptingTimeouts(config);
 }
 
 export const nodes = (count: number): readonly NodeName[] =>

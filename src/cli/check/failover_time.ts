@@ -11,10 +11,12 @@ import {
   isWitness,
   maxWatchdogResetDelay,
   type Millis,
+  needsStopProof,
   type NodeName,
   type ResourceId,
   type Unit,
   unitsOf,
+  WATCHDOG_MARGIN,
 } from "../../model/mod.ts";
 import { narrateIncidents, type RecordedEvent } from "../../views/status/mod.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
@@ -103,7 +105,15 @@ function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[]
       remark: "the DC waits for joining nodes",
     },
     ...fence,
+    ...resetSteps(config),
   ];
+}
+
+function resetSteps(config: ClusterConfig): readonly Step[] {
+  const { fencing, watchdog } = config;
+  if (watchdog === null || isFencingEnabled(fencing) || !needsStopProof(config)) return [];
+  const most = maxWatchdogResetDelay(watchdog.timeout) * WATCHDOG_MARGIN;
+  return [{ name: "watchdog reset", most, last: null, remark: "for resources that must run once" }];
 }
 
 function fenceStep(config: ClusterConfig, last: Millis | null): Step {

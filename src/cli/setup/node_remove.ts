@@ -171,7 +171,8 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
       );
     }
     const entry = failover.units.find((one) => one.unit === unit.name && one.from === name);
-    if (entry !== undefined && (isUnitUnableToFailOver(entry) || entry.state === "pinned")) {
+    if (entry === undefined || entry.needsConfirmation) continue;
+    if (isUnitUnableToFailOver(entry) || entry.state === "pinned") {
       abortProcedure(
         `No other node is ready to run ${unit.name}; see hb status, or run: hb stop ${unit.name}`,
       );

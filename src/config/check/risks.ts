@@ -1,10 +1,13 @@
 /** Warns of risky settings, and of keys that have no effect, in a valid file. */
 import {
+  agentMayOverlap,
   type ClusterConfig,
   INFINITY,
   isIpAddressAgent,
   membersAllowedToOverlapInMove,
   REDACTED,
+  replicatedAddressesOf,
+  runsEverywhere,
   serialTransmitDurationMs,
   unitsOf,
 } from "../../model/mod.ts";
@@ -144,11 +147,15 @@ function warnOfPermanentFailCounts(
 }
 
 function warnOfUnusedOverlap(checking: ConfigValidationContext, config: ClusterConfig): void {
+  const replicated = replicatedAddressesOf(config);
   for (const unit of unitsOf(config)) {
     const overlapping = membersAllowedToOverlapInMove(unit, config);
     const bound = unit.members.find(({ agent, overlap }) => !overlap && !isIpAddressAgent(agent));
     for (const member of unit.members) {
       if (!member.overlap || overlapping.includes(member)) continue;
+      // Without the key, the resource would have to run once.
+      const isNeeded = replicated.has(member.id) || !agentMayOverlap(member.agent);
+      if (isNeeded && !runsEverywhere(unit, config)) continue;
       const why = unit.clone !== null
         ? `it belongs to clone ${unit.name}`
         : isIpAddressAgent(member.agent)

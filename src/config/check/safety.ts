@@ -7,14 +7,16 @@ import {
   formatMillis,
   isFencingEnabled,
   maxWatchdogResetDelay,
+  resourcesNeedingProof,
+  resourcesWithoutFailover,
+  runsEverywhere,
+  type Unit,
+  unitsOf,
+  unprotectedRemedy,
   usesSbdFenceAgent,
 } from "../../model/mod.ts";
 import type { ConfigValidationContext } from "./checking.ts";
 import { type ConfigSafetyProperties, safetyPropertiesOf } from "../guarantees/safety_facts.ts";
-import {
-  resourcesAtRiskFromSlowStop,
-  timeToStopAfterQuorumLoss,
-} from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (
   checking: ConfigValidationContext,
@@ -33,7 +35,7 @@ export function warnOfUnsafeClusterConfig(
   const properties = safetyPropertiesOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,
-    slowStop,
+    noFailover,
     quorumDependsOnOneNode,
     fencingNotUsed,
     fencingRequired,
@@ -47,15 +49,23 @@ export function warnOfUnsafeClusterConfig(
   for (const check of checks) check(checking, config, properties);
 }
 
-const splitBrain: SafetyCheck = (checking, { noQuorum }, properties) => {
+const splitBrain: SafetyCheck = (checking, config, properties) => {
   const { nodes, runners, twoNodes, fencing } = properties;
+  const { noQuorum } = config;
   if (fencing.kind === "covers" || nodes < 2 || runners.length < 2) return;
   const path = checking.firstSetPath("cluster", "no_quorum");
   if (twoNodes) {
+    const waiting = properties.proof === null ? new Set() : resourcesNeedingProof(config);
+    const isExposed = (unit: Unit): boolean =>
+      !runsEverywhere(unit, config) && unit.members.some(({ id }) => !waiting.has(id));
+    if (waiting.size > 0 && !unitsOf(config).some(isExposed)) return;
     checking.warning(
       path,
       "Two nodes without fencing: a network partition causes a split brain, in which both " +
-        "nodes run all resources and virtual IPs until they reconnect; add " +
+        `nodes run ${
+          waiting.size > 0 ? "the resources that may overlap" : "all resources and virtual IPs"
+        } ` +
+        "until they reconnect; add " +
         (properties.isStateless
           ? "a witness (hb node add HOST --witness) or an [arbiter]"
           : "a [[fence]] device, a third node with witness = true, or an [arbiter]"),
@@ -76,16 +86,12 @@ const splitBrain: SafetyCheck = (checking, { noQuorum }, properties) => {
   }
 };
 
-const slowStop: SafetyCheck = (checking, config, properties) => {
-  if (properties.fencing.kind === "covers") return;
-  for (const id of resourcesAtRiskFromSlowStop(config, properties)) {
+const noFailover: SafetyCheck = (checking, config) => {
+  for (const id of resourcesWithoutFailover(config)) {
     checking.warning(
       ["resource", config.resources.findIndex((resource) => resource.id === id)],
-      `Slow stop without fencing: ${id} has ${
-        formatMillis(timeToStopAfterQuorumLoss(config))
-      } to stop on a node ` +
-        "that loses quorum, including the stops ordered before it. If it takes longer, it is active on " +
-        `two nodes and can corrupt its data. Configure ${properties.fencing.remedy}`,
+      `Failover not possible: ${id} must run once, so its takeover after a crash waits for hb ` +
+        `fence confirm; ${unprotectedRemedy(id)}`,
     );
   }
 };
@@ -174,7 +180,9 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, pr
         `is deadtime plus 2.5 times the watchdog timeout (${timeout}); lower the timeout ` +
         "for a faster failover",
     );
-  } else if (!properties.watchdogInTime && properties.fencing.kind === "none") {
+  } else if (
+    !properties.watchdogInTime && properties.fencing.kind === "none" && !properties.proof
+  ) {
     checking.warning(
       path,
       `Watchdog timeout too long: a hung node is reset after ${timeout}, when its peers ` +

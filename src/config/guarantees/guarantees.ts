@@ -16,7 +16,6 @@ import {
   type FenceConfirmationMethod,
   safetyPropertiesOf,
 } from "./safety_facts.ts";
-import { describeStopDeadlineCondition } from "./slow_stops.ts";
 
 /**
  * Descriptions of the node and network faults, in display order. In the `hang` and `vmPause`
@@ -41,7 +40,7 @@ export const FAILURE_SCENARIO_KINDS = Object.keys(
 
 /**
  * A guarantee of how many nodes run a resource at the same time, during and after a fault. It
- * applies to resources that are not clones.
+ * applies to resources that are not clones. If some wait for proof, it applies to those.
  */
 interface ActiveNodeBounds {
   readonly atMostOne: boolean;
@@ -52,7 +51,7 @@ interface ActiveNodeBounds {
    * none.
    *
    * If the condition is not met, the usual result is an outage. A split brain is possible only with
-   * an unarmed watchdog, a slow stop, or one-way links between two nodes.
+   * an unarmed watchdog, or one-way links between two nodes.
    */
   readonly provided: string | null;
   /** The reason for the guarantee, as a clause that follows "because". */
@@ -82,15 +81,36 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
       ...ofHeartbeat?.[fault] ??
         withUnfenceable(fault, judge(fault, properties, config), properties),
     }))
-    .map((row) =>
-      row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
-        ? {
-          ...row,
-          provided: both(row.provided, describeStopDeadlineCondition(config, properties)),
-        }
-        : row
-    )
+    .map((row) => ({ fault: row.fault, ...withProof(row, properties) }))
     .map((row) => properties.isStateless ? forStateless(row, properties) : row);
+}
+
+/** Replaces the guarantee of a takeover after a timeout, if that takeover waits for proof. */
+function withProof(row: Guarantee, properties: ConfigSafetyProperties): ActiveNodeBounds {
+  const { proof, twoNodes, detectsIsolation } = properties;
+  const { fault } = row;
+  if (proof === null || !UNREACHABLE_IN.includes(fault)) return row;
+  if (twoNodes && (fault === "cut" || fault === "oneWayCut")) {
+    return exactlyOne(
+      "the active node keeps the resources that must run once, and its peer waits",
+      detectsIsolation ? "the active node reaches a ping node" : null,
+    );
+  }
+  if (proof === "administrator" || fault === "powerUp") {
+    return outagePossible(
+      "a timeout proves no stop, so a resource that must run once waits for hb fence confirm",
+      ...fencingFor(properties),
+    );
+  }
+  if (fault === "vmPause") {
+    return { ...row, because: "the watchdog can pause with the virtual machine" };
+  }
+  return row.atLeastOne
+    ? exactlyOne(
+      "the takeover waits until the watchdog must have reset the node",
+      both(CONFIRMED.watchdog, quorumCondition(properties)),
+    )
+    : { ...row, atMostOne: true };
 }
 
 /** The faults in which a node keeps a resource only because it is too slow to stop it. */

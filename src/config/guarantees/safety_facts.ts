@@ -8,6 +8,9 @@ import {
   type Millis,
   mustStopWithoutQuorum,
   type NodeName,
+  protectedResources,
+  resourcesThatMustRunOnce,
+  resourcesWithoutFailover,
   safetyPolicyOf,
   servicesBehind,
   startedUnfenced,
@@ -83,6 +86,11 @@ export interface ConfigSafetyProperties {
   readonly ignoresStop: string | null;
   /** True if the cluster runs only stateless services and their virtual IPs, without fencing. */
   readonly isStateless: boolean;
+  /**
+   * Without fencing, what proves the stop of the resources that must run once. Null if there are
+   * none, or if the file accepts a timeout for one of them.
+   */
+  readonly proof: "watchdog" | "administrator" | null;
 }
 
 /**
@@ -138,7 +146,15 @@ export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyPropertie
       config.resources.find(({ onFail }) => onFail.stop === "ignore" || onFail.demote === "ignore")
         ?.id ?? null,
     isStateless: isStateless(config),
+    proof: proofOf(config),
   };
+}
+
+function proofOf(config: ClusterConfig): ConfigSafetyProperties["proof"] {
+  const { fences, distrustsUnheard } = safetyPolicyOf(config);
+  const count = fences || !distrustsUnheard ? 0 : protectedResources(config).length;
+  if (count === 0 || count < resourcesThatMustRunOnce(config).size) return null;
+  return resourcesWithoutFailover(config).length === 0 ? "watchdog" : "administrator";
 }
 
 /**

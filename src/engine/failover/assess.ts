@@ -9,6 +9,8 @@
  *    have the same role afterwards, on any node.
  * 2. If a resource would lose its role, repeat the computation as if all other nodes were healthy.
  *    If it still loses its role, the configuration ties it to that node, and hb does not warn.
+ *
+ * Both plans assume that the node is known to be off. `missing_proof.ts` checks that assumption.
  */
 import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
@@ -44,6 +46,7 @@ import {
   healthyClusterAfterNodeLoss,
   withRolesHandedOver,
 } from "./hypothetical_states.ts";
+import { withMissingProof } from "./missing_proof.ts";
 import type { FailoverObstacle, FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
 import {
   type FailoverInput,
@@ -70,7 +73,8 @@ export function* assessFailoverReadiness(
   for (const node of input.cluster.nodes) {
     // hb does not manage the resources of a node in maintenance.
     if (node.standing === "maintenance" || !services.some((one) => provides(node, one))) continue;
-    units.push(...yield* assessLoss(node.name, services, input));
+    const predictions = yield* assessLoss(node.name, services, input);
+    units.push(...withMissingProof(node.name, predictions, input));
     yield;
   }
   return { units };

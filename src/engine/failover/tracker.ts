@@ -138,11 +138,12 @@ const isInTransition = ({ nodes, moves }: ClusterState): boolean =>
     Object.values(resources ?? {}).some(({ busy }) => busy !== null && busy !== "monitor")
   );
 
-const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverInput): Basis => [
+const basisOf = ({ view, cluster, versions, hasArbiter, selfResetting }: FailoverInput): Basis => [
   view.config,
   view.definitions,
   view.settings,
   hasArbiter,
+  selfResetting.join(),
   JSON.stringify([cluster.outdatedReplicas, cluster.hinderedReplicas]),
   // Time alone changes date rules, and ends the warning for a failed health check.
   Math.floor(cluster.now / (dependsOnDate(view.config) ? 60 : 600)),

@@ -33,6 +33,8 @@ export interface UnitFailoverPrediction {
    * if another node is ready to take over.
    */
   readonly obstacles: readonly FailoverObstacle[];
+  /** Set if the takeover only lacks proof of the stop, so that a planned move would work. */
+  readonly needsConfirmation?: true;
 }
 
 export interface FailoverObstacle {

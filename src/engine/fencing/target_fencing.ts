@@ -16,6 +16,7 @@ import {
   type PendingFencing,
   reasonToRefuseFencing,
   truncateWithEllipsis,
+  WATCHDOG_MARGIN,
 } from "../../model/mod.ts";
 import type { DispatchedFenceCallResult, DispatchedFenceCallTracker } from "./fence_call.ts";
 import {
@@ -324,9 +325,6 @@ type SelfReset =
   | { readonly kind: "done" }
   | { readonly kind: "waits"; readonly remaining: Millis }
   | { readonly kind: "never"; readonly why: string };
-
-/** A safety factor for clock drift, and for watchdog devices that count whole seconds. */
-const WATCHDOG_MARGIN = 1.25;
 
 /**
  * Decides whether the node to be fenced has certainly been reset by its own watchdog by now.

@@ -70,6 +70,8 @@ export interface FailoverInput {
   readonly versions: readonly NodeStateWithoutDcOrders["version"][];
   /** True if an arbiter is configured and could grant its vote now. */
   readonly hasArbiter: boolean;
+  /** The nodes whose watchdog would prove their stop. */
+  readonly selfResetting: readonly NodeName[];
 }
 
 export class Coordination {
@@ -112,6 +114,9 @@ export class Coordination {
       cluster: this.#buildClusterState(seen, view, now),
       versions: seen.map(({ version }) => version),
       hasArbiter: this.parts.safeguards.arbiterView(now)?.problem === null,
+      selfResetting: view.order.filter((name) =>
+        this.parts.safeguards.watchdogOf(name, view.config) !== null
+      ),
     };
   }
 

@@ -3,8 +3,8 @@
  * its resources on its own, without instructions from a DC.
  *
  * Invariants (see "Lease" in docs/internals/safety.md):
- * - A node that loses its lease stops its resources. The exceptions are stateless resources and
- *   those in `lease_exemption.ts`, such as unmanaged ones. `hang_recovery.ts` can delay the stop.
+ * - A node that loses its lease stops its resources. The exceptions are in `left_running.ts`,
+ *   and in `lease_exemption.ts`, such as unmanaged ones. `hang_recovery.ts` can delay the stop.
  * - A releasing node is not the DC and starts no resource.
  */
 import {
@@ -26,12 +26,17 @@ import {
   safetyPolicyOf,
   type Unit,
 } from "../../model/mod.ts";
+import type { ActiveConfig } from "../reconfiguration/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { HangRecovery } from "./hang_recovery.ts";
 import type { Interruptions } from "./resources/interruptions.ts";
 import type { LeaseExemption } from "./resources/lease_exemption.ts";
-import { leaseFreeResources, resourcesToLeaveRunning } from "./resources/left_running.ts";
+import {
+  leaseFreeResources,
+  resourcesThatPeerAwaits,
+  resourcesToLeaveRunning,
+} from "./resources/left_running.ts";
 import type { ShutdownStallDetector } from "./shutdown_progress.ts";
 import type { RuntimeSettings } from "./settings/runtime_settings.ts";
 
@@ -171,13 +176,14 @@ export class Lifecycle {
     );
   }
 
-  settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
+  settle(active: ActiveConfig, now: Instant): readonly Event[] {
+    const { config } = active;
     if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config);
     else this.exemption.update(config, this.mayRun(config, now));
     this.#probeIfLeaseEnded(config, now);
     const events = [
       ...this.#stopAfterHang(config, now),
-      ...this.#stopIfLeaseExpired(config, units, now),
+      ...this.#stopIfLeaseExpired(active, now),
     ];
     if (this.#localStop !== null) events.push(...this.#continueLocalStop(config, now));
     this.interruptions.settle(this.#localStop !== null, now);
@@ -229,18 +235,18 @@ export class Lifecycle {
    * Begins to stop this node's resources if its lease has expired, so that they are down before
    * peers take over.
    */
-  #stopIfLeaseExpired(
-    config: ClusterConfig,
-    units: readonly Unit[],
-    now: Instant,
-  ): readonly Event[] {
+  #stopIfLeaseExpired(active: ActiveConfig, now: Instant): readonly Event[] {
+    const { config, units } = active;
     if (this.#localStop !== null || this.mayRun(config, now)) return [];
     // A daemon that has just started and is still probing resources has had no time to obtain a
     // lease. Wait for half a heartbeat interval before stopping the resources.
     if (this.executor.isProbing && this.membership.listening(now) < config.keepalive / 2) return [];
-    const keeps = config.noQuorum === "demote"
+    const needsNoLease = config.noQuorum === "demote"
       ? this.#keptWhenDemoting(config, units)
       : this.#keptWithoutLease(config);
+    const awaited = resourcesThatPeerAwaits(this.membership, active);
+    const keeps: ResourcePredicate = (id) =>
+      needsNoLease(id) || awaited.has(resourceIdWithoutInstanceNumber(id));
     const running = this.#resourcesToStop(keeps);
     if (running.length === 0 || this.hang.spares(running, config)) return [];
     const why = this.membership.isolation.needsPeer

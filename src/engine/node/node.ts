@@ -591,7 +591,7 @@ export class Node {
     const { leadership, lifecycle, links, membership } = this.#parts;
     const { config, units } = this.#activeConfig;
     this.#emit(...this.#shutdown.settle(now));
-    this.#emit(...lifecycle.settle(config, units, now));
+    this.#emit(...lifecycle.settle(this.#activeConfig, now));
     this.#out.push(...lifecycle.drain());
     this.#parts.manualStarts.publish(config, lifecycle.phase, now);
     const { settings } = this.#parts.runtimeSettings;

@@ -27,9 +27,9 @@ import {
   hasStorageOnlyFencingLevel,
   type Instant,
   instantAfter,
-  isFencingEnabled,
   type Millis,
   millisBetween,
+  needsStopProof,
   type NodeName,
   type NodeReport,
   type PeerGenerationRecord,
@@ -186,11 +186,11 @@ export class NodeEntries {
   /**
    * Returns the peers that this node presumes to be off. A peer qualifies if its shutdown or
    * fencing was recorded earlier in this boot, and the current daemon has never seen it. The list
-   * is always empty unless the cluster has two nodes and fencing.
+   * is always empty unless the cluster has two nodes, and a takeover needs proof.
    */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
-    if (!isFencingEnabled(config.fencing) || !wouldNoticeIfAbsentNodeReturned([self], config)) {
+    if (!needsStopProof(config) || !wouldNoticeIfAbsentNodeReturned([self], config)) {
       return [];
     }
     return membership.names.filter((node) =>
@@ -289,7 +289,7 @@ export class NodeEntries {
     const fenced = Math.max(...members.map(({ fenced }) => fenced[node] ?? -1));
     if (fenced > (this.#refuted.get(node) ?? -1)) this.noteFenced(node, fenced, "fenced", now);
     if (
-      this.#valid.has(node) || !isFencingEnabled(config.fencing) || leadership.isReachable(node)
+      this.#valid.has(node) || !needsStopProof(config) || leadership.isReachable(node)
     ) {
       return;
     }
@@ -383,7 +383,8 @@ export function wouldNoticeIfAbsentNodeReturned(
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
   // In a two-node cluster, a surviving record proves that the absent peer has run no resources. To
   // run them alone, the peer must first fence this node, whose reboot deletes the record
-  // (`noteInterruption`). The proof fails for fencing methods that can leave this host running.
+  // (`noteInterruption`). Without a device, an administrator must have powered this node off. The
+  // proof fails for fencing methods that can leave this host running.
   if (config.nodes.length === 2) {
     const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
     return !hasWatchdog &&

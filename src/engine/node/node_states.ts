@@ -22,7 +22,7 @@ import {
   withPossibleSuccessors,
 } from "../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState, ConfigTransactions } from "../reconfiguration/mod.ts";
-import { configuredInstancesOf } from "../scheduler/mod.ts";
+import { configuredInstancesOf, instancesNeedingProof } from "../scheduler/mod.ts";
 import {
   isInMaintenance,
   isNodeInStandby,
@@ -54,7 +54,7 @@ export interface NodeStateParts extends PeerSources {
   readonly observations: Pick<ObservationTracker, "flaws">;
   readonly readiness: Pick<ResourceReadinessTracker, "of">;
   readonly rejoining: Pick<RejoiningNodeTracker, "includes">;
-  readonly safeguards: Pick<Safeguards, "fencing" | "pingScoreOf">;
+  readonly safeguards: Pick<Safeguards, "fencing" | "pingScoreOf" | "watchdogOf">;
   readonly transactions: Pick<ConfigTransactions, "installationOn">;
 }
 
@@ -298,5 +298,6 @@ function mayStillRun(
   const all = configuredInstancesOf(config).map(({ resource }) => resource.id);
   const running = [...exempt === "all" ? all : exempt, ...left];
   const renamed = withPossibleSuccessors(running, all, resourceListOf(settings, "notExempt", name));
-  return [...new Set([...renamed, ...manualStarts.on(name, config, now)])];
+  const unproven = uncovered === "unproven" ? instancesNeedingProof(config) : [];
+  return [...new Set([...renamed, ...unproven, ...manualStarts.on(name, config, now)])];
 }

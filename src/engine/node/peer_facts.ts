@@ -17,10 +17,12 @@ import {
   type RecognizedDcAndEpoch,
   type ResourceId,
   type ResourceReport,
+  WATCHDOG_MARGIN,
 } from "../../model/mod.ts";
 import { leaseExemptionOf } from "../settings/mod.ts";
 import type { FullHeartbeatMessage } from "../wire/mod.ts";
 import type { AddressHold } from "./safeguards/address_hold.ts";
+import type { Safeguards } from "./safeguards/safeguards.ts";
 import type { NodeEntries } from "./node_entries.ts";
 import type { RuntimeSettings } from "./settings/runtime_settings.ts";
 import type { Contact, PeerFacts } from "./stop_evidence.ts";
@@ -33,6 +35,7 @@ export interface PeerSources {
   readonly leadership: Leadership;
   readonly membership: Membership;
   readonly reports: PeerReportStore;
+  readonly safeguards: Pick<Safeguards, "watchdogOf">;
 }
 
 export function peerFactsOf(
@@ -57,7 +60,22 @@ export function peerFactsOf(
       leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation),
     failedStop: failedStop === undefined ? null : failedStop[0] as ResourceId,
     answersPing: addressHold.current?.node === name,
+    isReset: isResetByWatchdog(name, sources, config, now),
   };
+}
+
+function isResetByWatchdog(
+  name: NodeName,
+  { absentNodes, leadership, membership, safeguards }: PeerSources,
+  config: ClusterConfig,
+  now: Instant,
+): boolean {
+  const [peer, reset] = [membership.peer(name), safeguards.watchdogOf(name, config)];
+  if (reset === null || peer.kind !== "silent") return false;
+  const absentFor = leadership.coordinating === null
+    ? millisBetween(peer.lastHeartbeatAt, now) - config.deadtime
+    : absentNodes.absentFor(name, now);
+  return absentFor !== null && absentFor >= reset * WATCHDOG_MARGIN;
 }
 
 function contactWith(

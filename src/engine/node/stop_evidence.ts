@@ -49,6 +49,8 @@ export interface PeerFacts {
   readonly failedStop: ResourceId | null;
   /** A virtual IP has answered a ping, so the address hold applies to this peer. */
   readonly answersPing: boolean;
+  /** Its watchdog must have reset it by now, unless it has stopped its resources. */
+  readonly isReset: boolean;
 }
 
 /** The resources that may still run on a peer that is gone. */
@@ -58,6 +60,8 @@ export type Uncovered =
   | "exempt"
   /** As `exempt`, and those that its final report shows. */
   | "leftRunning"
+  /** As `exempt`, and those for which a timeout is no proof (`resourcesNeedingProof`). */
+  | "unproven"
   | "all";
 
 export type Verdict =
@@ -98,7 +102,7 @@ export function stopEvidenceOf(facts: PeerFacts, policy: Policy): Verdict {
       if (contact === "awaited" || !isTimedOut) return unknown(facts, policy);
       return policy.distrustsUnheard
         ? failed({ kind: "unheard" }, facts, policy)
-        : timedOut(facts, policy);
+        : timedOut("exempt", facts, policy);
     case "silent":
     case "leftReportLost":
       if (ending === "left") return SHUT_DOWN;
@@ -106,6 +110,10 @@ export function stopEvidenceOf(facts: PeerFacts, policy: Policy): Verdict {
     case "left": {
       const isFinal = isTimedOut || facts.isShutdownFinal;
       if (!isFinal && policy.stopsWithoutQuorum) return unknown(facts, policy);
+      // The shutdown proves nothing about a later generation, which has only timed out.
+      if (facts.hasReturned && isTimedOut && !facts.isShutdownFinal) {
+        return ending === "left" ? SHUT_DOWN : failed({ kind: "silent" }, facts, policy);
+      }
       return failedStop !== null && policy.fences
         ? failed({ kind: "leftRunning", resource: failedStop }, facts, policy)
         : { kind: "gone", evidence: "reported", except: "leftRunning" };
@@ -116,13 +124,13 @@ export function stopEvidenceOf(facts: PeerFacts, policy: Policy): Verdict {
 function failed(why: UncleanReason, facts: PeerFacts, policy: Policy): Verdict {
   if (facts.isWitness) return NEVER_ELIGIBLE;
   if (policy.fences) return { kind: "unclean", evidence: null, why };
-  return timedOut(facts, policy);
+  return timedOut(facts.isReset ? "exempt" : "unproven", facts, policy);
 }
 
-function timedOut({ answersPing }: PeerFacts, { needsLease }: Policy): Verdict {
+function timedOut(except: Uncovered, { answersPing }: PeerFacts, { needsLease }: Policy): Verdict {
   return needsLease
-    ? { kind: "gone", evidence: "leaseExpired", except: "exempt" }
-    : { kind: "gone", evidence: "assumed", except: answersPing ? "all" : "exempt" };
+    ? { kind: "gone", evidence: "leaseExpired", except }
+    : { kind: "gone", evidence: "assumed", except: answersPing ? "all" : except };
 }
 
 function unknown({ contact, isWitness }: PeerFacts, policy: Policy): Verdict {

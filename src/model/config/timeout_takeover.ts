@@ -21,7 +21,7 @@ import { servicesBehind } from "./services_behind.ts";
 import { type Unit, unitsOf } from "./unit.ts";
 
 /** The resources that must run once, and for which the file does not accept a second copy. */
-function protectedResources(config: ClusterConfig): readonly ResourceId[] {
+export function protectedResources(config: ClusterConfig): readonly ResourceId[] {
   const { defaults, fencing, heartbeat, nodes } = config;
   const acceptsRisk = !fencing.enabled || !mustStopWithoutQuorum(config) || heartbeat !== null;
   if (acceptsRisk || nodes.filter(({ witness }) => !witness).length < 2) return [];
@@ -41,6 +41,12 @@ export function resourcesWithoutFailover(config: ClusterConfig): readonly Resour
   return fences || (needsLease && config.watchdog !== null) ? [] : protectedResources(config);
 }
 
+/** The ways to give such a resource its failover. */
+export const unprotectedRemedy = (id: ResourceId): string =>
+  "add a fence device (hb fence add --help), or a [watchdog] and a third vote. If a second copy can lose " +
+  `no write, run: hb set resource.${id}.overlap true. To accept that risk, run: hb set ` +
+  "fencing.enabled false";
+
 const NEED_PROOF = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
 
 /** The protected resources, and all that run only together with one of them. */
@@ -49,6 +55,10 @@ export const resourcesNeedingProof = (config: ClusterConfig): ReadonlySet<Resour
     const units = unitsTiedTo(protectedResources(config), config);
     return new Set(units.flatMap(({ members }) => members.map(({ id }) => id)));
   });
+
+/** True if a node that is lost, or has not been seen, holds back some takeover until it is off. */
+export const needsStopProof = (config: ClusterConfig): boolean =>
+  safetyPolicyOf(config).fences || resourcesNeedingProof(config).size > 0;
 
 /**
  * A dependent follows its primary. A primary stays with its dependent only if it is a bare address:

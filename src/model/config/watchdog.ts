@@ -20,6 +20,9 @@ export interface WatchdogConfig {
  */
 export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 
+/** A safety factor for clock drift, and for watchdog devices that count whole seconds. */
+export const WATCHDOG_MARGIN = 1.25;
+
 export const WATCHDOG_DEVICE_STATUS_SCHEMA = v.object({
   armed: v.boolean(),
   /** The timeout that the kernel's watchdog driver actually uses. */

@@ -1,6 +1,6 @@
 /** Describes the nodes and instances at one moment as rows for `crm_mon`. */
 import type { Copy, Host, Sighting, UnitSpec } from "../../engine/scheduler/mod.ts";
-import { compareNames, INFINITY, isMember, isNodePending } from "../../model/mod.ts";
+import { compareNames, INFINITY, isMember } from "../../model/mod.ts";
 import type {
   CloneRow,
   CrmMonUnitRow,
@@ -41,7 +41,7 @@ export function nodeRow(name: string, { scene }: Simulation, hosts: Hosts): Node
   return {
     name,
     online: host !== undefined && isMember(host),
-    pending: host !== undefined && isNodePending(host),
+    pending: host?.standing === "joining",
     unclean: Boolean(host?.unclean) || reacts("fence"),
     standby: reacts("standby") ? "on-fail" : isStandby,
     maintenance: isInMaintenance,

@@ -70,18 +70,19 @@ export function describePossibleSplitBrain(
  * resource is known to be stopped.
  */
 export function explainUnknownResourceState(
-  { on }: ResourceView,
-  { phase, nodes, quorum }: ClusterStatusSnapshot,
+  { id, on }: ResourceView,
+  { fencing, phase, nodes, quorum }: ClusterStatusSnapshot,
 ): string | null {
   // Find the nodes that may still run the resource. With quorum, these are the unclean nodes,
-  // because all other unreachable nodes have stopped their resources. Without quorum, they are all
-  // unreachable nodes.
+  // and those whose timeout is no proof. Without quorum, they are all unreachable nodes.
   const silent = nodes.filter((node) =>
     !node.witness && !isKnownToRunNoResources(node) &&
-    (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))
+    (quorum.held
+      ? node.standing === "unclean" || (node.state === "silent" && node.mayRun?.includes(id))
+      : ["silent", "unseen"].includes(node.because))
   );
   if (silent.length > 0 && phase !== "starting") {
-    const obstacle = quorum.held ? "must be fenced" : "cannot be reached";
+    const obstacle = quorum.held && fencing.enabled ? "must be fenced" : "cannot be reached";
     return `unknown: ${
       joinWithAnd(silent.map(({ name }) => name))
     } may be running it and ${obstacle}`;

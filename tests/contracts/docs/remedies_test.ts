@@ -12,7 +12,9 @@ const SOURCES = ["src/model", "src/engine", "src/views/status/warnings"];
 function commandsIn(source: string): readonly string[] {
   const code = source.replaceAll(/^ *(\/\/|\/?\*).*$/gm, "").replaceAll(/["`] \+\s+["`]/g, "")
     .replaceAll(/\$\{[^{}`]*\}/g, "NAME");
-  const found = code.matchAll(/(?:(?:run|with|see|there|on NAME): |\(|[=>?:]\s+`)hb ([\w -]+)/g);
+  const found = code.matchAll(
+    /(?:(?:run|with|see|there|on NAME): |\(|[=>?:]\s+`)hb ((?:[\w -]|\.\w)+)/g,
+  );
   // The other matches are sentences about hb, and its version.
   return [...found].map(([, words = ""]) => words.trim()).filter((one) =>
     !/^(is|NAME)\b/.test(one)

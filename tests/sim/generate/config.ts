@@ -5,6 +5,7 @@
 import { parseConfig } from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
+import { acceptingTimeouts } from "../../support/cluster_config.ts";
 import { generateMixtureToml } from "./mixture.ts";
 import { clusterTable, type GeneratedClusterShape, LINK_TOML } from "./shape.ts";
 
@@ -95,7 +96,7 @@ export class RefusedConfig extends Error {}
 export function parseConfigLines(lines: readonly string[]): ClusterConfig {
   const { config, problems } = parseConfig(lines.join("\n"), "sim.toml");
   if (config === null) throw new RefusedConfig(problems.map((each) => each.message).join("\n"));
-  return config;
+  return acceptingTimeouts(config);
 }
 
 export function generateGroupsToml(

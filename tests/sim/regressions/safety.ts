@@ -89,6 +89,13 @@ export const RULE_BUGS: readonly RuleBug[] = [
   ),
   planted(
     "Stop evidence",
+    "a timeout proves the stop of a database",
+    "node/stop_evidence",
+    ['facts.isReset ? "exempt" : "unproven"', '"exempt"'],
+    ["node/stop_proof", "waits with its address for a confirmation"],
+  ),
+  planted(
+    "Stop evidence",
     "a returning node does not void the last active node",
     "coordinator/active_nodes",
     ["return this.#ranAllAlong.has(id);", "return true;"],

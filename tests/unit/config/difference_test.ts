@@ -25,7 +25,7 @@ Deno.test("if votes, witnesses, links, the quorum policy or the arbiter change, 
     interfaces: ["eth0", "eth1"],
     cluster: ["wait_for_all = true", 'no_quorum = "freeze"'],
     more: [ETCD("")],
-  });
+  }, { ...BASE, needsProof: true });
   assertEquals(both.together, [
     "votes of n1 1 -> 3",
     "n3 becomes a witness",

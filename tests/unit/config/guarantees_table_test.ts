@@ -1,6 +1,6 @@
 /**
- * The guarantee table in docs/operate/split-brain.md must match `guaranteesOf`. To regenerate it,
- * run this test file with `deno test -A FILE -- --rewrite`, then `deno fmt`.
+ * The guarantee tables in docs/operate/split-brain.md must match `guaranteesOf`. To regenerate
+ * them, run this test file with `deno test -A FILE -- --rewrite`, then `deno fmt`.
  */
 import { assertEquals } from "@std/assert";
 import {
@@ -16,17 +16,19 @@ import { clusterConfig } from "../../support/cluster_config.ts";
 const IPMI = '[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"\nrandom_delay = "5s"';
 const ETCD = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]';
 
-const of = (nodes: number, ...more: readonly string[]): ClusterConfig =>
-  clusterConfig({ nodes, alone: ["vip"], more });
-
-const COLUMNS: Readonly<Record<string, ClusterConfig>> = {
-  "two nodes": of(2),
-  "two, fencing": of(2, IPMI),
-  "two, arbiter": of(2, ETCD),
-  "three nodes, or two and a witness": of(3),
-  "three, watchdog": of(3, "[watchdog]"),
-  "three, fencing": of(3, IPMI),
-};
+function columnsFor(agent: string): Readonly<Record<string, ClusterConfig>> {
+  const resource = { it: [`agent = "${agent}"`] };
+  const of = (nodes: number, ...more: readonly string[]): ClusterConfig =>
+    clusterConfig({ nodes, alone: ["it"], resource, more, needsProof: true });
+  return {
+    "two nodes": of(2),
+    "two, fencing": of(2, IPMI),
+    "two, arbiter": of(2, ETCD),
+    "three nodes, or two and a witness": of(3),
+    "three, watchdog": of(3, "[watchdog]"),
+    "three, fencing": of(3, IPMI),
+  };
+}
 
 function cell(config: ClusterConfig, fault: FailureScenarioKind): string {
   const found = guaranteesOf(config).find((promise) => promise.fault === fault);
@@ -35,15 +37,16 @@ function cell(config: ClusterConfig, fault: FailureScenarioKind): string {
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
-const table = [
-  row(["Fault", ...Object.keys(COLUMNS)]),
+/** For a resource that must run once, and for one that may overlap. */
+const tables = ["systemd:mariadb", "systemd:nginx"].map(columnsFor).map((columns) => [
+  row(["Fault", ...Object.keys(columns)]),
   ...FAILURE_SCENARIO_KINDS.map((fault) =>
     row([
       FAILURE_SCENARIO_DESCRIPTIONS[fault],
-      ...Object.values(COLUMNS).map((config) => cell(config, fault)),
+      ...Object.values(columns).map((config) => cell(config, fault)),
     ])
   ),
-];
+]);
 
 /** Normalizes a Markdown table: removes the cell padding and the separator row. */
 const plain = (lines: readonly string[]): readonly string[] =>
@@ -52,14 +55,14 @@ const plain = (lines: readonly string[]): readonly string[] =>
   );
 
 const file = new URL("../../../docs/operate/split-brain.md", import.meta.url);
-const shown = () => /^\| Fault[^\n]*\n(\|[^\n]*\n)+/m.exec(Deno.readTextFileSync(file));
+const TABLE = /^\| Fault[^\n]*\n(\|[^\n]*\n)+/gm;
 if (Deno.args.includes("--rewrite")) {
-  const [head = "", ...rows] = table;
-  const columns = Object.keys(COLUMNS).map(() => "---");
-  const written = `${[head, row(["---", ...columns]), ...rows].join("\n")}\n`;
-  const text = Deno.readTextFileSync(file);
-  Deno.writeTextFileSync(file, text.replace(shown()?.[0] ?? "\0", written));
+  const texts = tables.map(([head = "", ...rows]) =>
+    `${[head, head.replaceAll(/[^|]+/g, " --- "), ...rows].join("\n")}\n`
+  );
+  Deno.writeTextFileSync(file, Deno.readTextFileSync(file).replace(TABLE, () => texts.shift()!));
 }
-Deno.test("the guarantee table in docs/operate/split-brain.md matches guaranteesOf", () => {
-  assertEquals(plain((shown()?.[0] ?? "").trimEnd().split("\n")), plain(table));
+Deno.test("the guarantee tables in docs/operate/split-brain.md match guaranteesOf", () => {
+  const shown = Deno.readTextFileSync(file).match(TABLE) ?? [];
+  assertEquals(shown.map((text) => plain(text.trimEnd().split("\n"))), tables.map(plain));
 });

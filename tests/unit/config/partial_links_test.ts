@@ -123,8 +123,8 @@ Deno.test("anything but a stateless service and its address keeps the advice to 
   for (
     const text of [
       base.replace("stateless = true\n", ""),
-      resource('agent = "systemd:app"'),
-      resource('agent = "ocf:heartbeat:Filesystem"'),
+      resource('agent = "systemd:app"\n[fencing]\nenabled = false'),
+      resource('agent = "ocf:heartbeat:Filesystem"\nrequires = "quorum"'),
       resource('agent = "hb:vip"\nparams = { address = "10.0.0.101/24" }'),
       `${base}[[notify]]\nresource = "vip"\ncommand = ["/usr/local/bin/promote"]\n`,
     ]

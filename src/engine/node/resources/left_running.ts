@@ -8,8 +8,18 @@ import {
   localStopOrder,
   resourceIdWithoutInstanceNumber,
 } from "../../executor/mod.ts";
+import { lastHeartbeatOfAlivePeer, type Membership } from "../../membership/mod.ts";
+import type { ActiveConfig } from "../../reconfiguration/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import { type ClusterConfig, type ResourceId, statelessResourcesOf } from "../../../model/mod.ts";
+import {
+  type ClusterConfig,
+  digestListsOverlap,
+  type ResourceId,
+  resourcesNeedingProof,
+  safetyPolicyOf,
+  statelessResourcesOf,
+  supportsFeature,
+} from "../../../model/mod.ts";
 
 /**
  * Returns the active resources that are unmanaged or whose stop has failed, together with their
@@ -35,6 +45,24 @@ export const leaseFreeResources = (config: ClusterConfig): ReadonlySet<ResourceI
       [...stateless].filter((id) => dependenciesOf(new Set([id]), config).isSubsetOf(stateless)),
     );
   });
+
+/**
+ * The resources that a node of a pair keeps on a one-way link, because the deaf peer would not take
+ * them over. With fencing, `awaitsFencing` decides instead.
+ */
+export function resourcesThatPeerAwaits(
+  membership: Membership,
+  { config, configDigest }: Pick<ActiveConfig, "config" | "configDigest">,
+): ReadonlySet<ResourceId> {
+  const { allowsSurvivor, distrustsUnheard, fences } = safetyPolicyOf(config);
+  const waits = allowsSurvivor && distrustsUnheard && !fences && membership.names.every((name) => {
+    const heartbeat = lastHeartbeatOfAlivePeer(membership.peer(name));
+    return heartbeat !== null && supportsFeature(heartbeat.release, "stopProof") &&
+      digestListsOverlap(heartbeat.configDigest, configDigest);
+  });
+  const awaited = waits ? resourcesNeedingProof(config) : new Set<ResourceId>();
+  return awaited.size === 0 ? awaited : awaited.union(dependenciesOf(awaited, config));
+}
 
 const LEASE_FREE = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
 

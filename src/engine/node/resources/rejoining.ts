@@ -4,7 +4,7 @@
  * loss, the peer would trust that state and skip fencing the node, although the node might be
  * running resources.
  */
-import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
+import { type ClusterConfig, needsStopProof, type NodeName } from "../../../model/mod.ts";
 import { type NodeEntriesDependencies, wouldNoticeIfAbsentNodeReturned } from "../node_entries.ts";
 
 export class RejoiningNodeTracker {
@@ -28,7 +28,7 @@ export class RejoiningNodeTracker {
    * state still lists them as shut down or fenced.
    */
   settle(config: ClusterConfig, generation: number, unsavedReturns: readonly NodeName[]): void {
-    if (!isFencingEnabled(config.fencing)) return void (this.#waiting = []);
+    if (!needsStopProof(config)) return void (this.#waiting = []);
     const { self, membership, leadership, reports } = this.parts;
     const connected = new Map([
       [self, generation],

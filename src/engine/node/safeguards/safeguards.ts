@@ -288,7 +288,8 @@ export class Safeguards {
    * watchdog, or if it may run resources without a lease.
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
-    const watchdog = this.parts.reports.lastOf(node)?.watchdog;
+    const { self, reports } = this.parts;
+    const watchdog = node === self ? this.#watchdog.report : reports.lastOf(node)?.watchdog;
     return !safetyPolicyOf(config).needsLease || watchdog?.armed !== true
       ? null
       : maxWatchdogResetDelay(watchdog.timeout);

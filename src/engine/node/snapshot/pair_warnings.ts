@@ -4,6 +4,7 @@ import {
   type ClusterConfig,
   type Condition,
   conditionOf,
+  needsStopProof,
   type NodeName,
   safetyPolicyOf,
 } from "../../../model/mod.ts";
@@ -22,14 +23,20 @@ export function lastNodeNotices(
 ): readonly Condition[] {
   const [peer, another] = membership.names;
   const { waitForAll } = config;
-  const needsPeer = waitForAll || safetyPolicyOf(config).fencesAtStartup;
+  const { distrustsUnheard, fences } = safetyPolicyOf(config);
+  const needsPeer = waitForAll || (distrustsUnheard && needsStopProof(config));
   if (!needsPeer || peer === undefined || another !== undefined) return [];
   if (membership.peer(peer).kind === "alive" || membership.waitsFor.length > 0) return [];
+  const until = waitForAll
+    ? `until ${peer} returns`
+    : fences
+    ? `until ${peer} returns or is fenced`
+    : `that must run once until ${peer} returns`;
   return [
     conditionOf(
       "peer_needed_after_reboot",
       `Peer needed after a reboot: if ${self} reboots while ${peer} is offline, it starts no ` +
-        `resource until ${peer} ${waitForAll ? "returns" : "returns or is fenced"}. If ${peer} ` +
+        `resource ${until}. If ${peer} ` +
         `stays powered off, run after the reboot: hb fence confirm ${peer}`,
       { node: self },
     ),

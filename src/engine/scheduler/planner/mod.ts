@@ -13,6 +13,7 @@
 export {
   configuredInstancesOf,
   type ConfiguredResourceInstance,
+  instancesNeedingProof,
 } from "./input/configured_input.ts";
 export {
   inputForRetryAfterPlanLoop,

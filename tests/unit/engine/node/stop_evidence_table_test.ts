@@ -58,6 +58,7 @@ const FACTS = combinations<PeerFacts>({
   hasReturned: BOTH,
   failedStop: [null, "web" as ResourceId],
   answersPing: BOTH,
+  isReset: BOTH,
 });
 
 const CASES = combinations<Cluster>({
@@ -81,12 +82,15 @@ function rule(name: string, given: (c: Case) => boolean, holds: (c: Case) => boo
 const isOff = (c: Case): boolean => c.ending === "fenced" || c.ending === "off";
 const keepsRunning = (c: Case): boolean => c.noQuorum === "ignore" || c.noQuorum === "freeze";
 const isTimedOut = (c: Case): boolean => c.isAbsent || (c.noQuorum === "ignore" && !c.hasReturned);
+const isLostAgain = (c: Case): boolean =>
+  c.contact === "left" && c.hasReturned && c.isAbsent && !c.isShutdownFinal;
 const isMissing = (c: Case): boolean =>
+  isLostAgain(c) ||
   ["unexpected", "unheard", "silent", "leftReportLost"].includes(c.contact);
 const needsFencing = (c: Case): boolean =>
   c.fences && (c.startup || PRESENCE[c.contact] === "lost");
 const hasShutDown = (c: Case): boolean =>
-  c.contact === "left" && (c.isShutdownFinal || c.isAbsent || keepsRunning(c));
+  c.contact === "left" && !isLostAgain(c) && (c.isShutdownFinal || c.isAbsent || keepsRunning(c));
 const mayTimeOut = (c: Case): boolean => isMissing(c) && isTimedOut(c) && !needsFencing(c);
 
 /** The condition of each kind of evidence. */
@@ -131,7 +135,7 @@ rule(
 
 rule(
   "a final report does not cover the resources that it shows running",
-  (c) => c.contact === "left" && c.verdict.evidence === "reported",
+  (c) => hasShutDown(c) && c.verdict.evidence === "reported",
   ({ verdict }) => verdict.kind === "gone" && verdict.except === "leftRunning",
 );
 
@@ -141,6 +145,15 @@ rule(
   ({ verdict, answersPing }) =>
     (verdict.kind === "gone" && verdict.except === "all") ===
       (answersPing && verdict.evidence === "assumed"),
+);
+
+rule(
+  "a timeout covers every resource only after a reset, or if the file trusts an unseen peer",
+  (c) => c.verdict.evidence === "assumed" || c.verdict.evidence === "leaseExpired",
+  ({ verdict, ...c }) =>
+    verdict.kind === "gone" && (verdict.except === "all" ||
+      verdict.except ===
+        (c.isReset || (!c.startup && PRESENCE[c.contact] === "unseen") ? "exempt" : "unproven")),
 );
 
 Deno.test("two nodes hold a takeover back, unless fencing or no_quorum decides instead", () => {

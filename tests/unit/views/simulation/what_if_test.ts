@@ -164,7 +164,10 @@ Deno.test("hb simulate --node-down shows the node offline and its resources star
   const { text } = await ask("simulate", "--cib", "/cib.xml", "--node-down", "node1");
   assert(/Revised[^]*OFFLINE: \[ node1 \][^]*web.*Started node2/.test(text), text);
   const own = await ownSummary("", "--node-down", "n1");
-  assert(/Revised[^]*OFFLINE: \[ n1 \][^]*nginx.*Started n2/.test(own), own);
+  assert(/Revised[^]*OFFLINE: \[ n1 \][^]*nginx.*Stopped/.test(own), own);
+  assert(own.includes("n1 is unreachable and may still run nginx (blocked)"), own);
+  const unfenced = await ownSummary("[fencing]\nenabled = false", "--node-down", "n1");
+  assert(/Revised[^]*OFFLINE: \[ n1 \][^]*nginx.*Started n2/.test(unfenced), unfenced);
 });
 
 Deno.test("hb simulate fails and prints the cycle if the actions form an ordering cycle", async () => {

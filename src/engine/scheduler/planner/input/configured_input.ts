@@ -1,10 +1,15 @@
 /** Facts that the planner and the rest of the engine derive from cluster.toml. */
-import { type EffectiveCloneMetaAttributes, resourceInstancesOf } from "../../../executor/mod.ts";
+import {
+  type EffectiveCloneMetaAttributes,
+  resourceIdWithoutInstanceNumber,
+  resourceInstancesOf,
+} from "../../../executor/mod.ts";
 import {
   type ClusterConfig,
   isWitness,
   type ResourceConfig,
   type ResourceId,
+  resourcesNeedingProof,
 } from "../../../../model/mod.ts";
 
 /** The number of nodes that may run a resource at the same time. */
@@ -49,6 +54,11 @@ export const configuredInstancesOf = (
  * every plan need it.
  */
 const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredResourceInstance[]>();
+
+/** `resourcesNeedingProof`, by the IDs that the nodes use. */
+export const instancesNeedingProof = (config: ClusterConfig): readonly ResourceId[] =>
+  configuredInstancesOf(config).map(({ resource }) => resource.id)
+    .filter((id) => resourcesNeedingProof(config).has(resourceIdWithoutInstanceNumber(id)));
 
 const ONE: ConcurrentNodeLimit = { active: 1, promoted: 0 };
 

@@ -137,6 +137,8 @@ const doubtsOf = (
     (isMember(node) && node.resources?.[id] !== undefined),
   doubt: isMember(node) && doesNodeConfigLackResource(node, id)
     ? { kind: "notConfigured", resource: id, node: node.name }
+    : node.standing === "silent" && node.departure !== undefined
+    ? { kind: "unknown", resource: id, node: node.name, isLost: true }
     : undefined,
 });
 

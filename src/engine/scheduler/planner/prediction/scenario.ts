@@ -9,8 +9,10 @@ import {
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
+  resourcesWithoutFailover,
 } from "../../../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
+import { instancesNeedingProof } from "../input/configured_input.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export type SimulatedEvent =
@@ -44,7 +46,7 @@ function changed(
       return lost(node, input);
     case "up": {
       const resources = node.standing === "offline" ? {} : node.resources;
-      return { ...node, standing: "online", unclean: null, resources };
+      return { ...node, standing: "online", unclean: null, resources, departure: undefined };
     }
     case "standby":
       return { ...node, standing: "standby" };
@@ -62,14 +64,18 @@ function changed(
 }
 
 /**
- * Returns the node's state after a simulated crash. The node is unclean if fencing is enabled, and
- * offline if it is not.
+ * Returns the node's state after a simulated crash. The node is unclean if fencing is enabled.
+ * Otherwise it is offline, unless a takeover would wait for an administrator.
  */
 function lost(node: ClusterNodeState, { config }: ScheduleInput): ClusterNodeState {
   if (node.standing === "offline" || node.standing === "unclean") return node;
-  return isFencingEnabled(config.fencing)
-    ? { ...node, standing: "unclean", unclean: { kind: "silent" } }
-    : { ...node, standing: "offline", resources: {} };
+  if (isFencingEnabled(config.fencing)) {
+    return { ...node, standing: "unclean", unclean: { kind: "silent" } };
+  }
+  const offline = { ...node, standing: "offline", resources: {} } as const;
+  if (resourcesWithoutFailover(config).length === 0) return offline;
+  const departure = { evidence: "assumed", except: instancesNeedingProof(config) } as const;
+  return { ...offline, standing: "silent", departure };
 }
 
 /**

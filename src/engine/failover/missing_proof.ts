@@ -1,0 +1,44 @@
+/** Withdraws a predicted takeover that would wait for an administrator's proof of the stop. */
+import {
+  type NodeName,
+  protectedResources,
+  resourcesNeedingProof,
+  safetyPolicyOf,
+  unprotectedRemedy,
+} from "../../model/mod.ts";
+import type { FailoverInput } from "../node/mod.ts";
+import type { FailoverObstacle, UnitFailoverPrediction } from "./view.ts";
+
+export function withMissingProof(
+  lost: NodeName,
+  predictions: readonly UnitFailoverPrediction[],
+  { view: { config, units }, selfResetting }: FailoverInput,
+): readonly UnitFailoverPrediction[] {
+  const { fences, needsLease } = safetyPolicyOf(config);
+  const [first, ...others] = fences || selfResetting.includes(lost)
+    ? []
+    : protectedResources(config);
+  if (first === undefined) return predictions;
+  const unproven = resourcesNeedingProof(config);
+  const waiting = new Set(
+    units.filter(({ members }) => members.some(({ id }) => unproven.has(id)))
+      .map(({ name }) => name),
+  );
+  const more = others.length > 1 ? ` and ${others.length} more` : others.map((id) => ` and ${id}`);
+  const obstacle: FailoverObstacle = {
+    node: null,
+    reason: `${first}${more} must run once, and nothing would prove that ${lost} is off`,
+    remedy: needsLease && config.watchdog !== null
+      ? `repair the watchdog of ${lost}, or add a fence device (hb fence add --help)`
+      : unprotectedRemedy(first),
+  };
+  return predictions.map((one) =>
+    one.state === "pinned" || !waiting.has(one.unit) ? one : {
+      ...one,
+      to: null,
+      state: "impossible",
+      obstacles: [obstacle, ...one.obstacles],
+      ...(one.state === "ready" || one.state === "unverified") && { needsConfirmation: true },
+    }
+  );
+}
