@@ -91,7 +91,7 @@ const noFailover: SafetyCheck = (checking, config) => {
     checking.warning(
       ["resource", config.resources.findIndex((resource) => resource.id === id)],
       `Failover not possible: ${id} must run once, so its takeover after a crash waits for hb ` +
-        `fence confirm; ${unprotectedRemedy(id)}`,
+        `fence confirm; ${unprotectedRemedy(id, config)}`,
     );
   }
 };

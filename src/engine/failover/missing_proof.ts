@@ -30,7 +30,7 @@ export function withMissingProof(
     reason: `${first}${more} must run once, and nothing would prove that ${lost} is off`,
     remedy: needsLease && config.watchdog !== null
       ? `repair the watchdog of ${lost}, or add a fence device (hb fence add --help)`
-      : unprotectedRemedy(first),
+      : unprotectedRemedy(first, config),
   };
   return predictions.map((one) =>
     one.state === "pinned" || !waiting.has(one.unit) ? one : {

@@ -8,9 +8,10 @@
  * lead clients away from a copy that still works.
  */
 import { getOrInsertComputed } from "../../base/mod.ts";
+import { serviceOfAgent } from "../known_services.ts";
 import type { ResourceId } from "../names.ts";
 import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../state/overrides.ts";
-import { isServiceAgent } from "./agent_ref.ts";
+import { isServiceAgent, isStorageAgent } from "./agent_ref.ts";
 import { type ClusterConfig, mustStopWithoutQuorum } from "./cluster.ts";
 import { colocatedUnits, isBinding, namesOfUnit } from "./colocation_graph.ts";
 import type { ColocationConstraint } from "./constraint.ts";
@@ -41,11 +42,16 @@ export function resourcesWithoutFailover(config: ClusterConfig): readonly Resour
   return fences || (needsLease && config.watchdog !== null) ? [] : protectedResources(config);
 }
 
-/** The ways to give such a resource its failover. */
-export const unprotectedRemedy = (id: ResourceId): string =>
-  "add a fence device (hb fence add --help), or a [watchdog] and a third vote. If a second copy can lose " +
-  `no write, run: hb set resource.${id}.overlap true. To accept that risk, run: hb set ` +
-  "fencing.enabled false";
+/** The ways to give such a resource its failover. `overlap` is no advice for one with data. */
+export function unprotectedRemedy(id: ResourceId, { clones, resources }: ClusterConfig): string {
+  const isUnknown = clones.every(({ of }) => of !== id) &&
+    resources.some((one) =>
+      one.id === id && !isStorageAgent(one.agent) && serviceOfAgent(one.agent) === undefined
+    );
+  const overlap = `If a second copy can lose no write, run: hb set resource.${id}.overlap true. `;
+  return "add a fence device (hb fence add --help), or a [watchdog] and a third vote. " +
+    `${isUnknown ? overlap : ""}To accept a split brain, run: hb set fencing.enabled false`;
+}
 
 const NEED_PROOF = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
 

@@ -1,9 +1,11 @@
 import { assertEquals } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import {
+  asResourceId,
   resourcesNeedingProof,
   resourcesThatMustRunOnce,
   resourcesWithoutFailover,
+  unprotectedRemedy,
 } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -118,4 +120,11 @@ Deno.test("fencing, or a watchdog with a third vote, gives proof without an admi
   const [watchdog, fence] = ["[watchdog]", '[[fence]]\nname = "pdu"\nagent = "fence_apc"'];
   assertEquals([stranded(), stranded(WITNESS), stranded(watchdog)], [1, 1, 1]);
   assertEquals([stranded(fence), stranded(WITNESS, watchdog)], [0, 0]);
+});
+
+Deno.test("overlap is a remedy only for a service that is not known to store data", () => {
+  const offers = (agent: string) =>
+    unprotectedRemedy(asResourceId("it"), parse([resource("it", agent)])).includes("overlap");
+  const agents = ["systemd:app", "systemd:mariadb", "systemd:postfix", "ocf:heartbeat:Filesystem"];
+  assertEquals(agents.map(offers), [true, false, false, false]);
 });

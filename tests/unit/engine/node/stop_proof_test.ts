@@ -148,3 +148,11 @@ Deno.test("on a one-way link, the active node keeps the database, and gives up t
     ),
   );
 });
+
+Deno.test("on a one-way link, the database stops if the peer's file accepts a timeout", () => {
+  const rig = Rig.settled(PAIR);
+  rig.reload(N2, clusterConfig({ ...PAIR, more: ["[fencing]\nenabled = false"] }));
+  rig.network.cut(N1, N2);
+  rig.run(10_000);
+  assertEquals([runs(rig, N1), runs(rig, N2)], [[], both]);
+});
