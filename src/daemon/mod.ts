@@ -47,6 +47,7 @@ export {
   type DaemonOptions,
 } from "./core/paths.ts";
 export { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
+export { listStartGuardFiles, removeStartGuardsScript } from "./agent/start_guard/paths.ts";
 export {
   checkSbdLazily,
   clusterMountsLazily,

@@ -1,11 +1,21 @@
-/**
- * Warns at uninstallation about systemd units that hb used to start and that will no longer start
- * at boot.
- */
+/** The steps of an uninstallation that concern the units which hb used to start. */
 import { parseConfig } from "../../config/mod.ts";
 import { shellCommand } from "../../base/mod.ts";
+import { listStartGuardFiles } from "../../daemon/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
+import { type HbInstallContext, type InstallStepErrorOrNull, removeInstalledFile } from "./job.ts";
+
+/** Without hb, nothing would permit the start of a guarded unit. */
+export async function removeStartGuards(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
+  const { status, output } = await job.io.runTool(listStartGuardFiles(), 1024 * 1024);
+  if (status !== 0) return `Cannot list the start guards: ${output}`;
+  for (const path of output.split("\n").filter((line) => line.startsWith("/"))) {
+    const problem = await removeInstalledFile(job, path);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
 
 /**
  * Prints the systemd services that hb managed and that are disabled at boot. Uninstalling hb leaves

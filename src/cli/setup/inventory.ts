@@ -1,11 +1,13 @@
 /** Inspects a host without changing it. */
+import { removeStartGuardsScript } from "../../daemon/mod.ts";
 import { STATE_DIRECTORY } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
 import { type InspectedHostAddress, readAddresses } from "../ssh/addresses.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 
-export const DELETE_HB_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
+export const DELETE_HB_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb; ` +
+  removeStartGuardsScript(STATE_DIRECTORY);
 
 export interface HostInspectionResult {
   readonly host: RootShellHost;

@@ -35,6 +35,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
+import { StartGuards } from "../agent/start_guard/start_guard.ts";
 import { ConditionWatcher } from "../alert/condition_watcher.ts";
 import { IncidentWatcher } from "../alert/incident_watcher.ts";
 import { ExternalCheckScheduler } from "../checks/external/monitor.ts";
@@ -115,6 +116,7 @@ export class Daemon {
   readonly #driver: Driver;
   readonly #catalog: AgentTraitsCache;
   readonly #runner: AgentRunner;
+  readonly #startGuards: StartGuards;
   readonly #drainer: Drainer;
   readonly #links: LinkManager;
   readonly #services: DaemonBackgroundServices;
@@ -327,6 +329,12 @@ export class Daemon {
       earlyHeartbeatAt: earlyHeartbeat?.at ?? null,
       heartbeat,
     });
+    this.#startGuards = new StartGuards(
+      self,
+      absolutePath(paths.state),
+      () => engine instanceof Node ? engine.localControl() : undefined,
+      (problem) => this.#logger.warning(problem),
+    );
     this.#driver = new Driver(engine, {
       now: bootNow,
       wall: wallNow,
@@ -340,7 +348,10 @@ export class Daemon {
       runFence: (operation) => fencer.run(operation),
       askArbiter: (request) => this.#services.arbiter.ask(request),
       feedWatchdog: () => this.#services.watchdog.feed(),
-      progress: () => this.#noteProgress(),
+      progress: () => {
+        this.#noteProgress();
+        this.#startGuards.review();
+      },
       ping: () => this.#services.pings.askAll(),
       pingVirtualIps: (resources) => this.#services.virtualIpPings.ask(resources),
       verifyReadiness: (resources, isRequested) =>
@@ -449,6 +460,7 @@ export class Daemon {
     void prefetchAndLockProgramPages();
     this.#reloader.start(this.files, this.#learnAgents());
     this.#services.start();
+    this.#startGuards.configure(this.#config);
     this.#notifier.configure(this.#config);
     this.#external?.configure(this.#config);
     this.#failover?.start();
@@ -629,6 +641,7 @@ export class Daemon {
     this.#guarantees = guaranteesOf(config);
     this.#restartHint.note(this.#config, this.files);
     this.#services.configure(config);
+    this.#startGuards.configure(config);
     this.#notifier.configure(config);
     this.#external?.configure(config);
     this.#nodeHistory.configure(config);
@@ -667,6 +680,7 @@ export class Daemon {
     this.#conditions.close();
     this.#incidents.close();
     this.#duties.close();
+    this.#startGuards.close();
     this.#databases.close();
     this.#events.flush();
     this.#nodeHistory.close();

@@ -26,6 +26,7 @@ import {
 } from "../reconfiguration/mod.ts";
 import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
 import type { ComparedFiles, FileMatch } from "./readiness/host_facts.ts";
+import { type LocalControl, localControlOf } from "./resources/local_control.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination, type FailoverInput } from "./coordination.ts";
@@ -180,6 +181,10 @@ export class Node {
 
   mayClaimAddress(id: ResourceId, now: Instant): boolean {
     return mayClaimAddress(this.#parts, id, this.#expected, now);
+  }
+
+  localControl(): LocalControl {
+    return localControlOf(this.#parts.executor, this.#parts.runtimeSettings);
   }
 
   compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, FileMatch> {

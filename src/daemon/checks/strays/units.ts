@@ -1,25 +1,23 @@
 /**
  * Finds the resources' systemd units that are active or enabled. It also checks the socket, timer
- * and path units that can start them.
+ * and path units that can start them. Neither a boot nor such a unit passes a start guard.
  */
-import { parseSystemdUnitProperties, unitListOf } from "../../../engine/executor/mod.ts";
-import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { unitListOf } from "../../../engine/executor/mod.ts";
+import { ok, type Result } from "../../../base/mod.ts";
 import {
   fullSystemdUnitName,
   type ResourceConfig,
   type ResourceId,
   type StrayResource,
 } from "../../../model/mod.ts";
-import type { HostUtilityResult } from "../../../host/process/run_tool.ts";
-import { runForParsing } from "../../../host/system/utility.ts";
+import type { RunUtility } from "../../../host/system/utility.ts";
+import { showUnitsWith, type UnitProperties } from "../../agent/show_units.ts";
+import { START_GUARD_DROP_IN, UNIT_DIRECTORIES } from "../../agent/start_guard/paths.ts";
 
-type RunTool = (
-  argv: readonly [string, ...string[]],
-  keptBytes: number,
-) => Promise<HostUtilityResult>;
-type Properties = ReadonlyMap<string, string>;
-
-const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy";
+const PROPERTIES: readonly string[] = [
+  ...["Id", "ActiveState", "UnitFileState"],
+  ...["WantedBy", "RequiredBy", "TriggeredBy", "DropInPaths"],
+];
 
 export class ActiveOrEnabledSystemdUnitFinder {
   /**
@@ -29,7 +27,7 @@ export class ActiveOrEnabledSystemdUnitFinder {
    */
   #triggers: readonly string[] = [];
 
-  constructor(private readonly runTool: RunTool) {}
+  constructor(private readonly runTool: RunUtility) {}
 
   /**
    * Returns the resources' systemd units that are active or enabled. This includes the socket,
@@ -55,27 +53,17 @@ export class ActiveOrEnabledSystemdUnitFinder {
     const added = await this.#show(this.#triggers.filter((trigger) => !known.value.has(trigger)));
     if (!added.ok) return added;
     const units = new Map([...known.value, ...added.value]);
-    return ok(managed.flatMap(({ id, unit }) => [
-      ...findingsOf(id, "unit", units.get(unit)),
-      ...triggersOf(unit).flatMap((trigger) => findingsOf(id, "trigger", units.get(trigger))),
-    ]));
+    // An entry in /etc/fstab counts despite a guard, because `mount -a` bypasses systemd.
+    return ok(managed.flatMap(({ id, unit }) =>
+      [
+        ...findingsOf(id, "unit", units.get(unit)),
+        ...triggersOf(unit).flatMap((trigger) => findingsOf(id, "trigger", units.get(trigger))),
+      ].filter(({ kind }) => kind === "unit" || kind === "fstab" || !hasStartGuard(units.get(unit)))
+    ));
   }
 
-  /**
-   * Returns the properties of each systemd unit. `systemctl show` prints one paragraph for each
-   * unit, in the order of its arguments.
-   */
-  async #show(units: readonly string[]): Promise<Result<ReadonlyMap<string, Properties>, string>> {
-    if (units.length === 0) return ok(new Map());
-    const { status, output } = await runForParsing(
-      this.runTool,
-      ["systemctl", "show", PROPERTIES, "--", ...units],
-    );
-    const paragraphs = output.split("\n\n").map(parseSystemdUnitProperties);
-    if (status !== 0 || paragraphs.length !== units.length) {
-      return refuse(`systemctl show failed: ${output.split("\n").at(-1)}`);
-    }
-    return ok(new Map(paragraphs.map((properties, index) => [units[index] ?? "", properties])));
+  #show(units: readonly string[]): Promise<Result<ReadonlyMap<string, UnitProperties>, string>> {
+    return showUnitsWith(this.runTool)(units, PROPERTIES);
   }
 }
 
@@ -85,14 +73,19 @@ export class ActiveOrEnabledSystemdUnitFinder {
  */
 export const findActiveOrEnabledSystemdUnits = (
   resources: readonly ResourceConfig[],
-  runTool: RunTool,
+  runTool: RunUtility,
 ): Promise<Result<readonly StrayResource[], string>> =>
   new ActiveOrEnabledSystemdUnitFinder(runTool).scan(resources);
+
+/** Only a guard that outlasts a boot counts. */
+const hasStartGuard = (unit: UnitProperties | undefined): boolean =>
+  unitListOf(unit, "DropInPaths")
+    .some((path) => path.startsWith(UNIT_DIRECTORIES[0]) && path.endsWith(START_GUARD_DROP_IN));
 
 function findingsOf(
   resource: ResourceId,
   kind: "unit" | "trigger",
-  unit: Properties | undefined,
+  unit: UnitProperties | undefined,
 ): readonly StrayResource[] {
   const name = unit?.get("Id");
   if (unit === undefined || name === undefined) return [];
@@ -106,7 +99,7 @@ function findingsOf(
  * empty if the unit does not start at boot. An "enabled" unit counts only if another unit wants or
  * requires it, because systemd also reports a mere alias as "enabled".
  */
-function bootKinds(name: string, unit: Properties): readonly ("enabled" | "fstab")[] {
+function bootKinds(name: string, unit: UnitProperties): readonly ("enabled" | "fstab")[] {
   const dependents = [...unitListOf(unit, "WantedBy"), ...unitListOf(unit, "RequiredBy")];
   switch (unit.get("UnitFileState")) {
     case "enabled":

@@ -53,8 +53,8 @@ export function describeStrayResource({ node, stray }: StrayOnNode): string {
       return `Unit enabled: ${name} is enabled on ${node}, so systemd can start ${resource} ` +
         `outside of hb after a boot. ${run} systemctl disable ${quoteShellArgument(name)}`;
     case "fstab":
-      return `Unit enabled: /etc/fstab on ${node} starts ${name} at boot, outside of hb. Add ` +
-        `the option noauto to its entry. ${run} systemctl daemon-reload`;
+      return `Unit enabled: /etc/fstab on ${node} starts ${name} outside of hb, at boot or ` +
+        `with mount -a. Add the option noauto to its entry. ${run} systemctl daemon-reload`;
   }
 }
 

@@ -117,7 +117,8 @@ const TABLE: EventDescriptionCases = {
   strayFound: [[
     { node: n2, stray: { resource: asResourceId("data"), kind: "fstab", name: "srv.mount" } },
     "warning",
-    "Unit enabled: /etc/fstab on n2 starts srv.mount at boot, outside of hb. Add the option " +
+    "Unit enabled: /etc/fstab on n2 starts srv.mount outside of hb, at boot or with mount -a. " +
+    "Add the option " +
     "noauto to its entry. Run on n2: systemctl daemon-reload",
   ]],
   strayServiceFound: [[

@@ -54,11 +54,22 @@ await_program() {
   settle
 }
 
+# Only `systemctl status` names the unmet condition. The path is PERMIT_PREFIX of permit.ts.
+lacks_permit() {
+  [ "$ActiveState,$ConditionResult" = inactive,no ] &&
+    systemctl status --lines=0 --full -- "$unit" | grep -q '=/run/hb-permit-'
+}
+
 # A one-time task among the parts may keep running.
 await_parts() {
   for unit in $wanted; do
     read_state
     [ "$Type" = oneshot ] || settle
+    [ "$ActiveState" = inactive ] || continue
+    read_state ConditionResult
+    lacks_permit || continue
+    printf '%s\n' "a start guard has skipped its part $unit; see: systemctl status $unit"
+    exit 7
   done
   sleep 0.1
   unit=$0
