@@ -438,8 +438,14 @@ export class Daemon {
       () => this.#document(),
       (call) => this.#runner.logRefusal(call),
     );
+    // The engine's first step can hang too.
+    this.#noteProgress();
+    await this.hangWatchdog.enabled();
     const control = await openControlSocket(this.paths.socket, handler);
-    if (!control.ok) return control.problem;
+    if (!control.ok) {
+      this.hangWatchdog.suspend();
+      return control.problem;
+    }
     this.#control = control.value;
     this.#links.configure(this.#config.links, this.#self);
     handleUncaughtErrors((text) => this.#logger.warning(text), (error) => this.#crash(error));
@@ -449,8 +455,6 @@ export class Daemon {
       const hang = await this.hangWatchdog.previousHang();
       if (hang !== null) this.#report(hang);
     });
-    // The engine's first step can hang too.
-    this.#noteProgress();
     this.#driver.start();
     const own = this.#driver.snapshotOfStep().nodes.find(({ name }) => name === this.#self);
     this.#drainer.start(own?.attributes.transient ?? {});

@@ -1,9 +1,7 @@
 /**
- * Makes systemd replace a hung daemon, through its service watchdog (sd_notify(3)).
- *
- * The daemon enables that watchdog itself. WatchdogSec= in the unit could not follow `deadtime`,
- * would not apply after an upgrade by reload, and would outlast a downgrade. systemd forgets a
- * timeout that the daemon has set at each start of the unit, but not at an exec.
+ * Has a hung daemon killed, so that systemd replaces it. `hang_timer.ts` explains why systemd's own
+ * watchdog cannot do that. If the unit has WatchdogSec=, hb uses that timeout and turns systemd's
+ * watchdog off. systemd forgets that at each start of the unit, but not at an exec.
  *
  * Each feeding is recorded in /run, so that the next daemon knows of the hang.
  */
@@ -11,6 +9,7 @@ import { type Event, maxWatchdogResetDelay, type Millis } from "../../model/mod.
 import { readTextSync } from "../../host/file/text_file.ts";
 import { monotonicNow } from "../../host/system/clock.ts";
 import { isUnderSystemd, notifySystemd, unitWatchdogTimeout } from "../log/systemd.ts";
+import { HangTimer } from "./hang_timer.ts";
 import { lastUnitExit } from "./own_unit.ts";
 
 /** A host that is merely busy can delay a process for seconds, however short `deadtime` is. */
@@ -30,6 +29,8 @@ const FEEDINGS_PER_TIMEOUT = 4;
 export const hangTimeout = (deadtime: Millis, device: Millis): Millis =>
   Math.max(MIN_TIMEOUT, 2 * deadtime, 2 * maxWatchdogResetDelay(device));
 
+type Timer = Pick<HangTimer, keyof HangTimer>;
+
 export class HangWatchdog {
   readonly #isEnabled = isUnderSystemd();
   /** An administrator's WatchdogSec=, which replaces hb's timeout. */
@@ -38,8 +39,12 @@ export class HangWatchdog {
   /** The previous daemon's last feeding, if its timeout had expired when this daemon started. */
   readonly #missed: Feeding | null;
   #last: Feeding | null = null;
+  #timer: Timer | null = null;
 
-  constructor(runtime: string) {
+  constructor(
+    runtime: string,
+    private readonly startTimer = (timeout: Millis): Timer => new HangTimer(timeout),
+  ) {
     this.#path = `${runtime}/last-progress`;
     this.#missed = this.#isEnabled ? readExpiredFeeding(this.#path) : null;
     // If this start fails, a later one must not mistake the record's age for a hang.
@@ -76,26 +81,33 @@ export class HangWatchdog {
     const last = this.#last;
     if (last?.timeout === timeout && at - last.at < timeout / FEEDINGS_PER_TIMEOUT) return;
     this.#last = { at, timeout };
-    setTimeoutOfSystemd(timeout);
-    notifySystemd("WATCHDOG");
+    if (last === null && this.#unitTimeout !== null) setTimeoutOfSystemd(TEN_YEARS);
+    if (this.#timer?.timeout === timeout && !this.#timer.hasEnded) this.#timer.reset();
+    else {
+      this.#timer?.cancel();
+      this.#timer = this.startTimer(timeout);
+    }
     record(this.#path, `${at} ${timeout}`);
+  }
+
+  /** Resolves when the last `feed` has taken effect. */
+  async enabled(): Promise<void> {
+    await this.#timer?.started;
   }
 
   /** Disables the watchdog until the next `feed`. */
   suspend(): void {
-    this.#leave(TEN_YEARS);
-  }
-
-  /** Restores the unit's own setting before an exec, because an older release feeds only that. */
-  handOver(): void {
-    this.#leave(this.#unitTimeout ?? TEN_YEARS);
-  }
-
-  #leave(timeout: Millis): void {
     if (!this.#isEnabled) return;
     this.#last = null;
-    setTimeoutOfSystemd(timeout);
+    this.#timer?.cancel();
+    this.#timer = null;
     record(this.#path, "");
+  }
+
+  /** Restores the unit's WatchdogSec= before an exec, so that it covers the next program's start. */
+  handOver(): void {
+    this.suspend();
+    if (this.#unitTimeout !== null) setTimeoutOfSystemd(this.#unitTimeout);
   }
 }
 
@@ -112,7 +124,7 @@ function record(path: string, text: string): void {
   try {
     Deno.writeTextFileSync(path, text, { mode: 0o600 });
   } catch {
-    // systemd still replaces a hung daemon, and logs that.
+    // A hung daemon is still killed, and the timer logs that.
   }
 }
 

@@ -1,4 +1,4 @@
-/** Queries systemd about the unit that runs this daemon. */
+/** Calls systemd about the unit that runs this daemon. */
 import type { Millis } from "../../model/mod.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { isUnderSystemd } from "../log/systemd.ts";
@@ -21,4 +21,24 @@ export const isUnitRestarting = async (): Promise<boolean> =>
 export async function lastUnitExit(): Promise<Millis | null> {
   const micros = Number(await query("show", "--value", "-p", "InactiveEnterTimestampMonotonic"));
   return micros > 0 ? micros / 1000 : null;
+}
+
+/**
+ * Moves a child out of this unit's cgroup. The scope has no default dependencies, so that it lasts
+ * while hb stops at a shutdown. After a failure, the child stays where it is.
+ * Source: StartTransientUnit in org.freedesktop.systemd1(5).
+ */
+export async function moveToOwnScope(pid: number, name: string, purpose: string): Promise<void> {
+  const properties = [
+    ["PIDs", "au", "1", String(pid)],
+    ["Description", "s", purpose],
+    ["DefaultDependencies", "b", "false"],
+  ];
+  await runHostUtility([
+    "busctl",
+    "call",
+    ...["org.freedesktop.systemd1", "/org/freedesktop/systemd1"],
+    ...["org.freedesktop.systemd1.Manager", "StartTransientUnit", "ssa(sv)a(sa(sv))"],
+    ...[`${name}-${pid}.scope`, "fail", String(properties.length), ...properties.flat(), "0"],
+  ], ANSWER_WITHIN);
 }

@@ -4,7 +4,7 @@ import { sendToUnixSocket } from "../../host/net/socket.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 import type { Millis } from "../../model/mod.ts";
 
-type Field = "READY" | "RELOADING" | "STOPPING" | "WATCHDOG" | "WATCHDOG_USEC" | "STATUS";
+type Field = "READY" | "RELOADING" | "STOPPING" | "WATCHDOG_USEC" | "STATUS";
 
 const RETRY: Millis = 100;
 

@@ -15,8 +15,7 @@ const DELIVERY: Millis = 20;
 
 /**
  * Makes SIGABRT end the process with status 6 and without a core dump, which would contain the
- * cluster key. systemd 239 ends a hung daemon with that signal. The handler is _exit(2) itself, so
- * it works while JavaScript is stuck.
+ * cluster key. The handler is _exit(2) itself, so it works while JavaScript is stuck.
  *
  * Agents and their services would inherit RLIMIT_CORE or coredump_filter. PR_SET_DUMPABLE would keep
  * children without CAP_SYS_PTRACE from opening their output in /proc/PID/fd.

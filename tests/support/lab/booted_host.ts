@@ -197,12 +197,17 @@ export class BootedHost extends LabClusterNode {
    * the IP addresses that `powerOff` removes.
    */
   #killProcesses(): void {
+    for (const pid of this.processes()) unlessGone(() => Deno.kill(pid, "SIGKILL"));
+  }
+
+  /** The container's processes as seen from outside, beginning with PID 1. */
+  processes(): readonly number[] {
     const { init } = this;
     const namespace = unlessGone(() => Deno.readLinkSync(`/proc/${init}/ns/pid`));
-    if (namespace === null) return;
+    if (namespace === null) return [];
     const members = pidsInNetworkNamespace(this.space.net)
       .filter((pid) => unlessGone(() => Deno.readLinkSync(`/proc/${pid}/ns/pid`)) === namespace);
-    for (const pid of [init, ...members]) unlessGone(() => Deno.kill(pid, "SIGKILL"));
+    return [init, ...members];
   }
 
   /** Switches the host on and waits until it has booted. The disk keeps its contents. */
@@ -283,7 +288,7 @@ export async function bootProblem(): Promise<string | null> {
  * Returns the result of `access`, or null if it throws. Any error is taken to mean that the process
  * has exited, because /proc reports that with several error codes.
  */
-function unlessGone<Value>(access: () => Value): Value | null {
+export function unlessGone<Value>(access: () => Value): Value | null {
   try {
     return access();
   } catch {

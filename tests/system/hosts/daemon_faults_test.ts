@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { sleepMillis, until } from "../../../src/cli/demo/lab/until.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
-import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { type BootedHost, unlessGone } from "../../support/lab/booted_host.ts";
 import { awaitBothReportActive, type BootedCluster, hostScenario } from "./host_scenario.ts";
 
 const HB = "/usr/local/bin/hb";
@@ -105,7 +105,7 @@ const HANG = "systemctl kill --kill-who=main --signal=STOP hb";
 const INCIDENT_ENDS_MS = 11_000;
 
 hostScenario(
-  "systemd replaces a hung daemon, whose successor adopts the service or gives it up",
+  "a hung daemon is replaced, and its successor adopts the service or gives it up",
   CLUSTER,
   async (hosts) => {
     const { n1, n2, probe } = hosts;
@@ -116,21 +116,62 @@ hostScenario(
         async () => text.test((await host.run("hb", "why")).output),
       );
 
-    // n1 gets the signal that systemd 239 sends. An exit instead of a signal leaves no core dump.
-    await n1.shell(override("WatchdogSignal=SIGABRT"));
-    await Promise.all([n1.shell(HANG), n2.shell(HANG)]);
+    // On n1, every process of the unit hangs.
+    await Promise.all([n1.shell("systemctl kill --signal=STOP hb"), n2.shell(HANG)]);
     await Promise.all([n1, n2].map((host) => awaitReport(host, /Hung daemon replaced/)));
     await awaitBothReportActive(hosts, "n1");
-    const journal = await n1.shell("journalctl -u hb");
-    assertStringIncludes(journal, "code=exited, status=6");
+    const journal = await n1.shell("journalctl -t hb");
+    assertStringIncludes(journal, "Hung daemon killed");
     assert(!journal.includes("Result of stop"), journal);
     assertEquals(probe.firstFrom("n2", 0), null, "the service moved");
 
+    // The daemon replaces a timer that has ended.
+    await n1.shell("systemctl stop 'hb-hang-timer-*'");
     await sleepMillis(INCIDENT_ENDS_MS);
     await n1.shell(HANG);
     await awaitReport(n2, /n1 was declared dead.*Hung daemon replaced/s);
     await awaitBothReportActive(hosts, "n2");
     assert(!(await n1.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`));
+  },
+);
+
+/** Longer than the time after which a daemon counts as hung. */
+const PAUSE_MS = 13_000;
+
+hostScenario(
+  "after a pause of its host, a daemon is not killed, and stops its resources although its disk stalls",
+  CLUSTER,
+  async (hosts) => {
+    const { n1, n2 } = hosts;
+    const daemon = () => n1.shell("systemctl show --value -p MainPID hb");
+    const before = await daemon();
+    await n1.shell(`mkfifo /root/log && printf '[log]\\nfile = "/root/log"\\n' >>${FILE}`);
+    await n1.shell("systemctl reload hb");
+
+    const processes = n1.processes();
+    const isDaemon = (pid: number): boolean =>
+      Deno.readTextFileSync(`/proc/${pid}/comm`).trim() === "hb";
+    const last = new Set(processes.filter((pid) => unlessGone(() => isDaemon(pid))));
+    const signal = (pids: Iterable<number>, name: Deno.Signal): void => {
+      for (const pid of pids) unlessGone(() => Deno.kill(pid, name));
+    };
+    signal(processes, "SIGSTOP");
+    await sleepMillis(PAUSE_MS);
+    await n2.sees(GROUP_NAME, "n2", EVENTUAL_TIMEOUT_MS);
+    // Whatever watches the daemon resumes first.
+    signal(new Set(processes).difference(last), "SIGCONT");
+    await sleepMillis(1000);
+    signal(last, "SIGCONT");
+
+    await awaitBothReportActive(hosts, "n2");
+    assertEquals(await daemon(), before);
+    assertEquals((await n1.run("pgrep", "-x", "nginx")).code, 1);
+    assert(!(await n1.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`));
+
+    // An exit instead of a signal leaves no core dump.
+    await n1.shell(`cat /root/log >/dev/null 2>&1 &`);
+    await restartsAfter(hosts, "systemctl kill --kill-who=main --signal=ABRT hb", "n2");
+    assertStringIncludes(await n1.shell("journalctl -u hb"), "code=exited, status=6");
   },
 );
 
@@ -141,7 +182,7 @@ async function assertReloadFails(host: BootedHost, warning: string, hb = HB): Pr
   assertStringIncludes(output, warning);
 }
 
-async function restartsAfter(hosts: BootedCluster, command: string): Promise<void> {
+async function restartsAfter(hosts: BootedCluster, command: string, active = "n1"): Promise<void> {
   const generation = async () => (await hosts.n1.status())?.snapshot.generation;
   const before = await generation();
   await hosts.n1.shell(command);
@@ -150,5 +191,5 @@ async function restartsAfter(hosts: BootedCluster, command: string): Promise<voi
     EVENTUAL_TIMEOUT_MS,
     async () => (await generation() ?? before) !== before,
   );
-  await awaitBothReportActive(hosts, "n1");
+  await awaitBothReportActive(hosts, active);
 }

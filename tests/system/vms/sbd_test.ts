@@ -34,7 +34,7 @@ scenario(
     assertStringIncludes(await lab.guest(1).sh("hb check"), "sbd is not running");
     for (const guest of lab.guests) {
       await guest.sh(`echo SBD_DEVICE=${DISK} >>/etc/default/sbd; systemctl enable --now hb-sbd`);
-      // systemd would replace the frozen daemon before its peer tries to fence it.
+      // The frozen daemon would be replaced before its peer tries to fence it.
       await guest.sh(`mkdir -p /etc/systemd/system/hb.service.d
         printf '[Service]\\nWatchdogSec=1h\\n' >/etc/systemd/system/hb.service.d/hang.conf
         systemctl daemon-reload`);

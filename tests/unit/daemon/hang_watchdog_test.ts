@@ -29,34 +29,49 @@ Deno.test("a daemon counts as hung only after deadtime, and after its watchdog d
   assertEquals(hangTimeout(3000, 60_000), 240_000);
 });
 
+/** Returns a watchdog whose timers only append their starts and ends to `calls`. */
+const watchdogIn = (runtime: string, calls: string[]): HangWatchdog =>
+  new HangWatchdog(runtime, (timeout) => {
+    calls.push(`start ${timeout}`);
+    const cancel = (): void => void calls.push(`cancel ${timeout}`);
+    return { timeout, started: Promise.resolve(), hasEnded: false, reset: () => {}, cancel };
+  });
+
 testInOwnProcess(
   import.meta,
-  "systemd's watchdog follows a new timeout at once, and is off for the next executable",
+  "the timer follows a new timeout at once, and is off for the next executable",
   async () => {
+    const calls: string[] = [];
     const sent = await notifications((runtime) => {
-      const watchdog = new HangWatchdog(runtime);
+      const watchdog = watchdogIn(runtime, calls);
       for (const timeout of [60_000, 60_000, 90_000]) watchdog.feed(timeout);
       watchdog.handOver();
       // The exec has failed.
       watchdog.feed(90_000);
     });
-    const fed = (seconds: number) => [`WATCHDOG_USEC=${seconds}000000`, "WATCHDOG=1"];
-    assertEquals(sent, [...fed(60), ...fed(90), OFF, ...fed(90)]);
+    assertEquals(sent, []);
+    assertEquals(
+      calls,
+      ["start 60000", "cancel 60000", "start 90000", "cancel 90000", "start 90000"],
+    );
   },
 );
 
 testInOwnProcess(
   import.meta,
-  "an administrator's WatchdogSec applies, also to the next executable, but not to the end of a shutdown",
+  "an administrator's WatchdogSec sets the timeout, and systemd enforces it only during an exec",
   async () => {
     Deno.env.set("WATCHDOG_USEC", "5000000");
+    const calls: string[] = [];
     const sent = await notifications((runtime) => {
-      const watchdog = new HangWatchdog(runtime);
+      const watchdog = watchdogIn(runtime, calls);
       watchdog.feed(60_000);
       watchdog.handOver();
+      watchdog.feed(60_000);
       watchdog.suspend();
     });
-    assertEquals(sent, ["WATCHDOG_USEC=5000000", "WATCHDOG=1", "WATCHDOG_USEC=5000000", OFF]);
+    assertEquals(sent, [OFF, "WATCHDOG_USEC=5000000", OFF]);
+    assertEquals(calls, ["start 5000", "cancel 5000", "start 5000", "cancel 5000"]);
   },
 );
 

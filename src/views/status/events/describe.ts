@@ -390,7 +390,7 @@ const SENTENCES: Sentences = {
   daemonHung: ({ length }) =>
     error(
       `Hung daemon replaced: hb made no progress for ${formatElapsedTime(length)}, so systemd ` +
-        "restarted it. Unless the host was paused or overloaded, please report this as a bug",
+        "restarted it. Unless the host was overloaded, please report this as a bug",
     ),
   unfenced: ({ device }) => info(`Node unfenced: this node has storage access through ${device}`),
   storageAccessLost: ({ device }) =>
