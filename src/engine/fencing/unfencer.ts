@@ -37,6 +37,9 @@ import type { FenceAgentResult, FenceExecutorEffect } from "./fence_operation.ts
 /** A failed call is repeated soon, because the node starts no resource until it is unfenced. */
 const RETRY_AFTER: Millis = 5000;
 
+/** The pause between checks of the access while a peer may be fencing this node. */
+const EXPOSED_INTERVAL: Millis = 500;
+
 /** A reason why the node must not unfence itself now. */
 export interface ReasonNotToUnfence {
   readonly why: string;
@@ -70,6 +73,7 @@ export class Unfencer {
   #all: readonly Registration[] = [];
   #obstacle: ReasonNotToUnfence | null = null;
   #hasLostAccess = false;
+  #isExposed = false;
 
   /**
    * @param saved the fence devices that have unfenced this node since it booted. Each device is
@@ -107,6 +111,13 @@ export class Unfencer {
    */
   get isMissing(): boolean {
     return this.#all.some(({ access }) => access === "missing");
+  }
+
+  /** True if the agent of a device that has not unfenced this node fails. */
+  get cannotRegister(): boolean {
+    return this.#all.some(({ access, digest, problem }) =>
+      access === "unknown" && problem !== null && !this.saved.includes(digest)
+    );
   }
 
   get isRunning(): boolean {
@@ -159,6 +170,17 @@ export class Unfencer {
   }
 
   /**
+   * Notes whether a peer could fence this node without being able to report that. The access is
+   * then checked continually, because the peer may wait for a delay or retry.
+   */
+  setExposed(isExposed: boolean, now: Instant): void {
+    if (isExposed && !this.#isExposed) {
+      for (const one of this.#all) if (one.access === "granted") one.dueAt = now;
+    }
+    this.#isExposed = isExposed;
+  }
+
+  /**
    * Returns true if this node has lost its storage access through fencing, and clears that flag.
    * Each loss is therefore reported only once.
    */
@@ -206,7 +228,8 @@ export class Unfencer {
     one.isCheckRequested = false;
     this.#noteHealth(one, outcome.kind === "failed" ? outcome.why : null);
     const wasUnfenced = this.saved.includes(one.digest);
-    if (outcome.kind === "failed") one.dueAt = instantAfter(now, RETRY_AFTER);
+    const retry = this.#isExposed && one.access === "granted" ? EXPOSED_INTERVAL : RETRY_AFTER;
+    if (outcome.kind === "failed") one.dueAt = instantAfter(now, retry);
     else if (outcome.kind === "done" && (action === "on" || wasUnfenced)) this.#grant(one, now);
     else if (wasUnfenced) this.#lose(one, now);
     else one.access = "missing";
@@ -240,7 +263,8 @@ export class Unfencer {
   #grant(one: Registration, now: Instant): void {
     const { name: device, monitor } = one.device;
     one.access = "granted";
-    one.dueAt = monitor === 0 ? NEVER : instantAfter(now, monitor);
+    const interval = this.#isExposed ? EXPOSED_INTERVAL : monitor;
+    one.dueAt = interval === 0 ? NEVER : instantAfter(now, interval);
     if (this.saved.includes(one.digest)) return;
     this.saved = [...this.saved, one.digest];
     this.effects.emit({ kind: "unfenced", device });

@@ -578,7 +578,7 @@ export class Node {
    */
   #checkStorageAccess(now: Instant): void {
     const { leadership, lifecycle, safeguards } = this.#parts;
-    if (this.#storage.detectFencing(this.#generation, now)) {
+    if (this.#storage.detectFencing(this.#generation, this.#activeConfig, now)) {
       this.#emit(...leadership.stepDown(now));
       this.#beginGeneration(this.#generation, now);
       // This node has been fenced, so its records of stopped and fenced peers may be outdated.

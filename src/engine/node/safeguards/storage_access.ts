@@ -10,8 +10,10 @@
 import type { ReasonNotToUnfence } from "../../fencing/mod.ts";
 import {
   type ClusterConfig,
+  digestListsOverlap,
   type FenceAttempt,
   type Instant,
+  isWitness,
   type NodeName,
   type NodeReport,
   safetyPolicyOf,
@@ -34,6 +36,11 @@ interface Parts {
   readonly safeguards: Safeguards;
 }
 
+interface ActiveConfig {
+  readonly config: ClusterConfig;
+  readonly configDigest: string;
+}
+
 export class StorageAccess {
   /**
    * The ids of the finished attempts to fence this node that the peers reported at the last check.
@@ -46,12 +53,12 @@ export class StorageAccess {
    * True if this node has been fenced from shared storage during its current generation. The node
    * must then switch to a new generation number.
    */
-  detectFencing(generation: number, now: Instant): boolean {
+  detectFencing(generation: number, { config, configDigest }: ActiveConfig, now: Instant): boolean {
     const { self, safeguards: { unfencer } } = this.parts;
     if (!unfencer.isConfigured) return false;
-    if (this.#peerReports().some(({ fenced }) => (fenced[self] ?? -1) >= generation)) {
-      unfencer.revoke(now);
-    }
+    const isFenced = this.#peerReports().some(({ fenced }) => (fenced[self] ?? -1) >= generation);
+    if (isFenced || this.#isLockedOut(configDigest)) unfencer.revoke(now);
+    unfencer.setExposed(this.#isExposed(config, now), now);
     // Check this node's storage access after every attempt to fence it. Even a failed or abandoned
     // attempt may have removed the node's SCSI reservation key, and no fencing confirmation would
     // show that.
@@ -60,6 +67,27 @@ export class StorageAccess {
     if (!attempts.isSubsetOf(this.#attempts)) unfencer.check(now);
     this.#attempts = attempts;
     return unfencer.takeLoss();
+  }
+
+  /**
+   * True if this node cannot register with a device, and a peer has reserved its disks. An agent
+   * that fails on every node locks no node out, and so stops nothing.
+   */
+  #isLockedOut(digest: string): boolean {
+    return this.parts.safeguards.unfencer.cannotRegister &&
+      this.#peerReports().some(({ configDigest, fencing }) =>
+        fencing.unfencing?.state === "done" && digestListsOverlap(configDigest, digest)
+      );
+  }
+
+  /** True if an unreachable peer may still be running, and so may fence this node. */
+  #isExposed(config: ClusterConfig, now: Instant): boolean {
+    const { entries, membership } = this.parts;
+    return safetyPolicyOf(config).fences &&
+      membership.names.some((name) =>
+        membership.peer(name).kind !== "alive" && !isWitness(config, name) &&
+        entries.endingOf(name, config, now) === null
+      );
   }
 
   /**

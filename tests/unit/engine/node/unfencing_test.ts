@@ -110,11 +110,16 @@ Deno.test("if a node is fenced from storage and reboots while still partitioned,
 
 Deno.test("if a node that was fenced from storage rejoins, it stops its resources, and the new active node keeps running them", () => {
   const rig = settled(2, [`${DISK}\ndelay = { n2 = "60s" }`], ["auto_failback = false"]);
+  // n1 cannot check its key, so only its peer's report reveals the fencing.
+  rig.external.devices.unreachable.add(`disk<${N1}`);
   isolate(rig, N1);
   rig.run(6000);
   assertEquals([rig.runsOn(N1), writers(rig)], [ALL, [N2]]);
   rig.network.heal();
-  rig.run(5000);
+  rig.run(2000);
+  assertEquals(rig.runsOn(N1), []);
+  rig.external.repair();
+  rig.run(8000);
   assertEquals([rig.runsOn(N1), keys(rig), stops(rig, N2)], [[], [N1, N2], 0]);
 });
 
@@ -241,6 +246,45 @@ Deno.test("a resource starts on another node if the node chosen for it cannot be
   rig.run(8000);
   assertEquals([rig.runsOn(member), rig.runsOn(dc)], [[], ALL]);
 });
+
+const keyChecks = (rig: Rig, name: NodeName): number =>
+  rig.effects(name, "runFence")
+    .filter(({ operation: { action, target } }) => action === "status" && target === name).length;
+
+for (const [delay, monitor] of [["2s", "30s"], ["20s", "off"]]) {
+  Deno.test(`a node that loses a fence race after ${delay} stops its resources at once, also with monitor = ${monitor}`, () => {
+    const delays = `delay = { n1 = "${delay}", n2 = "60s" }`;
+    const rig = settled(2, [`${DISK}\n${delays}\nmonitor = "${monitor}"`]);
+    isolate(rig, N1);
+    for (let step = 0; step < 300 && keys(rig).includes(N1); step++) rig.run(100);
+    assertEquals(keys(rig), [N2]);
+    rig.run(2000);
+    assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [[], ALL]);
+  });
+}
+
+Deno.test("a node checks its key often only while a lost peer can still fence it", () => {
+  const rig = settled(2, [`${DISK}\ndelay = { n1 = "60s", n2 = "5s" }`]);
+  rig.run(10_000);
+  assertEquals(keyChecks(rig, N1), 0);
+  isolate(rig, N1);
+  rig.run(10_000);
+  assertEquals([keys(rig), rig.runsOn(N1), stops(rig, N1)], [[N1], ALL, 0]);
+  rig.steps.length = 0;
+  rig.run(10_000);
+  assertEquals(keyChecks(rig, N1), 0);
+});
+
+for (const failing of [[N1], [N1, N2]]) {
+  Deno.test(`if a new storage fence device fails on ${failing.join(" and ")}, the resources leave n1 only if its peer has locked it out`, () => {
+    const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
+    for (const name of failing) rig.external.devices.unreachable.add(`disk<${name}`);
+    const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
+    for (const name of rig.names) rig.reload(name, config);
+    rig.run(20_000);
+    assertEquals([rig.runsOn(N1), rig.runsOn(N2)], failing.length === 1 ? [[], ALL] : [ALL, []]);
+  });
+}
 
 const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = [
   isolate,

@@ -203,7 +203,7 @@ const TABLE: EventDescriptionCases = {
     { length: 10_000 },
     "error",
     "Hung daemon replaced: hb made no progress for 10s, so systemd restarted it. Unless the " +
-    "host was paused or overloaded, please report this as a bug",
+    "host was overloaded, please report this as a bug",
   ]],
   unfenced: [[
     { device: ipmi },
