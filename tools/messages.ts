@@ -433,7 +433,7 @@ export const MESSAGES_WITHOUT_CODE: readonly Required<Explanation>[] = [
   [
     ["Hung daemon replaced"],
     "systemd [restarted the daemon](../operate/failures.md#a-hung-daemon). Unless the host was " +
-    "paused or overloaded, report a bug.",
+    "overloaded, report a bug.",
   ],
   [
     ["High load", "Node stalled"],

@@ -179,6 +179,7 @@ export interface UnescapedCliIo {
   ) => Promise<Result<AgentMetadata, string>>;
   /** Runs a fencing operation with the real fence agent on this host. */
   readonly runFence: (operation: FenceAgentOperation, cluster: string) => Promise<FenceAgentResult>;
+  readonly isVirtualMachine: () => Promise<boolean>;
   /** Checks that a poison pill written to the SBD device would reset this host. */
   readonly checkSbd: (
     device: FenceDeviceConfig,

@@ -6,6 +6,7 @@ import {
   buildAgentExecutionEnvironment,
   buildFenceAgentPathsAndNames,
   checkSbdLazily,
+  isVirtualMachineLazily,
   queryFenceAgentMetadataLazily,
   runAgentMetadataOrValidationLazily,
   runAgentOperationLazily,
@@ -109,6 +110,7 @@ export const productionCliIo: UnescapedCliIo = {
       timeout,
     ),
   checkSbd: checkSbdLazily,
+  isVirtualMachine: isVirtualMachineLazily,
   runFence: (operation, cluster) =>
     runFenceOperationLazily(
       operation,

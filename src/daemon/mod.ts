@@ -52,6 +52,7 @@ export {
   checkSbdLazily,
   clusterMountsLazily,
   findActiveOrEnabledUnitsLazily,
+  isVirtualMachineLazily,
   listUserIncludesLazily,
   queryFenceAgentMetadataLazily,
   redactServerOutputLazily,

@@ -52,3 +52,6 @@ export const runLocalHealthCheckLazily: typeof checks.runLocalHealthCheck = asyn
 
 export const runPgsqlLoginLazily: typeof login.runPgsqlLogin = async (...args) =>
   await (await import("./databases/pgsql/pgsql_login.ts")).runPgsqlLogin(...args);
+
+export const isVirtualMachineLazily = async (): Promise<boolean> =>
+  await (await import("./fence/virtual_machine.ts")).isVirtualMachine();

@@ -107,6 +107,8 @@ export interface FencingConfig {
   readonly priorityDelay: Millis;
   /** How a node fences itself. */
   readonly panic: PanicAction;
+  /** Set if the watchdog of a virtual machine counts as proof of a stop. */
+  readonly allowVmWatchdog?: true;
   readonly devices: readonly FenceDeviceConfig[];
 }
 

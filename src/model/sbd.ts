@@ -21,6 +21,8 @@ export const SBD_REPORT_SCHEMA = v.object({
    * The reason why SBD's poison pill would fail to reset the node. Null if the reset would work.
    */
   problem: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
+  /** True in a virtual machine, whose watchdog pauses with it. */
+  isVirtual: v.optional(v.boolean()),
 });
 export interface SbdDaemonReport extends Infer<typeof SBD_REPORT_SCHEMA> {}
 

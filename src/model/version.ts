@@ -4,7 +4,7 @@ import { MAX_NAME_LENGTH } from "./config/bounds.ts";
 import { type Infer, WHOLE_NUMBER_SCHEMA } from "./schema.ts";
 
 /** The releases that have added configuration keys, oldest first. */
-export const RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"] as const;
+export const RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.10.0"] as const;
 export type Release = typeof RELEASES[number];
 
 /** Compares the numbers only, so that "0.5.0-rc1" does not precede 0.5.0. */

@@ -39,9 +39,10 @@ export function buildFencingConfig(
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
-  const { timeout, ...settings } = tomlTableToConfigFields(FENCING_SCHEMA, draft);
+  const { timeout, allowVmWatchdog, ...settings } = tomlTableToConfigFields(FENCING_SCHEMA, draft);
   return {
     ...settings,
+    ...allowVmWatchdog && { allowVmWatchdog },
     priorityDelay: draft.priority_delay ?? (devices.length > 0 ? usual.priorityDelay : 0),
     devices: devices.map((each) => buildDevice(each, nodes, timeout)),
   };

@@ -38,6 +38,7 @@ import { warnOfFirewalledHeartbeatPorts } from "../../host/facts/closed_link_por
 import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
+import { isVirtualMachine } from "../fence/virtual_machine.ts";
 import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
 import { type CompareFiles, SharedFiles } from "../checks/observe/shared_files.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
@@ -97,7 +98,10 @@ export class DaemonBackgroundServices {
     );
     this.arbiterWrites = new ArbiterWriteChecker(log);
     this.watchdog = new Watchdog({
-      onState: (state) => turn({ kind: "watchdog", state }),
+      onState: (state) =>
+        void isVirtualMachine().then((isVirtual) =>
+          turn({ kind: "watchdog", state: { ...state, ...isVirtual && { isVirtual } } })
+        ),
       onWarning: logProblem,
     });
     this.watchdog.configure(config.watchdog);

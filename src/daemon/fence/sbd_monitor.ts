@@ -18,6 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { checkSbd } from "./sbd_check.ts";
 import type { SbdProcess } from "./sbd_process.ts";
+import { isVirtualMachine } from "./virtual_machine.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
 
 /** Peers trust the last report, so this bounds how long a stopped sbd is reported as working. */
@@ -43,6 +44,7 @@ export class SbdMonitor {
     private readonly self: NodeName,
     private readonly onState: (reports: readonly SbdDaemonReport[]) => void,
     private readonly root = "",
+    private readonly isVirtual = isVirtualMachine,
   ) {}
 
   configure(fencing: FencingConfig): void {
@@ -60,8 +62,9 @@ export class SbdMonitor {
     const reports = await Promise.all(
       this.#devices.map(async (device) => this.#report(device, await this.#problem(device))),
     );
+    const isVirtual = reports.length > 0 && await this.isVirtual();
     if (isCancelled()) return Infinity;
-    this.onState(reports);
+    this.onState(isVirtual ? reports.map((report) => ({ ...report, isVirtual })) : reports);
     if (reports.length === 0) return Infinity;
     return reports.some(({ problem }) => problem === null) ? INTERVAL : RETRY_INTERVAL;
   }

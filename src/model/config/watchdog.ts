@@ -31,5 +31,7 @@ export const WATCHDOG_DEVICE_STATUS_SCHEMA = v.object({
   requested: v.optional(v.number()),
   /** Why the watchdog is not armed, or null if it is. */
   problem: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
+  /** True in a virtual machine, whose watchdog pauses with it. */
+  isVirtual: v.optional(v.boolean()),
 });
 export interface WatchdogDeviceStatus extends Infer<typeof WATCHDOG_DEVICE_STATUS_SCHEMA> {}

@@ -201,6 +201,7 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
       ...fencing,
       enabled: isFencingEnabled(fencing),
       panic: null,
+      allowVmWatchdog: null,
       devices: fencing.devices.map((device) => ({
         ...device,
         agent: device.agent.kind === "command"

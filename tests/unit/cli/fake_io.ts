@@ -169,6 +169,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
     queryAgent: () => Promise.resolve(null),
     whyNotRun: () => Promise.resolve(null),
     queryFenceMetadata: () => Promise.resolve(parseAgentMetadataXml("<resource-agent/>")),
+    isVirtualMachine: () => Promise.resolve(false),
     checkSbd: () => Promise.resolve({ ok: false, problem: "sbd is not running" }),
     runFence: () => Promise.resolve({ kind: "done" }),
     ...scene.changes,

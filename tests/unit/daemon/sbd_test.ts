@@ -72,10 +72,25 @@ for (const [expected, files, device = DEVICE] of CASES) {
     }));
 }
 
+const physical = (): Promise<boolean> => Promise.resolve(false);
+
+Deno.test("SbdMonitor reports that its host is a virtual machine", () =>
+  onHost({}, async (root) => {
+    const { promise, resolve } = Promise.withResolvers<boolean | undefined>();
+    const monitor = new SbdMonitor(
+      N1,
+      ([report]) => resolve(report!.isVirtual),
+      root,
+      () => Promise.resolve(true),
+    );
+    monitor.configure(fencing(DEVICE));
+    assertEquals(await promise.finally(() => monitor.close()), true);
+  }));
+
 Deno.test("SbdMonitor reports a problem if sbd closes the watchdog device, but not if sbd's disk watcher exits", () =>
   onHost({}, async (root) => {
     let next = Promise.withResolvers<string | null>();
-    const monitor = new SbdMonitor(N1, ([report]) => next.resolve(report!.problem), root);
+    const monitor = new SbdMonitor(N1, ([report]) => next.resolve(report!.problem), root, physical);
     const without = (path: string): Promise<string | null> => {
       Deno.removeSync(`${root}/${path}`, { recursive: true });
       next = Promise.withResolvers();
@@ -105,7 +120,7 @@ Deno.test("if SbdMonitor's check throws, it reports a problem until the check su
   onHost({}, async (root) => {
     using caught = recordCaughtBugs();
     let problem: string | null | undefined;
-    const monitor = new SbdMonitor(N1, ([report]) => problem = report!.problem, root);
+    const monitor = new SbdMonitor(N1, ([report]) => problem = report!.problem, root, physical);
     monitor.configure(fencing(DEVICE));
     await eventually(() => problem === null);
     {

@@ -20,6 +20,7 @@ import { type Membership, PingNodeReachabilityTracker } from "../../membership/m
 import type { Random } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
+  distrustsVmWatchdog,
   type Epoch,
   type Event,
   type FenceAttempt,
@@ -34,9 +35,12 @@ import {
   type NodeName,
   type NodeReport,
   type PingNodeName,
+  resourcesHeldByVmWatchdog,
   safetyPolicyOf,
   type SbdDaemonReport,
   truncateWithEllipsis,
+  VM_WATCHDOG_PROBLEM,
+  VM_WATCHDOG_REMEDY,
   type WallTime,
   type WatchdogDeviceStatus,
 } from "../../../model/mod.ts";
@@ -158,8 +162,18 @@ export class Safeguards {
     for (const { device, problem } of reports) this.#emit({ kind: "sbd", device, problem });
   }
 
-  /** The state of a node's sbd daemon, from its last report. */
+  /** The state of a node's sbd daemon, from its last report. A pausing watchdog is a problem. */
   sbdOf(node: NodeName): readonly SbdDaemonReport[] {
+    return this.#reportedSbdOf(node).map((report) => {
+      const device = this.config.fencing.devices.find(({ name }) => name === report.device);
+      const mayPause = report.isVirtual === true && distrustsVmWatchdog(this.config, node, device);
+      return report.problem === null && mayPause
+        ? { ...report, problem: `${VM_WATCHDOG_PROBLEM}; ${VM_WATCHDOG_REMEDY}` }
+        : report;
+    });
+  }
+
+  #reportedSbdOf(node: NodeName): readonly SbdDaemonReport[] {
     return node === this.parts.self ? this.#sbd : this.parts.reports.lastOf(node)?.sbd ?? [];
   }
 
@@ -285,14 +299,28 @@ export class Safeguards {
    * watchdog fires only if the node's resources have not stopped.
    *
    * Returns null if no reset is guaranteed. That is the case if the node last reported no armed
-   * watchdog, or if it may run resources without a lease.
+   * watchdog, if that watchdog can pause, or if the node may run resources without a lease.
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
-    const { self, reports } = this.parts;
-    const watchdog = node === self ? this.#watchdog.report : reports.lastOf(node)?.watchdog;
-    return !safetyPolicyOf(config).needsLease || watchdog?.armed !== true
+    const watchdog = this.#reportedWatchdogOf(node);
+    if (!safetyPolicyOf(config).needsLease || watchdog?.armed !== true) return null;
+    const device = config.fencing.devices.find(({ agent, targets }) =>
+      agent.kind === "watchdog" && Object.hasOwn(targets, node)
+    );
+    return watchdog.isVirtual === true && distrustsVmWatchdog(config, node, device)
       ? null
       : maxWatchdogResetDelay(watchdog.timeout);
+  }
+
+  /** True if only a watchdog could prove the node's stop, and that watchdog can pause. */
+  hasOnlyVmWatchdog(node: NodeName, config: ClusterConfig): boolean {
+    return [this.#reportedWatchdogOf(node), ...this.#reportedSbdOf(node)]
+      .some((report) => report?.isVirtual) && resourcesHeldByVmWatchdog(config, node).length > 0;
+  }
+
+  #reportedWatchdogOf(node: NodeName): WatchdogDeviceStatus | null {
+    const { self, reports } = this.parts;
+    return node === self ? this.#watchdog.report : reports.lastOf(node)?.watchdog ?? null;
   }
 
   pingScoreOf(node: NodeName): number | null {

@@ -1,0 +1,85 @@
+/** Tests that the watchdog of a virtual machine proves no stop, because it pauses with the host. */
+import "../../../support/pure.ts";
+import { assertEquals, assertMatch } from "@std/assert";
+import { asFenceDeviceName, asNodeName, type NodeName } from "../../../../src/model/mod.ts";
+import { warnOfSplitBrainProtectionFaults } from "../../../../src/views/status/warnings/safeguards.ts";
+import type { ClusterShape } from "../../../support/cluster_config.ts";
+import { Rig } from "./rig.ts";
+
+const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
+const SBD = '[[fence]]\nname = "pill"\nagent = "fence_sbd"\nparams = { devices = "/dev/a" }';
+const WATCHDOG = '[watchdog]\ntimeout = "1s"';
+const POWER = '[[fence]]\nname = "power"\nagent = "fence_virsh"';
+const LEDGER = { groups: ["data: ledger prefer n1"] };
+
+const PROOFS: Readonly<Record<string, ClusterShape & { readonly more: readonly string[] }>> = {
+  "SBD": { nodes: 2, more: [SBD] },
+  "watchdog fencing": { nodes: 3, more: [WATCHDOG, '[[fence]]\nname = "dog"\nagent = "watchdog"'] },
+};
+
+/** Returns a cluster whose nodes report a working sbd and an armed watchdog. */
+function settled(shape: ClusterShape, isVirtual = true): Rig {
+  const rig = Rig.settled({ ...LEDGER, ...shape });
+  for (const slot of rig.names) {
+    const device = asFenceDeviceName("pill");
+    const reports = [{ device, disks: ["/dev/a"], slot, problem: null, isVirtual }];
+    const state = { armed: true, timeout: 1000, problem: null, isVirtual };
+    rig.sendInput(
+      slot,
+      rig.config.watchdog ? { kind: "watchdog", state } : { kind: "sbd", reports },
+    );
+  }
+  rig.run(500);
+  return rig;
+}
+
+const elsewhere = (rig: Rig): readonly string[] =>
+  rig.names.slice(1).flatMap((name: NodeName) => rig.runsOn(name));
+
+function takenOver(rig: Rig): readonly string[] {
+  rig.crash(N1);
+  rig.run(12_000);
+  return elsewhere(rig);
+}
+
+for (const [proof, shape] of Object.entries(PROOFS)) {
+  const withMore = (...more: string[]): Rig =>
+    settled({ ...shape, more: [...shape.more, ...more] });
+
+  Deno.test(`with ${proof}, a resource that must run once waits for an administrator only in a virtual machine`, () => {
+    assertEquals(takenOver(settled(shape, false)), ["ledger"]);
+    const rig = settled(shape);
+    assertEquals(takenOver(rig), []);
+    assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
+    rig.run(2000);
+    assertEquals(elsewhere(rig), ["ledger"]);
+  });
+
+  Deno.test(`with ${proof}, a virtual machine fails over if the file accepts the risk`, () => {
+    assertEquals(takenOver(withMore("[fencing]\nallow_vm_watchdog = true")), ["ledger"]);
+  });
+
+  Deno.test(`with ${proof}, a virtual machine fails over if its resources may overlap`, () => {
+    const resource = { ledger: ['agent = "ocf:heartbeat:Dummy"', "overlap = true"] };
+    assertEquals(takenOver(settled({ ...shape, resource })), ["ledger"]);
+  });
+}
+
+for (const level of [1, 2]) {
+  Deno.test(`a virtual machine with SBD fails over through a power device on level ${level}`, () => {
+    const rig = settled({ nodes: 2, more: [SBD, `${POWER}\nlevel = ${level}`] });
+    assertEquals(takenOver(rig), ["ledger"]);
+    const called = rig.effects(N2, "runFence").map(({ operation }) => operation)
+      .filter(({ action }) => action === "off" || action === "reboot");
+    assertEquals(
+      called.map(({ device }) => device.name).includes(asFenceDeviceName("power")),
+      true,
+    );
+  });
+}
+
+Deno.test("the status shows that SBD cannot fence a virtual machine, with the remedy", () => {
+  const rig = settled({ nodes: 2, more: [SBD] });
+  const [first] = warnOfSplitBrainProtectionFaults(rig.daemons.get(N2)!.node.snapshot(rig.now));
+  assertMatch(first?.text ?? "", /^SBD not ready: pill cannot fence n1: .*allow_vm_watchdog true$/);
+});
