@@ -53,6 +53,8 @@ function watched(
       EVENTUAL_TIMEOUT_MS,
       async () => (await report(n1))?.armed === true,
     );
+    const { success } = await new Deno.Command("systemd-detect-virt", { args: ["--vm"] }).output();
+    assertEquals((await report(n1))?.isVirtual === true, success);
     await play(lab, softdog);
   });
 }
