@@ -14,7 +14,7 @@ import { resourcesNeedingProof } from "./timeout_takeover.ts";
 
 export const VM_WATCHDOG_PROBLEM = "the watchdog of a virtual machine pauses with it";
 export const VM_WATCHDOG_REMEDY =
-  "add the hypervisor's fence agent (hb help fence add). To accept " +
+  "add the hypervisor's fence agent (hb fence add --help). To accept " +
   "that risk, run: hb set fencing.allow_vm_watchdog true";
 
 const needsWatchdog = (device: FenceDeviceConfig): boolean =>

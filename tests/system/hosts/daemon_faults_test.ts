@@ -169,7 +169,7 @@ hostScenario(
     assert(!(await n1.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`));
 
     // An exit instead of a signal leaves no core dump.
-    await n1.shell(`cat /root/log >/dev/null 2>&1 &`);
+    await n1.shell("rm /root/log");
     await restartsAfter(hosts, "systemctl kill --kill-who=main --signal=ABRT hb", "n2");
     assertStringIncludes(await n1.shell("journalctl -u hb"), "code=exited, status=6");
   },

@@ -14,12 +14,13 @@ const LEDGER = { groups: ["data: ledger prefer n1"] };
 
 const PROOFS: Readonly<Record<string, ClusterShape & { readonly more: readonly string[] }>> = {
   "SBD": { nodes: 2, more: [SBD] },
+  "a watchdog and quorum": { nodes: 3, more: [WATCHDOG] },
   "watchdog fencing": { nodes: 3, more: [WATCHDOG, '[[fence]]\nname = "dog"\nagent = "watchdog"'] },
 };
 
 /** Returns a cluster whose nodes report a working sbd and an armed watchdog. */
 function settled(shape: ClusterShape, isVirtual = true): Rig {
-  const rig = Rig.settled({ ...LEDGER, ...shape });
+  const rig = Rig.settled({ ...LEDGER, ...shape, needsProof: true });
   for (const slot of rig.names) {
     const device = asFenceDeviceName("pill");
     const reports = [{ device, disks: ["/dev/a"], slot, problem: null, isVirtual }];
