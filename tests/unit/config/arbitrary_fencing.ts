@@ -77,7 +77,7 @@ export const arbitraryFencing = (nodes: readonly NodeName[]): fc.Arbitrary<Fenci
       priorityDelay: fc.constantFrom(0, 5000),
       panic: fc.oneof(fc.constantFrom("reboot" as const, "off" as const), command),
       devices: fc.tuple(...Array.from({ length: count }, (_, index) => device(index, nodes))),
-    }).chain((fencing) => fc.constantFrom(fencing, { ...fencing, allowVmWatchdog: true as const }))
+    }).map((fencing) => fencing.startup ? fencing : { ...fencing, allowVmWatchdog: true as const })
   );
 
 export const arbitraryWatchdog: fc.Arbitrary<WatchdogConfig> = fc.record({
