@@ -25,7 +25,13 @@ import {
   type Result,
   type TextLines,
 } from "../base/mod.ts";
-import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../model/mod.ts";
+import type {
+  FenceDeviceConfig,
+  LinkConfig,
+  Millis,
+  NodeName,
+  ResourceConfig,
+} from "../model/mod.ts";
 
 /**
  * The I/O that commands use. It escapes control characters in all output; see
@@ -56,6 +62,8 @@ export interface UnescapedCliIo {
   readonly colour: boolean;
   /** The name under which hb was invoked, without its directory: `hb`, or the name of a symlink. */
   readonly calledAs: string;
+  /** The same with the directory, if one was typed. */
+  readonly program: string;
   /** The runtime versions, e.g. `deno 2.9.6, v8 15.0`. */
   readonly runtime: string;
   /**
@@ -180,6 +188,13 @@ export interface UnescapedCliIo {
   /** Runs a fencing operation with the real fence agent on this host. */
   readonly runFence: (operation: FenceAgentOperation, cluster: string) => Promise<FenceAgentResult>;
   readonly isVirtualMachine: () => Promise<boolean>;
+  /** Exchanges datagrams with the peers. Returns a line for each path on which none has arrived. */
+  readonly tryLinks: (
+    links: readonly LinkConfig[],
+    self: NodeName,
+    peers: readonly NodeName[],
+    limit: Millis,
+  ) => Promise<readonly string[]>;
   /** Checks that a poison pill written to the SBD device would reset this host. */
   readonly checkSbd: (
     device: FenceDeviceConfig,

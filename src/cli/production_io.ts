@@ -13,6 +13,7 @@ import {
   runDaemon,
   runFenceOperationLazily,
   sendControlRequest,
+  tryLinksLazily,
 } from "../daemon/mod.ts";
 import {
   acceptsTcpConnection,
@@ -48,6 +49,7 @@ export const productionCliIo: UnescapedCliIo = {
   isTerminal: detectTerminal().columns !== null,
   colour: detectTerminal().color,
   calledAs: process.argv0.split("/").at(-1) ?? "",
+  program: process.argv0,
   runtime: `deno ${process.versions["deno"]}, v8 ${process.versions.v8}`,
   onStray: (report) => {
     globalThis.addEventListener(
@@ -111,6 +113,7 @@ export const productionCliIo: UnescapedCliIo = {
     ),
   checkSbd: checkSbdLazily,
   isVirtualMachine: isVirtualMachineLazily,
+  tryLinks: tryLinksLazily,
   runFence: (operation, cluster) =>
     runFenceOperationLazily(
       operation,

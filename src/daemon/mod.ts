@@ -63,6 +63,7 @@ export {
   runLocalHealthCheckLazily,
   runPgsqlLoginLazily,
   testsAsRootLazily,
+  tryLinksLazily,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";
 export { runDaemon } from "./core/run_daemon.ts";

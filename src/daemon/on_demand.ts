@@ -9,6 +9,7 @@ import type * as inputs from "./checks/readiness/test_inputs.ts";
 import type * as output from "./checks/readiness/server_output.ts";
 import type * as checks from "./checks/probe/local_check.ts";
 import type * as login from "./databases/pgsql/pgsql_login.ts";
+import type * as trial from "./link/trial.ts";
 import type * as units from "./checks/strays/units.ts";
 
 export const runAgentOperationLazily: typeof agents.runAgentOperation = async (...args) =>
@@ -39,6 +40,9 @@ export const redactServerOutputLazily: typeof output.redactServerOutput = async 
 
 export const testsAsRootLazily: typeof inputs.testsAsRoot = async (...args) =>
   await (await import("./checks/readiness/test_inputs.ts")).testsAsRoot(...args);
+
+export const tryLinksLazily: typeof trial.tryLinks = async (...args) =>
+  await (await import("./link/trial.ts")).tryLinks(...args);
 
 export const checkSbdLazily: typeof sbd.checkSbd = async (...args) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...args);

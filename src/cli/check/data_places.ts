@@ -1,62 +1,100 @@
-/** Finds out whether a known service's data is on storage that another node can use. */
+/** Reads on which storage one host keeps a service's data, and which mounts its unit requires. */
 import { knownServiceOf, scriptCommand } from "../../model/mod.ts";
 
-/** A directory of a service's data on one host. */
+/** A directory of a service's data. */
 export interface DataPlace {
   readonly path: string;
-  /**
-   * - `shared`: a network or cluster file system, or DRBD.
-   * - `unmounted`, `mounted`: a file system that the unit requires, so it may move with the unit.
-   */
-  readonly storage: "local" | "shared" | "unmounted" | "mounted";
+  /** `network` includes cluster file systems. A `disk` is one that the unit requires. */
+  readonly storage: "local" | "network" | "disk";
+  readonly mountPoint: string;
 }
 
-const SHARED =
-  /^(nfs\d?|cifs|smb3|ceph|glusterfs|gfs2|ocfs2|lustre|gpfs|beegfs|virtiofs|9p|autofs|fuse(\..*)?) |^\S+ \/dev\/drbd/;
+/** A mount that the unit requires, other than a network or cluster file system. */
+export interface RequiredMount {
+  readonly unit: string;
+  readonly mountPoint: string;
+  readonly device: string;
+  readonly isMounted: boolean;
+  /** systemd also mounts it without the service: at boot, or on the first access. */
+  readonly isAutomatic: boolean;
+  /** Null if the host cannot read the device. */
+  readonly uuid: string | null;
+  /** The checksum of the first block. It tells a copy of a disk from the disk itself. */
+  readonly superblock: string;
+}
 
-const LIST_MOUNTS = `findmnt -rn -o TARGET,FSTYPE,SOURCE | sed 's/^/mounted /'
-for name in $(systemctl show --value -p Requires,BindsTo,Wants -- "$unit"); do
-  case $name in *.mount) echo "required $(systemctl show --value -p Where -- "$name")"; esac
-done`;
+export interface UnitStorage {
+  /** Empty if hb cannot find the service's data. */
+  readonly places: readonly DataPlace[];
+  /** Each follows the mounts that it requires. */
+  readonly mounts: readonly RequiredMount[];
+}
+
+const NETWORK =
+  /^(nfs\d?|cifs|smb3|ceph|glusterfs|gfs2|ocfs2|lustre|gpfs|beegfs|virtiofs|9p|autofs|fuse(\..*)?)$/;
+
+const LIST_MOUNTS = `findmnt -rn -o TARGET,FSTYPE | sed 's/^/mounted /'
+show() { systemctl show --value -p "$1" -- "$2"; }
+visit() {
+  case " $seen " in *" $1 "*) return; esac
+  seen="$seen $1"
+  for needed in $(show Requires,BindsTo,Wants "$1" | sed 's/"//g; s/\\\\\\\\/\\\\/g'); do
+    case $needed in -.mount) ;; *.mount) visit "$needed"; esac
+  done
+  case $1 in *.mount) ;; *) return; esac
+  what=$(show What "$1") uuid= block= start=demand
+  if [ -b "$what" ]; then
+    what=$(realpath "$what")
+    uuid=$(blkid -p -s UUID -o value "$what")
+    block=$(dd if="$what" iflag=direct bs=4k count=1 | cksum)
+  fi
+  case $(show SourcePath "$1"):$(show WantedBy,RequiredBy "$1") in *fstab:*-fs.target*) start=boot; esac
+  [ -z "$(show TriggeredBy "$1")" ] || start=access
+  printf 'required %s|%s|%s|%s|%s|%s|%s|%s\\n' "$1" "$(show Type "$1")" "$(show ActiveState "$1")" \\
+    $start "$uuid" "$block" "$what" "$(show Where "$1")"
+}
+for part in "$unit" $(show ConsistsOf "$unit"); do visit "$part"; done`;
 
 type RunTool = (argv: readonly [string, ...string[]]) => Promise<{ readonly output: string }>;
 
-/** Empty if hb cannot find the service's data. */
-export async function findDataPlaces(unit: string, run: RunTool): Promise<readonly DataPlace[]> {
-  const directories = knownServiceOf(unit)?.directories;
-  if (directories === undefined) return [];
-  const script = `(${directories}
+export async function readUnitStorage(unit: string, run: RunTool): Promise<UnitStorage> {
+  const script = `(${knownServiceOf(unit)?.directories ?? ":"}
 ) | grep '^/' | while read -r path; do echo "data $(realpath -m -- "$path")"; done
 ${LIST_MOUNTS}`;
   const lines = (await run(scriptCommand("hb-data", script, unit))).output.split("\n");
-  const [paths = [], mounts = [], required = []] = ["data ", "mounted ", "required "].map((tag) =>
+  const [paths = [], mounted = [], required = []] = ["data ", "mounted ", "required "].map((tag) =>
     lines.flatMap((line) => line.startsWith(tag) ? line.slice(tag.length) : [])
   );
   // A later mount on the same directory hides the earlier one.
-  const mounted = new Map(mounts.map((line) => {
-    const [target = "", ...rest] = line.split(" ");
-    return [target.replaceAll("\\x20", " "), rest.join(" ")];
+  const storages = new Map(mounted.map((line): [string, DataPlace["storage"]] => {
+    const [target = "", type = ""] = line.split(" ");
+    return [target.replaceAll("\\x20", " "), NETWORK.test(type) ? "network" : "local"];
   }));
-  return [...new Set(paths)].flatMap((path): readonly DataPlace[] => {
-    const [mountPoint] = [...mounted.keys(), ...required]
-      .filter((point) => point === "/" || `${path}/`.startsWith(`${point}/`))
-      .sort((one, other) => other.length - one.length);
-    if (mountPoint === undefined) return [];
-    const source = mounted.get(mountPoint);
-    const storage = source === undefined
-      ? "unmounted"
-      : SHARED.test(source)
-      ? "shared"
-      : mountPoint !== "/" && required.includes(mountPoint)
-      ? "mounted"
-      : "local";
-    return [{ path, storage }];
+  const mounts: RequiredMount[] = [];
+  for (const line of required) {
+    const [unit = "", type = "", state, start, uuid, superblock = "", device = "", ...rest] = line
+      .split("|");
+    const mountPoint = rest.join("|");
+    storages.set(mountPoint, NETWORK.test(type) ? "network" : "disk");
+    if (NETWORK.test(type)) continue;
+    const [isMounted, isAutomatic] = [state === "active", start !== "demand"];
+    mounts.push({
+      unit,
+      mountPoint,
+      device,
+      isMounted,
+      isAutomatic,
+      uuid: uuid || null,
+      superblock,
+    });
+  }
+  const places = [...new Set(paths)].flatMap((path): readonly DataPlace[] => {
+    const [mount] = [...storages].filter(([point]) => isBelow(path, point))
+      .sort(([one], [other]) => other.length - one.length);
+    return mount === undefined ? [] : [{ path, mountPoint: mount[0], storage: mount[1] }];
   });
+  return { places, mounts };
 }
 
-/** True if every node reaches the same data. `places` has the list of each node. */
-export function isSharedPath(path: string, places: readonly (readonly DataPlace[])[]): boolean {
-  const storages = places.map((all) => all.find((one) => one.path === path)?.storage ?? "local");
-  // An ordinary file system that all nodes have mounted at once is a different disk on each.
-  return !storages.includes("local") && storages.some((one) => one !== "mounted");
-}
+export const isBelow = (path: string, mountPoint: string): boolean =>
+  mountPoint === "/" || `${path}/`.startsWith(`${mountPoint}/`);

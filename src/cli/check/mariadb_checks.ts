@@ -66,5 +66,10 @@ export const reportsSource = (output: string): boolean =>
     /^group_replication_group_name\t[\da-f]/im,
   ].some((pattern) => pattern.test(output));
 
+/** True if the server belongs to a cluster that refuses writes in a minority. */
+export const reportsOwnQuorum = (output: string): boolean =>
+  /^(wsrep_cluster_size\t(?![01]$)|Ndb_cluster_node_id\t[1-9])/m.test(output) ||
+  (/^group_replication_group_name\t[\da-f]/im.test(output) && !/_Host: \S/.test(output));
+
 /** @param output that of `query` or `writable`. MariaDB 12 adds values that begin with NO_LOCK. */
 export const reportsReadOnly = (output: string): boolean => /read_only\W+(ON|NO_LOCK)/.test(output);

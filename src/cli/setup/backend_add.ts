@@ -5,6 +5,7 @@
  * The address must run beside every member, so a backend that cannot start would take it from the
  * clients. The command therefore starts and tests the backend before it changes the configuration.
  */
+import { shellCommand } from "../../base/mod.ts";
 import { addResourcesToGroup } from "../../config/mod.ts";
 import {
   earlyBackendsOf,
@@ -21,9 +22,14 @@ import { parseTimeoutOption } from "../control/await_effect.ts";
 import type { CliIo } from "../io.ts";
 import { chooseBackendCheck } from "./backend_check.ts";
 import { discoverService } from "./choose_config.ts";
-import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
+import {
+  abortProcedure,
+  parseConfigOrAbort,
+  runAllOrAbort,
+  unwrapOrAbort,
+} from "../ssh/failure.ts";
 import { sendFinalRequest } from "./final_request.ts";
-import { generateResourceTable, resourceNameOf } from "./first_config.ts";
+import { diskNamesOf, generateResourceTable, resourceNameOf } from "./first_config.ts";
 import { followersOf, tieFollower, unitsToFollow } from "./followers.ts";
 import { Handover, undoHandovers } from "./handover.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
@@ -38,6 +44,7 @@ import {
   type ProcedurePlan,
   type ProcedureStep,
 } from "../ssh/procedure.ts";
+import { protect } from "./protection.ts";
 import type { BackendRequest } from "./request.ts";
 import { getLoadedSystemdUnitOrFail, healthCheckEndpointOnVirtualIp } from "./services.ts";
 import { awaitServiceRespondingOnVip } from "./verify.ts";
@@ -65,7 +72,11 @@ export async function planBackend(
   if (existing !== undefined) return { phases: [], finish: finishWith(existing) };
 
   const check = await chooseBackendCheck(request, hosts, io);
-  const { options, readiness, notes } = await discoverService({ ...request, check }, hosts, io);
+  const { options, readiness, notes, doubts } = await discoverService(
+    { ...request, check },
+    hosts,
+    io,
+  );
   if (!options.stateless && mayDrain(address)) {
     abortProcedure(
       `${address.id} drains its connections, so every service of ${group.name} must run on all ` +
@@ -75,13 +86,27 @@ export async function planBackend(
   }
   const table = generateResourceTable(options, readiness).join("\n") + "\n";
   const id = resourceNameOf(options);
-  const joined = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
+  const grouped = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
+  const disks = diskNamesOf(options);
+  const { text: joined, notes: protection } = protect(
+    {
+      text: disks.length === 0
+        ? grouped
+        : unwrapOrAbort(addResourcesToGroup(group.name, disks, { before: id })(grouped)),
+      doubts,
+      existing: cluster.config.resources.map(({ id }) => id),
+      isBackend: true,
+    },
+    options,
+    given,
+    io,
+  );
   const config = parseConfigOrAbort(joined);
   const backend = config.resources.find((one) => one.id === id)!;
   const followers = followersOf(cluster.config, group.name).map(({ name }) => name);
   const primaries = unitsToFollow(config, group.name);
   const text = followers.reduce((all, name) => tieFollower(all, config, name, primaries), joined);
-  printTables(table, notes, given, io);
+  printTables(table, [...notes, ...protection], given, io);
   const what = `add ${id} to the group ${group.name}` +
     (followers.length === 0 ? "" : `, and tie ${followers.join(", ")} to it`);
   const commit = prepareConfigCommitStep(what, cluster, text, given, io, { isShown: true });
@@ -95,23 +120,35 @@ export async function planBackend(
   const runsOn = ({ name }: RootShellHost): boolean =>
     options.stateless ? nodes.some((one) => one.name === name && !one.standby) : name === active;
   const handovers = (await runAllOrAbort(hosts, async (host) => {
-    const unit = await getLoadedSystemdUnitOrFail(host, service);
     const keepsRunning = options.stateless || runsOn(host);
-    return unit.isEnabled || (unit.isActive && !keepsRunning)
-      ? [new Handover(host, unit, options.stateless, keepsRunning)]
-      : [];
+    const names = [service, ...options.mounts ?? []];
+    return (await runAllOrAbort(names, (name) => getLoadedSystemdUnitOrFail(host, name)))
+      .filter((unit) => unit.isEnabled || (unit.isActive && !keepsRunning))
+      .map((unit) => new Handover(host, unit, options.stateless, keepsRunning));
   })).flat();
+  const trials = hosts.filter(runsOn);
+  const idle =
+    (await runAllOrAbort(trials, async (host) => (await host.unit(service)).isActive ? [] : [host]))
+      .flat();
+  // The trial may have moved the service and its disks from another node.
+  const endTrials = async (): Promise<boolean> => {
+    const others = handovers.filter(({ unit, keepsRunning }) => unit.isActive && !keepsRunning);
+    const names = [...new Set(others.map(({ unit }) => unit.name))];
+    const stop = shellCommand(["systemctl", "stop", "--", ...names]);
+    if (names.length > 0) await runAllOrAbort(idle, (host) => host.run(stop));
+    return true;
+  };
   const timeout = parseTimeoutOption(given, io) ?? 0;
   return {
     phases: [
       handovers,
-      hosts.filter(runsOn).map((host) => planTrial(host, backend, timeout, io)),
+      trials.map((host) => planTrial(host, backend, timeout, io)),
       [commit],
     ],
     recover: (begun) =>
       undoHandovers(
         handovers,
-        () => !begun.has(commit),
+        () => !begun.has(commit) && endTrials(),
         "make sure that hb config does not list it",
       ),
     finish: finishWith(backend),

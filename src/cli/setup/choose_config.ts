@@ -5,15 +5,17 @@ import {
   type HealthCheck,
   healthCheckEndpoint,
   type ResourceConfig,
+  resourcesThatMustRunOnce,
+  resourcesWithoutFailover,
   serviceKindOf,
   statelessResourcesOf,
 } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { resolveCheck } from "./client_check.ts";
-import { chooseDataLayout } from "./data_layout.ts";
+import { chooseDataLayout, type DataDoubt } from "./data_layout.ts";
 import { isServiceHealthy, readEarlierAttempt } from "./earlier_attempt.ts";
-import { runAllOrAbort } from "../ssh/failure.ts";
+import { parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import {
   generateInitialConfig,
   type InitialConfigNode,
@@ -32,6 +34,7 @@ import {
   requireAddressInSubnet,
   sourceAddressForPeer,
 } from "./network.ts";
+import { withProtection } from "./protection.ts";
 import { chooseReadinessKeys, NO_READINESS_KEYS, type ReadinessKeys } from "./readiness_keys.ts";
 import { requireReplicationSource } from "./replication_source.ts";
 import { DEFAULT_NAMES, type RequestedCheck, type SetupCommandOptions } from "./request.ts";
@@ -43,6 +46,7 @@ export interface ChosenConfig {
   readonly origin: "new" | "existing" | "live";
   /** Lines for the plan. */
   readonly notes?: readonly string[];
+  readonly doubts?: readonly DataDoubt[];
 }
 
 export const chooseConfig = async (
@@ -132,24 +136,32 @@ async function correctedConfig(
   const repeated = {
     ...request,
     preferred: before.preferred,
+    mounts: before.mounts,
+    hasOwnQuorum: before.hasOwnQuorum,
     stateless: request.stateless ||
-      (before.stateless && !request.allowsLocalData &&
+      (before.stateless && request.data === undefined &&
         serviceKindOf(request.service ?? "") === "mail"),
   };
   const generate = (check: SetupCommandOptions["check"]): string =>
-    generateInitialConfig(
-      { ...repeated, prefix: request.prefix ?? before.prefix, check },
-      members,
-      pingNode,
-      readiness,
+    withProtection(
+      generateInitialConfig(
+        { ...repeated, prefix: request.prefix ?? before.prefix, check },
+        members,
+        pingNode,
+        readiness,
+      ),
+      request,
     );
   const { check, warnings } = await resolveCheck(request, serviceHosts(all, witness));
   // A cluster of an earlier release may not know a resource's name in a check.
   const address = check?.address ??
     (before.check?.address === request.vip ? request.vip : undefined);
   const corrected = generate(check && { ...check, address });
-  if (texts.length === 1 && corrected === text) return null;
-  if (all.every(({ isRunning, hasState }) => !isRunning && !hasState)) {
+  const isUnused = all.every(({ isRunning, hasState }) => !isRunning && !hasState);
+  // The data may have moved since, and the file does not record every option about it.
+  const needsSurvey = isUnused && resourcesThatMustRunOnce(parseConfigOrAbort(text)).size > 0;
+  if (texts.length === 1 && corrected === text && !needsSurvey) return null;
+  if (isUnused) {
     return await discoverConfig({ ...request, preferred: before.preferred }, all, witness, io);
   }
   // A replica fails the strict check by design, which is no reason to fall back to a ping.
@@ -175,7 +187,8 @@ async function existingConfig(
   const source = all.find(({ configText }) => configText !== null);
   const isRequested = (config: ClusterConfig | null): boolean =>
     config?.name === request.name && requestedResources(request, config) !== null &&
-    hasSameNodes(config.nodes, all, witness);
+    hasSameNodes(config.nodes, all, witness) &&
+    (request.fencing === undefined || resourcesWithoutFailover(config).length === 0);
   await runAllOrAbort(all, (one) => {
     if (one.configText === null) abortIfHbRunsOrHasSavedState(one);
     else if (!isRequested(parseConfig(one.configText, DEFAULT_CONFIG_PATH).config)) {
@@ -197,7 +210,7 @@ async function discoverConfig(
   io: CliIo,
 ): Promise<ChosenConfig> {
   const { vip } = request;
-  const { options, readiness, notes } = await discoverService(
+  const { options, readiness, notes, doubts } = await discoverService(
     request,
     serviceHosts(all, witness),
     io,
@@ -226,7 +239,7 @@ async function discoverConfig(
     pingNode.ok ? pingNode.value : null,
     readiness,
   );
-  return { text, origin: "new", notes };
+  return { text, origin: "new", notes, doubts };
 }
 
 export interface DiscoveredService {
@@ -234,17 +247,18 @@ export interface DiscoveredService {
   readonly options: SetupCommandOptions;
   readonly readiness: ReadinessKeys;
   readonly notes: readonly string[];
+  readonly doubts: readonly DataDoubt[];
 }
 
-/** Inspects the service on the hosts. Aborts if a move would leave its data behind. */
+/** Inspects the service and its data on the hosts. */
 export async function discoverService(
   request: SetupCommandOptions,
   hosts: readonly RootShellHost[],
   io: CliIo,
 ): Promise<DiscoveredService> {
   const { check, preferred, warnings } = await resolveCheck(request, hosts);
-  const { notes, ...layout } = await chooseDataLayout({ ...request, check }, hosts);
-  const unverified = await requireReplicationSource(request, hosts);
+  const { notes, doubts, ...layout } = await chooseDataLayout({ ...request, check }, hosts);
+  const { warnings: unverified, hasOwnQuorum } = await requireReplicationSource(request, hosts);
   [...warnings, ...unverified].forEach((line) => io.printError(line));
   if (request.service !== null && request.check === null) {
     io.printError(`Warning: ${request.service} has no health check`);
@@ -258,6 +272,12 @@ export async function discoverService(
       (text) => io.printError(`Warning: ${text}`),
     );
   const first = preferred ?? check?.seenOn;
-  const options = { ...request, ...layout, ...first !== undefined && { preferred: first }, check };
-  return { options, readiness, notes };
+  const options = {
+    ...request,
+    ...layout,
+    ...first !== undefined && { preferred: first },
+    check,
+    hasOwnQuorum,
+  };
+  return { options, readiness, notes, doubts };
 }

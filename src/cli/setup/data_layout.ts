@@ -1,32 +1,67 @@
 /** Decides from the place of a service's data on which nodes it runs. hb itself copies no data. */
-import { findDataPlaces, isSharedPath } from "../check/data_places.ts";
-import { isCheapToRestart, serviceKindOf } from "../../model/mod.ts";
+import { agentMayOverlap, isCheapToRestart, serviceKindOf } from "../../model/mod.ts";
 import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { dataChoices, type SetupCommandOptions } from "./request.ts";
+import type { SetupCommandOptions } from "./request.ts";
+import { getLoadedSystemdUnitOrFail } from "./services.ts";
+import { requireMountsOnDemand, type Sharing, surveyStorage } from "./shared_storage.ts";
 
-export interface DataLayout extends Pick<SetupCommandOptions, "stateless" | "preferred"> {
-  /** For the plan: what happens to the data. */
-  readonly notes: readonly string[];
+/** A service whose clients may not find their writes after a move. */
+export interface DataDoubt {
+  readonly service: string;
+  readonly problem: string;
+  /** False if hb has found all of the data on local disks. */
+  readonly mayBeShared: boolean;
+  /** It requires a shared disk, so it cannot run on every node. */
+  readonly hasDisk?: boolean;
 }
 
-/** Aborts if a move would leave the data of a known service behind. */
+export interface DataLayout
+  extends Pick<SetupCommandOptions, "stateless" | "preferred" | "mounts"> {
+  /** For the plan: what happens to the data. */
+  readonly notes: readonly string[];
+  readonly doubts: readonly DataDoubt[];
+}
+
+/** Returns nothing if the data is shared, or if an option states where it lives. */
+export function doubtsAbout(
+  service: string,
+  paths: ReadonlyMap<string, Sharing>,
+  { data }: Pick<SetupCommandOptions, "data">,
+): readonly DataDoubt[] {
+  const [local, unknown] = [pathsWith("local", paths), pathsWith("unknown", paths)];
+  const mayBeShared = local.length === 0 || local.length < paths.size;
+  if (data === "local" || (data === "shared" && mayBeShared)) return [];
+  const problem = local.length > 0
+    ? `${service} keeps data in ${local.join(", ")}, which the nodes do not share`
+    : unknown.length > 0
+    ? `hb cannot verify that the nodes share ${unknown.join(", ")}, where ${service} keeps data`
+    : paths.size === 0
+    ? `hb does not know where ${service} keeps its data`
+    : null;
+  return problem === null ? [] : [{ service, problem, mayBeShared }];
+}
+
+const pathsWith = (wanted: Sharing, paths: ReadonlyMap<string, Sharing>): readonly string[] =>
+  [...paths].flatMap(([path, sharing]) => sharing === wanted ? path : []);
+
 export async function chooseDataLayout(
-  { service, stateless, replicated, allowsLocalData, check }: SetupCommandOptions,
+  { service, stateless, replicated, data, check }: SetupCommandOptions,
   hosts: readonly RootShellHost[],
 ): Promise<DataLayout> {
-  if (service === null) return { stateless, notes: [] };
+  if (service === null) return { stateless, notes: [], doubts: [] };
   const units = await runAllOrAbort(
     hosts,
     async (host) => ({ ...await host.unit(service), name: host.name }),
   );
   const running = units.filter(({ isActive }) => isActive).map(({ name }) => name);
-  const layout = (notes: readonly string[], isStateless = stateless): DataLayout => ({
-    stateless: isStateless,
+  const layout = (notes: readonly string[], more: Partial<DataLayout> = {}): DataLayout => ({
+    stateless,
     ...running[0] !== undefined && { preferred: running[0] },
     notes,
+    doubts: [],
+    ...more,
   });
-  if (stateless) return layout([]);
   if (replicated) {
     return layout([
       `hb will move only the virtual IP, and never starts or stops ${service}. A failover ` +
@@ -40,42 +75,48 @@ export async function chooseDataLayout(
       ),
     ]);
   }
-  const places = await runAllOrAbort(
-    hosts,
-    (host) => findDataPlaces(service, host.runUtility),
-  );
-  const paths = [...new Set(places.flat().map(({ path }) => path))];
-  const local = paths.filter((path) => !isSharedPath(path, places));
-  if (paths.length > 0 && local.length === 0) {
+  const { paths, disks } = await surveyStorage(service, hosts);
+  const points = disks.map(({ mountPoint }) => mountPoint).join(", ");
+  if (stateless && disks.length > 0) {
+    abortProcedure(
+      `${service} requires the shared disk ${points}, which only one node may mount. Omit ` +
+        "--stateless. If each node has its own disk, mount it on every node first",
+    );
+  }
+  if (stateless) return layout([]);
+  await requireMountsOnDemand(disks);
+  const local = pathsWith("local", paths);
+  const isMail = serviceKindOf(service) === "mail";
+  if (isMail && data === undefined && local.length > 0 && disks.length === 0) {
     return layout([
-      `${service} will run on one node at a time, with its data in ${paths.join(", ")}.`,
-    ]);
+      `${service} will run on every node, as with --stateless, because its queue is in ` +
+      `${local.join(", ")}, which the nodes do not share.`,
+    ], { stateless: true });
   }
-  if (paths.length > 0 && local.length === paths.length && !allowsLocalData) {
-    const where = `in ${local.join(", ")}, which the nodes do not share`;
-    if (serviceKindOf(service) === "mail") {
-      return layout([
-        `${service} will run on every node, as with --stateless, because its queue is ${where}.`,
-      ], true);
-    }
-    abortProcedure([
-      `${service} keeps its data ${where}. hb copies no data, so clients would lose their writes ` +
-      "in a move.",
-      ...dataChoices(service),
-    ].join("\n"));
+  const mayOverlap = agentMayOverlap({ class: "systemd", type: service });
+  const doubts = mayOverlap
+    ? []
+    : doubtsAbout(service, paths, { data }).map((one) => ({ ...one, hasDisk: disks.length > 0 }));
+  // A misspelled unit needs no option.
+  if (doubts.length > 0) {
+    await runAllOrAbort(hosts, (host) => getLoadedSystemdUnitOrFail(host, service));
   }
+  const isShared = paths.size > 0 ? local.length === 0 : data === "shared";
   return layout([
-    `${service} will run on one node at a time. hb copies no data: ` +
-    (local.length > 0
-      ? `each node has its own ${local.join(", ")}.`
-      : "after a move, it finds only what is on shared storage."),
-    ...running.length < 2 || isCheapToRestart(service) ? [] : [
+    `${service} will run on one node at a time. ` +
+    (isShared
+      ? `Its data is in ${[...paths.keys()].join(", ") || "shared storage"}.`
+      : local.length > 0
+      ? `hb copies no data: each node has its own ${local.join(", ")}.`
+      : "hb copies no data: after a move, it finds only what is on shared storage."),
+    ...disks.length === 0 ? [] : [`hb will mount ${points} only on the active node.`],
+    ...isShared || running.length < 2 || isCheapToRestart(service) ? [] : [
       `It now runs on ${running.join(", ")}, each with its own data. Clients will see that of ` +
       `${running[0]}. If it replicates its data, use --replicated, which stops no instance.`,
     ],
-    ...serviceKindOf(service) === "data" ? [] : [
+    ...isShared || disks.length > 0 || serviceKindOf(service) === "data" ? [] : [
       "If it stores no data, add --stateless: it then runs on every node, and only the virtual " +
       "IP moves.",
     ],
-  ]);
+  ], { doubts, mounts: disks.map(({ unit }) => unit) });
 }

@@ -2,7 +2,9 @@
 import { parseConfig } from "../../config/mod.ts";
 import {
   checkKindOf,
+  type ClusterConfig,
   healthCheckEndpoint,
+  isStorageAgent,
   linkInterfaceOnNode,
   type ResourceConfig,
 } from "../../model/mod.ts";
@@ -16,6 +18,7 @@ import {
 } from "./first_config.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
+import { type ProtectionChoice, withProtection } from "./protection.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
 import { checkOfUrl, type SetupCommandOptions } from "./request.ts";
 import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
@@ -35,7 +38,7 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
   if (config === null || link?.kind !== "ucast") return null;
   const address = config.resources.find(({ id }) => id === "vip");
   const [vip = "", prefix] = address?.params["address"]?.split("/") ?? [];
-  const service = config.resources.find(({ agent }) => agent.class === "systemd");
+  const service = config.resources.findLast(({ agent }) => agent.class === "systemd");
   const followed = config.resources.find(({ agent }) => agent.class === "ocf");
   const request: SetupCommandOptions = {
     name: config.name,
@@ -44,6 +47,9 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
     service: service?.agent.type ?? followed?.id.replace(/-check$/, "") ?? null,
     stateless: /^stateless = true/m.test(text),
     replicated: followed !== undefined,
+    hasOwnQuorum: address?.overlap,
+    mounts: config.resources.flatMap(({ agent }) => isStorageAgent(agent) ? agent.type : []),
+    ...protectionOf(config, text),
     preferred: config.groups[0]?.prefer[0],
     check: followed === undefined ? requestedCheckOf(service, text) : {
       kind: "command",
@@ -69,10 +75,17 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
   // Release 0.5.0 wrote another comment, and 0.8.0 wrote one for a login prompt.
   const current = text.replace(/^# hb moves the service after no response .*$/m, HTTP_COMMENT)
     .replace(new RegExp(`^${REJECTION_COMMENT}\\n(?=status = .* 401]$)`, "m"), "");
-  return generateInitialConfig(request, members, pingNode, readiness) === current
+  const generated = generateInitialConfig(request, members, pingNode, readiness);
+  const isValid = parseConfig(generated, DEFAULT_CONFIG_PATH).config !== null;
+  return isValid && withProtection(generated, request) === current
     ? { request, members, pingNode, readiness }
     : null;
 }
+
+const protectionOf = ({ fencing }: ClusterConfig, text: string): ProtectionChoice => ({
+  fencing: !fencing.enabled ? "off" : fencing.devices.length > 0 ? "manual" : undefined,
+  data: /^requires = /m.test(text) ? "local" : undefined,
+});
 
 /** @param text the file that contains the resource. */
 export function requestedCheckOf(

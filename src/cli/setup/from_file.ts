@@ -9,12 +9,12 @@ import {
 import { type ClusterConfig, isServiceAgent, type Millis } from "../../model/mod.ts";
 import { nagiosResultOf, statusWarningsOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
-import { DEFAULT_CONFIG_PATH } from "../command.ts";
+import { DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { planAdoptionOfEqualFiles } from "./adoption.ts";
 import { planAgentValidation } from "./agent_validation.ts";
 import { adviseOnDifferences, surveyServices } from "./compared_paths.ts";
-import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
+import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import {
   abortForExistingCluster,
@@ -23,6 +23,10 @@ import {
   type HostInspectionResult,
   inspectSetupHost,
 } from "./inventory.ts";
+import { draftFromFile } from "./file_data.ts";
+import { planLinkTrial } from "./link_trial.ts";
+import { protect, type ProtectionChoice } from "./protection.ts";
+import { Rollback } from "./rollback.ts";
 import { abortIfVirtualIpsInUse, findHostAddressInSameSubnet } from "./network.ts";
 import { announcePorts, planPorts, printPorts } from "./ports.ts";
 import { pollUntilNoProblem, type ProcedurePlan, type ProcedureStep } from "../ssh/procedure.ts";
@@ -31,7 +35,6 @@ import {
   isWitnessHost,
   planHbInstallation,
   planHostProvisioning,
-  restoreServices,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
 import { healthCheckEndpointOnVirtualIp, resourceOfVirtualIp } from "./services.ts";
@@ -41,23 +44,33 @@ import { fetchClusterSnapshotViaHost, fetchClusterStatusViaHost } from "../ssh/c
 /**
  * Plans the steps that deploy the configuration `file` to the hosts.
  *
- * @param starts false if --no-start was given. The hosts are then only prepared. hb is not started,
+ * With --no-start, the hosts are only prepared. hb is not started,
  * and existing services and other cluster software keep running.
  */
 export async function planSetupFromClusterToml(
   file: string,
-  starts: boolean,
+  choice: ProtectionChoice,
   connect: () => Promise<readonly RootShellHost[]>,
+  given: ParsedArgs,
   io: CliIo,
 ): Promise<ProcedurePlan> {
-  const { text, config } = await readConfigFile(file, io);
-  const supplied = await readKeysBeside(file, config, io);
+  const starts = !given.flags.has("no-start");
+  const source = await readConfigFile(file, io);
+  const supplied = await readKeysBeside(file, source.config, io);
   const hosts = await connect();
-  requireAllNodes(hosts, config, file);
+  requireAllNodes(hosts, source.config, file);
   const all = await runAllOrAbort(
     hosts,
     starts ? inspectSetupHost : collectHostInventory,
   );
+  const runners = hosts.filter((host) => !isWitnessHost(host, source.config));
+  const isDeployed = all.some(({ isRunning, configText }) =>
+    isRunning && configText === source.text
+  );
+  const text = isDeployed
+    ? source.text
+    : await completeFile(source.text, runners, choice, given, io);
+  const config = parseConfigOrAbort(text);
   const copies = (await runAllOrAbort(all, (one) => planReplacement(one, all, text, config)))
     .flat();
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io, supplied);
@@ -89,7 +102,6 @@ export async function planSetupFromClusterToml(
   }
   const isManaged = all.some(({ isRunning }) => isRunning);
   if (!isManaged) await requireFreeAddresses(nodes, config);
-  const runners = nodes.map(({ host }) => host);
   const services = isManaged ? [] : await surveyServices(runners, config.resources, true);
   const adoption = planAdoptionOfEqualFiles(runners, services);
   const differences = services.flatMap(adviseOnDifferences);
@@ -98,14 +110,30 @@ export async function planSetupFromClusterToml(
     (one) => planHostProvisioning(one, files),
   );
   const [installation = [], ...takeover] = groupStepsIntoPhases(provisions);
-  const phases = [copies, ports.steps, adoption, installation, validation, ...takeover];
+  const phases = [
+    copies,
+    ports.steps,
+    adoption,
+    installation,
+    validation,
+    planLinkTrial(all),
+    ...takeover,
+  ];
+  const rollback = new Rollback(all, provisions, config);
   const isConfirmed = phases.flat().length > 0;
   const finishPorts = announcePorts(ports, () => planPorts(nodes, config), isConfirmed, io);
   return {
     phases,
     advice: [...ports.warnings, ...differences],
-    recover: () => restoreServices(all, provisions),
+    recover: rollback.run,
     finish: async (timeout) => {
+      await awaitNodesJoined(
+        config.nodes.map(({ name }) => name),
+        () => fetchClusterSnapshotViaHost(runners[0] as RootShellHost),
+        timeout,
+        io,
+      );
+      rollback.hasJoined = true;
       await verify(nodes, config, timeout, io);
       await finishPorts();
       io.print([
@@ -116,6 +144,20 @@ export async function planSetupFromClusterToml(
       differences.forEach((line) => io.printError(line));
     },
   };
+}
+
+/** Returns the text to deploy, which has the shared disks and the choice of protection. */
+async function completeFile(
+  source: string,
+  runners: readonly RootShellHost[],
+  choice: ProtectionChoice,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<string> {
+  const draft = await draftFromFile(source, runners, choice);
+  const { text, notes } = protect(draft, choice, given, io);
+  for (const line of [...draft.notes, ...notes]) io.print(line);
+  return text;
 }
 
 async function readConfigFile(
@@ -235,12 +277,6 @@ async function verify(
 ): Promise<void> {
   const hosts = nodes.map(({ host }) => host);
   const [observer] = hosts as [RootShellHost];
-  await awaitNodesJoined(
-    config.nodes.map(({ name }) => name),
-    () => fetchClusterSnapshotViaHost(observer),
-    timeout,
-    io,
-  );
   io.print("Waiting for the cluster to become healthy");
   await pollUntilNoProblem(
     async () => {

@@ -5,9 +5,8 @@
  * Undoing every handover is unsafe: a daemon on any host may start the service, now or after a
  * reboot. A single-instance service is therefore restored only if no daemon can manage it.
  */
-import { ProcedureAbortedError, runAllOrAbort } from "../ssh/failure.ts";
+import { ProcedureAbortedError } from "../ssh/failure.ts";
 import { type RootShellHost, sh, type SystemdUnitState } from "../ssh/host.ts";
-import { hasSavedState, type HostInspectionResult } from "./inventory.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
 
 /** Unlike the unit's state, this also reads the runlevel links of an init script. */
@@ -51,8 +50,8 @@ const ABORTED = 128;
 export class DaemonStart implements ProcedureStep {
   readonly where: string;
   readonly what: string = "enable and start hb";
-  /** `issued` includes a start with an unknown result. */
-  state: "planned" | "issued" | "failed" = "planned";
+  /** The result of an `issued` start is unknown. */
+  state: "planned" | "issued" | "started" | "failed" = "planned";
 
   constructor(readonly host: RootShellHost) {
     this.where = host.name;
@@ -61,28 +60,9 @@ export class DaemonStart implements ProcedureStep {
   readonly run = async (): Promise<void> => {
     this.state = "issued";
     const { status, stderr } = await this.host.shell.run("systemctl enable --now hb");
-    if (status === 0) return;
-    if (status < ABORTED) this.state = "failed";
-    this.host.fail(stderr.trim() || `cannot start hb: exit status ${status}`);
+    if (status < ABORTED) this.state = status === 0 ? "started" : "failed";
+    if (status !== 0) this.host.fail(stderr.trim() || `cannot start hb: exit status ${status}`);
   };
-}
-
-/** Disables the daemons of a cluster that never started. Returns false if one may run or have run. */
-export async function withdrawDaemons(
-  hosts: readonly HostInspectionResult[],
-  starts: readonly DaemonStart[],
-): Promise<boolean> {
-  if (hosts.some(({ isRunning, isEnabled, hasState }) => isRunning || isEnabled || hasState)) {
-    return false;
-  }
-  if (starts.some(({ state }) => state === "issued")) return false;
-  const failed = starts.filter(({ state }) => state === "failed").map(({ host }) => host);
-  const hasRun = async (): Promise<boolean> =>
-    (await runAllOrAbort(failed, hasSavedState)).includes(true);
-  if (await hasRun()) return false;
-  await runAllOrAbort(failed, (host) => host.run("systemctl disable --now hb"));
-  // systemd retries a failed start, which may have succeeded in the meantime.
-  return !await hasRun();
 }
 
 /**

@@ -129,7 +129,7 @@ async function planLink(
     : [prepareConfigCommitStep(`add link ${link.name} (${places})`, cluster, text, given, io)];
   const ports = await runAllOrAbort(
     ends,
-    (end) => planLinkPorts(end, config, link),
+    (end) => planLinkPorts(end, config, [link]),
   );
   return {
     phases: [ports.flat(), commit],

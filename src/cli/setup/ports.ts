@@ -18,7 +18,7 @@ import {
 } from "../../config/mod.ts";
 import { readFirewalldRulesLazily, type ShellScriptResult } from "../../host/mod.ts";
 import { getOrInsertComputed, ok, refuse, shellCommand } from "../../base/mod.ts";
-import type { ClusterConfig, LinkConfig } from "../../model/mod.ts";
+import { type ClusterConfig, isStorageAgent, type LinkConfig } from "../../model/mod.ts";
 import { OPENED_PORTS_FILE } from "../install/firewall.ts";
 import type { CliIo } from "../io.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
@@ -26,7 +26,7 @@ import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
 import { distinctPorts, formatPort, readUnitPorts, type ServicePort } from "./listeners.ts";
 import { findHostAddressInSameSubnet } from "./network.ts";
-import type { ProcedureStep } from "../ssh/procedure.ts";
+import type { OpenedPort, ProcedureStep } from "../ssh/procedure.ts";
 import { healthCheckEndpointOnVirtualIp } from "./services.ts";
 
 /** A node that may run the services. */
@@ -57,7 +57,7 @@ export async function planPorts(
 ): Promise<PortPlan> {
   const vips = [...configuredVipAddresses(config)];
   const names = config.resources.flatMap(({ agent }) =>
-    agent.class === "systemd" ? agent.type : []
+    agent.class === "systemd" && !isStorageAgent(agent) ? agent.type : []
   );
   const units = await runAllOrAbort(names, async (name) => {
     const found = await runAllOrAbort(
@@ -201,7 +201,7 @@ function accessTo({ node, rules }: Firewall, vip: string, { port, protocol }: Se
     !firewallRuleSetsBlockingPort(view, { zone, port }).includes("runtime");
   const commands = zones.map((zone) => ({
     zone,
-    command: commandToOpen(complete, { zone, port }, protocol),
+    command: commandTo("add", complete, { zone, port }, protocol),
   })).filter(({ command }) => command !== "");
   return {
     node: host.name,
@@ -216,43 +216,76 @@ function accessTo({ node, rules }: Firewall, vip: string, { port, protocol }: Se
       where: host.name,
       what: `open ${port}/${protocol} in firewalld zone ${zone}`,
       run: () => host.run(command),
+      opens: [openedPort(host, complete, { zone, port }, protocol)],
     })),
     command: commands.map(({ command }) => command).join(" && "),
   };
 }
 
-/** Empty if the port is open in the runtime and the permanent rules. */
-const commandToOpen = (
+/** Changes the rule sets that now block the port. Empty if there are none. */
+const commandTo = (
+  verb: "add" | "remove",
   rules: FirewalldRules,
   port: FirewallZonePort,
   protocol: FirewallProtocol,
 ): string =>
   firewallRuleSetsBlockingPort(rules, port).map((scope) =>
-    shellCommand(buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", port, protocol)))
+    shellCommand(buildFirewallCmdArgv(scope, ...firewallCmdPortArguments(verb, port, protocol)))
   ).join(" && ");
 
-/** Returns the steps that open a link's port, and record it for `hb install --uninstall`. */
+const openedPort = (
+  host: RootShellHost,
+  rules: FirewalldRules,
+  port: FirewallZonePort,
+  protocol: FirewallProtocol,
+): OpenedPort => ({
+  host,
+  name: `${port.port}/${protocol} in firewalld zone ${port.zone}`,
+  close: commandTo("remove", rules, port, protocol),
+});
+
+/** Closes the ports that the steps have opened. Returns the lines that report the result. */
+export async function closeOpenedPorts(steps: Iterable<ProcedureStep>): Promise<readonly string[]> {
+  const lines: string[] = [];
+  for (const { host, name, close } of [...steps].flatMap(({ opens = [] }) => opens)) {
+    const { status, stderr } = await host.shell.run(close);
+    lines.push(
+      status === 0
+        ? `Port closed: ${host.name}: ${name}`
+        : `Port not closed: ${host.name}: ${stderr.trim()}. Run there: ${close}`,
+    );
+  }
+  return lines;
+}
+
+/** Returns the steps that open the links' ports, and record them for `hb install --uninstall`. */
 export async function planLinkPorts(
   node: ServiceNode,
   config: ClusterConfig,
-  link: LinkConfig,
+  links: readonly LinkConfig[] = config.links,
 ): Promise<readonly ProcedureStep[]> {
   const { host, addresses } = node;
   const rules = (await readFirewall(node))?.rules.udp.complete;
   if (rules === undefined) return [];
   const interfaces = addresses.map((one) => ({ name: one.interface, addresses: [one.address] }));
-  const ports = heartbeatFirewallPorts(rules, { ...config, links: [link] }, host.name, {
+  const ports = heartbeatFirewallPorts(rules, { ...config, links }, host.name, {
     interfaces,
   });
   return ports.flatMap((one) => {
-    const command = commandToOpen(rules, one, "udp");
-    const record = firewallRuleSetsBlockingPort(rules, one).includes("permanent")
-      ? sh` && echo ${one.zone} ${one.port} >>${OPENED_PORTS_FILE}`
-      : "";
+    const command = commandTo("add", rules, one, "udp");
+    const opened = openedPort(host, rules, one, "udp");
+    const [record, forget] = firewallRuleSetsBlockingPort(rules, one).includes("permanent")
+      ? [
+        sh` && echo ${one.zone} ${one.port} >>${OPENED_PORTS_FILE}`,
+        sh` && if [ -e ${OPENED_PORTS_FILE} ]; then ` +
+        sh`sed -i ${`\\|^${one.zone} ${one.port}$|d`} ${OPENED_PORTS_FILE}; fi`,
+      ]
+      : ["", ""];
     return command === "" ? [] : {
       where: host.name,
       what: `open ${one.port}/udp in firewalld zone ${one.zone}`,
       run: () => host.run(command + record),
+      opens: [{ ...opened, close: opened.close + forget }],
     };
   });
 }

@@ -10,11 +10,12 @@ import { BUILD } from "../build_info.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
-import { DaemonStart, type Handover, undoHandovers, withdrawDaemons } from "./handover.ts";
+import { DaemonStart, type Handover } from "./handover.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
+import { planLinkPorts } from "./ports.ts";
 import type { ProcedurePlan, ProcedureStep } from "../ssh/procedure.ts";
 import {
   type HostRole,
@@ -74,17 +75,6 @@ export const groupStepsIntoPhases = (
     provisions.flatMap((one): readonly ProcedureStep[] => one[phase])
   );
 
-/** Restores the services after the set-up of a new cluster has failed. */
-export const restoreServices = (
-  hosts: readonly HostInspectionResult[],
-  provisions: readonly HostProvisioningSteps[],
-): Promise<readonly string[]> =>
-  undoHandovers(
-    provisions.flatMap(({ release }) => release),
-    () => withdrawDaemons(hosts, provisions.flatMap(({ start }) => start)),
-    "run systemctl disable --now hb on every node",
-  );
-
 export const isWitnessHost = (host: RootShellHost, { nodes }: ClusterConfig): boolean =>
   nodes.some(({ name, witness }) => name === host.name && witness);
 
@@ -103,9 +93,10 @@ export async function planHbInstallation(
     run,
   });
   const ports = await checkLinks(inventory, config);
-  const firewall = (await host.unit("firewalld")).isActive
-    ? ` and open ${ports.join(", ")} in firewalld`
-    : "";
+  const hasFirewall = (await host.unit("firewalld")).isActive;
+  const firewall = hasFirewall ? ` and open ${ports.join(", ")} in firewalld` : "";
+  const closed = hasFirewall ? await planLinkPorts(inventory, config) : [];
+  const opens = closed.flatMap(({ opens = [] }) => opens);
   return [
     ...await host.read(config.keysFile) === keys
       ? []
@@ -115,12 +106,15 @@ export async function planHbInstallation(
       : [step(`write ${DEFAULT_CONFIG_PATH}`, () => host.write(DEFAULT_CONFIG_PATH, text, "600"))],
     // Run `hb install` after cluster.toml is written, because it reads that file to select the
     // firewalld zones.
-    await needsExecutable(host)
-      ? step(`install hb ${BUILD.version}${firewall}`, async () => {
-        await host.write(UPLOAD, { executable: true }, "700");
-        await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
-      })
-      : step(`use the installed hb${firewall}`, () => host.run("hb install")),
+    {
+      opens,
+      ...await needsExecutable(host)
+        ? step(`install hb ${BUILD.version}${firewall}`, async () => {
+          await host.write(UPLOAD, { executable: true }, "700");
+          await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
+        })
+        : step(`use the installed hb${firewall}`, () => host.run("hb install")),
+    },
     ...await planShorterStops(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];

@@ -24,7 +24,13 @@ export interface SetupCommandOptions {
   readonly stateless: boolean;
   /** hb manages only the virtual IP, which follows the check. */
   readonly replicated?: boolean;
-  readonly allowsLocalData?: boolean;
+  /** The replicated servers refuse writes in a minority, so the virtual IP may overlap. */
+  readonly hasOwnQuorum?: boolean;
+  /** Where the data lives, if an option states it. */
+  readonly data?: "shared" | "local";
+  readonly fencing?: "manual" | "off";
+  /** The mount units of the shared disks that the service requires. */
+  readonly mounts?: readonly string[];
   /** The first active node. The default is the first host. */
   readonly preferred?: string;
   readonly check: RequestedCheck | null;
@@ -96,6 +102,9 @@ export const checkOfUrl = (
 /** The names that a cluster may have if `--name` is absent. */
 export const DEFAULT_NAMES = { http: "web", other: "main" } as const;
 
+/** The options that state where the data lives. They exclude each other. */
+export const DATA_FLAGS = ["stateless", "replicated", "shared-data", "local-data"] as const;
+
 /** The options that `hb setup` and `hb service add` share. */
 export const SERVICE_OPTIONS: readonly CommandOption[] = [
   {
@@ -112,7 +121,13 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
   },
   { name: "stateless", help: "Run the service on every node, and move only the virtual IP" },
   { name: "replicated", help: "Move only the virtual IP, and never start or stop the service" },
+  { name: "shared-data", help: "Run one instance; every node reaches the same data" },
   { name: "local-data", help: "Run one instance, although each node has its own data" },
+  {
+    name: "fencing",
+    value: "manual|off",
+    help: "Without fence devices: wait for hb fence confirm, or risk running it twice",
+  },
   {
     name: "port",
     value: "PORT",
@@ -150,6 +165,8 @@ export function parseSetupRequest(
   }
   const layout = readLayout(service, flags);
   if (!layout.ok) return layout;
+  const protection = readProtection({ values, flags });
+  if (!protection.ok) return protection;
   const vip = address.includes(":") ? canonicalIpv6(address) : address;
   const ports = readPorts(lists.get("port") ?? []);
   if (!ports.ok) return ports;
@@ -184,6 +201,7 @@ export function parseSetupRequest(
     prefix: prefix === undefined ? null : Number(prefix),
     service,
     ...layout.value,
+    ...protection.value,
     check: check.value,
     choice,
     ports: [...ports.value, ...portsOfCheck(check.value, ports.value)],
@@ -201,15 +219,25 @@ function choiceOf(
   return tcpPortsOf(ports).length === 0 ? "port" : undefined;
 }
 
+/** The options that also apply to the file of `--config`. */
+export function readProtection(
+  { values, flags }: Pick<ParsedArgs, "values" | "flags">,
+): Result<Pick<SetupCommandOptions, "data" | "fencing">, string> {
+  const [given, second] = DATA_FLAGS.filter((one) => flags.has(one));
+  if (second !== undefined) return refuse(`--${given} and --${second} exclude each other`);
+  const fencing = values.get("fencing");
+  if (fencing !== undefined && fencing !== "manual" && fencing !== "off") {
+    return refuse("--fencing must be manual or off; add real devices with hb fence add");
+  }
+  const data = given === "shared-data" ? "shared" : given === "local-data" ? "local" : undefined;
+  return ok({ data, fencing });
+}
+
 function readLayout(
   service: string | null,
   flags: ParsedArgs["flags"],
-): Result<
-  Pick<SetupCommandOptions, "stateless" | "replicated" | "allowsLocalData">,
-  string | readonly string[]
-> {
-  const [given, second] = ["stateless", "replicated", "local-data"].filter((one) => flags.has(one));
-  if (second !== undefined) return refuse(`--${given} and --${second} exclude each other`);
+): Result<Pick<SetupCommandOptions, "stateless" | "replicated">, string | readonly string[]> {
+  const given = DATA_FLAGS.find((one) => flags.has(one));
   if (given !== undefined && service === null) return refuse(`--${given} requires --service`);
   const known = knownServiceOf(service ?? "");
   const problem = given === "stateless" && known?.kind === "data"
@@ -223,19 +251,17 @@ function readLayout(
   return ok({
     stateless: given === "stateless",
     replicated: given === "replicated",
-    allowsLocalData: given === "local-data",
   });
 }
 
 /** The answers to "where does the data live?" for a service that stores some. */
-export function dataChoices(service: string): readonly string[] {
+function dataChoices(service: string): readonly string[] {
   const guide = knownServiceOf(service)?.promotion;
   return [
     guide === undefined
       ? `- If ${service} replicates its data itself, use --replicated. hb then moves only the address.`
       : `- If ${service} replicates its data, make it a promotable clone (docs/operate/${guide}).`,
-    "- If its data can be on shared storage or DRBD, put it there. Mount it on all nodes, or name " +
-    "it in a file for --config.",
+    "- If its data can be on shared storage or DRBD, put it there, and omit the option.",
     "- If each node may serve its own data, as with a read-only copy, use --local-data.",
   ];
 }

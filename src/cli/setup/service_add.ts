@@ -3,6 +3,7 @@ import { guaranteesOf, listConfigObjects, parseDurationMillis } from "../../conf
 import {
   type ClusterConfig,
   formatMillis,
+  isStorageAgent,
   isWitness,
   type ResourceConfig,
 } from "../../model/mod.ts";
@@ -27,6 +28,8 @@ import {
 } from "./local_cluster.ts";
 import { abortIfVirtualIpsInUse, requireAddressInSubnet } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
+import { closeOpenedPorts } from "./ports.ts";
+import { protect } from "./protection.ts";
 import {
   type Connect,
   printTables,
@@ -140,7 +143,11 @@ async function planAddition(
   if (isResumed && !isAdded(request)) requireOwnGroup(request, cluster);
   const text = isResumed ? cluster.text : await appendService(request, cluster, nodes, given, io);
   const config = parseConfigOrAbort(text);
-  const own = restrictTo(requestedResources(request, config) ?? [], config);
+  const { members = [] } = config.groups.find(({ name }) => name === request.name) ?? {};
+  const disks = config.resources.filter(({ id, agent }) =>
+    members.includes(id) && isStorageAgent(agent)
+  );
+  const own = restrictTo([...requestedResources(request, config) ?? [], ...disks], config);
   const stops = isResumed ? [] : await runAllOrAbort(hosts, (host) => planShorterStops(host, own));
   const release = (await runAllOrAbort(
     hosts,
@@ -171,12 +178,17 @@ async function planAddition(
     phases: [service.preparation, stops.flat(), release, commit],
     advice: service.advice,
     // A commit that reports a failure may still take effect.
-    recover: (begun) =>
-      undoHandovers(
-        release,
-        () => !commit.some((step) => begun.has(step)),
-        "make sure that hb config does not list it",
-      ),
+    recover: async (begun) => {
+      const isAbsent = !isResumed && !commit.some((step) => begun.has(step));
+      return [
+        ...await undoHandovers(
+          release,
+          () => isAbsent,
+          "make sure that hb config does not list it",
+        ),
+        ...isAbsent ? await closeOpenedPorts(begun) : [],
+      ];
+    },
     finish: async (timeout) => {
       await service.verify(timeout);
       io.print([
@@ -268,12 +280,15 @@ async function appendService(
   const { vip } = request;
   const [first] = nodes;
   const hosts = nodes.map(({ host }) => host);
-  const { options, readiness, notes } = await discoverService(request, hosts, io);
+  const { options, readiness, notes, doubts } = await discoverService(request, hosts, io);
   await runAllOrAbort(nodes, (node) => requireAddressInSubnet(node, vip));
   await abortIfVirtualIpsInUse([vip], first.host);
   const { prefix } = requireAddressInSubnet(first, vip);
   const tables = generateServiceTables(options, { name: first.host.name, prefix }, readiness);
-  printTables(tables, notes, given, io);
+  const existing = config.resources.map(({ id }) => id);
+  const draft = { text: text.replace(/\n?$/, "\n") + tables, doubts, existing };
+  const added = protect(draft, options, given, io);
+  printTables(tables, [...notes, ...added.notes], given, io);
   const deadtime = deadtimeFor(options);
   if ((parseDurationMillis(deadtime) ?? 0) > config.deadtime) {
     io.printError(
@@ -281,7 +296,7 @@ async function appendService(
         `${request.service}. If that is costly, run: hb set cluster.deadtime ${deadtime}`,
     );
   }
-  return text.replace(/\n?$/, "\n") + tables;
+  return added.text;
 }
 
 /** Omits the other services, whose units and ports this command must not change. */

@@ -11,6 +11,7 @@ import {
   type ClusterConfig,
   type HealthCheckEndpoint,
   healthCheckEndpoint,
+  isStorageAgent,
   knownServiceOf,
   type ResourceConfig,
   statelessResourcesOf,
@@ -77,7 +78,11 @@ export async function planDisablingSystemdUnits(
   { isJoining = false, mayLackPage = false }: HostRole = {},
 ): Promise<readonly Handover[]> {
   const vips = [...configuredVipAddresses(config)];
-  const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
+  // A disk is busy until its service has stopped.
+  const managed = config.resources.filter(({ agent }) => agent.class === "systemd")
+    .toSorted((one, other) =>
+      Number(isStorageAgent(one.agent)) - Number(isStorageAgent(other.agent))
+    );
   const stateless = statelessResourcesOf(config);
   const handovers = await runAllOrAbort(managed, async (resource) => {
     if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {

@@ -1,5 +1,5 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
-import { guaranteesOf } from "../../config/mod.ts";
+import { guaranteesOf, placeholdersIn } from "../../config/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
@@ -12,6 +12,7 @@ import { fitRequest } from "./fit_request.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { inspectSetupHost } from "./inventory.ts";
+import { planLinkTrial, runLinkTrial } from "./link_trial.ts";
 import { abortIfVirtualIpsInUse } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import {
@@ -24,10 +25,16 @@ import {
 import {
   groupStepsIntoPhases,
   planHostProvisioning,
-  restoreServices,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import { parseSetupRequest, SERVICE_OPTIONS, type SetupRequest } from "./request.ts";
+import { protect } from "./protection.ts";
+import {
+  parseSetupRequest,
+  readProtection,
+  SERVICE_OPTIONS,
+  type SetupRequest,
+} from "./request.ts";
+import { Rollback } from "./rollback.ts";
 import { planService } from "./service_plan.ts";
 import { awaitNodesJoined } from "./verify.ts";
 import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
@@ -44,9 +51,12 @@ export const setupCommand: Command = {
     "writes cluster.toml and a shared key, opens the ports in firewalld, starts the cluster and\n" +
     "tests the service through the virtual IP. The service must already be installed.\n\n" +
     "hb copies no data, so choose by where the service's data lives:\n" +
-    "  nowhere, or on each node   --stateless    the service runs on every node\n" +
-    "  the service replicates it  --replicated   hb moves only the virtual IP\n" +
-    "  on shared storage          no option      the service runs on one node at a time\n\n" +
+    "  nowhere, or on each node   --stateless     the service runs on every node\n" +
+    "  the service replicates it  --replicated    hb moves only the virtual IP\n" +
+    "  on shared storage          --shared-data   the service runs on one node at a time\n\n" +
+    "A web server, proxy or DNS server needs no option, nor does a known service whose data hb\n" +
+    "finds on shared storage. A service that must run once also needs fencing: start with\n" +
+    "--fencing manual, and add the real devices with hb fence add.\n\n" +
     "Without --port, hb reads the ports of the running service. For a web server or proxy, it\n" +
     "chooses the strongest health check that passes.\n\n" +
     "hb opens the ports of --port and --url, or else the service's usual port. It opens another\n" +
@@ -66,7 +76,7 @@ export const setupCommand: Command = {
       purpose: "Check HTTPS with a self-signed certificate",
     },
     {
-      args: "a b --vip 10.0.0.9 --service mariadb --replicated",
+      args: "a b --vip 10.0.0.9 --service mariadb --replicated --fencing manual",
       purpose: "Give a replicating pair one address",
     },
     {
@@ -88,9 +98,11 @@ export const setupCommand: Command = {
     },
     { name: "config", value: "FILE", help: "Deploy this configuration instead of generating one" },
     { name: "no-start", help: "With --config: prepare the hosts, but stop and start nothing" },
+    { name: "test-links", isInternal: true, help: "Exchange datagrams with the listed nodes" },
     ...PROCEDURE_OPTIONS,
   ],
   run: (given, io) => {
+    if (given.flags.has("test-links")) return runLinkTrial(given.operands, io);
     const file = given.values.get("config");
     if (file !== undefined) return deployFile(file, given, io);
     if (given.flags.has("no-start")) {
@@ -117,6 +129,7 @@ export const setupCommand: Command = {
 
 function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Promise<ExitCode> {
   const conflict = [...SERVICE_OPTIONS.map(({ name }) => name), "witness", "name"]
+    .filter((name) => !["shared-data", "local-data", "fencing"].includes(name))
     .find((name) => given.values.has(name) || given.flags.has(name));
   if (conflict !== undefined) {
     return printUsageError(
@@ -125,10 +138,12 @@ function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Prom
       io,
     );
   }
+  const choice = readProtection(given);
+  if (!choice.ok) return printUsageError("setup", choice.problem, io);
   return runProcedure(
     "setup",
     given.operands,
-    (connect) => planSetupFromClusterToml(file, !given.flags.has("no-start"), connect, io),
+    (connect) => planSetupFromClusterToml(file, choice.value, connect, given, io),
     given,
     io,
   );
@@ -147,15 +162,17 @@ async function planSetup(
     (host) => abortIfVirtualIpsAreClaimed(host, [typed.vip]),
   );
   const earlier = all.find(({ configText }) => configText !== null)?.configText;
+  const hasStarted = all.some((one) => one.isRunning || one.hasState);
   const request = await fitRequest(
     given.values.has("name") ? typed : { ...typed, ...withRunningDefaultName(typed, all) },
     hosts.filter((host) => host !== witness),
-    earlier
-      ? { text: earlier, hasStarted: all.some((one) => one.isRunning || one.hasState) }
-      : null,
+    earlier ? { text: earlier, hasStarted } : null,
     io,
   );
-  const { text, origin, notes = [] } = await chooseConfig(request, all, witness, io);
+  const { origin, notes = [], ...draft } = await chooseConfig(request, all, witness, io);
+  const { text, notes: protection } = hasStarted
+    ? { text: draft.text, notes: [] }
+    : protect({ doubts: [], ...draft }, request, given, io);
   const config = parseConfigOrAbort(text);
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
   const provisions = await runAllOrAbort(all, async (inventory) => {
@@ -169,10 +186,13 @@ async function planSetup(
   if (origin === "existing") io.print(`Keeping the existing ${DEFAULT_CONFIG_PATH}`);
   else {
     if (showsPlan(given)) io.print(["", `${DEFAULT_CONFIG_PATH}:`]);
-    printTables(text, notes, given, io);
+    printTables(text, [...notes, ...protection], given, io);
   }
+  const [installation = [], ...takeover] = groupStepsIntoPhases(provisions);
   const steps = [
-    ...groupStepsIntoPhases(provisions),
+    installation,
+    planLinkTrial(all),
+    ...takeover,
     origin === "live" ? [planCheckCorrection(hosts[0] as RootShellHost, text)] : [],
   ];
   const isManaged = all.some(({ isRunning }) => isRunning);
@@ -188,10 +208,11 @@ async function planSetup(
     remedy: "repeat the command with --port, --check, --url or --insecure",
     asks: showsPlan(given),
   }, io);
+  const rollback = new Rollback(all, provisions, config);
   return {
     phases: [service.preparation, ...steps],
     advice: service.advice,
-    recover: () => restoreServices(all, provisions),
+    recover: rollback.run,
     finish: async (timeout) => {
       await awaitNodesJoined(
         hosts.map(({ name }) => name),
@@ -199,6 +220,7 @@ async function planSetup(
         timeout,
         io,
       );
+      rollback.hasJoined = true;
       await service.verify(timeout);
       const promises = guaranteesOf(config);
       const needsVote = hosts.length === 2 &&
@@ -214,6 +236,12 @@ async function planSetup(
           ...group === undefined
             ? []
             : [[`hb drill ${group}`, `Test a failover of the group ${group}`] as const],
+          ...placeholdersIn(text).slice(0, 1).map(() =>
+            [
+              "hb help fence add",
+              "Add real fence devices, so that a failover needs no administrator",
+            ] as const
+          ),
           ["hb alert add NAME ADDRESS", "Get a mail when the cluster needs you"],
           ...needsVote
             ? [

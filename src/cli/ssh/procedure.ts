@@ -24,6 +24,16 @@ export interface ProcedureStep {
   readonly where: string;
   readonly what: string;
   readonly run: () => Promise<unknown>;
+  /** The firewall rules that the step adds. */
+  readonly opens?: readonly OpenedPort[];
+}
+
+export interface OpenedPort {
+  readonly host: RootShellHost;
+  /** As in `80/tcp in firewalld zone public`. */
+  readonly name: string;
+  /** The shell commands that remove the added rules. */
+  readonly close: string;
 }
 
 export interface ProcedurePlan {

@@ -167,7 +167,7 @@ export function clusterManagers(
   const check = service === "nginx" ? "" : "--check http --port 80";
   return [
     hb(executable, "hb", "hb", `--stateless ${check}`, service),
-    hb(executable, "hb-single", "hb, single instance", check, service),
+    hb(executable, "hb-single", "hb, single instance", `--local-data ${check}`, service),
     keepalived("keepalived", "keepalived", WEIGHTED_CHECK, service),
     keepalived("keepalived-default", "keepalived, default check", [], service),
     ...service === "nginx" ? [PACEMAKER] : [],

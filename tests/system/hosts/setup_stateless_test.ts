@@ -51,7 +51,10 @@ bareHostScenario(
     }));
     await n2.shell("systemctl start app");
     const second = labAddress(101);
-    await expectExit(hb(`service add --vip ${second} --service app --port 9100 --yes`), 0);
+    await expectExit(
+      hb(`service add --vip ${second} --service app --port 9100 --local-data --yes`),
+      0,
+    );
     const served = await lab.runOnClient(`curl -s --noproxy '*' -m 10 http://${second}:9100/name`);
     assertEquals(served.output, "n2\n");
     await expectExit(hb("alert add ops /usr/bin/true"), 0);

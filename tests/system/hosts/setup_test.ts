@@ -58,7 +58,7 @@ bareHostScenario(
     const bare = await fingerprints();
     await lab.runOnClient("echo 1 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
     await expectExit(
-      hb(n3, `setup n1 deploy@n2 --vip ${CLIENT} --service absent --port 25 --yes`),
+      hb(n3, `setup n1 deploy@n2 --vip ${CLIENT} --service absent --port 25 --local-data --yes`),
       1,
       /gateway \S+ does not answer/,
       /already in use by MAC address/,

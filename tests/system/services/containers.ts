@@ -61,7 +61,7 @@ async function allowNat(pair: Pair): Promise<void> {
 }
 
 const CONTAINER = {
-  options: "--service app --check http --port 80",
+  options: "--service app --check http --port 80 --local-data",
   kind: "single",
   process: "nginx",
   request: FETCH_PAGE,

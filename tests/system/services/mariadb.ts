@@ -46,7 +46,7 @@ async function replicate({ nodes }: Pair): Promise<void> {
 
 export const MARIADB: Service = {
   title: "MariaDB pair",
-  options: "--service mariadb --replicated",
+  options: "--service mariadb --replicated --fencing off",
   kind: "replicated",
   packages: ["mariadb-server"],
   process: "mariadbd",
@@ -73,6 +73,7 @@ export const MARIADB: Service = {
   async beforeSetup(pair) {
     await pair.assertRefused("--service mariadb", /--replicated/);
     await pair.assertRefused("--service mariadb --stateless", /--replicated/);
+    await pair.assertRefused("--service mariadb --replicated", /No fencing/);
     await pair.shell("mariadb -e 'stop slave; reset slave all'");
     await pair.assertRefused("--service mariadb --replicated", /does not replicate/);
     await replicate(pair);

@@ -35,7 +35,7 @@ const smbclient = (address: string, commands: string): string =>
 
 export const SAMBA: Service = {
   title: "Samba",
-  options: "--service smbd",
+  options: "--service smbd --fencing off",
   kind: "single",
   packages: ["samba", "smbclient", "sshfs"],
   needsFileServer: true,

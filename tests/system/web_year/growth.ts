@@ -51,7 +51,7 @@ const backend = (add: Action): Growth => ({
 
 export const BACKEND = backend(({ shape }, node) =>
   node.shell(`hb service add --vip ${SERVICE_ADDRESS} --service app --yes \
-    ${shape.mode === "stateless" ? "--stateless" : ""}`)
+    ${shape.mode === "stateless" ? "--stateless" : "--local-data"}`)
 );
 
 /** It follows the proxy in the group, and has no check of its own. */

@@ -17,6 +17,7 @@ export const execStart = (line: string): string =>
 
 const bareHost = (number: string): ShellReplies => ({
   "hb-data": "",
+  "--test-links": "",
   "hb-client": "client\nping",
   "command -v client": 0,
   "client ping": 0,

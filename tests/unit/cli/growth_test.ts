@@ -1,9 +1,9 @@
 /** `hb link`, `hb alert` and `hb service add` on a simulated cluster. */
-import { assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { asNodeName, statelessClonesOf } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
+import { fakeShell, firewalld, listening, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
 import { joinGroup } from "../../../src/cli/setup/backend_add.ts";
 import { followersOf, tieFollower, unitsToFollow } from "../../../src/cli/setup/followers.ts";
@@ -115,7 +115,7 @@ Deno.test("hb service add plans only the new service, and refuses what it cannot
     "n2: disable app at boot; hb will manage it",
     "cluster: add app-group with the virtual IP 192.168.1.101",
   ]);
-  const backend = await add(`${APP.replace("101", "100")} --check http`);
+  const backend = await add(`${APP.replace("101", "100")} --check http --local-data`);
   assertMatch(backend, /^\[0\].*http = "http:\/\/127.0.0.1:9100\/"/s);
   assertEquals(backend.split("Plan:\n")[1]?.match(/(?<=^ {2})\w+: .*/gm), [
     "n1: disable app at boot; hb will manage it",
@@ -123,6 +123,15 @@ Deno.test("hb service add plans only the new service, and refuses what it cannot
     "n1: start app unless it runs, and test it",
     "cluster: add app to the group web",
   ]);
+  const serving = { "/dev/tcp": "HTTP/1.1 200", ...listening("app", 9100) };
+  for (const options of [APP, `${APP.replace("101", "100")} --check http`]) {
+    const commands = (await add(options)).match(/(?<=^ +hb )service add .*/gm) ?? [];
+    assert(commands.length >= 3, options);
+    for (const command of commands) {
+      assertMatch(await run(rig, command, { n1: serving, n2: serving }), /^\[0\]/);
+    }
+    assertMatch(await add(`${options} --shared-data`), /^\[1\].*No fencing: app must/s);
+  }
   for (
     const [options, pattern] of [
       [`${APP.replace("101", "100")} --name other`, /already belongs to vip/],

@@ -109,7 +109,6 @@ Deno.test("hb setup --config rejects invalid files and unsuitable hosts before i
     ["Cannot read new/cluster.toml", {}, {}],
     ["new/cluster.toml:1:", {}, { "new/cluster.toml": "[cluster" }],
     ["new/keys:1:", {}, { ...FILES, "new/keys": "junk" }],
-    ["lock you out", {}, { "new/cluster.toml": CONFIG.replace(":nginx", ":sshd") }],
     ["differs from the keys file to deploy", { "cat /etc/hb/keys": KEYS.replace("ab", "cd") }],
     ["contains saved state", { "state.json": 0 }],
     ["differs from the file to deploy", { "cat /etc/hb/cluster.toml": EDITED, "state.json": 0 }],
@@ -121,6 +120,8 @@ Deno.test("hb setup --config rejects invalid files and unsuitable hosts before i
   for (const [text, replies, files] of cases) {
     assertStringIncludes(await expect(1, line, text, replies, files), "Nothing was changed");
   }
+  const sshd = { "new/cluster.toml": CONFIG.replace(":nginx", ":sshd") };
+  await expect(1, `${line} --local-data`, "lock you out", {}, sshd);
   await expect(1, line.replace(" node2", ""), "List one host for each node");
   await expect(64, `${SETUP} --vip 10.0.0.1`, "--vip cannot be used with --config");
   await expect(64, "setup node1 node2 --vip 10.0.0.1 --no-start", "--no-start requires --config");

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import { fakeIo } from "./fake_io.ts";
-import { fakeShell, listening, type ShellReplies } from "./fake_shell.ts";
+import { fakeShell, firewalld, listening, type ShellReplies } from "./fake_shell.ts";
 
 const WORKING: ShellReplies = {
   "is-enabled": "enabled\n",
@@ -41,7 +41,8 @@ async function fail(options: string, ...faults: readonly ShellReplies[]) {
   const io = fakeIo({
     changes: { openRootShell: (name) => Promise.resolve(ok(open(name?.at(-1) ?? ""))) },
   });
-  const line = `setup node1 node2 --vip 192.168.1.100 --service app --check none --yes ${options}`;
+  const line = `setup node1 node2 --vip 192.168.1.100 --service app --check none --yes ` +
+    (options || "--local-data");
   assertEquals(await main(line.trim().split(" "), io), 1);
   return { undone, output: io.complaints.join("\n") };
 }
@@ -65,11 +66,24 @@ Deno.test("if hb starts nowhere, the set-up disables it before it restores the s
 });
 
 Deno.test("a failed set-up restores no single instance while hb may run on any host", async () => {
-  for (const node2 of [{}, { "enable --now hb": 255 }] as readonly ShellReplies[]) {
-    const { undone, output } = await fail("", NO_START, node2);
-    assertEquals(undone, []);
+  // In the first case, the service remains active after hb has stopped.
+  const cases = [
+    [{}, ["1: systemctl disable --now hb", "2: systemctl disable --now hb"]],
+    [{ "enable --now hb": 255 }, []],
+  ] as const;
+  for (const [node2, expected] of cases) {
+    const { undone, output } = await fail("", { ...NO_START, ...firewalld("") }, node2);
+    assertEquals([undone, output.includes("Port closed")], [expected, false]);
     assertMatch(output, /disable --now hb.*node1\S*: systemctl enable -- app; systemctl start/s);
   }
+});
+
+Deno.test("a link that carries nothing in one direction ends the set-up before the handover", async () => {
+  const lost = { "--test-links": "node2 receives nothing from node1\n" };
+  const firewall = { "--remove-port": 0, ...firewalld("ports: 694/udp", "") };
+  const { undone, output } = await fail("", firewall, lost);
+  assertEquals(undone, []);
+  assertMatch(output, /node2 receives nothing from node1.*Port closed: node1\S*: 694\/udp/s);
 });
 
 Deno.test("a failed set-up enables a stateless service again, also beside hb", async () => {

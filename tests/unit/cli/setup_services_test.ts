@@ -31,7 +31,11 @@ const opened = (output: string): readonly string[] =>
   [...output.matchAll(/^ +(node\d): open (\S+)/gm)].map(([, node, port]) => `${node} ${port}`);
 
 Deno.test("hb setup lists the reachable ports of the unit, and opens only the requested ones", async () => {
-  const output = await plan("dns --port 53", { ...DNS_SERVICE, ...firewalld("") }, firewalld(""));
+  const output = await plan(
+    "dns --local-data --port 53",
+    { ...DNS_SERVICE, ...firewalld("") },
+    firewalld(""),
+  );
   assertStringIncludes(output, "dns listens on 53/tcp, 53/udp, 853/tcp\n");
   assertEquals(opened(output), ["node1 53/tcp", "node2 53/tcp"]);
   assertStringIncludes(
@@ -39,7 +43,10 @@ Deno.test("hb setup lists the reachable ports of the unit, and opens only the re
     "53/udp, which firewalld blocks on node1, node2. If clients need it, run on node1, node2: " +
       "firewall-cmd --zone=public --add-port=53/udp && firewall-cmd --permanent --zone=public",
   );
-  const both = await plan("dns --port 53/udp --check none", { ...DNS_SERVICE, ...firewalld("") });
+  const both = await plan("dns --local-data --port 53/udp --check none", {
+    ...DNS_SERVICE,
+    ...firewalld(""),
+  });
   assertEquals(opened(both), ["node1 53/udp", "node2 53/udp"]);
   assert(!both.includes("53/udp, which"), both);
 });
@@ -55,20 +62,20 @@ Deno.test("hb setup copies a port of the service only from a node that admits al
     [{}, firewalld(""), [], "53/udp, which firewalld blocks on node2."],
   ];
   for (const [node1, node2, expected, text] of cases) {
-    const output = await plan("dns --check none", { ...DNS_SERVICE, ...node1 }, node2);
+    const output = await plan("dns --local-data --check none", { ...DNS_SERVICE, ...node1 }, node2);
     assertEquals(opened(output), expected, output);
     assertStringIncludes(output, text);
   }
 });
 
 Deno.test("hb setup reports that it cannot find the ports, and continues", async () => {
-  const output = await plan("dns --port 53", { ...DNS_SERVICE, "socket:*": 1 });
+  const output = await plan("dns --local-data --port 53", { ...DNS_SERVICE, "socket:*": 1 });
   assertStringIncludes(output, "cannot find the ports of dns on node1");
   assert(!output.includes("No process"), output);
 });
 
 Deno.test("hb setup announces that it compares the ports of a stopped service later", async () => {
-  const output = await plan("dns --port 53", firewalld(""));
+  const output = await plan("dns --local-data --port 53", firewalld(""));
   assertStringIncludes(output, "unknown until the service runs. If one of them is open on one");
 });
 
@@ -105,7 +112,7 @@ Deno.test("the preflight of a known service tests the files that its unit names"
     ["named", unit("/usr/sbin/named -u named -c /etc/n.conf"), "named-checkconf /etc/n.conf"],
     ["unbound", unit("/usr/sbin/unbound -d -p"), "unbound-checkconf"],
     ["dnsmasq", unit("/usr/sbin/dnsmasq -k --conf-file=/d"), "dnsmasq --test --conf-file=/d"],
-    ["app", unit("/usr/sbin/nginx"), undefined],
+    ["app --local-data", unit("/usr/sbin/nginx"), undefined],
   ];
   for (const [service, replies, expected] of cases) {
     assertEquals(valueOf("preflight", await plan(`${service} --port 80`, replies)), expected);
@@ -223,62 +230,50 @@ const data = (...lines: string[]): ShellReplies => ({
   "hb-data": ["data /srv/db/a", "mounted / xfs /dev/sda1", ...lines].join("\n"),
 });
 
-Deno.test("hb setup accepts a known data service only if another node can use its data", async () => {
-  const nfs = data("mounted /srv nfs4 filer:/db");
-  const disk = data("mounted /srv/db xfs /dev/sdb", "required /srv/db");
-  const cases = [
-    [data(), data(), 1],
-    [nfs, data(), 1],
-    [data("mounted /srv/d nfs4 filer:/db"), data("mounted /srv/d nfs4 filer:/db"), 1],
-    [disk, disk, 1],
-    [nfs, data("mounted /srv nfs4 filer:/db", "mounted /srv/db xfs /dev/sdb"), 1],
-    [nfs, nfs, 0],
-    [disk, data("required /srv/db"), 0],
-    [data("mounted /srv/db xfs /dev/drbd0"), data("required /srv/db"), 0],
-  ] as const;
-  for (const [node1, node2, status] of cases) {
-    const output = await plan("mariadb", node1, node2, status);
-    assertEquals(/--replicated[^]*shared storage[^]*--local-data/.test(output), status === 1);
-  }
-  assertStringIncludes(
-    await plan("mariadb --local-data", data()),
-    "each node has its own /srv/db/a",
-  );
-  assertStringIncludes(await plan("mongod --port 27017", {}), "hb copies no data");
-});
-
 Deno.test("hb setup runs a mail server on every node unless its queue is shared", async () => {
   const local = await plan("postfix --port 25", data());
   assertStringIncludes(local, "stateless = true");
   assertStringIncludes(local, "because its queue is in /srv/db/a");
-  assert(!(await plan("postfix", data("mounted /srv gfs2 /dev/sdb"))).includes("stateless = true"));
+  assert(
+    !(await plan("postfix --fencing manual", data("mounted /srv gfs2"))).includes(
+      "stateless = true",
+    ),
+  );
 });
 
 Deno.test("the first active node is the one on which the service runs", async () => {
   const app = running("app");
-  for (const options of ["app --port 9", "app --port 9 --stateless"]) {
+  for (const options of ["app --port 9 --local-data", "app --port 9 --stateless"]) {
     assertStringIncludes(await plan(options, {}, app), 'prefer = ["node2"]');
     assertStringIncludes(await plan(options, app, app), 'prefer = ["node1"]');
     assertStringIncludes(await plan(options, {}, {}), 'prefer = ["node1"]');
   }
-  assertStringIncludes(await plan("app --port 9", app), "node1, node2, each with its own data");
+  assertStringIncludes(
+    await plan("app --port 9 --local-data", app),
+    "node1, node2, each with its own data",
+  );
 });
 
 Deno.test("with --replicated, hb setup neither stops nor manages the service", async () => {
   const up = { ...data(), ...running("mariadb"), ...firewalld("") };
-  const output = await plan("mariadb --replicated", up);
+  const output = await plan("mariadb --fencing manual --replicated", up);
   assertStringIncludes(output, 'command = "client ping"');
   assertStringIncludes(output, "does not test the replication");
   assertStringIncludes(output, "does not start at boot on node2");
   assertEquals(opened(output), ["node1 3306/tcp", "node2 3306/tcp"]);
   assert(!/systemd:|disable/.test(output), output);
-  const down = await plan("mariadb --replicated", up, { "client ping": 1 }, 1);
+  const down = await plan("mariadb --fencing manual --replicated", up, { "client ping": 1 }, 1);
   assertStringIncludes(down, "node2: client ping fails");
-  const hidden = await plan("mariadb --replicated", up, running("mariadb", "127.0.0.1"), 1);
+  const hidden = await plan(
+    "mariadb --fencing manual --replicated",
+    up,
+    running("mariadb", "127.0.0.1"),
+    1,
+  );
   assertStringIncludes(hidden, "would not accept connections");
   const other = { "/dev/tcp": 0, ...running("slapd") };
   assertStringIncludes(
-    await plan("slapd --port 389 --replicated", other),
+    await plan("slapd --port 389 --replicated --fencing manual", other),
     "/dev/tcp/127.0.0.1/389",
   );
 });
@@ -304,13 +299,13 @@ Deno.test("with --replicated, hb setup requires a writable MariaDB, or warns tha
     [WRITABLE, mariadb(1), "node1", false, "weak health check: root cannot query mariadb on node2"],
   ] as const;
   for (const [node1, node2, preferred, isStrict, text] of cases) {
-    const output = await plan("mariadb --replicated", node1, node2);
+    const output = await plan("mariadb --fencing manual --replicated", node1, node2);
     assertStringIncludes(output, text);
     assertStringIncludes(output, `prefer = ["${preferred}"]`);
     assertEquals(/preflight = [^]*command = .*read_only/.test(output), isStrict, output);
     assertEquals(output.includes("does not test the replication"), !isStrict);
     // Without the strict checks, this is the file of 0.5.0.
-    const file = /# Change this file[^]*"-INFINITY"\n/.exec(output)![0].replaceAll(/^ +/gm, "");
+    const file = /# Change this file[^]*level = 9\n/.exec(output)![0].replaceAll(/^ +/gm, "");
     assert(readEarlierAttempt(file.replaceAll(/"(node\d)" =/g, "$1 =")) !== null, file);
   }
 });
@@ -320,11 +315,31 @@ Deno.test("with --replicated, hb setup refuses only if every MariaDB reports no 
   const alone = server(
     "wsrep_cluster_size\t0\ngroup_replication_group_name\t\nNdb_cluster_node_id\t0",
   );
-  for (const options of ["mariadb --replicated", "mariadb --replicated --check tcp"]) {
+  for (
+    const options of [
+      "mariadb --fencing manual --replicated",
+      "mariadb --fencing manual --replicated --check tcp",
+    ]
+  ) {
     assertStringIncludes(await plan(options, alone, alone, 1), "mariadb does not replicate");
   }
   await plan("mariadb --local-data", alone);
-  assertStringIncludes(await plan("mariadb --replicated", alone, server(1)), "not verified");
+  assertStringIncludes(
+    await plan("mariadb --fencing manual --replicated", alone, server(1)),
+    "not verified",
+  );
+  const hasOwnQuorum = async (one: string, other: string): Promise<boolean> =>
+    (await plan("mariadb --replicated --fencing off", server(one), server(other)))
+      .includes("overlap = true");
+  const [galera, group] = ["wsrep_cluster_size\t2", "group_replication_group_name\t8a94f357"];
+  assert(await hasOwnQuorum(galera, galera) && await hasOwnQuorum(group, group));
+  assert(!await hasOwnQuorum(galera, "Master_Host: node1"));
+  assert(!await hasOwnQuorum("wsrep_cluster_size\t1", "wsrep_cluster_size\t1"));
+  await plan("mariadb --replicated", server(galera));
+  assertStringIncludes(
+    await plan("mariadb --replicated", WRITABLE, WRITABLE, 1),
+    "No fencing: vip",
+  );
   const sources = [
     "  Master_Host: node1",
     "  Source_Host: node1",
@@ -333,7 +348,11 @@ Deno.test("with --replicated, hb setup refuses only if every MariaDB reports no 
     "Ndb_cluster_node_id\t4",
   ];
   for (const source of sources) {
-    assert(!(await plan("mariadb --replicated", alone, server(source))).includes("not verified"));
+    assert(
+      !(await plan("mariadb --fencing manual --replicated", alone, server(source))).includes(
+        "not verified",
+      ),
+    );
   }
 });
 
@@ -354,7 +373,7 @@ Deno.test("hb setup checks a known service in its own protocol", async () => {
     ["mariadb", { "command -v client": 1 }, "weak health check: node1 lacks client"],
   ] as const;
   for (const [options, replies, text] of cases) {
-    assertStringIncludes(await plan(options, replies), text);
+    assertStringIncludes(await plan(`${options} --local-data`, replies), text);
   }
   assertEquals(opened(await plan("named", firewalld(""), {})), ["node1 53/tcp", "node1 53/udp"]);
 });
@@ -369,6 +388,6 @@ Deno.test("hb setup accepts a service that binds to each address, and no other b
     ["app", "192.168.1.1", 1],
   ] as const;
   for (const [service, addresses, status] of cases) {
-    await plan(`${service} --port 53`, running(service, addresses), {}, status);
+    await plan(`${service} --port 53 --local-data`, running(service, addresses), {}, status);
   }
 });

@@ -91,8 +91,8 @@ Deno.test("hb setup generates resources, health checks and interface names that 
     [VIP, 'deadtime = "2800ms"'],
     [`${VIP} --service haproxy --port 80`, 'deadtime = "2800ms"'],
     [`${VIP} --service app --check http --stateless`, 'deadtime = "2800ms"'],
-    [`${VIP} --service app --check http`, 'deadtime = "10s"'],
-    [`${VIP} --service mariadb --port 3306`, 'deadtime = "10s"'],
+    [`${VIP} --service app --check http --local-data`, 'deadtime = "10s"'],
+    [`${VIP} --service mariadb --port 3306 --local-data`, 'deadtime = "10s"'],
     [`${WEB} --port 443`, 'tcp = "[vip]:443"'],
     [
       `${WEB} --url https://shop.example/up?a=1`,
@@ -107,10 +107,13 @@ Deno.test("hb setup generates resources, health checks and interface names that 
     [`${WEB} --insecure`, 'http = "https://[vip]/"\n  insecure = true'],
     [`${WEB} --port 80 --port 8443 --insecure`, 'http = "https://[vip]:8443/"'],
     [`${WEB} --url https://shop.example/ --insecure`, 'host = "shop.example"\n  insecure = true'],
-    [`${VIP} --service app --port 53/udp --port 53/tcp`, 'tcp = "[vip]:53"'],
+    [`${VIP} --service app --port 53/udp --port 53/tcp --local-data`, 'tcp = "[vip]:53"'],
     [`${WEB} --url http://192.168.1.100:81/up`, 'http = "http://[vip]:81/up"\n  status'],
-    [`${VIP} --service postgresql@15-main.service --port 5432`, '"systemd:postgresql@15-main"'],
-    [`${VIP} --service web --check http`, 'members = ["vip", "web-service"]'],
+    [
+      `${VIP} --service postgresql@15-main.service --port 5432 --local-data`,
+      '"systemd:postgresql@15-main"',
+    ],
+    [`${VIP} --service web --check http --local-data`, 'members = ["vip", "web-service"]'],
     [`${VIP} --service named --check none`, "named has no health check"],
     ["setup node1 node2 --vip FD00:0::99 --service httpd", 'http = "http://[vip]/"'],
     ["setup node1 node2 --vip fd00::99", '"node2.example.com" = "fd00::2"'],
@@ -170,8 +173,8 @@ Deno.test("hb setup shortens the graceful stop of a single web server, and never
     ["httpd", "KillSignal=15 TimeoutStopUSec=90s", undefined],
     ["nginx", "KillSignal=3 TimeoutStopUSec=1s", undefined],
     ["nginx --stateless", "KillSignal=3 TimeoutStopUSec=5s", undefined],
-    ["app", "KillSignal=15 TimeoutStopUSec=90s ExecStop=flush", undefined],
-    ["mariadb", "KillSignal=3 TimeoutStopUSec=90s", undefined],
+    ["app --local-data", "KillSignal=15 TimeoutStopUSec=90s ExecStop=flush", undefined],
+    ["mariadb --local-data", "KillSignal=3 TimeoutStopUSec=90s", undefined],
   ] as const;
   for (const [service, unit, remedy] of cases) {
     const { status, output } = await hb(`${VIP} --port 80 --service ${service} --dry-run`, {
@@ -187,7 +190,7 @@ Deno.test("if a host fails a check, hb setup prints the reason and changes no ho
     ["setup node1 node2 --vip 192.168.1.2", "already in use on this host"],
     ["setup node1 node2 --vip 192.168.1.255", "broadcast address"],
     ["setup node1 root@node1 --vip 192.168.1.100", "is not unique"],
-    [`${VIP} --service ssh --port 22`, "lock you out"],
+    [`${VIP} --service ssh --port 22 --local-data`, "lock you out"],
     [
       `${VIP} --service ngnix`,
       'ngnix is missing or masked; install the service first; did you mean "nginx"',
@@ -270,8 +273,9 @@ Deno.test("hb setup replaces the unedited file of an attempt that never started 
       VIP,
       `${WEB} --insecure`,
       `${VIP} --service named`,
-      `${VIP} --service postgresql`,
-      `${VIP} --service mariadb`,
+      `${VIP} --service postgresql --local-data`,
+      `${VIP} --service mariadb --shared-data --fencing manual`,
+      `${VIP} --service mariadb --shared-data --fencing off`,
       `${WEB} --stateless --url https://shop.example/up`,
     ]
   ) {
@@ -338,7 +342,10 @@ Deno.test("hb setup corrects the check of a running cluster only if its service 
 Deno.test("hb setup changes nothing in a cluster for which an earlier release chose a TCP check", async () => {
   for (const [service, port] of [["named", 53], ["postfix", 25], ["mariadb", 3306]]) {
     const line = `${VIP} --service ${service} --port ${port}`;
-    const text = (await generatedBy(`${line} --check tcp`)).replace(/^# \[vip\].*\n/m, "")
+    const text = (await generatedBy(`${line} --check tcp --local-data`)).replace(
+      /^requires.*\n/m,
+      "",
+    ).replace(/^# \[vip\].*\n/m, "")
       .replace(/^tcp = .*/m, `tcp = "192.168.1.100:${port}"`);
     const host = {
       "hb-data": "data /var/lib/x\nmounted / xfs /dev/sda1",
@@ -369,7 +376,7 @@ Deno.test("hb setup chooses the check from the responses of the running service"
     ["nginx", [80], { "/dev/tcp": "exit 1" }, 0, "passes even if nginx responds with errors"],
     ["nginx", [443], { curl: 1 }, 0, "curl is missing"],
     ["haproxy --port 80", [80], {}, 0, 'tcp = "[vip]:80"'],
-    ["app", [9000], firewalld("ports:"), 0, "closed port: app listens on 9000/tcp"],
+    ["app --local-data", [9000], firewalld("ports:"), 0, "closed port: app listens on 9000/tcp"],
     ["app", [9000, 9001], {}, 64, "it listens on 9000, 9001"],
   ] as const;
   for (const [options, ports, replies, expected, text] of cases) {

@@ -1,0 +1,115 @@
+/** Applies the set-up's rules on data to the file of `hb setup --config`. */
+import { addResourcesToGroup, composeTomlEdits, insertTomlItem } from "../../config/mod.ts";
+import {
+  type ClusterConfig,
+  colocatedUnits,
+  isServiceAgent,
+  isStorageAgent,
+  mountPointOf,
+  type ResourceConfig,
+  resourcesThatMustRunOnce,
+  serviceKindOf,
+  unitsOf,
+} from "../../model/mod.ts";
+import { isBelow } from "../check/data_places.ts";
+import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
+import { type DataDoubt, doubtsAbout } from "./data_layout.ts";
+import { diskNameOf } from "./first_config.ts";
+import type { Draft, ProtectionChoice } from "./protection.ts";
+import {
+  requireMountsOnDemand,
+  type ServiceStorage,
+  type SharedDisk,
+  type Sharing,
+  surveyStorage,
+} from "./shared_storage.ts";
+
+/** Returns the file with a resource for each shared disk that a unit requires, and the doubts. */
+export async function draftFromFile(
+  original: string,
+  hosts: readonly RootShellHost[],
+  choice: ProtectionChoice,
+): Promise<Draft & { readonly notes: readonly string[] }> {
+  let text = original;
+  let config = parseConfigOrAbort(text);
+  const doubts: DataDoubt[] = [];
+  const notes: string[] = [];
+  for (const resource of config.resources.filter(({ agent }) => isServiceAgent(agent))) {
+    const { id, agent } = resource;
+    // An agent of another class takes the place of its data from its parameters.
+    const storage: ServiceStorage = agent.class === "systemd"
+      ? await surveyStorage(agent.type, hosts)
+      : { paths: new Map(), disks: [] };
+    const managed = mountPointsOf(config.resources);
+    const disks = storage.disks.filter(({ mountPoint }) => !managed.includes(mountPoint));
+    await requireMountsOnDemand(disks);
+    if (disks.length > 0) {
+      text = withDisks(text, config, resource, disks);
+      config = parseConfigOrAbort(text);
+      notes.push(...disks.map(({ unit }) => `cluster.toml gets ${unit} as a member before ${id}.`));
+    }
+    doubts.push(...doubtsAboutResource(resource, storage, config, choice));
+  }
+  return { text, doubts, notes };
+}
+
+const mountPointsOf = (resources: readonly ResourceConfig[]): readonly string[] =>
+  resources.filter(({ agent }) => isStorageAgent(agent))
+    .flatMap((one) => mountPointOf(one)?.replace(/(?<=.)\/+$/, "") ?? []);
+
+function withDisks(
+  text: string,
+  { groups, clones }: ClusterConfig,
+  { id }: ResourceConfig,
+  disks: readonly SharedDisk[],
+): string {
+  const group =
+    groups.find(({ name, members }) =>
+      members.includes(id) && clones.every(({ of }) => of !== name)
+    ) ?? abortProcedure(
+      `${id} requires the shared disk ${disks.map(({ mountPoint }) => mountPoint).join(", ")}, ` +
+        `which only one node may mount. Make ${id} a member of a group that runs on one node; hb ` +
+        "then adds the disk",
+    );
+  const tables = disks.map(({ unit }, at) => ({
+    name: diskNameOf(id, at),
+    agent: `systemd:${unit}`,
+  }));
+  return unwrapOrAbort(
+    composeTomlEdits([
+      ...tables.map((table) => insertTomlItem(["resource"], table)),
+      addResourcesToGroup(group.name, tables.map(({ name }) => name), { before: id }),
+    ])(text),
+  );
+}
+
+function doubtsAboutResource(
+  { id, agent, stateless }: ResourceConfig,
+  { paths }: ServiceStorage,
+  config: ClusterConfig,
+  choice: ProtectionChoice,
+): readonly DataDoubt[] {
+  const service = agent.type;
+  if (stateless && serviceKindOf(service) === "data" && choice.data !== "local") {
+    const problem = `${id} stores data, but has stateless = true`;
+    return [{ service, problem, mayBeShared: false }];
+  }
+  const unit = unitsOf(config).find(({ members }) => members.some((one) => one.id === id));
+  if (!resourcesThatMustRunOnce(config).has(id) || unit?.clone?.meta.promotable) return [];
+  const together = [
+    ...colocatedUnits(config, [id], "primaries"),
+    ...colocatedUnits(config, [id], "dependents"),
+  ].flatMap(({ members }) => members);
+  if (!together.some((one) => isStorageAgent(one.agent))) {
+    return doubtsAbout(service, paths, choice);
+  }
+  // The file provides storage. hb objects only to data that it finds elsewhere.
+  const points = mountPointsOf(together);
+  const isProvided = (path: string): boolean => points.some((point) => isBelow(path, point));
+  const sharings = [...paths].map(([path, sharing]): [string, Sharing] => [
+    path,
+    isProvided(path) ? "shared" : sharing === "local" && points.length === 0 ? "unknown" : sharing,
+  ]);
+  return paths.size === 0 ? [] : doubtsAbout(service, new Map(sharings), choice);
+}

@@ -1,0 +1,44 @@
+/**
+ * Tests each link in both directions before the set-up stops a service. Daemons that cannot reach
+ * each other would start that service on every node, or on none.
+ */
+import { shellCommand } from "../../base/mod.ts";
+import { parseConfig } from "../../config/mod.ts";
+import { asNodeName, type Millis } from "../../model/mod.ts";
+import { DEFAULT_CONFIG_PATH } from "../command.ts";
+import { ExitCode } from "../exit_code.ts";
+import type { CliIo } from "../io.ts";
+import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
+import type { HostInspectionResult } from "./inventory.ts";
+
+/** It covers the different times that the hosts need to start hb. */
+const LIMIT: Millis = 15_000;
+
+/** A running daemon has the links' ports, so its host takes no part. */
+export function planLinkTrial(all: readonly HostInspectionResult[]): readonly ProcedureStep[] {
+  const hosts = all.filter(({ isRunning }) => !isRunning).map(({ host }) => host);
+  const command = shellCommand(["hb", "setup", "--test-links", ...hosts.map(({ name }) => name)]);
+  return hosts.length < 2 ? [] : [{
+    where: "cluster",
+    what: "test each link in both directions",
+    run: async () => {
+      const lost = (await runAllOrAbort(hosts, (host) => host.run(command))).join("").trim();
+      if (lost !== "") abortProcedure(lost);
+    },
+  }];
+}
+
+/** One host's part. It prints the paths on which nothing has arrived. */
+export async function runLinkTrial(nodes: readonly string[], io: CliIo): Promise<ExitCode> {
+  const text = await io.readFile(DEFAULT_CONFIG_PATH);
+  const config = text.ok ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config : null;
+  if (config === null) {
+    io.printError(`Cannot test the links: ${DEFAULT_CONFIG_PATH} is missing or invalid`);
+    return ExitCode.badConfig;
+  }
+  const self = asNodeName(io.hostname());
+  const peers = nodes.map(asNodeName).filter((name) => name !== self);
+  for (const line of await io.tryLinks(config.links, self, peers, LIMIT)) io.print(line);
+  return ExitCode.done;
+}

@@ -1,0 +1,162 @@
+/**
+ * Keeps the set-up from building a cluster that loses data or never fails over.
+ *
+ * A resource that must run once needs two facts: where its data lives, and how a node learns that
+ * its peer has stopped it. If one is missing, the set-up refuses. Each command that it then prints
+ * supplies both, so that the next attempt is not refused again.
+ */
+import { shellCommand } from "../../base/mod.ts";
+import {
+  addPlaceholder,
+  composeTomlEdits,
+  missingPlaceholders,
+  setTomlValue,
+} from "../../config/mod.ts";
+import {
+  isStorageAgent,
+  knownServiceOf,
+  type ResourceId,
+  resourcesWithoutFailover,
+} from "../../model/mod.ts";
+import type { ParsedArgs } from "../command.ts";
+import type { CliIo } from "../io.ts";
+import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
+import type { DataDoubt } from "./data_layout.ts";
+import { DATA_FLAGS, type SetupCommandOptions } from "./request.ts";
+
+export type ProtectionChoice = Pick<SetupCommandOptions, "data" | "fencing">;
+
+/**
+ * Writes the choice into a configuration.
+ * @param existing the resources of a running cluster, whose risk the choice must not raise.
+ */
+export function withProtection(
+  text: string,
+  { data, fencing }: ProtectionChoice,
+  existing?: readonly ResourceId[],
+): string {
+  const config = parseConfigOrAbort(text);
+  const waiting = resourcesWithoutFailover(config).filter((id) => !existing?.includes(id));
+  if (waiting.length === 0 && fencing !== "manual") return text;
+  const edits = fencing === "manual"
+    ? missingPlaceholders(text).map(addPlaceholder)
+    : fencing === "off" && existing === undefined
+    ? [setTomlValue(["fencing", "enabled"], false)]
+    : config.resources.flatMap(({ id, agent }, at) =>
+      // --local-data accepts lost writes, but not a corrupted disk.
+      waiting.includes(id) && (fencing === "off" || (data === "local" && !isStorageAgent(agent)))
+        ? [setTomlValue(["resource", at, "requires"], "quorum")]
+        : []
+    );
+  return unwrapOrAbort(composeTomlEdits(edits)(text));
+}
+
+/** A configuration that a command is about to deploy. */
+export interface Draft {
+  readonly text: string;
+  readonly doubts: readonly DataDoubt[];
+  /** The resources of the running cluster, for `hb service add`. */
+  readonly existing?: readonly ResourceId[];
+  /** The service joins a group, so it cannot be replicated. */
+  readonly isBackend?: boolean;
+}
+
+/** Returns the text with the choice, and the lines for the plan. Aborts if a fact is missing. */
+export function protect(
+  draft: Draft,
+  choice: ProtectionChoice,
+  given: ParsedArgs,
+  io: CliIo,
+): { readonly text: string; readonly notes: readonly string[] } {
+  const { doubts, existing } = draft;
+  const waitingWith = (some: ProtectionChoice): readonly ResourceId[] =>
+    resourcesWithoutFailover(parseConfigOrAbort(withProtection(draft.text, some, existing)))
+      .filter((id) => !existing?.includes(id));
+  const command = (...added: readonly string[]): string =>
+    "    " + retype(existing ? ["hb", "service", "add"] : [io.program, "setup"], given, added);
+  const waiting = waitingWith(choice);
+  const protection = [
+    "With --fencing manual, a failover after a crash waits for hb fence confirm, until you add " +
+    "real devices with hb fence add." +
+    (existing ? " The cluster's other services then wait too, so add the devices first." : ""),
+    "With --fencing off, hb takes over after a timeout. In a network partition, both nodes then " +
+    "run the service, and clients lose writes.",
+  ] as const;
+  if (doubts.length > 0) {
+    const withData = (flag: string): string => {
+      const data = flag === "local-data" ? "local" : undefined;
+      const isWaiting = flag !== "stateless" && waitingWith({ ...choice, data }).length > 0;
+      return command(`--${flag}`, ...isWaiting ? ["--fencing", "manual"] : []);
+    };
+    const choices = dataChoicesFor(draft, given).flatMap(([when, flag]) =>
+      flag === undefined ? [`- ${when}.`] : [`- ${when}:`, withData(flag)]
+    );
+    abortProcedure([
+      ...doubts.map(({ problem }) => `${problem}.`),
+      "hb copies no data, so clients could lose their writes in a move.",
+      ...choices,
+      ...choices.some((line) => line.endsWith("manual")) ? protection : [],
+    ].join("\n"));
+  }
+  if (waiting.length > 0) {
+    abortProcedure([
+      `No fencing: ${waiting.join(", ")} must run only once, and hb could not prove that a ` +
+      "failed node has stopped. Run one of these commands.",
+      ...[`- ${protection[0]}`, command("--fencing", "manual")],
+      ...[`- ${protection[1]}`, command("--fencing", "off")],
+    ].join("\n"));
+  }
+  const text = withProtection(draft.text, choice, existing);
+  const unprotected = waitingWith({}).join(", ");
+  const note = choice.fencing === "manual"
+    ? "cluster.toml gets a manual fence device for each node. Until you add real ones with hb " +
+      "fence add, a failover after a crash waits for hb fence confirm."
+    : `cluster.toml accepts that two nodes run ${unprotected} in a network partition.`;
+  return { text, notes: text === draft.text ? [] : [note] };
+}
+
+type DataChoice = readonly [condition: string, flag?: typeof DATA_FLAGS[number]];
+
+function dataChoicesFor({ doubts, isBackend }: Draft, given: ParsedArgs): readonly DataChoice[] {
+  const known = doubts.map(({ service }) => knownServiceOf(service));
+  const guide = known.find((one) => one?.promotion)?.promotion;
+  const isFile = given.values.has("config");
+  const hasDisk = doubts.some((one) => one.hasDisk);
+  const mayBeStateless = !hasDisk && known.every((one) => one?.kind !== "data");
+  const stateless: DataChoice = isFile
+    ? ["If it may run on every node, as a mail relay may, set stateless = true in the file"]
+    : ["If it may run on every node at once", "stateless"];
+  const replicated: readonly DataChoice[] = guide !== undefined
+    ? [[`If it replicates its data, make it a promotable clone (docs/operate/${guide})`]]
+    : isFile || isBackend || hasDisk || given.values.has("url") || given.flags.has("insecure") ||
+        (given.values.get("check") ?? "tcp") !== "tcp" || known[0]?.kind === "mail"
+    ? []
+    : [["If it replicates its data itself", "replicated"]];
+  return [
+    ...mayBeStateless ? [stateless] : [],
+    doubts.every(({ mayBeShared }) => mayBeShared)
+      ? ["If every node reaches the same data, on shared storage or in a database", "shared-data"]
+      : ["If its data can be on shared storage or DRBD, put it there, and repeat the command"],
+    ...replicated,
+    ["If each node may serve its own data, so that a move loses writes", "local-data"],
+  ];
+}
+
+/** The command that was typed. An added data option replaces the typed one. */
+function retype(
+  command: readonly string[],
+  { operands, values, lists, flags }: ParsedArgs,
+  added: readonly string[],
+): string {
+  const isData = (flag: string): boolean => DATA_FLAGS.some((one) => one === flag);
+  const replacesData = added.some((word) => isData(word.slice(2)));
+  return shellCommand([
+    ...command,
+    ...operands,
+    ...[...values].flatMap(([name, last]) =>
+      (lists.get(name) ?? [last]).flatMap((value) => [`--${name}`, value])
+    ),
+    ...[...flags].filter((flag) => !replacesData || !isData(flag)).map((flag) => `--${flag}`),
+    ...added,
+  ]);
+}

@@ -1,0 +1,90 @@
+/**
+ * Compares the nodes' storage, to find out whether each node would reach the same data.
+ *
+ * A *shared disk* has an ordinary file system, which only one node may mount. systemd mounts it for
+ * a unit that requires it, but never unmounts it, so it must be a resource of its own.
+ */
+import { readUnitStorage, type RequiredMount, type UnitStorage } from "../check/data_places.ts";
+import { runAllOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
+
+export type Sharing = "shared" | "local" | "unknown";
+
+/** A required mount of a block device that is not known to be each node's own. */
+export interface SharedDisk extends Pick<RequiredMount, "unit" | "mountPoint"> {
+  /** The nodes that would mount it without hb. */
+  readonly automaticOn: readonly RootShellHost[];
+}
+
+export interface ServiceStorage {
+  /** The directories of the data. Empty if hb cannot find them. */
+  readonly paths: ReadonlyMap<string, Sharing>;
+  readonly disks: readonly SharedDisk[];
+}
+
+export async function surveyStorage(
+  unit: string,
+  hosts: readonly RootShellHost[],
+): Promise<ServiceStorage> {
+  const survey = async (): Promise<ServiceStorage> =>
+    compare(await runAllOrAbort(hosts, (host) => readUnitStorage(unit, host.runUtility)), hosts);
+  const first = await survey();
+  // The active node may have written the superblock between the nodes' readings.
+  return [...first.paths.values()].includes("unknown") ? await survey() : first;
+}
+
+function compare(nodes: readonly UnitStorage[], hosts: readonly RootShellHost[]): ServiceStorage {
+  const mountsOn = (point: string): readonly (RequiredMount | undefined)[] =>
+    nodes.map(({ mounts }) => mounts.find(({ mountPoint }) => mountPoint === point));
+  const sharingOfPath = (path: string): Sharing => {
+    const all = nodes.map(({ places }): Sharing => {
+      const place = places.find((one) => one.path === path);
+      if (place?.storage === "disk") return sharingOf(mountsOn(place.mountPoint));
+      return place?.storage === "network" ? "shared" : "local";
+    });
+    return all.includes("local") ? "local" : all.includes("unknown") ? "unknown" : "shared";
+  };
+  const required = new Map(
+    nodes.flatMap(({ mounts }) => mounts).map(({ mountPoint, unit }) => [mountPoint, unit]),
+  );
+  return {
+    paths: new Map(
+      nodes.flatMap(({ places }) => places).map(({ path }) => [path, sharingOfPath(path)]),
+    ),
+    disks: [...required].filter(([point]) => sharingOf(mountsOn(point)) !== "local")
+      .map(([mountPoint, unit]) => ({
+        unit,
+        mountPoint,
+        automaticOn: hosts.filter((_, at) => mountsOn(mountPoint)[at]?.isAutomatic),
+      })),
+  };
+}
+
+/** @param mounts each node's mount on one directory. */
+function sharingOf(mounts: readonly (RequiredMount | undefined)[]): Sharing {
+  // An ordinary file system that several nodes have mounted at once is a different disk on each.
+  if (mounts.filter((one) => one?.isMounted).length > 1) return "local";
+  // A secondary cannot read its device.
+  if (mounts.some((one) => one?.device.startsWith("/dev/drbd"))) return "shared";
+  // The hosts may be partitioned differently, as if only one has a separate /var.
+  if (!mounts.every((one) => one?.device.startsWith("/dev/"))) return "local";
+  const uuids = new Set(mounts.flatMap((one) => one?.uuid ?? []));
+  if (uuids.size > 1) return "local";
+  const isSame = mounts.every((one) => one?.uuid && one.superblock === mounts[0]?.superblock);
+  return isSame ? "shared" : "unknown";
+}
+
+/** Aborts if a standby would mount one of the disks. */
+export async function requireMountsOnDemand(disks: readonly SharedDisk[]): Promise<void> {
+  await runAllOrAbort(
+    disks.flatMap(({ mountPoint, automaticOn }) =>
+      automaticOn.map((host) => ({ host, mountPoint }))
+    ),
+    ({ host, mountPoint }) =>
+      host.fail(
+        `systemd mounts the shared disk ${mountPoint} at boot or on access, so two nodes could ` +
+          "mount it. Give it the option noauto in /etc/fstab, remove any automount, and run: " +
+          "systemctl daemon-reload",
+      ),
+  );
+}

@@ -1,0 +1,179 @@
+/** Tests what `hb setup` requires of a service that must run once: its data, and protection. */
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { ok } from "../../../src/base/mod.ts";
+import { main } from "../../../src/cli/mod.ts";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { type ClusterConfig, resourcesWithoutFailover } from "../../../src/model/mod.ts";
+import { fakeIo } from "./fake_io.ts";
+import { fakeShell, type ShellReplies } from "./fake_shell.ts";
+
+interface Outcome {
+  readonly output: string;
+  /** What the command has written on node1. Null if it has refused. */
+  readonly config: ClusterConfig | null;
+}
+
+/** The hosts fail `hb install`, which follows the writing of cluster.toml. */
+async function hb(line: string, hosts: readonly ShellReplies[] = [], file = ""): Promise<Outcome> {
+  let written = "";
+  const io = fakeIo({
+    files: { "new/cluster.toml": file },
+    changes: {
+      namesIn: () => Promise.resolve(ok([])),
+      openRootShell: (name) => {
+        const number = name?.at(-1) ?? "";
+        return Promise.resolve(ok(fakeShell(number, {
+          "cluster.toml.part": (text) => void (written = text),
+          "mv -f": 0,
+          "hb install": 1,
+          ...hosts[Number(number) - 1] ?? hosts[0],
+        })));
+      },
+    },
+  });
+  await main(line.split(" "), io);
+  const output = [...io.printed, ...io.complaints].join("\n");
+  if (written === "") assertStringIncludes(output, "Nothing was changed");
+  return { output, config: parseConfig(written, "").config };
+}
+
+const SETUP = "setup node1 node2 --vip 192.168.1.100 --yes --port 81 --service";
+const DEPLOY = "setup node1 node2 --config new/cluster.toml --yes";
+
+const host = (...lines: string[]): ShellReplies => ({
+  "hb-data": ["mounted / xfs", ...lines].join("\n"),
+});
+const DATA = "data /srv/db/a";
+const disk = (state: string, uuid = "u", block = "1", start = "demand", device = "sdb"): string =>
+  `required srv-db.mount|xfs|${state}|${start}|${uuid}|${block}|/dev/${device}|/srv/db`;
+const LOCAL = host(DATA);
+const NFS = host(DATA, "mounted /srv nfs4");
+const PARTLY = host(DATA, "data /var/b", "mounted /srv nfs4");
+const SHARED_DISK = [host(DATA, disk("active")), host(DATA, disk("inactive"))];
+
+const membersOf = ({ config }: Outcome): string | undefined => config?.groups[0]?.members.join(" ");
+
+Deno.test("hb setup needs no option about the data only if every node reaches all of it", async () => {
+  const [plain, mounted] = ["vip mariadb", "vip mariadb-disk mariadb"];
+  const drbd = (state: string) => host(DATA, disk(state, "", "", "demand", "drbd0"));
+  const active = host(DATA, disk("active"));
+  // The hosts, the group without an option, and the group with --shared-data.
+  const cases = [
+    [[LOCAL], undefined, undefined],
+    [[NFS, LOCAL], undefined, undefined],
+    [[host(DATA, "mounted /srv/d nfs4")], undefined, undefined],
+    [[NFS, host(DATA, "mounted /srv nfs4", "mounted /srv/db xfs")], undefined, undefined],
+    [[active], undefined, undefined],
+    [[active, host(DATA, disk("inactive", "other"))], undefined, undefined],
+    [[active, host(DATA, disk("inactive", "u", "copy"))], undefined, mounted],
+    [[active, host(DATA, disk("inactive", ""))], undefined, mounted],
+    [[PARTLY], undefined, plain],
+    [[host()], undefined, plain],
+    [[NFS], plain, plain],
+    [[host(DATA, "required srv.mount|nfs|inactive|boot|||filer:/a|/srv")], plain, plain],
+    [SHARED_DISK, mounted, mounted],
+    [[drbd("active"), drbd("inactive")], mounted, mounted],
+  ] as const;
+  for (const [hosts, ...expected] of cases) {
+    const line = `${SETUP} mariadb --fencing manual`;
+    const found = [await hb(line, hosts), await hb(`${line} --shared-data`, hosts)];
+    assertEquals(found.map(membersOf), expected, JSON.stringify(hosts));
+  }
+});
+
+Deno.test("only the active node may mount a shared disk", async () => {
+  const boot = [host(disk("active", "u", "1", "boot")), host(disk("inactive"))];
+  assertMatch((await hb(`${SETUP} nginx --fencing off`, boot)).output, /node1\S*: .*noauto/);
+  assertMatch((await hb(`${SETUP} nginx --stateless`, SHARED_DISK)).output, /Omit --stateless/);
+  for (const service of ["nginx", "app --local-data"]) {
+    assertMatch((await hb(`${SETUP} ${service}`, SHARED_DISK)).output, /No fencing: \w+-disk must/);
+  }
+  const own = host(disk("active", "u", "1", "boot"));
+  for (const hosts of [[own, own], [own, host()]]) {
+    assertEquals(membersOf(await hb(`${SETUP} nginx --stateless`, hosts)), "vip");
+  }
+});
+
+Deno.test("hb setup writes the choice of protection, and none for a web server", async () => {
+  const cases = [
+    ["nginx", true, 0, undefined],
+    ["named", true, 0, undefined],
+    ["app --stateless", true, 0, undefined],
+    ["app --local-data", true, 0, "quorum"],
+    ["app --local-data --fencing manual", true, 2, undefined],
+    ["app --shared-data --fencing manual", true, 2, undefined],
+    ["app --shared-data --fencing off", false, 0, undefined],
+  ] as const;
+  for (const [options, ...expected] of cases) {
+    const { fencing, resources } = (await hb(`${SETUP} ${options}`)).config!;
+    const found = [fencing.enabled, fencing.devices.length, resources.at(-1)?.meta.requires];
+    assertEquals(found, expected, options);
+  }
+});
+
+const fileWith = (agent: string, more = "", members = '"db"'): string =>
+  `[cluster]
+name = "c"
+[[node]]
+name = "node1.example.com"
+[[node]]
+name = "node2.example.com"
+[[link]]
+kind = "bcast"
+interface = "eth1"
+[[group]]
+name = "main"
+members = [${members}]
+[[resource]]
+name = "db"
+agent = "${agent}"
+${more}
+`;
+const withFileSystem = (directory: string): string =>
+  fileWith(
+    "systemd:mariadb",
+    `[[resource]]\nname = "fs"\nagent = "systemd:${directory}.mount"`,
+    '"fs", "db"',
+  );
+
+Deno.test("each command that a refusal prints builds a cluster that fails over or states its risk", async () => {
+  const cases = [
+    [`${SETUP} app`, [], "", 4],
+    [`${SETUP} app --shared-data`, [], "", 2],
+    [`${SETUP} app --witness node3 --fencing off`, [], "", 4],
+    [`${SETUP} mariadb@shop`, [], "", 3],
+    [`${SETUP} postgresql --shared-data`, [LOCAL], "", 1],
+    [`${SETUP} mariadb`, SHARED_DISK, "", 2],
+    [`${SETUP} app`, SHARED_DISK, "", 2],
+    [DEPLOY, [], fileWith("ocf:heartbeat:Dummy"), 2],
+    [DEPLOY, [LOCAL], fileWith("systemd:mariadb"), 1],
+    [DEPLOY, [LOCAL], fileWith("systemd:postfix"), 1],
+    [DEPLOY, [NFS], fileWith("systemd:mariadb"), 2],
+    [DEPLOY, [LOCAL], withFileSystem("srv-db"), 2],
+    [DEPLOY, [LOCAL], withFileSystem("mnt"), 1],
+    [
+      DEPLOY,
+      [],
+      fileWith("systemd:mariadb", "stateless = true").replace(/\[\[group[^]*?"\]/, ""),
+      1,
+    ],
+  ] as const;
+  for (const [line, hosts, file, count] of cases) {
+    const { output, config } = await hb(line, hosts, file);
+    const commands = output.match(/(?<=^ +hb )setup .*/gm) ?? [];
+    assertEquals([config, commands.length], [null, count], output);
+    for (const command of commands) {
+      // A replicated server must be running.
+      if (command.includes("--replicated")) continue;
+      const { output, config } = await hb(command, hosts, file);
+      assert(config !== null && resourcesWithoutFailover(config).length === 0, output);
+    }
+  }
+});
+
+Deno.test("hb setup --config adds a shared disk that the file lacks, and nothing else", async () => {
+  const line = `${DEPLOY} --fencing manual`;
+  assertEquals(membersOf(await hb(line, SHARED_DISK, fileWith("systemd:mariadb"))), "db-disk db");
+  assertEquals(membersOf(await hb(line, SHARED_DISK, withFileSystem("srv-db"))), "fs db");
+  assertEquals(membersOf(await hb(DEPLOY, [], fileWith("lsb:nginx"))), "db");
+});
