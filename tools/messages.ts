@@ -174,6 +174,16 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     ["Virtual IP prefix too wide"],
     "Run the command in the message. See [prefix length](../operate/virtual-ips.md#prefix-length).",
   ],
+  disk_mounted_twice: [
+    ["Disk mounted twice"],
+    "Two nodes write to [one file system](../operate/readiness.md#a-disk-is-mounted-twice). Stop " +
+    "the service, unmount the disk on both nodes, and check it.",
+  ],
+  disk_unmanaged: [
+    ["Disk not managed"],
+    "A service's [disk stays mounted](../operate/readiness.md#a-mount-is-no-resource) after its " +
+    "stop, so the service cannot move. Run the command in the message.",
+  ],
   stray_resource: [
     ["active outside of hb", "Unit enabled", "Activation unit active"],
     "Run the command in the message. See [Resources outside of hb](../operate/strays.md).",

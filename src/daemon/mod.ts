@@ -14,7 +14,7 @@
  *     link/      cluster links
  *     ping/      ICMP echo
  *     arbiter/   the etcd client
- *     checks/    health checks, external checks, readiness verification, stray resources
+ *     checks/    health checks, external checks, readiness verification, disks, stray resources
  *     alert/     alert delivery
  *     notify/    [[notify]] scripts
  *     programs/  supervised [[run]] programs

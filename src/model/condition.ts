@@ -67,6 +67,8 @@ export const CONDITIONS = {
   // Resources
   split_brain: critical("partition", "Check the data after hb has stopped the duplicates"),
   split_brain_occurred: warning("partition", "Check the data, then run: hb acknowledge"),
+  disk_mounted_twice: critical("partition", "Unmount the disk on both nodes, and check it"),
+  disk_unmanaged: warning("partition", "Add the mount to the group of its service"),
   not_running: critical("partition", "Find the cause with: hb explain RESOURCE"),
   stopped_by_reboot: warning("partition", "End the maintenance with: hb maintenance off"),
   not_probed: warning("partition", "Wait for the probes"),

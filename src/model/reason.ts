@@ -113,6 +113,9 @@ interface ExclusionReasons {
   held: { resource: ResourceId; node: NodeName; policy: "stop" | "standby" };
   standing: { node: NodeName; standing: Exclude<NodeState, "online"> };
   otherConfig: { node: NodeName };
+  /** `command` makes the disk a resource. It is null if `holder` could not receive that change. */
+  diskInUse: { resource: ResourceId; path: string; holder: NodeName; command: string | null };
+  diskMountedTwice: { path: string; nodes: readonly NodeName[] };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
   /**
    * The resource agent returned a hard error on the node, so another start there would fail too.

@@ -72,6 +72,13 @@ const FORMATTERS: {
   standing: ({ node, standing }) => `${node} ${NODE_STATE_TEXTS[standing]}`,
   notUnfenced: ({ node }) => `${node} is not unfenced yet`,
   otherConfig: ({ node }) => `${node} has a different configuration`,
+  diskInUse: ({ resource, path, holder, command }) =>
+    command === null
+      ? `${holder} may still have ${path} mounted, which ${resource} needs. Start hb there or, if ` +
+        `you are sure that the node is powered off, run: hb fence confirm ${holder}`
+      : `${path} stays mounted on ${holder} when ${resource} stops. To move the disk with it, ` +
+        `run: ${command}`,
+  diskMountedTwice: ({ path, nodes }) => `${nodes.join(" and ")} have both mounted ${path}`,
   failures: ({ resource, node, count, threshold, retryAt }) =>
     `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +
     `threshold ${threshold})${nextAttempt(retryAt)}`,

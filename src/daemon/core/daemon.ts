@@ -300,7 +300,10 @@ export class Daemon {
       (resource) => this.#driver.post({ kind: "processEnded", resource }),
       ({ level, text }) => this.#logger[level](text),
       this.#drainer,
-      this.#databases,
+      {
+        around: (operation, run) =>
+          this.#services.disks.around(operation, () => this.#databases.around(operation, run)),
+      },
     );
     const fencer = new FenceOperationRunner(
       buildFenceAgentPathsAndNames(config.name, self),

@@ -39,6 +39,7 @@ import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
 import { isVirtualMachine } from "../fence/virtual_machine.ts";
+import { DiskWatch } from "../checks/disks/watch.ts";
 import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
 import { type CompareFiles, SharedFiles } from "../checks/observe/shared_files.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
@@ -61,6 +62,7 @@ export class DaemonBackgroundServices {
   readonly pings: PingNodeMonitor;
   readonly virtualIpPings: VirtualIpPinger;
   readonly readiness: StartPrerequisiteVerifier;
+  readonly disks: DiskWatch;
   readonly #sharedFiles: SharedFiles;
   readonly #sbd: SbdMonitor;
   readonly udpFlows: UdpFlowSweeper;
@@ -125,7 +127,9 @@ export class DaemonBackgroundServices {
         if (input.kind === "hostObserved") this.#sharedFiles.note(input.facts.files);
       },
       () => requirementsOf(this.config, self),
+      () => this.disks.verify(),
     );
+    this.disks = new DiskWatch(self, () => this.config, (all) => this.readiness.noteDisks(all));
     this.udpFlows = new UdpFlowSweeper(
       () => addressesOfVipResources(this.config.resources),
       logProblem,
@@ -273,6 +277,7 @@ export class DaemonBackgroundServices {
    */
   async leave(): Promise<void> {
     this.readiness.close();
+    this.disks.close();
     this.#sharedFiles.close();
     this.#strays.close();
     await Promise.all([this.arbiter.close(), this.#programs.close()]);

@@ -51,7 +51,7 @@ export interface NodeStateParts extends PeerSources {
   readonly manualControl: Pick<ManualControl, "outdatedIn">;
   readonly manualStarts: Pick<ManualStarts, "on">;
   readonly guard: Guard;
-  readonly observations: Pick<ObservationTracker, "flaws">;
+  readonly observations: Pick<ObservationTracker, "flaws" | "disksOf">;
   readonly readiness: Pick<ResourceReadinessTracker, "of">;
   readonly rejoining: Pick<RejoiningNodeTracker, "includes">;
   readonly safeguards: Pick<Safeguards, "fencing" | "pingScoreOf" | "watchdogOf">;
@@ -78,9 +78,11 @@ export function deriveNodeStates(
     const isDifferent = !seen.sameConfig && seen.departure === undefined;
     const outdated = isDifferent ? parts.transactions.installationOn(name) : null;
     const differences = flaws?.get(name);
+    const disks = parts.observations.disksOf(name);
     return {
       ...seen,
       ...differences && { differences },
+      ...disks && { disks },
       ...readiness && { readiness },
       ...outdated && { outdated },
     };

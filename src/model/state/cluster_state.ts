@@ -4,6 +4,7 @@
  */
 import type { ResourceBan } from "./ban.ts";
 import type { ClusterConfig } from "../config/cluster.ts";
+import type { Disk } from "./disk.ts";
 import type { Flaw } from "../flaw.ts";
 import type { NodeName, ResourceId, UnitName } from "../names.ts";
 import type { NodeState } from "./node_state.ts";
@@ -115,6 +116,8 @@ export interface ClusterNodeState {
   readonly readiness?: StandbyReadinessReport;
   /** The flaws that a comparison with the other nodes has found. Absent if there are none. */
   readonly differences?: readonly Flaw[];
+  /** The disks in the node's last report, also after it has left. Absent if they are unknown. */
+  readonly disks?: readonly Disk[];
   /**
    * The number of ping nodes that the node reaches. Null if none is configured, or if the nodes'
    * counts are not comparable yet.

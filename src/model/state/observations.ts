@@ -1,6 +1,6 @@
 /**
  * Observations: facts about a host that matter only in comparison with the other nodes, namely its
- * ports, its firewall and its files. The planner never reads them.
+ * ports, its firewall, its files and its disks. The planner reads only the disks.
  */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
@@ -13,6 +13,7 @@ import {
   wholeNumberSchemaUpTo,
 } from "../schema.ts";
 import { VERSION_VECTOR_SCHEMA } from "./deployment.ts";
+import { DISK_SCHEMA } from "./disk.ts";
 
 const RESOURCE_PORT = {
   resource: brandedNameSchema<ResourceId>(),
@@ -95,6 +96,8 @@ export const OBSERVATIONS_SCHEMA = v.object({
   absentPaths: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
   /** Absent if empty. */
   widePrefixes: v.optional(v.array(WIDE_PREFIX)),
+  /** Absent if they are unknown, or if no resource can mount one. */
+  disks: v.optional(v.array(DISK_SCHEMA)),
   /** Describes each limit or error that left the observations incomplete. */
   gaps: v.array(LENGTH_LIMITED_TEXT_SCHEMA),
 });

@@ -10,6 +10,7 @@ import {
   type ObservedHost,
 } from "../../../engine/node/mod.ts";
 import {
+  type Disk,
   isIpAddressAgent,
   type Millis,
   type NodeName,
@@ -100,6 +101,10 @@ export class HostObserver {
     guard.run("the check of prefixes", () => this.#comparePrefixes());
     const scan = this.#listeners && this.#scanListeners(true);
     await awaitWithTimeout(REFRESH_LIMIT, Promise.all([scan, this.#refreshFiles()]));
+  }
+
+  noteDisks(disks: readonly Disk[]): void {
+    this.#update({ disks });
   }
 
   #comparePrefixes(): void {

@@ -5,6 +5,7 @@
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { HostFacts, Requirement } from "../../../config/mod.ts";
 import {
+  type Disk,
   isSyntaxTest,
   type Millis,
   type NodeName,
@@ -64,6 +65,8 @@ export class StartPrerequisiteVerifier {
     private readonly host: () => HostFacts,
     private readonly turn: (input: EngineInput) => void,
     requirements?: () => readonly Requirement[],
+    private readonly verifyDisks = (): Promise<readonly ResourceReadinessProblem[]> =>
+      Promise.resolve([]),
   ) {
     this.#observer = new HostObserver(
       self,
@@ -98,13 +101,18 @@ export class StartPrerequisiteVerifier {
       const schedule = getOrInsertComputed(this.#schedules, key, () => new TestSchedule(resource));
       return schedule.run(isRequested, { test, scan: () => scanFilesOf(resource, resources) });
     };
-    const [programs] = await Promise.all([
+    const [programs, disks] = await Promise.all([
       verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
+      this.verifyDisks(),
       this.#observer.refresh(resources),
     ]);
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();
-    return [...programs, ...this.#interfaceFindings];
+    return [...disks, ...programs, ...this.#interfaceFindings];
+  }
+
+  noteDisks(disks: readonly Disk[]): void {
+    this.#observer.noteDisks(disks);
   }
 
   noteInterfaceChange(): void {

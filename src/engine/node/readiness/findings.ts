@@ -15,6 +15,7 @@ import {
   serviceOfAgent,
   type StandbyReadinessReport,
   truncateWithEllipsis,
+  unitsOf,
 } from "../../../model/mod.ts";
 
 /**
@@ -26,7 +27,7 @@ export type StandbyReadinessProblem =
   & (
     /** `isData` marks a file that is no program, which any earlier resource may create. */
     | { readonly kind: "file"; readonly path: string; readonly isData?: true }
-    | { readonly kind: "interface" | "account" | "preflight" | "inconclusive" }
+    | { readonly kind: "interface" | "device" | "account" | "preflight" | "inconclusive" }
   );
 
 export type ResourceReadinessProblem = StandbyReadinessProblem & { readonly resource: ResourceId };
@@ -75,8 +76,13 @@ export function splitFailedAndInconclusiveChecks(
   const providers = findings.length === 0 ? [] : absentProviders(config, active);
   const limit = Math.min(REASON_LIMIT, Math.ceil(TOTAL_LIMIT / findings.length));
   for (const finding of findings) {
-    const absent = providers.find((provider) => explains(provider, finding))?.resource.id ??
-      ("isData" in finding ? unknownPredecessorOf(finding.resource, config, active) : undefined);
+    const provider = providers.find((one) => explains(one, finding))?.resource.id;
+    const isDevice = finding.kind === "device";
+    // Such a device never exists on a standby, so its absence leaves no doubt.
+    if (isDevice && provider !== undefined) continue;
+    const mayBeCreated = isDevice || "isData" in finding;
+    const absent = provider ??
+      (mayBeCreated ? unknownPredecessorOf(finding.resource, config, active) : undefined);
     const prefix = absent === undefined ? "" : `${absent} is not active on that node, and `;
     const list = absent !== undefined || finding.kind === "inconclusive" ? inconclusive : failed;
     list[finding.resource] = truncateWithEllipsis(prefix + finding.reason, limit);
@@ -102,13 +108,18 @@ const absentProviders = (
 /** A stopped resource that starts before this one, and may mount storage without hb's knowledge. */
 function unknownPredecessorOf(
   id: ResourceId,
-  { groups, orders, resources }: ClusterConfig,
+  config: ClusterConfig,
   active: ReadonlySet<ResourceId>,
 ): ResourceId | undefined {
+  const { groups, orders, resources } = config;
   const group = groups.find(({ members }) => members.includes(id));
+  const firsts = orders.filter(({ then }) => then === id || then === group?.name)
+    .map(({ first }): string => first);
   const earlier: readonly string[] = [
     ...group?.members.slice(0, group.members.indexOf(id)) ?? [],
-    ...orders.filter(({ then }) => then === id || then === group?.name).map(({ first }) => first),
+    ...firsts,
+    ...unitsOf(config).filter(({ name }) => firsts.includes(name))
+      .flatMap(({ members }) => members.map((member) => member.id)),
   ];
   return resources.find((one) =>
     earlier.includes(one.id) && !active.has(one.id) && !isIpAddressAgent(one.agent) &&
@@ -125,6 +136,8 @@ function explains({ resource, related }: Provider, finding: ResourceReadinessPro
       const directory = mountPointOf(resource)?.replace(/\/*$/, "/");
       return directory === undefined ? isRelated : `${finding.path}/`.startsWith(directory);
     }
+    case "device":
+      return isRelated && BLOCK_DEVICE_AGENT.test(resource.agent.type);
     case "interface":
       return isRelated && INTERFACE.test(resource.agent.type);
     // A `preflight` command is the administrator's own test of whether a node could start a

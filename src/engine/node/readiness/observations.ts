@@ -10,6 +10,7 @@ import {
   type ClusterConfig,
   type ClusterKey,
   companionsOf,
+  type Disk,
   type FirewallVerdict,
   type Flaw,
   type Instant,
@@ -71,7 +72,8 @@ export class ObservationTracker {
   readonly #namedFiles = new FileComparison();
   readonly #virtualIps = new Map<ResourceId, readonly VirtualIp[]>();
   readonly #seen = new Map<NodeName, Observations | undefined>();
-  readonly #openPorts = new Map<NodeName, Observations>();
+  /** The part of each peer's observations that outlives its report. */
+  readonly #lasting = new Map<NodeName, Observations>();
   #config: ClusterConfig | null = null;
   #key: ClusterKey | null = null;
   #hasNews = false;
@@ -90,14 +92,21 @@ export class ObservationTracker {
     return this.#report;
   }
 
-  /** In the order of the configuration. A node that has left keeps only its open ports. */
+  /** In the order of the configuration. A node that has left keeps only its open ports and disks. */
   all({ nodes }: ClusterConfig): ReadonlyMap<NodeName, Observations> {
     return new Map(nodes.flatMap(({ name }) => {
-      const found = name === this.self
-        ? this.#report
-        : this.#peerReport(name)?.observations ?? this.#openPorts.get(name);
+      const found = this.#of(name);
       return found === undefined ? [] : [[name, found] as const];
     }));
+  }
+
+  disksOf(node: NodeName): readonly Disk[] | undefined {
+    return this.#of(node)?.disks;
+  }
+
+  #of(node: NodeName): Observations | undefined {
+    if (node === this.self) return this.#report;
+    return this.#peerReport(node)?.observations ?? this.#lasting.get(node);
   }
 
   /** The nodes that have flaws. Every step asks, so the result lasts until an observation changes. */
@@ -131,7 +140,8 @@ export class ObservationTracker {
     if (report === null || this.#seen.get(report.node) === report.observations) return;
     this.#seen.set(report.node, report.observations);
     const firewall = report.observations?.firewall.filter(({ closedIn }) => closedIn === null);
-    if (firewall) this.#openPorts.set(report.node, { ...NO_OBSERVATIONS, firewall });
+    const disks = report.observations?.disks;
+    if (firewall) this.#lasting.set(report.node, { ...NO_OBSERVATIONS, firewall, disks });
     this.#hasNews = true;
   }
 
@@ -150,7 +160,7 @@ export class ObservationTracker {
     const { resources } = this.executor.changesSince(0, now);
     const peers = this.membership.names.filter((node) => node !== this.self)
       .flatMap((node) => this.#peerReport(node) ?? []);
-    const { listeners, firewalls, files, fileGaps, missing = ok([]) } = this.#host;
+    const { listeners, firewalls, files, fileGaps, disks, missing = ok([]) } = this.#host;
     const ports = portsInUse(listeners.ok ? listeners.value : [], (id) => isStarted(resources, id));
     for (const { resource } of ports) this.#served.add(resource);
     this.#learnPorts(config, ports.slice(0, MAX_PORTS), resources, peers, now);
@@ -192,6 +202,7 @@ export class ObservationTracker {
       ...namedFiles.length > 0 && { namedFiles },
       ...widePrefixes.length > 0 && { widePrefixes: widePrefixes.slice(0, MAX_GAPS) },
       ...absentPaths.length > 0 && { absentPaths },
+      ...disks && { disks },
       missing: needed.map(({ message }) => message),
       gaps: [
         ...listeners.ok ? [] : [`the ports: ${listeners.problem}`],
@@ -213,8 +224,11 @@ export class ObservationTracker {
    * observations would withdraw and publish them in a tight loop.
    */
   withdraw(): ReadonlyMap<ResourceId, string> {
+    // The disks keep the planner from a second mount, so they stay.
+    const { disks } = this.#host;
     this.#host = NOTHING_OBSERVED;
-    this.#publish({ ...NO_OBSERVATIONS, gaps: ["ports and files: an internal error occurred"] });
+    const gaps = ["ports and files: an internal error occurred"];
+    this.#publish({ ...NO_OBSERVATIONS, ...disks && { disks }, gaps });
     return this.#occupied = new Map();
   }
 

@@ -197,6 +197,8 @@ function* judgeArrival(
   const arrivalIn = (state: ClusterState): ClusterNodeState | undefined =>
     targets.find(({ name }) => moving(state).some((one) => providersOf(one, state).includes(name)));
   if (arrivalIn(outcome)) return null;
+  const conflicts = targets.map(({ name }) => successors.diskConflictOf(unit, name));
+  if (conflicts[0] && !conflicts.includes(null)) return { problem: conflicts[0] };
   const next = service && arrivalIn(yield* outcomeOf(whenReady(view, after, from[0]!)));
   const lags = (next ? [next] : targets).map(({ name }) => successors.lagOf(unit, name));
   const lag = lags.includes(null) ? undefined : lags[0] ?? undefined;

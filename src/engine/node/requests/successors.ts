@@ -20,6 +20,7 @@ import {
 import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {
+  diskConflictOf,
   fatalFlawOf,
   promotionScoreOf,
   type Reason,
@@ -55,6 +56,15 @@ export class Successors {
     const present = takeoverFlawsOf(unit, this.#node(from), this.cluster).map(keyOf);
     return takeoverFlawsOf(unit, this.#node(to), this.cluster)
       .find((flaw) => FLAWS[flaw.kind].refuses && !present.includes(keyOf(flaw)));
+  }
+
+  /** Why the node must not use a disk of the unit now. */
+  diskConflictOf({ members }: Unit, name: NodeName): string | null {
+    const node = this.#node(name);
+    const [reason] = (node.disks ?? [])
+      .filter(({ resource }) => members.some(({ id }) => id === resource))
+      .flatMap((disk) => diskConflictOf(disk, node, this.cluster) ?? []);
+    return reason === undefined ? null : formatReasonClause(reason);
   }
 
   /** Why the node's replica must not be promoted now. */

@@ -41,6 +41,7 @@ const NODE = {
   unfencing: "public",
   readiness: "public",
   differences: "internal",
+  disks: "internal",
   reach: "public",
   attributes: "public",
   ordered: "public",

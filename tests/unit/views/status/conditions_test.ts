@@ -70,6 +70,11 @@ const CASES: Readonly<Record<CriticalCode, StatusDocument>> = {
     ],
   }),
   split_brain: withVip([reportOnNode(n1, "started"), reportOnNode(n2, "started")]),
+  disk_mounted_twice: onDc({
+    conditions: [
+      conditionOf("disk_mounted_twice", "Disk mounted twice: n1 and n2", { resource: web }),
+    ],
+  }),
   not_running: withVip(STOPPED),
   resource_blocked: withVip(STOPPED, { blocked: "no node is allowed to run it" }),
   stop_failed: withVip([reportOnNode(n1, "stopFailed")]),

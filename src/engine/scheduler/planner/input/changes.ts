@@ -37,6 +37,8 @@ const NODE: Readonly<Record<keyof Node, Row>> = {
     forecast: ({ readiness: r }) => `${r?.state} ${namesIn(r?.failed)} ${namesIn(r?.inconclusive)}`,
   },
   differences: everything((node) => JSON.stringify(node.differences)),
+  // They follow hb's own starts and stops, and their bans outrank a target.
+  disks: plans((node) => JSON.stringify(node.disks)),
   // Agents rewrite attributes all the time, so `targets` and `failback` each select their own.
   attributes: plans((node) => JSON.stringify(node.attributes)),
   // `REPORT` covers the contents.

@@ -18,6 +18,7 @@ import type { Obstacle, Preference } from "../../problem.ts";
 import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
+import { diskConflictOf } from "./disks.ts";
 import { membersBannedByConfigMismatch } from "./other_config.ts";
 import { excludedReplicas, prematureStarts } from "./outdated_replicas.ts";
 
@@ -26,6 +27,7 @@ type Rule = (unit: Unit, input: ScheduleInput) => readonly Preference[];
 export const preferencesOf = (input: ScheduleInput): readonly Preference[] => [
   ...runtimeBans(input),
   ...restartTurns(input),
+  ...diskConflicts(input),
   ...input.units.flatMap((unit) => RULES.flatMap((rule) => rule(unit, input))),
 ];
 
@@ -59,6 +61,20 @@ const restartTurns = ({ wishes, config }: ScheduleInput): readonly Preference[] 
           reason: { kind: "operator", does: "restarts", what },
         })
       )
+  );
+
+/** The rest of a group stays with its disk too, unless it already runs on the node. */
+const diskConflicts = (input: ScheduleInput): readonly Preference[] =>
+  input.nodes.flatMap((node) =>
+    (node.disks ?? []).flatMap((disk) => {
+      const reason = diskConflictOf(disk, node, input);
+      const unit = reason &&
+        input.units.find(({ members }) => members.some(({ id }) => id === disk.resource));
+      if (!reason || !unit) return [];
+      const isActive = nodesWithActiveUnitMember(unit, [node]).length > 0;
+      const name = `another node has mounted ${disk.path}`;
+      return ban(isActive ? disk.resource : unit.name, node.name, name, { reason });
+    })
   );
 
 /** It exceeds any ordinary preference, but other scores can still break a tie. */

@@ -1,0 +1,75 @@
+/**
+ * Keeps a resource off a node on which it would use a disk that another node has mounted.
+ * `model/state/disk.ts` defines the terms.
+ *
+ * Invariant: no start mounts an unmanaged disk while another node may have it mounted. A stop of
+ * hb leaves the host running, so only a report or a fencing shows that a node has released it.
+ */
+import {
+  type ClusterDecisionReason,
+  type ClusterNodeState,
+  type ClusterState,
+  commandToManageDisk,
+  type Disk,
+  isMountedTwice,
+  isWitness,
+  mayBeSameDisk,
+  safetyPolicyOf,
+} from "../../../../model/mod.ts";
+import { lastActiveNodeOfResource } from "../input/last_active.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+
+/** Why the disk's resource must not start on `node`, or null. It never stops a running resource. */
+export function diskConflictOf(
+  disk: Disk,
+  node: ClusterNodeState,
+  state: ClusterState,
+): ClusterDecisionReason | null {
+  const { resource, path } = disk;
+  if (isActiveFailedOrChanging(resourceStatusOn(node, { id: resource }))) return null;
+  const others = state.nodes.filter((other) => other !== node && !isOff(other, state));
+  if (disk.isMounted) {
+    // A restart in place is no move.
+    if (lastActiveNodeOfResource(resource, state) === node.name) return null;
+    const other = others.find(({ disks }) => disks?.some((one) => isMountedTwice(disk, one)));
+    return other ? { kind: "diskMountedTwice", path, nodes: [node.name, other.name] } : null;
+  }
+  const holder = others.find((other) => mayHold(other, disk));
+  if (holder === undefined) return null;
+  // A node without hb would not learn of the new resource, and keep its mount.
+  const command = disk.unit !== null && isReporting(holder)
+    ? commandToManageDisk({ resource, unit: disk.unit }, state.config)
+    : null;
+  return { kind: "diskInUse", resource, path, holder: holder.name, command };
+}
+
+const isReporting = ({ departure, standing, resources }: ClusterNodeState): boolean =>
+  departure === undefined && standing !== "offline" && resources !== null;
+
+function mayHold(other: ClusterNodeState, disk: Disk): boolean {
+  if (other.disks === undefined) return disk.unit !== null;
+  const isCurrent = isReporting(other) || other.departure?.evidence === "reported";
+  return other.disks.some((one) =>
+    one.unit !== null && mayBeSameDisk(disk, one) && (one.isMounted || !isCurrent)
+  );
+}
+
+/** True if the node can write to no disk, or if the file accepts a timeout as proof of that. */
+function isOff(
+  { name, departure, standing }: ClusterNodeState,
+  { config }: ClusterState,
+): boolean {
+  if (isWitness(config, name)) return true;
+  switch (departure?.evidence) {
+    case "fenced":
+    case "neverEligible":
+      return true;
+    case "reported":
+      return false;
+    // A prediction marks a lost node as offline, without evidence.
+    case undefined:
+      return standing === "offline" && (safetyPolicyOf(config).fences || !config.fencing.enabled);
+    default:
+      return !config.fencing.enabled;
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Tests a service whose unit mounts a disk, against real ext4. Each host has its own loop device,
+ * and so its own cache, as on a SAN.
+ */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME } from "../e2e/scenario.ts";
+import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
+
+const UNITS = "/etc/systemd/system";
+
+hostScenario("a disk that a unit requires is never mounted twice", {}, async (hosts, context) => {
+  const { n1, n2 } = hosts;
+  const directory = await Deno.makeTempDir();
+  const [image, clone] = [`${directory}/disk`, `${directory}/clone`];
+  const loops: string[] = [];
+  const attach = async (host: BootedHost, file: string): Promise<void> => {
+    const loop = (await runOrThrow(["losetup", "--find", "--show", file])).trim();
+    loops.push(loop);
+    const numbers = (await runOrThrow(["stat", "-c", "%Hr %Lr", loop])).trim();
+    await host.shell(`rm -f /dev/san; mknod /dev/san b ${numbers}`);
+  };
+  const mounters = async (): Promise<string> => {
+    const results = await Promise.all([n1, n2].map((host) => host.run("mountpoint", "/srv/data")));
+    return results.flatMap(({ code }, at) => code === 0 ? `n${at + 1}` : []).join();
+  };
+  let output = "";
+  const status = async (pattern: RegExp, host = n1): Promise<RegExpExecArray> => {
+    await host.hb("cleanup");
+    return await until(
+      `the status matches ${pattern}`,
+      EVENTUAL_TIMEOUT_MS,
+      async () => pattern.exec(output = (await host.hb("status", "--nagios")).output),
+      () => output,
+    );
+  };
+  const move = async (to: "n1" | "n2"): Promise<void> => {
+    await n1.shell(`hb move ${GROUP_NAME} ${to}`);
+    await awaitBothReportActive(hosts, to);
+  };
+  const assertRefusesMove = async (pattern: RegExp): Promise<void> => {
+    const before = await n1.shell("systemctl show -p MainPID nginx");
+    for (const command of [["move", GROUP_NAME, "n2"], ["standby", "n1"]]) {
+      const { code, output } = await n1.hb(...command);
+      assert(code !== 0, output);
+      assertMatch(output.replaceAll(/\s+/g, " "), pattern);
+    }
+    assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
+  };
+  const step = async (name: string, play: () => Promise<void>): Promise<void> =>
+    assert(await context.step(name, play), "the later steps did not run");
+
+  try {
+    await runOrThrow(["mkfs.ext4", "-qF", image, "32M"]);
+    await Deno.copyFile(image, clone);
+    await attach(n1, image);
+    await attach(n2, clone);
+    for (const host of [n1, n2]) {
+      await host.write(`${UNITS}/srv-data.mount`, "[Mount]\nWhat=/dev/san\nWhere=/srv/data\n");
+      await host.shell(`mkdir -p ${UNITS}/nginx.service.d
+        printf '[Unit]\\nRequiresMountsFor=/srv/data\\n' >${UNITS}/nginx.service.d/disk.conf
+        systemctl daemon-reload && systemctl start srv-data.mount`);
+    }
+
+    await step("the own disks of cloned hosts stay mounted", async () => {
+      await status(/^CLUSTER OK/);
+      await move("n2");
+      await move("n1");
+      assertEquals(await mounters(), "n1,n2");
+      await status(/^CLUSTER OK/);
+    });
+
+    await step("a standby without the disk is not ready", async () => {
+      await n2.shell("systemctl stop srv-data.mount && rm /dev/san");
+      await status(/Node not ready: n2 .* the device \/dev\/san of \/srv\/data does not exist/);
+    });
+
+    await step("a shared disk refuses a move, and survives a stop of hb", async () => {
+      await attach(n2, image);
+      await status(/Disk not managed: \/srv\/data stays mounted on n1/);
+      await assertRefusesMove(/stays mounted on n1 .* hb resource add/);
+      await n1.shell("systemctl stop hb");
+      await status(/n1 may still have \/srv\/data mounted/, n2);
+      assertEquals(await mounters(), "n1");
+      await n1.shell("systemctl start hb");
+      await awaitBothReportActive(hosts, "n1");
+    });
+
+    await step("the printed command repairs the file, and stops nothing", async () => {
+      const before = await n1.shell("systemctl show -p MainPID nginx");
+      const [command] = await status(/hb resource add .*? --before [\w-]+/);
+      await n1.shell(command);
+      await status(/^CLUSTER OK/);
+      assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
+      await move("n2");
+      assertEquals(await mounters(), "n2");
+      await move("n1");
+      assertEquals(await mounters(), "n1");
+    });
+
+    await step("a second mount is critical, and refuses a move", async () => {
+      await n2.shell("mount /dev/san /mnt");
+      await status(/^CLUSTER CRITICAL.*Disk mounted twice: n1 and n2/);
+      await assertRefusesMove(/have both mounted \/srv\/data/);
+      await n2.shell("umount /mnt");
+      await status(/^CLUSTER OK/);
+    });
+  } finally {
+    // The kernel detaches a device that is still mounted when its host has gone.
+    for (const loop of loops) await runOrThrow(["losetup", "--detach", loop]);
+    await Deno.remove(directory, { recursive: true });
+  }
+});

@@ -1,0 +1,128 @@
+/** Tests that no plan starts a service on a disk that another node has mounted. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import {
+  asNodeName,
+  asResourceId,
+  type ClusterConfig,
+  type ClusterNodeState,
+  commandToManageDisk,
+  type Disk,
+  formatReasonClause,
+  type ResourceStopEvidence,
+  STOPPED_RESOURCE_REPORT,
+} from "../../../../src/model/mod.ts";
+import { diskConditionsOf } from "../../../../src/engine/node/readiness/disk_conditions.ts";
+import { computePlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_cluster_state.ts";
+
+const db = asResourceId("db");
+
+function configWith(more = ""): ClusterConfig {
+  const { config, problems } = parseConfig(
+    `node = [{ name = "n1" }, { name = "n2" }]
+    link = [{ kind = "bcast", interface = "eth0" }]
+    resource = [{ name = "db", agent = "systemd:db" }]
+    [cluster]
+    name = "test"
+    ${more}`,
+    "",
+  );
+  assert(config !== null, JSON.stringify(problems));
+  return config;
+}
+
+const UNMOUNTED: Disk = {
+  ...{ resource: db, path: "/srv", unit: "srv.mount" },
+  ...{ isMounted: false, uuid: "a", wwn: null, seemsShared: false },
+};
+const MOUNTED: Disk = { ...UNMOUNTED, isMounted: true };
+const SHARED: Disk = { ...MOUNTED, seemsShared: true };
+
+const node = (name: string, disk?: Disk, more?: Partial<ClusterNodeState>): ClusterNodeState => ({
+  ...DEFAULT_NODE,
+  name: asNodeName(name),
+  standing: "online",
+  resources: { [db]: STOPPED_RESOURCE_REPORT },
+  ...disk && { disks: [disk] },
+  ...more,
+});
+
+const standby = (disk?: Disk): ClusterNodeState => node("n1", disk, { standing: "standby" });
+
+const gone = (evidence: ResourceStopEvidence, disk?: Disk): ClusterNodeState =>
+  node("n1", disk, { standing: "offline", resources: {}, departure: { evidence, except: [] } });
+
+const planOf = (nodes: readonly ClusterNodeState[], more = "") =>
+  computePlan(initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config: configWith(more), nodes }));
+
+const actionsOf = (...args: Parameters<typeof planOf>): string =>
+  planOf(...args).actions.map(({ kind, node }) => `${kind} ${node}`).join();
+
+const OPT_OUT = "[fencing]\nenabled = false";
+
+const CASES: readonly (readonly [string, ClusterNodeState, Disk, boolean, string?])[] = [
+  ["the peer has it mounted", standby(MOUNTED), UNMOUNTED, false],
+  ["the peer has it mounted, despite the opt-out", standby(MOUNTED), UNMOUNTED, false, OPT_OUT],
+  ["the peer has unmounted it", standby(UNMOUNTED), UNMOUNTED, true],
+  ["the peer reports no disks", standby(), UNMOUNTED, false],
+  ["the UUID is unknown", standby(MOUNTED), { ...UNMOUNTED, uuid: null }, false],
+  ["the UUIDs differ", standby(MOUNTED), { ...UNMOUNTED, uuid: "b" }, true],
+  ["the drives differ", standby({ ...MOUNTED, wwn: "1" }), { ...UNMOUNTED, wwn: "2" }, true],
+  [
+    "the mount is a resource",
+    standby({ ...MOUNTED, unit: null }),
+    { ...UNMOUNTED, unit: null },
+    true,
+  ],
+  ["clones have mounted their own", standby(MOUNTED), MOUNTED, true],
+  ["it is mounted twice", standby(SHARED), MOUNTED, false],
+  ["hb has stopped on the peer", gone("reported", MOUNTED), UNMOUNTED, false],
+  ["hb stopped there before this daemon began", gone("reported"), UNMOUNTED, false],
+  ["the peer left without it", gone("reported", UNMOUNTED), UNMOUNTED, true],
+  ["it became a resource later", gone("reported", MOUNTED), { ...UNMOUNTED, unit: null }, false],
+  ["the peer is fenced", gone("fenced", MOUNTED), UNMOUNTED, true],
+  ["the peer's lease has expired", gone("leaseExpired", UNMOUNTED), UNMOUNTED, false],
+  ["the file accepts a timeout", gone("assumed", MOUNTED), UNMOUNTED, true, OPT_OUT],
+];
+
+for (const [name, peer, disk, starts, more] of CASES) {
+  Deno.test(`a service with a disk ${starts ? "starts" : "waits"} if ${name}`, () => {
+    assertEquals(actionsOf([peer, node("n2", disk)], more), starts ? "start n2" : "");
+  });
+}
+
+Deno.test("a disk never stops a running service", () => {
+  const resources = { [db]: { ...STOPPED_RESOURCE_REPORT, state: "started" } } as const;
+  for (const disk of [SHARED, UNMOUNTED]) {
+    assertEquals(actionsOf([node("n1", SHARED), node("n2", disk, { resources })]), "");
+  }
+});
+
+Deno.test("the repair is offered only while the node with the mount can receive it", () => {
+  const reasonWith = (peer: ClusterNodeState): string =>
+    planOf([peer, node("n2", UNMOUNTED)]).blocked.map(({ reason }) => formatReasonClause(reason))
+      .join();
+  assertMatch(reasonWith(standby(MOUNTED)), /run: hb group add db-group db && hb resource add /);
+  assertMatch(reasonWith(gone("reported", MOUNTED)), /Start hb there .* hb fence confirm n1$/);
+});
+
+Deno.test("the repair joins an existing group, with a free name and a quoted unit", () => {
+  const config = configWith('[[group]]\nname = "db-disk"\nmembers = ["db"]');
+  assertEquals(
+    commandToManageDisk({ resource: db, unit: "srv-a\\x2db.mount" }, config),
+    "hb resource add db-disk-2 'systemd:srv-a\\x2db.mount' --group db-disk --before db",
+  );
+});
+
+Deno.test("the status names a shared disk, and ignores each node's own", () => {
+  const codesOf = (one: Disk, other: Disk): string =>
+    diskConditionsOf([node("n1", one), node("n2", other)], configWith()).map(({ code }) => code)
+      .join();
+  assertEquals(codesOf(MOUNTED, UNMOUNTED), "disk_unmanaged");
+  assertEquals(codesOf(MOUNTED, SHARED), "disk_mounted_twice");
+  assertEquals(codesOf(MOUNTED, MOUNTED), "");
+  assertEquals(codesOf(SHARED, { ...SHARED, uuid: "b" }), "");
+  assertEquals(codesOf(MOUNTED, { ...UNMOUNTED, uuid: "b" }), "");
+  assertEquals(codesOf({ ...SHARED, unit: null }, { ...UNMOUNTED, unit: null }), "");
+});
