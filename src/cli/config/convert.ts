@@ -14,11 +14,6 @@ import { resolvePcsAgents } from "../pcs_agents.ts";
 import { MAX_CIB_MIB } from "../inspect/simulation_source.ts";
 import type { CliIo } from "../io.ts";
 
-const BESIDE_HEARTBEAT: readonly string[] = [
-  "Starting hb while any node runs Heartbeat causes a split brain. Stop Heartbeat everywhere first,",
-  "or add [compat] for a live migration; see docs/migrate/from-heartbeat.md",
-];
-
 export const convertCommand: Command = {
   name: "convert",
   operands: "DIR|FILE…",
@@ -57,17 +52,18 @@ export const convertCommand: Command = {
     const problem = directory === undefined
       ? null
       : await write(made, directory, given.flags.has("force"), io);
-    const isWritten = directory !== undefined && problem === null;
-    if (isWritten && files.value.some(({ name }) => baseName(name) === "ha.cf")) {
-      io.print(BESIDE_HEARTBEAT);
-    }
     const remarks = made.remarks.filter(({ outcome }) => outcome !== "needless");
     const unwritten = directory === undefined ? made.attachments : [];
     const open = [
       ...made.open,
       ...unwritten.map(({ path }) => `The cluster also needs ${path}; add -o DIR to generate it`),
     ];
-    const messages = [...remarks.map(formatRemark), ...open, ...warnOfPacemakerAgents(made)];
+    const messages = [
+      ...remarks.map(formatRemark),
+      ...made.notes,
+      ...open,
+      ...warnOfPacemakerAgents(made),
+    ];
     if (messages.length > 0) io.printError(messages);
     if (problem !== null) {
       io.printError(problem);

@@ -19,7 +19,6 @@ import {
 } from "./checking.ts";
 import { warnOfAgentsNeedingCorosync } from "./corosync_agents.ts";
 import { omittedPairsOf } from "./links.ts";
-import { warnOfMissingNfsServerScope } from "./nfs.ts";
 import { warnIfDeadtimeTooShortForVips } from "./stop_time.ts";
 import type { ParsedGroupTable } from "../schema/resource_schema.ts";
 
@@ -45,7 +44,6 @@ export function warnOfRiskySettings(
   warnOfSlowSerialLinks(checking, config);
   checkRedactedValues(checking, config);
   warnOfAgentsNeedingCorosync(checking, config);
-  warnOfMissingNfsServerScope(checking, config);
   warnIfDeadtimeTooShortForVips(checking, config);
 }
 

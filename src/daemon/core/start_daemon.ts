@@ -9,14 +9,24 @@ import {
   readConfigAndKeysAtStartup,
 } from "./cluster_files.ts";
 import { Daemon, EXIT_INTERNAL_ERROR, type StandIn } from "./daemon.ts";
-import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
+import {
+  absolutePath,
+  type DaemonOptions,
+  type DaemonPaths,
+  mayHostStillRunResources,
+} from "./paths.ts";
 import type { DaemonStateAfterEarlyHeartbeat } from "./early_heartbeat.ts";
+import { findFormerManager } from "./former_manager.ts";
 import { HangWatchdog } from "./hang_watchdog.ts";
 import { saveNodeName } from "./node_name.ts";
 import { reapInheritedChildren } from "../../host/process/child.ts";
 import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
 import type { CrashLoopBackoff, CrashLoopDelay } from "../state/crash_loop.ts";
-import { type OpenedStateDirectory, openStateDirectory } from "../state/state.ts";
+import {
+  type OpenedStateDirectory,
+  openStateDirectory,
+  readPreviousDaemonState,
+} from "../state/state.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { printError } from "../log/log.ts";
@@ -76,6 +86,11 @@ export async function startDaemon(context: DaemonStartContext): Promise<number> 
     earlyHeartbeat?.unlock();
     return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, context);
   }
+  const former = await findManagerAtMigration(files.value, paths);
+  if (former !== null) {
+    earlyHeartbeat?.unlock();
+    return await refuseStart({ problems: [former], status: BAD_CONFIGURATION }, context);
+  }
   const state = await openStateDirectory(paths.state, wallNow(), earlyHeartbeat, paths.copies);
   if (!state.ok) {
     return await refuseStart({ problems: [state.problem], status: START_FAILED }, context);
@@ -84,6 +99,15 @@ export async function startDaemon(context: DaemonStartContext): Promise<number> 
   if (daemon.ok) return await daemon.value.ended;
   state.value.store.abandon();
   return await refuseStart(daemon.problem, context);
+}
+
+async function findManagerAtMigration(
+  { config, self }: LoadedConfigAndKeys,
+  paths: DaemonPaths,
+): Promise<string | null> {
+  if (mayHostStillRunResources(paths)) return null;
+  const { saved } = await readPreviousDaemonState(paths.state, paths.copies);
+  return saved === null ? await findFormerManager(config, self) : null;
 }
 
 async function launch(

@@ -13,6 +13,7 @@ import {
   type ResourceId,
 } from "../../model/mod.ts";
 import { AGENT_TRAITS_WITHOUT_METADATA, type AgentTraitsMap } from "./agent/agent_traits.ts";
+import { defaultNfsScopesIn } from "./agent/nfs_scope.ts";
 import { type EffectiveCloneMetaAttributes, resourceInstancesOf } from "./clone_traits.ts";
 import { earlyStartsIn } from "./monitoring/early_starts.ts";
 
@@ -33,6 +34,7 @@ export interface ResourceExecutorConfig {
   readonly virtualIps?: ReadonlySet<string>;
   readonly backends?: Backends;
   readonly earlyStarts?: ReadonlySet<ResourceId>;
+  readonly nfsScopes?: ReadonlyMap<ResourceId, string>;
 }
 
 /**
@@ -56,6 +58,7 @@ export const deriveResourceExecutorConfig = (
   virtualIps: configuredVipAddresses(config),
   backends: backendsIn(config),
   earlyStarts: earlyStartsIn(config),
+  nfsScopes: defaultNfsScopesIn(config),
 });
 
 const isWitness = ({ nodes }: ClusterConfig, self: NodeName): boolean =>

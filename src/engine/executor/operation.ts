@@ -26,6 +26,8 @@ export interface ResourceAgentOperation {
   readonly role: OperationPromotionRole;
   /** Variables that an OCF agent receives as `OCF_RESKEY_CRM_meta_NAME`. */
   readonly meta: Readonly<Record<string, string>>;
+  /** Parameters that an OCF agent receives unless the resource sets them. */
+  readonly defaultParams?: Readonly<Record<string, string>>;
   /** The name of the agent's reload action. */
   readonly reloadAs?: OcfReloadActionName;
   /** The resource's old definition, with which it is still running. Set only for a reload. */

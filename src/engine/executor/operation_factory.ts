@@ -1,6 +1,7 @@
 /** Builds the agent operations for this node's resources, and gives each operation a unique id. */
 import { formatAgentRef, type HealthCheck, type MonitorConfig } from "../../model/mod.ts";
 import { actionTimeoutOf, pidFilesOf } from "./agent/agent_traits.ts";
+import { NFS_SCOPE_PARAM } from "./agent/nfs_scope.ts";
 import { cloneMetaVariables } from "./clone_traits.ts";
 import type { ResourceExecutorConfig } from "./executor_rules.ts";
 import { roleExpectedByMonitor } from "./monitoring/monitors.ts";
@@ -30,11 +31,13 @@ export class AgentOperationFactory {
     const mayBeFrozen = (action === "stop" || action === "demote") &&
       record.config?.check !== undefined &&
       (record.state === "failed" || record.verdict.status?.state !== "passing");
+    const scope = action === "start" ? this.rules().nfsScopes?.get(record.id) : undefined;
     return this.#build(record, {
       action,
       resource: resourceConfigForAction(record, action),
       ...action === "reload" ? { before: resourceConfigForAction(record, "monitor") } : {},
       ...mayBeFrozen ? { resumesService: true } : {},
+      ...scope === undefined ? {} : { defaultParams: { [NFS_SCOPE_PARAM]: scope } },
       ...isLocal && { isLocal },
       ...{ depth: 0, interval: 0, role: null, meta },
     });

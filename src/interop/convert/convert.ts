@@ -10,6 +10,7 @@ import {
   tomlCommentLines,
   wrapTomlComment,
 } from "./draft.ts";
+import { keepFencingChoice, type SourceFencing } from "./fencing_choice.ts";
 import { formatAuthkeysAsComments } from "./heartbeat/authkeys.ts";
 import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
 import { convertKeepalived } from "./keepalived/keepalived.ts";
@@ -31,6 +32,8 @@ export interface ConfigConversionResult {
   readonly attachments: readonly ConversionSupportFile[];
   /** Notes on how each statement of the input files was converted, in file and line order. */
   readonly remarks: readonly StatementConversionDiagnostic[];
+  /** Messages about choices that concern the whole file. They need no decision. */
+  readonly notes: readonly string[];
   /** Messages about the problems that remain in the new configuration. */
   readonly open: readonly string[];
 }
@@ -70,17 +73,22 @@ export function convertConfigFiles(
     CLUSTER_NAME,
     "the input has no cluster name; choose any name",
   );
-  convertHeartbeat(task, host);
-  convertPacemaker(task);
-  convertKeepalived(task, host);
+  const heartbeat = convertHeartbeat(task, host);
+  const pacemaker = convertPacemaker(task);
+  const keepalived = convertKeepalived(task, host);
   const keys = generateKeysFileText(randomBytes) + formatAuthkeysAsComments(task);
-  const lines = convertPcsScripts(task, scripts, agents);
+  const scripted = convertPcsScripts(task, scripts, agents);
+  const watchdog = scripted.watchdog ?? pacemaker?.watchdog ?? null;
+  const source: SourceFencing = pacemaker !== null || scripts.length > 0
+    ? { kind: "pacemaker", watchdog }
+    : heartbeat ?? keepalived ?? { kind: "presumed" };
+  const { lines, notes } = keepFencingChoice(scripted.lines, source, account);
   for (const statement of account.unhandled) {
     account.left(statement, "hb convert does not recognize this setting");
   }
   const unreadProblems = unread(files, account);
   if (account.statements.length === 0 && unreadProblems.length > 0) {
-    return { config: "", keys, attachments: [], remarks: [], open: unreadProblems };
+    return { config: "", keys, attachments: [], remarks: [], notes: [], open: unreadProblems };
   }
   const remarks = inOrder(account.remarks, files);
   const names = files.map(({ name }) => account.nameOf(name));
@@ -100,6 +108,7 @@ export function convertConfigFiles(
     keys,
     attachments: draft.attachments,
     remarks,
+    notes,
     open: [...unreadProblems, ...idle, ...problemsOf(config)],
   };
 }

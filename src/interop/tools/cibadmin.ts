@@ -15,7 +15,7 @@ import {
   type ToolOptionAliases,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
-import { redactConfigUnlessSecretsWanted } from "./shown_config.ts";
+import { isCalledByAgentOrDrbdHandler, redactConfigUnlessSecretsWanted } from "./shown_config.ts";
 import {
   failWithNoSuchObject,
   failWithUnsupportedFeature,
@@ -111,7 +111,11 @@ async function query(options: Options, call: ImitatedToolInvocation): Promise<Im
     if (path === null || tag !== undefined) {
       if (section !== "status") warnOfCibOmissions(config, call);
       return withClusterStatus(call, ({ snapshot }) => {
-        const cib = buildCibFromConfig(withAllDefaults(config, text), snapshot);
+        const cib = buildCibFromConfig(
+          withAllDefaults(config, text),
+          snapshot,
+          isCalledByAgentOrDrbdHandler(call),
+        );
         return tag === undefined
           ? printSection(cib, section, call)
           : printMatches(elementsNamed(tag, cib), call);

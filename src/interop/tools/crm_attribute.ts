@@ -16,7 +16,9 @@ import {
   parseToolOptions,
   type ToolOptionAliases,
 } from "./options.ts";
+import { listedProperties } from "./pacemaker_format.ts";
 import { requestCibChanges } from "./request_changes.ts";
+import { isCalledByAgentOrDrbdHandler } from "./shown_config.ts";
 import {
   failWithNoSuchObject,
   failWithUnsupportedFeature,
@@ -25,6 +27,7 @@ import {
   printErrorAndReturnExitStatus,
   sendToolControlRequest,
   ToolExitStatus,
+  withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
 
@@ -75,7 +78,16 @@ export const runCrmAttribute = defineOptionParsingTool(
         return await write(target, null, call);
       case "query":
       case undefined:
-        return await withClusterStatus(call, (document) => query(target, document, options, call));
+        return await withClusterStatus(call, (document) => {
+          const isSetting = target.scope === "crm_config" && !isCalledByAgentOrDrbdHandler(call) &&
+            ["", "stonith-enabled"].includes(target.name);
+          if (!isSetting) return query(target, document, options, call);
+          return withActiveConfig(call, (config) => {
+            const properties = listedProperties(config, document.snapshot);
+            const snapshot = { ...document.snapshot, properties };
+            return query(target, { ...document, snapshot }, options, call);
+          });
+        });
     }
   },
 );

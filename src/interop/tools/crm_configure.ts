@@ -16,6 +16,7 @@ import { fencerParams, hostMap, wholeDevices } from "./cib_writer/fencing.ts";
 import {
   capitalizeFirst,
   effectiveMetaAttributePairs,
+  listedProperties,
   pacemakerMetaAttributePairs,
   type PacemakerNameValuePairs,
   pacemakerOperationsOf,
@@ -32,7 +33,7 @@ interface CrmObject {
 
 export function formatCrmConfigObjects(
   config: ClusterConfig,
-  { properties }: ClusterStatusSnapshot,
+  snapshot: ClusterStatusSnapshot,
 ): readonly CrmObject[] {
   const { defaults, fencing, locations, colocations, orders } = config;
   const others = [...config.colocationSets, ...config.orderSets];
@@ -57,7 +58,7 @@ export function formatCrmConfigObjects(
       object(id, `# ${id}: constraint with resource sets; see cluster.toml`)
     ),
     object("cib-bootstrap-options", "property cib-bootstrap-options:", [
-      ["", Object.entries(properties)],
+      ["", Object.entries(listedProperties(config, snapshot))],
     ]),
     ...Object.keys(defaults).length === 0 ? [] : [
       object("rsc-options", "rsc_defaults rsc-options:", [[

@@ -13,7 +13,9 @@ import {
   type Millis,
   type ResourceConfig,
   type ResourceMetaAttributes,
+  stonithEnabledOf,
 } from "../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 
 /** Name-value pairs in Pacemaker's spelling. */
 export type PacemakerNameValuePairs = readonly (readonly [name: string, value: string])[];
@@ -168,3 +170,15 @@ export function resourceTreesOf(
     })),
   ];
 }
+
+/**
+ * The cluster properties as settings. The status has `stonith-enabled` false whenever no device
+ * exists, but a script that read that would omit the opt-out, and one that restored it would add it.
+ */
+export const listedProperties = (
+  config: ClusterConfig,
+  { properties }: ClusterStatusSnapshot,
+): ClusterStatusSnapshot["properties"] => ({
+  ...properties,
+  "stonith-enabled": String(stonithEnabledOf(config)),
+});

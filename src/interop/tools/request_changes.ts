@@ -27,7 +27,7 @@ export const requestCibChanges = (
     // Import the CIB converter only when it is needed. The daemon loads this file too, but never
     // converts a CIB.
     const { applyCibChanges, cibChangesToConfigEdit } = await import("../convert/mod.ts");
-    const applied = applyCibChanges(text, changes, true);
+    const applied = applyCibChanges(text, changes, "live");
     if (!applied.ok) {
       return printErrorAndReturnExitStatus(
         call,

@@ -242,7 +242,7 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
     // Leave out the fence devices. Pacemaker counts them as resources when it breaks placement
     // ties.
-    fencing: DEFAULT_FENCING_CONFIG,
+    fencing: { ...DEFAULT_FENCING_CONFIG, enabled: false },
     defaults: active(config.defaults),
     resources: config.resources.map(enabled),
     groups: config.groups.map(enabled),

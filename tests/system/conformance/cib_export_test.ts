@@ -8,7 +8,8 @@ import { fuzzRuns } from "../../support/fuzz.ts";
 import { formatPcsXmlBatchFile } from "../../../src/interop/cib/mod.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { escapeUnprintableInData } from "../../../src/base/mod.ts";
-import type { ClusterConfig } from "../../../src/model/mod.ts";
+import { type ClusterConfig, resourcesWithoutFailover } from "../../../src/model/mod.ts";
+import { provesStopsByWatchdog } from "../../../src/interop/tools/cib_writer/fencing.ts";
 import { arbitraryConfig } from "../../unit/config/arbitrary_config.ts";
 import {
   convertExportedCib,
@@ -56,7 +57,11 @@ withPacemaker("crm_verify accepts the exported CIB", async () => {
   }
   for (const [name, config] of GENERATED) {
     const complaints = await crmVerifyProblems(idleCib(config));
-    assertEquals(complaints.filter((line) => !ABOUT_SETTINGS.test(line)), [], name);
+    // Pacemaker demands a fence device if hb's takeover would wait for one, or nothing is decided yet.
+    const mayDemand = resourcesWithoutFailover(config).length > 0 || config.resources.length === 0;
+    const isExpected = (line: string): boolean =>
+      ABOUT_SETTINGS.test(line) || (mayDemand && line.includes("STONITH"));
+    assertEquals(complaints.filter((line) => !isExpected(line)), [], name);
   }
 });
 
@@ -141,8 +146,14 @@ require_all = false
 
 Deno.test("hb convert reads the exported CIB back to an equivalent configuration", () => {
   for (const [name, config] of [...EXAMPLES, ...GENERATED]) {
+    const converted = convertExportedCib(config);
+    // A watchdog that proves stops is exported as diskless SBD, and so returns as a device.
+    const added = provesStopsByWatchdog(config) && config.nodes.length > 2 ? ["watchdog"] : [];
+    const { devices } = converted.fencing;
+    assertEquals(devices.slice(0, added.length).map(({ agent }) => agent.kind), added, name);
+    const fencing = { ...converted.fencing, devices: devices.slice(added.length) };
     assertEquals(
-      normalizedSettingsOf(convertExportedCib(config)),
+      normalizedSettingsOf({ ...converted, fencing }),
       normalizedSettingsOf(config),
       name,
     );

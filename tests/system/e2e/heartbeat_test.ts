@@ -5,7 +5,7 @@
  * Heartbeat's side of a takeover is a chain of shell scripts, which is slow on a busy machine. The
  * tests therefore only print the downtime, and assert which nodes had the address in which order.
  */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import {
   type DemoLab,
   labClusterToml,
@@ -196,6 +196,29 @@ besideHeartbeat(
     const order = probe.answers.filter(({ at }) => at >= began).map(({ from }) => from)
       .filter((from, index, all) => from !== all[index - 1]);
     assertEquals(order, ["n1", "n2"]);
+  },
+);
+
+besideHeartbeat(
+  "without [compat], hb refuses to start until Heartbeat has stopped on all nodes",
+  "off",
+  async (beside) => {
+    const { lab, n1, n2, heartbeats: [one], plain } = beside;
+    await lab.configure(plain);
+    one.start();
+    await servedBy(beside, "n1", "the start of Heartbeat", labNow());
+    for (const node of lab.nodes) {
+      node.start();
+      assertEquals(await node.exited(), 78);
+      assertMatch(await Deno.readTextFile(node.logFile), /Heartbeat on n1 manages the same/);
+    }
+    await servedBy(beside, "n1", "the refusals", labNow());
+
+    await one.stop();
+    const stopped = labNow();
+    for (const node of [n1, n2]) node.start();
+    await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+    await servedBy(beside, "n1", "an offline migration", stopped);
   },
 );
 

@@ -44,12 +44,16 @@ Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwr
   assertEquals((await run("/etc/ha.d --force -o /new", there)).io.written.size, 2);
 });
 
-Deno.test("hb convert warns that a start beside Heartbeat needs the compatibility mode", async () => {
-  const stepsOf = async (typed: string, files: Readonly<Record<string, string>>) =>
-    (await run(`${typed} -o /new`, files)).io.printed.join("\n");
-  assertMatch(await stepsOf("/etc/ha.d", FILES), /split brain.*\[compat\]/s);
-  const crm = { "/a.crm": "node n1\nnode n2\nprimitive web systemd:nginx\n" };
-  assertMatch(await stepsOf("/a.crm", crm), /^Wrote(?!.*compat)/s);
+Deno.test("hb convert prints the risk of a takeover without fencing, and still exits with 0", async () => {
+  const { io, status } = await run("/etc/ha.d -o /new", {
+    ...FILES,
+    "/etc/ha.d/haresources": FILES["/etc/ha.d/haresources"].replace(
+      /\n?$/,
+      " Filesystem::/dev/sdb::/srv\n",
+    ),
+  });
+  assertMatch(io.complaints.join("\n"), /^Takeover without fencing, as in Heartbeat/);
+  assertEquals(status, 0);
 });
 
 Deno.test("hb convert prints each conversion problem with its file position, and exits with a status that matches its severity", async () => {

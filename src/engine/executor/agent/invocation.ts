@@ -66,7 +66,8 @@ export function agentInvocationOf(
   switch (agent.class) {
     case "ocf": {
       const name = action === "reload" ? operation.reloadAs ?? action : ocfAction(action);
-      return ocf(resource, agent, name, host, metaOf(operation, name));
+      const params = { ...operation.defaultParams, ...resource.params };
+      return ocf({ ...resource, params }, agent, name, host, metaOf(operation, name));
     }
     case "lsb":
       return {

@@ -45,6 +45,7 @@ import {
   updateMetaAttributes,
   updateResourceOrOpDefaults,
 } from "./settings.ts";
+import { requireQuorum, takesOverByQuorumPolicy } from "./unfenced_takeover.ts";
 
 export interface ConfigTextAfterCibChanges {
   readonly text: string;
@@ -52,21 +53,30 @@ export interface ConfigTextAfterCibChanges {
 }
 
 /**
- * Applies the CIB changes to the text of cluster.toml.
- * @param isLive true if the result becomes the active configuration immediately. It must then be
- * valid without any later command, so adding a fence device also adds placeholders for the devices
- * that are still missing.
+ * What the result becomes:
+ * - `live`: the active configuration. It must be valid without any later command, so adding a fence
+ *   device also adds placeholders for the devices that are still missing.
+ * - `batch`: a file that can be pushed after any command.
+ * - `script`: one step of `hb convert`, which judges only the finished file.
  */
+export type ChangeTarget = "live" | "batch" | "script";
+
+/** Applies the CIB changes to the text of cluster.toml. */
 export function applyCibChanges(
   text: string,
   changes: readonly CibChange[],
-  isLive = false,
+  target: ChangeTarget = "batch",
 ): Result<ConfigTextAfterCibChanges, string> {
   const file = new ClusterTomlEditBuffer(text);
   try {
     for (const change of changes) applyChange(file, change);
     const addsDevice = changes.some((one) => one.kind === "add" && isStonithPrimitive(one.element));
-    if (isLive && addsDevice) addPlaceholderFenceDevices(file);
+    if (target === "live" && addsDevice) addPlaceholderFenceDevices(file);
+    if (target !== "script" && takesOverByQuorumPolicy(file)) {
+      // A file that had accepted this risk keeps it through unrelated changes.
+      const hadRisk = takesOverByQuorumPolicy(new ClusterTomlEditBuffer(text));
+      if (!hadRisk || changes.some(setsStonithEnabled)) requireQuorum(file);
+    }
     file.apply((edited) => restoreSecrets(edited, text));
   } catch (error) {
     if (error instanceof CibChangeError) return refuse(error.message);
@@ -81,9 +91,13 @@ export function applyCibChanges(
  */
 export const cibChangesToConfigEdit =
   (changes: readonly CibChange[]): ConfigTextTransform => (text) => {
-    const applied = applyCibChanges(text, changes, true);
+    const applied = applyCibChanges(text, changes, "live");
     return applied.ok ? ok(applied.value.text) : applied;
   };
+
+const setsStonithEnabled = (change: CibChange): boolean =>
+  change.kind === "property" &&
+  change.values.keys().some((name) => /^(stonith|fencing)[-_]enabled$/.test(name));
 
 function applyChange(file: ClusterTomlEditBuffer, change: CibChange): void {
   const kind = "id" in change ? file.find(change.id)?.kind : undefined;

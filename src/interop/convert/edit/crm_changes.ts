@@ -93,7 +93,7 @@ function editsIn(
   // A definition replaces all parts of its object, so the unedited parts are needed too.
   const objects = new Set(edited.map(objectOf));
   const properties = new Set(listed.filter((one) => nameOf(one) === "property").flatMap(wordsOf));
-  // A first fence device would enable fencing, although the file disables it.
+  // A first fence device would enable fencing, although the input disables it.
   if (edited.some((one) => wordsOf(one)[2]?.startsWith("stonith:"))) {
     properties.delete("stonith-enabled=false");
   }

@@ -142,7 +142,7 @@ function convertDevice(file: ClusterTomlEditBuffer, element: XmlElement): Editab
       configuration.markImplied(set, "name");
     }
     const { action = "reboot" } = asTomlTable(file.root["fencing"]);
-    convertFenceDevices(configuration, file.nodes, [], String(action));
+    convertFenceDevices(configuration, file.nodes, String(action));
   });
   return deviceOf(file, element.attributes["id"] ?? "", asTomlTables(tables["fence"]));
 }

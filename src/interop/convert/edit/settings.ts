@@ -143,7 +143,10 @@ export function updateClusterProperties(
   });
   merge(file, tables);
   if (asTomlTable(tables["fencing"])["enabled"] === true && file.entries("fence").length === 0) {
-    file.note("Fencing stays inactive until you add a fence device");
+    file.note(
+      "Until you add a fence device, the takeover of a service that must run once waits for " +
+        "hb fence confirm",
+    );
   }
   if ("timeout" in asTomlTable(tables["fencing"])) {
     for (const { name } of file.entries("fence").filter(({ table }) => "timeout" in table)) {

@@ -6,6 +6,7 @@
  * links, ping nodes, fencing and logging. The conversion of links also uses the virtual IPs.
  */
 import { parsePacemakerBoolean } from "../../../model/mod.ts";
+import type { SourceFencing } from "../fencing_choice.ts";
 import type { StatementConversionTracker } from "../statement.ts";
 import {
   type ConfigConversionContext,
@@ -36,18 +37,22 @@ const ACTIVE_HA_CF = "/etc/ha.d/ha.cf";
  * Converts ha.cf and haresources, if they are among the input files.
  *
  * @param host facts about the local host, or null if they are unavailable.
+ * @returns null if neither file is present.
  */
 export function convertHeartbeat(
   task: ConfigConversionContext,
   host: ConverterHostFacts | null,
-): void {
+): SourceFencing | null {
   const { draft, account } = task;
   const [config, resources] = [
     findConverterInputFile(task, "ha.cf"),
     findConverterInputFile(task, "haresources"),
   ];
   const lines = resources === null ? [] : readHaresources(resources, account);
-  if (config === null) return void convertAlone(lines, task);
+  if (config === null) {
+    convertAlone(lines, task);
+    return resources === null ? null : { kind: "presumed" };
+  }
   const settings = new HaCfDirectiveLookup(readHaCf(config, account), account);
   const decider = resourceSourceOf(settings, lines, task);
   const nodes = convertNodeDirectives(settings, draft);
@@ -72,6 +77,10 @@ export function convertHeartbeat(
   convertHaCfFencing(settings, nodes, draft);
   convertLogDirectives(settings, draft);
   convertRespawnAndUnmappedDirectives(settings, draft);
+  const hasStonith = settings.all("stonith").length + settings.all("stonith_host").length > 0;
+  return hasStonith || decider !== "haresources"
+    ? { kind: "presumed" }
+    : { kind: "none", program: "Heartbeat" };
 }
 
 /**

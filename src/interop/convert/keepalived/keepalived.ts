@@ -10,6 +10,7 @@
  * Every input line becomes a cluster.toml key or a note. `omissions.ts` explains why some
  * directives have no key.
  */
+import type { SourceFencing } from "../fencing_choice.ts";
 import type { StatementConversionTracker } from "../statement.ts";
 import type {
   ConfigConversionContext,
@@ -30,16 +31,16 @@ import { GLOBAL_DEFS_OMISSION_REASONS, TOP_LEVEL_OMISSION_REASONS } from "./omis
 import { convertLvsVirtualServers } from "./virtual_servers.ts";
 
 /**
- * Converts the keepalived files among the input. Does nothing if there are none.
+ * Converts the keepalived files among the input. Returns null if there are none.
  *
  * @param here facts about the local host, or null if they are unavailable.
  */
 export function convertKeepalived(
   { files, draft, account }: ConfigConversionContext,
   here: HostFacts | null = null,
-): void {
+): SourceFencing | null {
   const own = files.filter(isKeepalived);
-  if (own.length === 0) return;
+  if (own.length === 0) return null;
   const reporter = new KeepalivedConversionReporter(draft);
   const hosts = readKeepalivedHosts(own, account, here);
   const units = readVrrpInstancesAndSyncGroups(hosts, reporter);
@@ -70,6 +71,7 @@ export function convertKeepalived(
     convertLvsVirtualServers(hosts, names, reporter);
   }
   for (const host of hosts) reportRemainingEntries(host, account, reporter);
+  return { kind: "none", program: "keepalived" };
 }
 
 const isKeepalived = ({ name, text }: ConverterInputFile): boolean =>

@@ -3,28 +3,18 @@ import {
   childElementsNamed,
   descendantsOf,
   expandTemplate,
-  parseCibDurationMillis,
   readCibInteger,
   readCibScore,
   type XmlElement,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import {
-  findNodeMatchingPlugName,
-  INFINITY,
-  isSbdAgent,
-  parsesAsBooleanTrue,
-} from "../../../model/mod.ts";
+import { findNodeMatchingPlugName, INFINITY, isSbdAgent } from "../../../model/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import { convertResourceParamsToToml } from "./agent.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
-import {
-  assignFencingLevels,
-  type FenceDeviceTargets,
-  type FencingLevelsByDevice,
-} from "./fence_levels.ts";
+import { assignFencingLevels, type FenceDeviceTargets } from "./fence_levels.ts";
 import { CibIdToNameMap } from "./names.ts";
 import type { PacemakerNode } from "./nodes.ts";
 import { isStonithPrimitive } from "./resources.ts";
@@ -54,7 +44,6 @@ interface Users {
 export function convertFenceDevices(
   configuration: CibConversionTracker,
   nodes: readonly PacemakerNode[],
-  properties: readonly EffectiveNvPair[],
   action: string = String(
     configuration.task.draft.tables("[fencing]")[0]?.get("action") ?? "reboot",
   ),
@@ -95,10 +84,6 @@ export function convertFenceDevices(
   for (const statement of sbd.flatMap(({ element }) => configuration.of(element, "type"))) {
     configuration.task.account.changed(statement, SBD_SERVICE);
   }
-  convertWatchdog(configuration, names, properties, { nodes, levels, hasSbd: sbd.length > 0 });
-  if (configuration.task.draft.tables("[[fence]]").length === 0) {
-    reportFencingDisabled(configuration);
-  }
   const ids = devices.flatMap(({ id, element }) => [id, ...parentIdsOf(configuration, element)]);
   return new Set(ids);
 }
@@ -131,23 +116,6 @@ function mayFenceOneNode(device: Device, all: readonly Device[]): boolean {
   const isAlike = (other: Device): boolean =>
     other !== device && fenceAgentOf(other.element) === fenceAgentOf(device.element);
   return isPlugin(device) && device.plugs.size > 1 && all.some(isAlike);
-}
-
-/**
- * Tells the user that fencing will be disabled in hb because there is no fence device. With fencing
- * enabled and no device, Pacemaker would start no resource.
- */
-function reportFencingDisabled(configuration: CibConversionTracker): void {
-  const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
-  for (const { name, value, element } of pairs) {
-    if (!/^(stonith|fencing)-enabled$/.test(name) || !parsesAsBooleanTrue(value)) continue;
-    for (const statement of configuration.of(element)) {
-      configuration.task.account.changed(
-        statement,
-        "fencing is disabled because there is no [[fence]]",
-      );
-    }
-  }
 }
 
 function devicesIn(
@@ -446,47 +414,6 @@ function usersOf(
   }
   return { names, statements: bans.flatMap(({ element }) => configuration.of(element, "rsc")) };
 }
-
-function convertWatchdog(
-  configuration: CibConversionTracker,
-  names: CibIdToNameMap,
-  properties: readonly EffectiveNvPair[],
-  { nodes, levels, hasSbd }: {
-    readonly nodes: readonly PacemakerNode[];
-    readonly levels: FencingLevelsByDevice;
-    readonly hasSbd: boolean;
-  },
-): void {
-  for (const { name, value, element } of properties) {
-    if (!name.endsWith("watchdog-timeout")) {
-      configuration.report("needless", element, "no fence device is configured");
-    } else if ((parseCibDurationMillis(value) ?? 0) === 0) {
-      configuration.report(
-        "needless",
-        element,
-        "the watchdog is disabled unless [watchdog] is configured",
-      );
-    } else if (hasSbd) {
-      configuration.report(
-        "left",
-        element,
-        "sbd uses the watchdog, so hb fences only by poison pill",
-      );
-    } else if (nodes.length < 3) {
-      configuration.report("left", element, TWO_NODES);
-    } else {
-      const { draft } = configuration.task;
-      configuration.set(draft.table("[watchdog]"), "require_quorum", true, element);
-      const table = draft.table("[[fence]]");
-      configuration.set(table, "name", names.make("watchdog"), element);
-      configuration.set(table, "agent", "watchdog", element);
-      if (levels.last > 0) table.set("level", levels.last + 1, "tried after all other devices");
-    }
-  }
-}
-
-const TWO_NODES = "watchdog fencing does not reset an isolated node in a two-node cluster; add a " +
-  "witness and a [watchdog] as in config/witness.toml";
 
 const SBD_SERVICE = "sbd.service stops with Corosync, and hb cannot fence a node without sbd; " +
   "after you stop Corosync, run on each node: systemctl enable --now hb-sbd";

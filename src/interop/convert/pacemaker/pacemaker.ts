@@ -36,24 +36,31 @@ import { CibIdToNameMap } from "./names.ts";
 import { convertPacemakerNodes } from "./nodes.ts";
 import { convertClusterProperties } from "./properties.ts";
 import { CibResourceToTomlConverter } from "./resources.ts";
+import type { WatchdogTimeout } from "./watchdog.ts";
 
-export function convertPacemaker(task: ConfigConversionContext): void {
+/** Returns the setting that is converted last, or null if no input file is Pacemaker's. */
+export function convertPacemaker(
+  task: ConfigConversionContext,
+): { readonly watchdog: WatchdogTimeout | null } | null {
   const read = task.files.flatMap((file) => readFile(task, file) ?? []);
   const file = task.files.find(isCorosyncConf);
   const corosync = file === undefined ? null : readCorosyncConf(task, file);
-  if (read.length === 0 && corosync === null) return;
+  if (read.length === 0 && corosync === null) return null;
   const root = mergeConfigurations(read);
   const configuration = new CibConversionTracker(task, root, read);
   const names = new CibIdToNameMap();
   nameCluster(task, corosync);
-  const ofDevices = convertClusterProperties(configuration);
+  const watchdog = convertClusterProperties(configuration).flatMap(({ value, element }) =>
+    configuration.of(element).map((statement) => ({ value, statement }))
+  );
+  for (const { statement } of watchdog) task.account.carried(statement);
   const ofCib = convertPacemakerNodes(configuration);
   const nodes = ofCib.length === 0 && corosync !== null
     ? convertCorosyncNodes(task, corosync)
     : ofCib;
   convertRscAndOpDefaults(configuration);
   new CibResourceToTomlConverter(configuration, names).convert();
-  const fences = convertFenceDevices(configuration, nodes, ofDevices);
+  const fences = convertFenceDevices(configuration, nodes);
   const ids = new Set(
     [...descendantsOf(root)].flatMap(({ name, attributes: { id } }) =>
       id !== undefined && RESOURCES.has(name) ? id : []
@@ -73,9 +80,11 @@ export function convertPacemaker(task: ConfigConversionContext): void {
   reportRemainingSections(configuration);
   const [named] = nodes.flatMap(({ element }) => configuration.of(element, "uname", "id"));
   convertCorosyncLinks(task, corosync, nodes, named);
-  if (corosync === null) return;
-  convertCorosyncSettings(task, corosync, nodes);
-  reportCorosyncOmissions(task, corosync);
+  if (corosync !== null) {
+    convertCorosyncSettings(task, corosync, nodes);
+    reportCorosyncOmissions(task, corosync);
+  }
+  return { watchdog: watchdog[0] ?? null };
 }
 
 /** The elements that a constraint can refer to. */

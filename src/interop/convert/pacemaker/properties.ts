@@ -9,6 +9,7 @@ import { getOwnProperty } from "../../../base/mod.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { toTomlDuration, toTomlScore } from "./toml_values.ts";
 import { CibIdToNameMap } from "./names.ts";
+import { isWatchdogProperty } from "./watchdog.ts";
 
 /** Parses the value of a property. Returns null if it is invalid. */
 type Reader = (value: string) => TomlValue | null;
@@ -140,15 +141,9 @@ const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> =
   "enable-acl": [false, "only root and members of the haclient group can control hb"],
 };
 
-/** The watchdog fencing properties, which `fences.ts` converts. */
-const WATCHDOG_PROPERTIES: ReadonlySet<string> = new Set([
-  "stonith-watchdog-timeout",
-  "fencing-watchdog-timeout",
-]);
-
 /**
  * Converts Pacemaker's cluster properties, except those for watchdog fencing. It returns the
- * watchdog properties, so that the caller can convert them with the fence devices.
+ * watchdog properties, so that the caller can convert them after the fence devices.
  */
 export function convertClusterProperties(
   configuration: CibConversionTracker,
@@ -183,9 +178,9 @@ export function convertClusterProperties(
         element,
         "this property is automatic in hb or does not apply",
       );
-    } else if (!WATCHDOG_PROPERTIES.has(name)) {
+    } else if (!isWatchdogProperty(name)) {
       configuration.report("left", element, `hb does not support the property ${name}`);
     }
   }
-  return pairs.filter(({ name }) => WATCHDOG_PROPERTIES.has(name));
+  return pairs.filter(({ name }) => isWatchdogProperty(name));
 }

@@ -1,5 +1,6 @@
 /** Converts a script of pcs commands by applying them in order, as the `pcs` tool would. */
 import { ok } from "../../../base/mod.ts";
+import { isWatchdogProperty, type WatchdogTimeout } from "../pacemaker/watchdog.ts";
 import { baseNameOf, type SourceStatement, type StatementConversionTracker } from "../statement.ts";
 import type { ConfigConversionContext, ConverterInputFile } from "../task.ts";
 import type { PcsAgentsByName } from "./agents.ts";
@@ -84,19 +85,19 @@ export const agentNamesInPcsScripts = (files: readonly ConverterInputFile[]): re
 
 /**
  * Applies the pcs scripts to the cluster.toml generated from the other input files, and returns the
- * resulting lines.
+ * resulting lines, and the setting that is converted last.
  */
 export function convertPcsScripts(
   task: ConfigConversionContext,
   scripts: readonly ConverterInputFile[],
   agents: PcsAgentsByName,
-): readonly string[] {
+): { readonly lines: readonly string[]; readonly watchdog: WatchdogTimeout | null } {
   const { account, draft } = task;
   const steps = scripts.flatMap((file) =>
     readSteps(file, (statement, problem) => account.refused(statement, problem))
   );
   const [first] = steps;
-  if (first === undefined) return draft.lines;
+  if (first === undefined) return { lines: draft.lines, watchdog: null };
   account.enter(...steps.map(({ statement }) => statement));
   const hasNodes = (): boolean => draft.tables("[[node]]").length > 0;
   const setups = steps.filter((step) =>
@@ -127,7 +128,8 @@ export function convertPcsScripts(
   for (const step of steps.filter((step) => !setups.includes(step))) {
     reporting(account, step.statement, () => run.execute(step));
   }
-  return [...run.finish().trimEnd().split("\n"), ""];
+  const lines = [...run.finish().trimEnd().split("\n"), ""];
+  return { lines, watchdog: run.watchdog };
 }
 
 function reporting(
@@ -155,6 +157,7 @@ class ScriptRun {
   readonly #files = new Map<string, readonly PendingEdit[]>();
   readonly #pending = new Set<PendingEdit>();
   #usesCluster = false;
+  watchdog: WatchdogTimeout | null = null;
 
   constructor(
     private text: string,
@@ -249,10 +252,19 @@ class ScriptRun {
     this.account.carried(statement);
   }
 
+  /** Sets the watchdog's property aside, because its conversion depends on the final devices. */
+  #withoutWatchdog({ statement, command: { name, words } }: PendingEdit): readonly string[] {
+    if (!name.startsWith("property ")) return words;
+    const [word] = words.filter((one) => isWatchdogProperty(one.replace(/=.*/s, "")));
+    if (word !== undefined) this.watchdog = { value: word.split("=")[1] ?? "", statement };
+    return words.filter((one) => one !== word);
+  }
+
   #apply(edits: readonly PendingEdit[]): void {
     this.#usesCluster = true;
     for (const { statement, command } of edits.filter((edit) => this.#pending.delete(edit))) {
-      const edited = applyPcsCommand(command, this.agents, this.text);
+      const words = this.#withoutWatchdog({ statement, command });
+      const edited = applyPcsCommand({ ...command, words }, this.agents, this.text, "script");
       if (edited.ok) {
         this.text = edited.value.text;
         edited.value.notes.forEach((note) => this.account.changed(statement, note));

@@ -1,6 +1,6 @@
 /** All pcs subcommands, for the `pcs` tool and for `hb convert`. */
 import type { Result } from "../../../base/mod.ts";
-import { applyCibChanges } from "../edit/apply_changes.ts";
+import { applyCibChanges, type ChangeTarget } from "../edit/apply_changes.ts";
 import type { PcsAgentsByName } from "./agents.ts";
 import {
   catchPcsError,
@@ -191,11 +191,11 @@ export const applyPcsCommand = (
   command: PcsSubcommand<PcsEditSubcommand>,
   agents: PcsAgentsByName,
   text: string,
-  isLive = false,
+  target: ChangeTarget = "batch",
 ): Result<Applied, string> =>
   catchPcsError(() => {
     const { config } = parseIncompleteClusterConfig(text);
-    const applied = applyCibChanges(text, command.entry.read(command, { config, agents }), isLive);
+    const applied = applyCibChanges(text, command.entry.read(command, { config, agents }), target);
     if (!applied.ok) throwPcsError(applied.problem);
     return {
       ...applied.value,

@@ -3,7 +3,16 @@
  * fencing levels.
  */
 import type { XmlElement } from "../../../base/xml/mod.ts";
-import { type ClusterConfig, fenceDeviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
+import {
+  type ClusterConfig,
+  fenceDeviceBans,
+  type FenceDeviceConfig,
+  isFencingEnabled,
+  resourcesNeedingProof,
+  resourcesNeedingProofByDefault,
+  resourcesWithoutFailover,
+  stonithEnabledOf,
+} from "../../../model/mod.ts";
 import { formatPacemakerTime, type PacemakerNameValuePairs } from "../pacemaker_format.ts";
 import { buildXmlElement, elementIfHasChildren } from "../xml.ts";
 import { locationElement } from "./constraints.ts";
@@ -15,6 +24,19 @@ import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elemen
  * unsafe: its fencing level could then succeed without it.
  */
 export const PLACEHOLDER_FENCE_AGENT = "fence_command";
+
+/**
+ * Without a device, `stonith-enabled` keeps Pacemaker from starting any resource. It is therefore
+ * false for a cluster whose resources all fail over without fencing.
+ */
+export const exportsStonithEnabled = (config: ClusterConfig): boolean =>
+  isFencingEnabled(config.fencing) || (stonithEnabledOf(config) &&
+    (config.resources.length === 0 || resourcesNeedingProofByDefault(config).size > 0));
+
+/** True if takeovers rely on [watchdog] without a fence device, as they do on diskless SBD. */
+export const provesStopsByWatchdog = (config: ClusterConfig): boolean =>
+  !isFencingEnabled(config.fencing) && resourcesNeedingProof(config).size > 0 &&
+  resourcesWithoutFailover(config).length === 0;
 
 /**
  * Returns a fence device's name without the suffix `.partN`. If a device has different fencing

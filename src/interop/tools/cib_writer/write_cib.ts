@@ -22,7 +22,13 @@ import {
 import { buildNvpairElements, buildXmlElement, elementIfHasChildren } from "../xml.ts";
 import { constraintElements } from "./constraints.ts";
 import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elements.ts";
-import { fencingLevelElements, stonithElements, stonithLocationElements } from "./fencing.ts";
+import {
+  exportsStonithEnabled,
+  fencingLevelElements,
+  provesStopsByWatchdog,
+  stonithElements,
+  stonithLocationElements,
+} from "./fencing.ts";
 import { nodeStateElement } from "./node_state.ts";
 import { cibResourceDefaultsOf, resourceElements } from "./resources.ts";
 import { withUniqueIds } from "./unique_ids.ts";
@@ -34,14 +40,16 @@ const SCHEMA = "pacemaker-3.7";
 /**
  * Builds the CIB's XML tree from a configuration.
  * @param snapshot supplies the runtime settings and the status section. If null, both are omitted.
+ * @param isForAgent DRBD's handlers read `stonith-enabled` to decide whether to wait for a fencing.
  */
 export function buildCibFromConfig(
   configured: ClusterConfig,
   snapshot: ClusterStatusSnapshot | null,
+  isForAgent = false,
 ): XmlElement {
   const config = replaceVipsWithIpaddr2(configured);
   const options = "cib-bootstrap-options";
-  const properties = buildNvpairElements(options, propertiesOf(config, snapshot));
+  const properties = buildNvpairElements(options, propertiesOf(configured, snapshot, isForAgent));
   const configuration = buildXmlElement("configuration", {}, [
     buildXmlElement("crm_config", {}, [
       buildXmlElement("cluster_property_set", { id: options }, properties),
@@ -89,11 +97,13 @@ export const cibSectionOf = (cib: XmlElement, name: string): XmlElement | null =
 function propertiesOf(
   config: ClusterConfig,
   snapshot: ClusterStatusSnapshot | null,
+  isForAgent: boolean,
 ): PacemakerNameValuePairs {
   const { options, fencing, watchdog, noQuorum } = config;
   const { nodeHealth: health } = options;
   const isFencing = isFencingEnabled(fencing);
-  const usesWatchdog = fencing.devices.some(({ agent }) => agent.kind === "watchdog");
+  const usesWatchdog = fencing.devices.some(({ agent }) => agent.kind === "watchdog") ||
+    provesStopsByWatchdog(config);
   const scores = (["base", "red", "yellow", "green"] as const)
     .filter((name) => health[name] !== PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeHealth[name])
     .map((name) => [`node-health-${name}`, formatScore(health[name])]);
@@ -102,7 +112,7 @@ function propertiesOf(
     "have-watchdog": watchdog !== null,
     "maintenance-mode": snapshot?.wishes.maintenance ?? options.maintenanceMode,
     "no-quorum-policy": noQuorum !== "fence" ? noQuorum : isFencing ? "suicide" : "stop",
-    "stonith-enabled": isFencing,
+    "stonith-enabled": isForAgent ? isFencing : exportsStonithEnabled(config),
     "stop-all-resources": options.stopAllResources,
     "symmetric-cluster": options.symmetric,
     "enable-startup-probes": nullIfDefault(true, options.enableStartupProbes),

@@ -136,9 +136,12 @@ async function withActiveSource(
     throwPcsError(outdated(file));
   }
   const { snapshot } = unwrapOrThrowPcsError(await call.status());
-  // hb 0.3.0 exported fewer defaults.
-  const exports = [withAllDefaults(shown, active), shown]
-    .map((config) => printXml(buildCibFromConfig(config, snapshot)).join("\n"));
+  // hb 0.3.0 exported fewer defaults, and up to 0.9.0 every caller got the agents' view.
+  const exports = [withAllDefaults(shown, active), shown].flatMap((config) =>
+    [false, true].map((isForAgent) =>
+      printXml(buildCibFromConfig(config, snapshot, isForAgent)).join("\n")
+    )
+  );
   const written =
     [xml.trimEnd(), ...exports].find((one) => cibConfigurationDigest(one) === stamp.view) ??
       throwPcsError(outdated(file));
@@ -213,6 +216,7 @@ export function runPcsClusterCib(
     const cib = buildCibFromConfig(
       withAllDefaults(config, text),
       unwrapOrThrowPcsError(await call.status()).snapshot,
+      isCalledByAgentOrDrbdHandler(call),
     );
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),

@@ -58,7 +58,7 @@ export async function applyPcsEditToCluster(
     what: `run ${summarizePcsCommand([...command.name.split(" "), ...command.words])}`,
     afterwards: commandsToSyncRuntimeSettings(changes, command.words, snapshot.wishes),
     edit: (text) => {
-      const applied = applyPcsCommand(command, agents, text, true);
+      const applied = applyPcsCommand(command, agents, text, "live");
       if (!applied.ok) return applied;
       if (applied.value.incomplete !== null) {
         return refuse(`${applied.value.incomplete}. ${USE_BATCH}`);

@@ -19,6 +19,7 @@ import { bansByNode } from "../../../views/status/mod.ts";
 import {
   capitalizeFirst,
   effectiveMetaAttributePairs,
+  listedProperties,
   pacemakerAgentXmlAttributes,
   pacemakerMetaAttributeName,
   pacemakerMetaAttributePairs,
@@ -236,11 +237,14 @@ const defaults = (...path: readonly string[]): Listing => ({ text }, names) => {
 const resourceDefaults = defaults("defaults");
 const operationDefaults = defaults("defaults", "operation");
 
-const properties: Listing = ({ text, snapshot }, names) =>
+const properties: Listing = ({ config, text, snapshot }, names) =>
   section(
     "Cluster Properties",
     select(
-      Object.entries({ ...pacemakerPropertiesInToml(text), ...snapshot?.properties }),
+      Object.entries({
+        ...pacemakerPropertiesInToml(text),
+        ...snapshot && listedProperties(config, snapshot),
+      }),
       names,
       ([name]) => name,
     )

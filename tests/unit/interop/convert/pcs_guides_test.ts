@@ -24,7 +24,7 @@ interface = "eth0"
 function apply(line: string, text: string) {
   const command = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, parsePcsCommandLine(line.split(" ")))!;
   const name = agentOfPcsCommand(command, null) ?? "";
-  return applyPcsCommand(command, new Map([[name, [{ name, metadata: null }]]]), text, true);
+  return applyPcsCommand(command, new Map([[name, [{ name, metadata: null }]]]), text, "live");
 }
 
 /** Applies pcs commands in order. The returned `notes` are those of the last command. */

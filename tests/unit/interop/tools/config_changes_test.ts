@@ -27,7 +27,7 @@ Deno.test("Pacemaker's commands edit cluster.toml", async () => {
       ["crm resource meta pg-clone set clone-max 1", "clone.pg-clone.max", 1],
       ["crm_resource -r gone -m -p priority -v 5", "resource.gone.priority", 5],
       ["crm_resource -r pg -p target-role -v Stopped", "resource.pg.params.target-role", "Stopped"],
-      ["crm_attribute -n no-quorum-policy -v ignore", "cluster.no_quorum", "ignore"],
+      ["crm_attribute -n no-quorum-policy -v demote", "cluster.no_quorum", "demote"],
     ] as const
   ) {
     const { edited, asked, hb } = await callTool(typed);

@@ -46,7 +46,10 @@ Deno.test("a converted random CIB gives the same plan as the original", () => {
   for (let seed = 1; seed <= seedCount; seed++) {
     const cib = randomCib(seed);
     const xml = formatXmlTree(cib);
-    const config = isAboutFences(cib) ? null : converted("cib.xml", xml);
+    // Pacemaker starts nothing if it must fence and has no device; hb only delays takeovers.
+    const lacksDevice = /"stonith-enabled" value="true"/.test(xml) &&
+      !xml.includes('class="stonith"');
+    const config = isAboutFences(cib) || lacksDevice ? null : converted("cib.xml", xml);
     if (config === null) continue;
     const plan = planOfCib(xml);
     // Ignore monitors that are planned for the converted configuration but not for the CIB. Unlike
