@@ -50,6 +50,9 @@ const SERVICES: Readonly<Record<string, string>> = {
   lazy: "ExecStart=/bin/sleep 4321\n[Unit]\nStartLimitIntervalSec=0",
   empty: `${WRAPPER}\n[Unit]\nWants=only.service`,
   only: "Type=forking\nExecStart=/bin/false\n[Unit]\nPartOf=empty.service",
+  outer: `${WRAPPER}\n[Unit]\nWants=guarded.service`,
+  guarded: "ExecStart=/bin/sleep 999\n[Unit]\nPartOf=outer.service\n" +
+    "ConditionPathExists=/run/hb-permit-earlier.service",
   vpn: `${WRAPPER}\n[Unit]\nWants=tunnel.service`,
   tunnel: "Type=notify\nExecStart=/bin/false\nRestart=on-failure\nRestartSec=1h\n" +
     "[Unit]\nPartOf=vpn.service",
@@ -121,6 +124,7 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
   await t.step("a start succeeds only if the unit is active afterwards", async () => {
     assertMatch(await expect("missing", "start", "failed"), /exit-code, status 203/);
     assertMatch(await expect("skipped", "start", "failed"), /condition/);
+    assertMatch(await expect("outer", "start", "failed"), /guard has skipped its part guarded/);
     await expect("absent", "start", "failed");
     await expect("oneshot", "start", "done");
     for (const unit of ["missing", "absent", "oneshot"]) await expect(unit, "stop", "done");

@@ -101,7 +101,10 @@ for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
       await n1.shell("sed -i '$d' /etc/hb/cluster.toml && systemctl reload hb");
       await assertUndisturbed();
 
+      const guard = "/etc/systemd/system/db.service.d/zz-hb-guard.conf";
+      await n1.shell(`echo '# State directory: /var/lib/hb-two' | install -D /dev/stdin ${guard}`);
       await runAndAssertNoWarnings(n1, manager.remove);
+      await n1.shell(`test ! -e ${guard}`);
       await serves(probe, "n2");
       await assertPackageRemoved(n1);
       await n1.shell("firewall-cmd --reload");
