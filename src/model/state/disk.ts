@@ -9,8 +9,6 @@
  * is reported only with further evidence.
  */
 import * as v from "valibot";
-import { shellCommand } from "../../base/mod.ts";
-import type { ClusterConfig } from "../config/cluster.ts";
 import type { ResourceId } from "../names.ts";
 import { brandedNameSchema, type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "../schema.ts";
 
@@ -41,25 +39,3 @@ export const mayBeSameDisk = (one: Disk, other: Disk): boolean =>
 export const isMountedTwice = (one: Disk, other: Disk): boolean =>
   one.isMounted && other.isMounted && mayBeSameDisk(one, other) && one.uuid !== null &&
   other.uuid !== null && (one.seemsShared || other.seemsShared);
-
-/** The command that puts an unmanaged disk before its resource, in one group. It stops nothing. */
-export function commandToManageDisk(
-  { resource, unit }: { readonly resource: ResourceId; readonly unit: string },
-  { resources, groups, clones }: Pick<ClusterConfig, "resources" | "groups" | "clones">,
-): string {
-  const taken = new Set<string>([
-    ...resources.map(({ id }) => id),
-    ...[...groups, ...clones].map(({ name }) => name),
-  ]);
-  const unused = (stem: string, count = 1): string => {
-    const name = count === 1 ? stem : `${stem}-${count}`;
-    return taken.has(name) ? unused(stem, count + 1) : name;
-  };
-  const existing = groups.find(({ members }) => members.includes(resource))?.name;
-  const group = existing ?? unused(`${resource.slice(0, 48)}-group`);
-  const mount = [unused(`${resource.slice(0, 48)}-disk`), `systemd:${unit}`];
-  return [
-    ...existing === undefined ? [["hb", "group", "add", group, resource]] : [],
-    ["hb", "resource", "add", ...mount, "--group", group, "--before", resource],
-  ].map((argv) => shellCommand(argv)).join(" && ");
-}
