@@ -126,7 +126,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
   {
     name: "fencing",
     value: "manual|off",
-    help: "Without fence devices: wait for hb fence confirm, or risk running it twice",
+    help: "Without fence devices: wait for hb fence confirm, or risk two copies",
   },
   {
     name: "port",

@@ -10,6 +10,8 @@ import {
   type Millis,
   MIN_DEADTIME_FOR_PING_ISOLATION,
   powerFenceDevicesOf,
+  resourcesHeldByVmWatchdog,
+  VM_WATCHDOG_PROBLEM,
 } from "../../model/mod.ts";
 import {
   type ConfigSafetyProperties,
@@ -82,8 +84,25 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
         withUnfenceable(fault, judge(fault, properties, config), properties),
     }))
     .map((row) => ({ fault: row.fault, ...withProof(row, properties) }))
+    .map((row) =>
+      row.fault === "vmPause" && waitsInVm(config, properties) ? { ...row, ...VM_WAITS } : row
+    )
     .map((row) => properties.isStateless ? forStateless(row, properties) : row);
 }
+
+const waitsInVm = (config: ClusterConfig, { proof, fencing }: ConfigSafetyProperties): boolean =>
+  (proof === "watchdog" || fencing.kind === "covers") &&
+  config.nodes.every(({ name, witness }) =>
+    witness || resourcesHeldByVmWatchdog(config, name).length > 0
+  );
+
+const VM_WAITS: ActiveNodeBounds = {
+  atMostOne: true,
+  atLeastOne: false,
+  provided: null,
+  because: `${VM_WATCHDOG_PROBLEM}, so a resource that must run once waits for hb fence confirm`,
+  strengthen: ["on virtual machines, the hypervisor's fence agent"],
+};
 
 /** Replaces the guarantee of a takeover after a timeout, if that takeover waits for proof. */
 function withProof(row: Guarantee, properties: ConfigSafetyProperties): ActiveNodeBounds {
