@@ -606,10 +606,14 @@ export class Daemon {
       this.#lease.read(),
     );
     if (update === null) return null;
-    return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(() => {
+    if (update.why !== null) return update.why;
+    await this.#startGuards.withdraw();
+    const problem = await this.#prepareRestart() ?? await this.signals.reexec(() => {
       beforeExec();
       this.hangWatchdog.handOver();
     });
+    this.#startGuards.configure(this.#config);
+    return problem;
   }
 
   async #load(files: LoadedConfigAndKeys, isFile: boolean): Promise<string | null> {

@@ -5,6 +5,8 @@ import {
   resourcesNeedingProof,
   safetyPolicyOf,
   unprotectedRemedy,
+  VM_WATCHDOG_PROBLEM,
+  VM_WATCHDOG_REMEDY,
 } from "../../model/mod.ts";
 import type { FailoverInput } from "../node/mod.ts";
 import type { FailoverObstacle, UnitFailoverPrediction } from "./view.ts";
@@ -12,12 +14,12 @@ import type { FailoverObstacle, UnitFailoverPrediction } from "./view.ts";
 export function withMissingProof(
   lost: NodeName,
   predictions: readonly UnitFailoverPrediction[],
-  { view: { config, units }, selfResetting }: FailoverInput,
+  { view: { config, units }, selfResetting, pausable }: FailoverInput,
 ): readonly UnitFailoverPrediction[] {
   const { fences, needsLease } = safetyPolicyOf(config);
-  const [first, ...others] = fences || selfResetting.includes(lost)
-    ? []
-    : protectedResources(config);
+  const mayPause = pausable.includes(lost);
+  const hasProof = !mayPause && (fences || selfResetting.includes(lost));
+  const [first, ...others] = hasProof ? [] : protectedResources(config);
   if (first === undefined) return predictions;
   const unproven = resourcesNeedingProof(config);
   const waiting = new Set(
@@ -27,8 +29,11 @@ export function withMissingProof(
   const more = others.length > 1 ? ` and ${others.length} more` : others.map((id) => ` and ${id}`);
   const obstacle: FailoverObstacle = {
     node: null,
-    reason: `${first}${more} must run once, and nothing would prove that ${lost} is off`,
-    remedy: needsLease && config.watchdog !== null
+    reason: `${first}${more} must run once, and ` +
+      (mayPause ? VM_WATCHDOG_PROBLEM : `nothing would prove that ${lost} is off`),
+    remedy: mayPause
+      ? VM_WATCHDOG_REMEDY
+      : needsLease && config.watchdog !== null
       ? `repair the watchdog of ${lost}, or add a fence device (hb fence add --help)`
       : unprotectedRemedy(first, config),
   };

@@ -138,12 +138,15 @@ const isInTransition = ({ nodes, moves }: ClusterState): boolean =>
     Object.values(resources ?? {}).some(({ busy }) => busy !== null && busy !== "monitor")
   );
 
-const basisOf = ({ view, cluster, versions, hasArbiter, selfResetting }: FailoverInput): Basis => [
+const basisOf = (
+  { view, cluster, versions, hasArbiter, selfResetting, pausable }: FailoverInput,
+): Basis => [
   view.config,
   view.definitions,
   view.settings,
   hasArbiter,
   selfResetting.join(),
+  pausable.join(),
   JSON.stringify([cluster.outdatedReplicas, cluster.hinderedReplicas]),
   // Time alone changes date rules, and ends the warning for a failed health check.
   Math.floor(cluster.now / (dependsOnDate(view.config) ? 60 : 600)),

@@ -72,6 +72,8 @@ export interface FailoverInput {
   readonly hasArbiter: boolean;
   /** The nodes whose watchdog would prove their stop. */
   readonly selfResetting: readonly NodeName[];
+  /** The virtual machines whose stop only a watchdog could prove. */
+  readonly pausable: readonly NodeName[];
 }
 
 export class Coordination {
@@ -116,6 +118,9 @@ export class Coordination {
       hasArbiter: this.parts.safeguards.arbiterView(now)?.problem === null,
       selfResetting: view.order.filter((name) =>
         this.parts.safeguards.watchdogOf(name, view.config) !== null
+      ),
+      pausable: view.order.filter((name) =>
+        this.parts.safeguards.hasOnlyVmWatchdog(name, view.config)
       ),
     };
   }

@@ -54,7 +54,10 @@ export interface NodeStateParts extends PeerSources {
   readonly observations: Pick<ObservationTracker, "flaws" | "disksOf">;
   readonly readiness: Pick<ResourceReadinessTracker, "of">;
   readonly rejoining: Pick<RejoiningNodeTracker, "includes">;
-  readonly safeguards: Pick<Safeguards, "fencing" | "pingScoreOf" | "watchdogOf">;
+  readonly safeguards: Pick<
+    Safeguards,
+    "fencing" | "hasOnlyVmWatchdog" | "pingScoreOf" | "watchdogOf"
+  >;
   readonly transactions: Pick<ConfigTransactions, "installationOn">;
 }
 
@@ -167,8 +170,11 @@ type SeenResources =
   & Partial<Pick<NodeStateWithoutDcOrders, "unclean" | "fenceProblem" | "departure">>;
 
 function peerResources(name: NodeName, sources: Sources): SeenResources {
-  const { config, leadership, reports, now } = sources;
-  const verdict = stopEvidenceOf(peerFactsOf(name, sources, config, now), safetyPolicyOf(config));
+  const { config, leadership, reports, safeguards, now } = sources;
+  // A node that cannot be fenced must not hold back the resources that may overlap.
+  const fences = safetyPolicyOf(config).fences && !safeguards.hasOnlyVmWatchdog(name, config);
+  const policy = { ...safetyPolicyOf(config), fences };
+  const verdict = stopEvidenceOf(peerFactsOf(name, sources, config, now), policy);
   switch (verdict.kind) {
     case "reporting":
       return reportedState(name, sources);

@@ -57,13 +57,18 @@ export function runsEverywhere(unit: Unit, { nodes }: ClusterConfig): boolean {
 /**
  * The addresses of servers that replicate outside hb. Each server accepts writes, so only the
  * address keeps clients on one of them. `hb setup --replicated` gives such a group a location rule
- * on a check named `SERVICE-check`. A role check (`warn = "false"`) follows another program's
- * election, which has its own quorum.
+ * on a check named `SERVICE-check`, whose clone is `SERVICE-check-clone`. A role check
+ * (`warn = "false"`) follows another program's election, which has its own quorum.
  */
 export function replicatedAddressesOf(
-  { groups, locations, resources }: ClusterConfig,
+  { clones, groups, locations, resources }: ClusterConfig,
 ): ReadonlySet<ResourceId> {
-  const checks = new Set<string>(resources.filter(isReplicaCheck).map(({ id }) => id));
+  const cloned = new Set<string>(
+    clones.flatMap(({ name, of }) => name === `${of}-clone` ? of : []),
+  );
+  const checks = new Set<string>(
+    resources.filter((one) => cloned.has(one.id) && isReplicaCheck(one)).map(({ id }) => id),
+  );
   const followers = new Set(
     locations.filter(({ where }) =>
       where.kind === "rule" && attributeNamesInRule(where.rule).some((name) => checks.has(name))

@@ -7,6 +7,7 @@ const ADDED = `
 name = "added"
 agent = "ocf:heartbeat:Dummy"
 params = { state = "/run/added.state" }
+overlap = true
 `;
 
 scenario(

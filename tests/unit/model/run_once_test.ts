@@ -71,6 +71,8 @@ Deno.test("the address of replicated servers must run once, unless they have a q
   assertEquals(once(vip("vip", 1, "overlap = true"), ...follow("mariadb-check")), []);
   assertEquals(once(vip("vip", 1), ...follow("leader-check", ', warn = "false"')), []);
   assertEquals(once(vip("vip", 1), ...follow("nginx-check")), []);
+  const byHand = follow("gateway-check").map((one) => one.replace("gateway-check-clone", "gw"));
+  assertEquals(once(vip("vip", 1), ...byHand), []);
   assertEquals(once(vip("vip", 1), ...follow("bgp")), []);
 });
 

@@ -16,7 +16,7 @@ mkdir -m 1777 /run/lock /run/resource-agents
  * A shell script that runs as root in a new node's namespaces. $1 is the node's directory.
  * - It gives the node a private /etc/init.d. If the host has no such directory, it first replaces
  *   /etc with a directory of symlinks to the host's entries.
- * - It makes nginx's directories writable.
+ * - It gives the node its own directories for nginx and for systemd's units.
  * - It mounts a regular file over /proc/sysrq-trigger.
  */
 export const MOUNT_NAMESPACE_SETUP_SCRIPT = `
@@ -29,7 +29,7 @@ if [ ! -d /etc/init.d ]; then
   mount --bind "$1"/etc /etc
 fi
 mount --bind "$1"/init.d /etc/init.d
-for written in /var/lib/nginx /var/log/nginx; do
+for written in /var/lib/nginx /var/log/nginx /etc/systemd/system; do
   if [ -d $written ]; then mount -t tmpfs tmpfs $written; fi
 done
 if [ -e /proc/sysrq-trigger ]; then

@@ -15,6 +15,7 @@ import type { ClusterConfig, Millis, NodeName } from "../../../model/mod.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
+import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { showUnitsWith } from "../show_units.ts";
 import { GuardFiles } from "./guard_files.ts";
 import { guardFilesOf } from "./guard_text.ts";
@@ -25,6 +26,7 @@ import { permitOf, setPermit, unitOfResource } from "./permit.ts";
 /** A unit can gain parts, and an administrator's override should not last. */
 const INTERVAL: Millis = 60_000;
 const RETRY: Millis = 10_000;
+const WITHDRAW_WITHIN: Millis = 5000;
 
 /** A stop revokes the permit, so its end in maintenance must count as a change. */
 type PermitState = "stopped" | "unknown" | "unmanaged" | "active";
@@ -74,6 +76,14 @@ export class StartGuards {
     const hasProbed = this.#awaitsProbe &&
       [...before].some(([unit, was]) => was === "unknown" && this.#states.get(unit) !== was);
     if (hasProbed) this.#task.runNow();
+  }
+
+  /** Removes the guards until the next `configure`. Another executable may grant no permits. */
+  async withdraw(): Promise<void> {
+    if (this.#resources.length === 0) return;
+    this.#resources = [];
+    this.#task.runAfter(Infinity);
+    await awaitWithTimeout(WITHDRAW_WITHIN, this.#queue(() => false));
   }
 
   close(): void {

@@ -42,6 +42,9 @@ promotable = true
 name = "db"
 agent = "ocf:test:Service"
 
+[fencing]
+enabled = false
+
 [[alert]]
 name = "ops"
 command = "${directory}/alert"

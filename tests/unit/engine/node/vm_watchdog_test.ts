@@ -2,6 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import { asFenceDeviceName, asNodeName, type NodeName } from "../../../../src/model/mod.ts";
+import { assessFailoverReadiness } from "../../../../src/engine/failover/assess.ts";
 import { warnOfSplitBrainProtectionFaults } from "../../../../src/views/status/warnings/safeguards.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
@@ -56,6 +57,18 @@ for (const [proof, shape] of Object.entries(PROOFS)) {
     assertEquals(elsewhere(rig), ["ledger"]);
   });
 
+  Deno.test(`with ${proof}, a web server leaves a virtual machine, and the status predicts that`, () => {
+    const groups = [...LEDGER.groups, "web: nginx prefer n1"];
+    const rig = settled({ ...shape, groups, resource: { nginx: ['agent = "lsb:nginx"'] } });
+    const steps = assessFailoverReadiness(rig.daemons.get(N2)!.node.failoverInput(rig.now));
+    let step = steps.next();
+    while (!step.done) step = steps.next();
+    const [data, web] = step.value.units;
+    assertEquals([data?.state, web?.state === "impossible"], ["impossible", false]);
+    assertMatch(data?.obstacles[0]?.remedy ?? "", /allow_vm_watchdog/);
+    assertEquals(takenOver(rig), ["nginx"]);
+  });
+
   Deno.test(`with ${proof}, a virtual machine fails over if the file accepts the risk`, () => {
     assertEquals(takenOver(withMore("[fencing]\nallow_vm_watchdog = true")), ["ledger"]);
   });
@@ -83,4 +96,17 @@ Deno.test("the status shows that SBD cannot fence a virtual machine, with the re
   const rig = settled({ nodes: 2, more: [SBD] });
   const [first] = warnOfSplitBrainProtectionFaults(rig.daemons.get(N2)!.node.snapshot(rig.now));
   assertMatch(first?.text ?? "", /^SBD not ready: pill cannot fence n1: .*allow_vm_watchdog true$/);
+});
+
+Deno.test("a watchdog's proof outlasts the daemons that have seen it", () => {
+  const rig = settled({ nodes: 3, more: [WATCHDOG] }, false);
+  rig.crashPermanently(N1);
+  rig.run(12_000);
+  for (const name of rig.names.slice(1)) {
+    rig.sendInput(name, { kind: "leave" });
+    rig.run(3000);
+    rig.start(name);
+    rig.run(10_000);
+  }
+  assertEquals(elsewhere(rig), ["ledger"]);
 });
