@@ -11,6 +11,7 @@ import {
   disablesFencing,
   keepsResourcesWithoutQuorum,
   requireQuorum,
+  selectProtected,
   takesOverByQuorumPolicy,
   unfencedResources,
 } from "./edit/unfenced_takeover.ts";
@@ -50,14 +51,18 @@ function optOut(file: ClusterTomlEditBuffer, program: string): string | null {
   const waiting = waitingResources(file);
   if (waiting.length === 0) return null;
   file.set(["fencing", "enabled"], false);
-  return describeRisk(program, waiting);
+  return describeRisk(file, program, waiting);
 }
 
 /** Removes an opt-out that no resource needs, because it would also cover later ones. */
 function reviewOptOut(file: ClusterTomlEditBuffer): string | null {
-  if (!disablesFencing(file) || file.entries("fence").length > 0) return null;
-  const exposed = unfencedResources(file);
-  if (exposed.length > 0) return describeRisk("Pacemaker with stonith-enabled=false", exposed);
+  if (!disablesFencing(file)) return null;
+  const exposed = selectProtected(file);
+  if (exposed.length > 0) {
+    return describeRisk(file, "Pacemaker with stonith-enabled=false", exposed);
+  }
+  // Without the opt-out, hb would use the devices that the source has switched off.
+  if (file.entries("fence").length > 0) return null;
   const isAlone = Object.keys(file.root["fencing"] ?? {}).length === 1;
   file.unset(isAlone ? ["fencing"] : ["fencing", "enabled"]);
   return null;
@@ -75,9 +80,15 @@ function noteWaitingResources(file: ClusterTomlEditBuffer): void {
 const waitingResources = (file: ClusterTomlEditBuffer): readonly string[] =>
   keepsResourcesWithoutQuorum(file) ? [] : unfencedResources(file, resourcesWithoutFailover);
 
-const describeRisk = (source: string, resources: readonly string[]): string =>
+const describeRisk = (
+  file: ClusterTomlEditBuffer,
+  source: string,
+  resources: readonly string[],
+): string =>
   `Takeover without fencing, as in ${source}: in a network partition, ${listed(resources)} can ` +
-  "run on two nodes and lose data. To prevent that, add a [[fence]] and remove fencing.enabled";
+  "run on two nodes and lose data. To prevent that, " +
+  (file.entries("fence").length > 0 ? "test the fence devices" : "add a [[fence]]") +
+  " and remove fencing.enabled";
 
 const MAX_LISTED = 5;
 

@@ -19,15 +19,18 @@ export const keepsResourcesWithoutQuorum = (file: ClusterTomlEditBuffer): boolea
 export const disablesFencing = (file: ClusterTomlEditBuffer): boolean =>
   asTomlTable(file.root["fencing"])["enabled"] === false;
 
+/** The result of `selectProtected`, unless the file has a fence device. */
+export const unfencedResources: typeof selectProtected = (file, select) =>
+  file.entries("fence").length > 0 ? [] : selectProtected(file, select);
+
 /**
- * Applies a rule that selects protected resources, unless the file has a fence device. A draft may
- * still have errors or placeholders; its resources are then judged by their agents alone.
+ * Applies a rule that selects protected resources. A draft may still have errors or placeholders;
+ * its resources are then judged by their agents alone.
  */
-export function unfencedResources(
+export function selectProtected(
   file: ClusterTomlEditBuffer,
   select: (config: ClusterConfig) => Iterable<ResourceId> = resourcesNeedingProofByDefault,
 ): readonly string[] {
-  if (file.entries("fence").length > 0) return [];
   const { config } = parseConfig(file.text, "");
   if (config !== null) {
     return [...select(config)].filter((id) => resourcesThatMustRunOnce(config).has(id));

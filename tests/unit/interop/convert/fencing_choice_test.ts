@@ -3,7 +3,11 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { convertConfigFiles } from "../../../../src/interop/convert/mod.ts";
-import { resourcesNeedingProof, resourcesWithoutFailover } from "../../../../src/model/mod.ts";
+import {
+  resourcesNeedingProof,
+  resourcesThatMustRunOnce,
+  resourcesWithoutFailover,
+} from "../../../../src/model/mod.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -38,7 +42,7 @@ function takeoverOf(files: Files): string {
   assertEquals(/^No fence device/m.test(notes.join("\n")), kind === "waits");
   const isExplained = /^\[fencing\].*\n# Takeover without fencing/m.test(text) &&
     /^Takeover without fencing/m.test(notes.join("\n"));
-  assertEquals(isExplained, kind === "opt-out" && devices.length === 0, text);
+  assertEquals(isExplained, kind === "opt-out" && resourcesThatMustRunOnce(config).size > 0, text);
   return config.noQuorum === "stop" ? kind : `${kind}, ${config.noQuorum}`;
 }
 
@@ -122,6 +126,8 @@ const CASES: readonly (readonly [string, string, Partial<Source>?])[] = [
   ["stonith-enabled=true", "waits"],
   ["stonith-enabled=false", "opt-out"],
   ["stonith-enabled=false", "opt-out", { hasDevice: true }],
+  ["stonith-enabled=false", "opt-out", { hasDevice: true, service: "nginx" }],
+  ["stonith-enabled=false stonith-watchdog-timeout=10s", "opt-out", { nodes: 3 }],
   ["stonith-enabled=false", "timeout", { service: "nginx" }],
   ["no-quorum-policy=ignore", "waits"],
   ["no-quorum-policy=freeze", "waits", { nodes: 3 }],
