@@ -9,7 +9,10 @@ export interface DataPlace {
   readonly mountPoint: string;
 }
 
-/** A mount that the unit requires, other than a network or cluster file system. */
+/**
+ * A mount that the unit requires, other than a network or cluster file system. A bind mount has the
+ * device and the state of the mount that holds its source.
+ */
 export interface RequiredMount {
   readonly unit: string;
   readonly mountPoint: string;
@@ -48,12 +51,19 @@ visit() {
     uuid=$(blkid -p -s UUID -o value "$what")
     block=$(dd if="$what" iflag=direct bs=4k count=1 | cksum)
   fi
+  # Once mounted, a bind mount shows the device. Only its unit file has the source directory.
+  if systemctl cat -- "$1" | grep -Eq '^(Options|Type)=(.*,)?r?bind(,|$)'; then
+    source=$(systemctl cat -- "$1" | sed -n 's/^What=//p' | tail -n 1)
+    printf 'bind %s|%s\\n' "$1" "$(realpath -m -- "$source")"
+  fi
   case $(show SourcePath "$1"):$(show WantedBy,RequiredBy "$1") in *fstab:*-fs.target*) start=boot; esac
   [ -z "$(show TriggeredBy "$1")" ] || start=access
   printf 'required %s|%s|%s|%s|%s|%s|%s|%s\\n' "$1" "$(show Type "$1")" "$(show ActiveState "$1")" \\
     $start "$uuid" "$block" "$what" "$(show Where "$1")"
 }
 for part in "$unit" $(show ConsistsOf "$unit"); do visit "$part"; done`;
+
+const TAGS = ["data ", "mounted ", "required ", "bind "] as const;
 
 type RunTool = (argv: readonly [string, ...string[]]) => Promise<{ readonly output: string }>;
 
@@ -62,7 +72,7 @@ export async function readUnitStorage(unit: string, run: RunTool): Promise<UnitS
 ) | grep '^/' | while read -r path; do echo "data $(realpath -m -- "$path")"; done
 ${LIST_MOUNTS}`;
   const lines = (await run(scriptCommand("hb-data", script, unit))).output.split("\n");
-  const [paths = [], mounted = [], required = []] = ["data ", "mounted ", "required "].map((tag) =>
+  const [paths = [], mounted = [], required = [], binds = []] = TAGS.map((tag) =>
     lines.flatMap((line) => line.startsWith(tag) ? line.slice(tag.length) : [])
   );
   // A later mount on the same directory hides the earlier one.
@@ -70,14 +80,26 @@ ${LIST_MOUNTS}`;
     const [target = "", type = ""] = line.split(" ");
     return [target.replaceAll("\\x20", " "), NETWORK.test(type) ? "network" : "local"];
   }));
+  const holderOf = (path: string): readonly [string, DataPlace["storage"]] | undefined =>
+    [...storages].filter(([point]) => isBelow(path, point))
+      .sort(([one], [other]) => other.length - one.length)[0];
   const mounts: RequiredMount[] = [];
   for (const line of required) {
     const [unit = "", type = "", state, start, uuid, superblock = "", device = "", ...rest] = line
       .split("|");
     const mountPoint = rest.join("|");
+    const [isMounted, isAutomatic] = [state === "active", start !== "demand"];
+    const source = binds.find((one) => one.startsWith(`${unit}|`))?.slice(unit.length + 1);
+    if (source !== undefined) {
+      storages.delete(mountPoint);
+      const [point, storage = "local"] = holderOf(source) ?? [];
+      storages.set(mountPoint, storage);
+      const holder = mounts.find((one) => one.mountPoint === point);
+      if (holder !== undefined) mounts.push({ ...holder, unit, mountPoint, isAutomatic });
+      continue;
+    }
     storages.set(mountPoint, NETWORK.test(type) ? "network" : "disk");
     if (NETWORK.test(type)) continue;
-    const [isMounted, isAutomatic] = [state === "active", start !== "demand"];
     mounts.push({
       unit,
       mountPoint,
@@ -89,8 +111,7 @@ ${LIST_MOUNTS}`;
     });
   }
   const places = [...new Set(paths)].flatMap((path): readonly DataPlace[] => {
-    const [mount] = [...storages].filter(([point]) => isBelow(path, point))
-      .sort(([one], [other]) => other.length - one.length);
+    const mount = holderOf(path);
     return mount === undefined ? [] : [{ path, mountPoint: mount[0], storage: mount[1] }];
   });
   return { places, mounts };
