@@ -22,6 +22,7 @@ import { parseTimeoutOption } from "../control/await_effect.ts";
 import type { CliIo } from "../io.ts";
 import { chooseBackendCheck } from "./backend_check.ts";
 import { discoverService } from "./choose_config.ts";
+import { withoutOwnedDisks } from "./disk_owners.ts";
 import {
   abortProcedure,
   parseConfigOrAbort,
@@ -72,11 +73,8 @@ export async function planBackend(
   if (existing !== undefined) return { phases: [], finish: finishWith(existing) };
 
   const check = await chooseBackendCheck(request, hosts, io);
-  const { options, readiness, notes, doubts } = await discoverService(
-    { ...request, check },
-    hosts,
-    io,
-  );
+  const found = await discoverService({ ...request, check }, hosts, io);
+  const { options, readiness, notes, doubts } = withoutOwnedDisks(found, cluster.config, given);
   if (!options.stateless && mayDrain(address)) {
     abortProcedure(
       `${address.id} drains its connections, so every service of ${group.name} must run on all ` +

@@ -39,6 +39,7 @@ import { chooseReadinessKeys, NO_READINESS_KEYS, type ReadinessKeys } from "./re
 import { requireReplicationSource } from "./replication_source.ts";
 import { DEFAULT_NAMES, type RequestedCheck, type SetupCommandOptions } from "./request.ts";
 import { resourceOfVirtualIp } from "./services.ts";
+import type { SharedDisk } from "./shared_storage.ts";
 
 export interface ChosenConfig {
   readonly text: string;
@@ -248,6 +249,7 @@ export interface DiscoveredService {
   readonly readiness: ReadinessKeys;
   readonly notes: readonly string[];
   readonly doubts: readonly DataDoubt[];
+  readonly disks: readonly SharedDisk[];
 }
 
 /** Inspects the service and its data on the hosts. */
@@ -257,7 +259,10 @@ export async function discoverService(
   io: CliIo,
 ): Promise<DiscoveredService> {
   const { check, preferred, warnings } = await resolveCheck(request, hosts);
-  const { notes, doubts, ...layout } = await chooseDataLayout({ ...request, check }, hosts);
+  const { notes, doubts, disks = [], ...layout } = await chooseDataLayout(
+    { ...request, check },
+    hosts,
+  );
   const { warnings: unverified, hasOwnQuorum } = await requireReplicationSource(request, hosts);
   [...warnings, ...unverified].forEach((line) => io.printError(line));
   if (request.service !== null && request.check === null) {
@@ -279,5 +284,5 @@ export async function discoverService(
     check,
     hasOwnQuorum,
   };
-  return { options, readiness, notes, doubts };
+  return { options, readiness, notes, doubts, disks };
 }

@@ -4,7 +4,12 @@ import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import type { SetupCommandOptions } from "./request.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
-import { requireMountsOnDemand, type Sharing, surveyStorage } from "./shared_storage.ts";
+import {
+  requireMountsOnDemand,
+  type SharedDisk,
+  type Sharing,
+  surveyStorage,
+} from "./shared_storage.ts";
 
 /** A service whose clients may not find their writes after a move. */
 export interface DataDoubt {
@@ -21,6 +26,7 @@ export interface DataLayout
   /** For the plan: what happens to the data. */
   readonly notes: readonly string[];
   readonly doubts: readonly DataDoubt[];
+  readonly disks?: readonly SharedDisk[];
 }
 
 /** Returns nothing if the data is shared, or if an option states where it lives. */
@@ -118,5 +124,5 @@ export async function chooseDataLayout(
       "If it stores no data, add --stateless: it then runs on every node, and only the virtual " +
       "IP moves.",
     ],
-  ], { doubts, mounts: disks.map(({ unit }) => unit) });
+  ], { doubts, disks, mounts: disks.map(({ unit }) => unit) });
 }

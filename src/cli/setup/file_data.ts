@@ -5,7 +5,6 @@ import {
   colocatedUnits,
   isServiceAgent,
   isStorageAgent,
-  mountPointOf,
   type ResourceConfig,
   resourcesThatMustRunOnce,
   serviceKindOf,
@@ -15,6 +14,7 @@ import { isBelow } from "../check/data_places.ts";
 import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { type DataDoubt, doubtsAbout } from "./data_layout.ts";
+import { mountPointsOf, unownedDisks } from "./disk_owners.ts";
 import { diskNameOf } from "./first_config.ts";
 import type { Draft, ProtectionChoice } from "./protection.ts";
 import {
@@ -41,8 +41,9 @@ export async function draftFromFile(
     const storage: ServiceStorage = agent.class === "systemd"
       ? await surveyStorage(agent.type, hosts)
       : { paths: new Map(), disks: [] };
-    const managed = mountPointsOf(config.resources);
-    const disks = storage.disks.filter(({ mountPoint }) => !managed.includes(mountPoint));
+    const remedy = (owner: ResourceConfig): string =>
+      `In the file, put ${owner.id} and then ${id} into one group`;
+    const disks = unownedDisks(id, id, storage.disks, config, remedy);
     await requireMountsOnDemand(disks);
     if (disks.length > 0) {
       text = withDisks(text, config, resource, disks);
@@ -53,10 +54,6 @@ export async function draftFromFile(
   }
   return { text, doubts, notes };
 }
-
-const mountPointsOf = (resources: readonly ResourceConfig[]): readonly string[] =>
-  resources.filter(({ agent }) => isStorageAgent(agent))
-    .flatMap((one) => mountPointOf(one)?.replace(/(?<=.)\/+$/, "") ?? []);
 
 function withDisks(
   text: string,

@@ -25,7 +25,7 @@ import {
 } from "./inventory.ts";
 import { draftFromFile } from "./file_data.ts";
 import { planLinkTrial } from "./link_trial.ts";
-import { protect, type ProtectionChoice } from "./protection.ts";
+import { protect, type ProtectionChoice, requireChosenFencing } from "./protection.ts";
 import { Rollback } from "./rollback.ts";
 import { abortIfVirtualIpsInUse, findHostAddressInSameSubnet } from "./network.ts";
 import { announcePorts, planPorts, printPorts } from "./ports.ts";
@@ -67,6 +67,7 @@ export async function planSetupFromClusterToml(
   const isDeployed = all.some(({ isRunning, configText }) =>
     isRunning && configText === source.text
   );
+  if (isDeployed) requireChosenFencing(source.text, choice);
   const text = isDeployed
     ? source.text
     : await completeFile(source.text, runners, choice, given, io);

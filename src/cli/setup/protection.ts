@@ -10,7 +10,10 @@ import {
   addPlaceholder,
   composeTomlEdits,
   missingPlaceholders,
+  placeholdersIn,
+  readTomlValue,
   setTomlValue,
+  unsetTomlValue,
 } from "../../config/mod.ts";
 import {
   isStorageAgent,
@@ -26,6 +29,10 @@ import { DATA_FLAGS, type SetupCommandOptions } from "./request.ts";
 
 export type ProtectionChoice = Pick<SetupCommandOptions, "data" | "fencing">;
 
+const ENABLED = ["fencing", "enabled"] as const;
+
+const isOptedOut = (text: string): boolean => readTomlValue(text, ENABLED) === false;
+
 /**
  * Writes the choice into a configuration.
  * @param existing the resources of a running cluster, whose risk the choice must not raise.
@@ -35,13 +42,12 @@ export function withProtection(
   { data, fencing }: ProtectionChoice,
   existing?: readonly ResourceId[],
 ): string {
+  if (fencing === "manual") return withManualFencing(text);
   const config = parseConfigOrAbort(text);
   const waiting = resourcesWithoutFailover(config).filter((id) => !existing?.includes(id));
-  if (waiting.length === 0 && fencing !== "manual") return text;
-  const edits = fencing === "manual"
-    ? missingPlaceholders(text).map(addPlaceholder)
-    : fencing === "off" && existing === undefined
-    ? [setTomlValue(["fencing", "enabled"], false)]
+  if (waiting.length === 0) return text;
+  const edits = fencing === "off" && existing === undefined
+    ? [setTomlValue(ENABLED, false)]
     : config.resources.flatMap(({ id, agent }, at) =>
       // --local-data accepts lost writes, but not a corrupted disk.
       waiting.includes(id) && (fencing === "off" || (data === "local" && !isStorageAgent(agent)))
@@ -49,6 +55,25 @@ export function withProtection(
         : []
     );
   return unwrapOrAbort(composeTomlEdits(edits)(text));
+}
+
+function withManualFencing(text: string): string {
+  const enabled = isOptedOut(text) ? unwrapOrAbort(unsetTomlValue(ENABLED)(text)) : text;
+  return unwrapOrAbort(composeTomlEdits(missingPlaceholders(enabled).map(addPlaceholder))(enabled));
+}
+
+/** A repeated set-up keeps the file of a cluster that has run, so that file must fence already. */
+export function requireChosenFencing(text: string, { fencing }: ProtectionChoice): void {
+  const { enabled, devices } = parseConfigOrAbort(text).fencing;
+  if (fencing !== "manual" || (enabled && devices.length > 0)) return;
+  const added = placeholdersIn(withManualFencing(text)).filter(() => devices.length === 0);
+  abortProcedure([
+    "The cluster already exists without fencing, and hb setup does not change that. Run on a node:",
+    ...enabled ? [] : ["    hb set fencing.enabled true"],
+    ...added.slice(0, 1).map(({ name, node }) =>
+      `    hb fence add ${name} manual --set nodes=${node}`
+    ),
+  ].join("\n"));
 }
 
 /** A configuration that a command is about to deploy. */
@@ -109,8 +134,9 @@ export function protect(
   const text = withProtection(draft.text, choice, existing);
   const unprotected = waitingWith({}).join(", ");
   const note = choice.fencing === "manual"
-    ? "cluster.toml gets a manual fence device for each node. Until you add real ones with hb " +
-      "fence add, a failover after a crash waits for hb fence confirm."
+    ? (isOptedOut(draft.text) ? "hb removes enabled = false from [fencing]. " : "") +
+      "cluster.toml gets a manual fence device for each node without one. Until you add real " +
+      "ones with hb fence add, a failover after a crash waits for hb fence confirm."
     : `cluster.toml accepts that two nodes run ${unprotected} in a network partition.`;
   return { text, notes: text === draft.text ? [] : [note] };
 }
@@ -143,7 +169,7 @@ function dataChoicesFor({ doubts, isBackend }: Draft, given: ParsedArgs): readon
 }
 
 /** The command that was typed. An added data option replaces the typed one. */
-function retype(
+export function retype(
   command: readonly string[],
   { operands, values, lists, flags }: ParsedArgs,
   added: readonly string[],

@@ -14,6 +14,7 @@ import type { CliIo } from "../io.ts";
 import { asFurtherAddress, planAddress, resourceOfService } from "./address_add.ts";
 import { findBackend, planBackend } from "./backend_add.ts";
 import { discoverService, requestedResources } from "./choose_config.ts";
+import { withoutOwnedDisks } from "./disk_owners.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { fitRequest } from "./fit_request.ts";
 import { deadtimeFor, generateServiceTables, resourceNameOf } from "./first_config.ts";
@@ -280,7 +281,8 @@ async function appendService(
   const { vip } = request;
   const [first] = nodes;
   const hosts = nodes.map(({ host }) => host);
-  const { options, readiness, notes, doubts } = await discoverService(request, hosts, io);
+  const found = await discoverService(request, hosts, io);
+  const { options, readiness, notes, doubts } = withoutOwnedDisks(found, config, given);
   await runAllOrAbort(nodes, (node) => requireAddressInSubnet(node, vip));
   await abortIfVirtualIpsInUse([vip], first.host);
   const { prefix } = requireAddressInSubnet(first, vip);

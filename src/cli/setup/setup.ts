@@ -27,7 +27,7 @@ import {
   planHostProvisioning,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import { protect } from "./protection.ts";
+import { protect, requireChosenFencing } from "./protection.ts";
 import {
   parseSetupRequest,
   readProtection,
@@ -170,6 +170,7 @@ async function planSetup(
     io,
   );
   const { origin, notes = [], ...draft } = await chooseConfig(request, all, witness, io);
+  if (hasStarted) requireChosenFencing(draft.text, request);
   const { text, notes: protection } = hasStarted
     ? { text: draft.text, notes: [] }
     : protect({ doubts: [], ...draft }, request, given, io);

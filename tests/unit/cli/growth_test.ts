@@ -148,6 +148,32 @@ Deno.test("hb service add plans only the new service, and refuses what it cannot
   assertMatch(await add(APP), /^\[1\].*maintenance mode/s);
 });
 
+Deno.test("hb service add puts a service on a managed disk into the disk's group", async () => {
+  const rig = Rig.settled({
+    nodes: 2,
+    groups: ["web: vip disk nginx"],
+    resource: {
+      vip: ['agent = "hb:vip"', 'params = { address = "192.168.1.100/24" }'],
+      disk: ['agent = "systemd:srv.mount"', 'requires = "quorum"'],
+      nginx: ['agent = "systemd:nginx"'],
+    },
+  });
+  const host = (state: string, point: string) => ({
+    "hb-data": `required ${point}.mount|xfs|${state}|demand|u|1|/dev/sdb|/${point}`,
+    ...listening("app", 9100),
+    "-- srv.mount": `LoadState=loaded\nActiveState=${state}\nUnitFileState=enabled`,
+  });
+  const on = (point: string) => ({ n1: host("active", point), n2: host("inactive", point) });
+  const line = "service add --vip 192.168.1.101 --service app --port 9100 --check tcp " +
+    "--fencing off --dry-run";
+  const refusal = await run(rig, `${line} --name own`, on("srv"));
+  assertMatch(refusal, /^\[1\].*\/srv, which disk manages/s);
+  const plan = await run(rig, /(?<=^ +hb )service add .*/m.exec(refusal)![0], on("srv"));
+  assertMatch(plan, /^\[0\].*add app to the group web/s);
+  assert(!/srv\.mount|app-disk/.test(plan), plan);
+  assertMatch(await run(rig, `${line} --shared-data`, on("other")), /^\[0\].*systemd:other.mount/s);
+});
+
 const STATELESS_SITE = {
   nodes: 2,
   groups: ["web: vip nginx shop"],

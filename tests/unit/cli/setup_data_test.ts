@@ -1,7 +1,8 @@
 /** Tests what `hb setup` requires of a service that must run once: its data, and protection. */
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
+import { requireChosenFencing, withProtection } from "../../../src/cli/setup/protection.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { type ClusterConfig, resourcesWithoutFailover } from "../../../src/model/mod.ts";
 import { fakeIo } from "./fake_io.ts";
@@ -176,4 +177,53 @@ Deno.test("hb setup --config adds a shared disk that the file lacks, and nothing
   assertEquals(membersOf(await hb(line, SHARED_DISK, fileWith("systemd:mariadb"))), "db-disk db");
   assertEquals(membersOf(await hb(line, SHARED_DISK, withFileSystem("srv-db"))), "fs db");
   assertEquals(membersOf(await hb(DEPLOY, [], fileWith("lsb:nginx"))), "db");
+});
+
+Deno.test("hb setup --config refuses a disk that can run apart from its service", async () => {
+  const file = withFileSystem("srv-db").replace('"fs", "db"', '"db"');
+  const tied = (score: string): string =>
+    `${file}[[colocation]]\nresource = "main"\nwith = "fs"\nscore = ${score}\n`;
+  const deploy = (text: string) => hb(`${DEPLOY} --fencing manual`, SHARED_DISK, text);
+  for (const text of [file, tied("100")]) {
+    assertMatch((await deploy(text)).output, /put fs and then db into one group/);
+  }
+  assertEquals(membersOf(await deploy(tied('"INFINITY"'))), "db");
+});
+
+Deno.test("a bind mount is as shared as the mount that holds its source", async () => {
+  const bound = (source: string, active: readonly string[], standby = active) =>
+    ([[active, "xfs|active|demand|u|1|/dev/sdb"], [
+      standby,
+      `none|inactive|demand|||${source}`,
+    ]] as const)
+      .map(([holder, state]) =>
+        host("data /db/a", ...holder, `bind db.mount|${source}`, `required db.mount|${state}|/db`)
+      );
+  const cases = [
+    [
+      bound("/srv/db/x", [disk("active")], [disk("inactive")]),
+      "vip mariadb-disk mariadb-disk2 mariadb",
+    ],
+    [bound("/srv/x", ["mounted /srv nfs4"]), "vip mariadb"],
+    [bound("/srv/db/x", [disk("active")]), undefined],
+    [bound("/home/x", []), undefined],
+  ] as const;
+  for (const [hosts, members] of cases) {
+    assertEquals(membersOf(await hb(`${SETUP} mariadb --fencing manual`, hosts)), members);
+  }
+});
+
+Deno.test("--fencing manual replaces a file's opt-out, or is refused if the cluster exists", async () => {
+  const file = fileWith("systemd:mariadb", "[fencing]\nenabled = false");
+  for (const [option, ...expected] of [["", false, 0], [" --fencing manual", true, 2]] as const) {
+    const { fencing } = (await hb(DEPLOY + option, [NFS], file)).config!;
+    assertEquals([fencing.enabled, fencing.devices.length], expected);
+  }
+  assertThrows(
+    () => requireChosenFencing(file, { fencing: "manual" }),
+    Error,
+    "hb set fencing.enabled true\n    hb fence add manual-node1",
+  );
+  requireChosenFencing(file, { fencing: "off" });
+  requireChosenFencing(withProtection(file, { fencing: "manual" }), { fencing: "manual" });
 });
