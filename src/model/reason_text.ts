@@ -76,7 +76,7 @@ const FORMATTERS: {
     command === null
       ? `${holder} may still have ${path} mounted, which ${resource} needs. Start hb there or, if ` +
         `you are sure that the node is powered off, run: hb fence confirm ${holder}`
-      : `${path} stays mounted on ${holder} when ${resource} stops. To move the disk with it, ` +
+      : `the disk of ${path} does not move with ${resource}. To repair the configuration, ` +
         `run: ${command}`,
   diskMountedTwice: ({ path, nodes }) => `${nodes.join(" and ")} have both mounted ${path}`,
   failures: ({ resource, node, count, threshold, retryAt }) =>

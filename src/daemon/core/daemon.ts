@@ -213,6 +213,7 @@ export class Daemon {
       paths.state,
       () => this.#driver.snapshot(),
       (files) => this.#driver.compareFiles(files),
+      (node) => this.#driver.disksOf(node),
       () => newHostNameIfRenamed(this.options),
     );
     this.#notifier = new NotifyScriptDispatcher(
@@ -336,6 +337,7 @@ export class Daemon {
       self,
       absolutePath(paths.state),
       () => engine instanceof Node ? engine.localControl() : undefined,
+      () => this.#services.disks.unmanaged(),
       (problem) => this.#logger.warning(problem),
     );
     this.#driver = new Driver(engine, {

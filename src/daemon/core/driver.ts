@@ -17,6 +17,7 @@ import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import {
   type ClusterState,
   type ConfigRevision,
+  type Disk,
   earliestInstant,
   type InheritedLease,
   type Instant,
@@ -62,6 +63,8 @@ export interface ClusterEngine {
   mayClaimAddress(id: ResourceId, now: Instant): boolean;
   /** Absent in Heartbeat 3 mode, which compares no files. */
   readonly compareFiles?: CompareFiles;
+  /** Absent in Heartbeat 3 mode, whose nodes report no disks. */
+  disksOf?(node: NodeName): readonly Disk[];
   /** The number of received datagrams that were not rejected. */
   readonly accepted: number;
   /**
@@ -248,6 +251,10 @@ export class Driver {
   }
 
   readonly compareFiles: CompareFiles = (files) => this.engine.compareFiles?.(files) ?? new Map();
+
+  disksOf(node: NodeName): readonly Disk[] {
+    return this.engine.disksOf?.(node) ?? [];
+  }
 
   snapshot(): ClusterStatusSnapshot {
     return this.engine.snapshot(this.handlers.now());

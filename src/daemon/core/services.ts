@@ -6,6 +6,7 @@ import { addressesOfVipResources, requirementsOf } from "../../config/mod.ts";
 import {
   type AlertConfig,
   type ClusterConfig,
+  type Disk,
   type Event,
   type NodeName,
   UNPLUGGED_ATTRIBUTE,
@@ -91,6 +92,7 @@ export class DaemonBackgroundServices {
     state: string,
     snapshot: () => ClusterStatusSnapshot,
     compareFiles: CompareFiles,
+    disksOf: (node: NodeName) => readonly Disk[],
     newHostName: () => string | null,
   ) {
     const logProblem = (problem: string) => log("warning", problem);
@@ -129,7 +131,12 @@ export class DaemonBackgroundServices {
       () => requirementsOf(this.config, self),
       () => this.disks.verify(),
     );
-    this.disks = new DiskWatch(self, () => this.config, (all) => this.readiness.noteDisks(all));
+    this.disks = new DiskWatch(
+      self,
+      () => this.config,
+      (all) => this.readiness.noteDisks(all),
+      () => this.config.nodes.flatMap(({ name }) => name === self ? [] : disksOf(name)),
+    );
     this.udpFlows = new UdpFlowSweeper(
       () => addressesOfVipResources(this.config.resources),
       logProblem,

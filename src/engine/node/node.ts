@@ -7,6 +7,7 @@ import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
 import {
   type ClusterState,
+  type Disk,
   EffectQueue,
   type Event,
   type Instant,
@@ -185,6 +186,10 @@ export class Node {
 
   localControl(): LocalControl {
     return localControlOf(this.#parts.executor, this.#parts.runtimeSettings);
+  }
+
+  disksOf(node: NodeName): readonly Disk[] {
+    return this.#parts.observations.disksOf(node) ?? [];
   }
 
   compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, FileMatch> {

@@ -1,8 +1,8 @@
 /**
  * The block devices that resources mount, as each node reports them.
  *
- * A disk is *unmanaged* if a systemd unit mounts it as a dependency, and the mount is no resource.
- * systemd leaves it mounted when the unit stops, so the unit's stop does not release it.
+ * A disk is *unmanaged* if a systemd unit mounts it as a dependency, and no resource that runs with
+ * the unit is that mount. systemd leaves it mounted when the unit stops, so hb tries to unmount it.
  *
  * No identifier proves that two nodes have the same disk, because clones of a virtual machine have
  * equal UUIDs. A start is therefore refused unless the disks are known to differ, but a double mount
@@ -20,6 +20,11 @@ export const DISK_SCHEMA = v.object({
   unit: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** Also true while a start may be mounting it. */
   isMounted: v.boolean(),
+  /**
+   * The expected effect of the resource's stop. The disk is `held` if something else uses it, and
+   * `kept` if the node mounts it at boot. A stop that fails to unmount it reports `held`.
+   */
+  atStop: v.optional(v.picklist(["unmounted", "held", "kept"]), "held"),
   /** Of the file system. Null if unknown. */
   uuid: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The World Wide Names of the underlying drives, sorted and joined. Null if unknown. */
@@ -39,3 +44,22 @@ export const mayBeSameDisk = (one: Disk, other: Disk): boolean =>
 export const isMountedTwice = (one: Disk, other: Disk): boolean =>
   one.isMounted && other.isMounted && mayBeSameDisk(one, other) && one.uuid !== null &&
   other.uuid !== null && (one.seemsShared || other.seemsShared);
+
+export type Sharing = "shared" | "own" | "unknown";
+
+export interface UnmanagedMount {
+  readonly resource: ResourceId;
+  readonly unit: string;
+  readonly sharing: Sharing;
+}
+
+/** Compares a node's disk with the disks of its peers. Those of clones are mounted on both nodes. */
+export function sharingOf(disk: Disk, peers: readonly Disk[]): Sharing {
+  if (disk.atStop === "kept") return "own";
+  const others = peers.filter(({ path }) => path === disk.path);
+  const same = others.filter((other) =>
+    disk.isMounted && other.isMounted ? isMountedTwice(disk, other) : mayBeSameDisk(disk, other)
+  );
+  if (others.length > 0 && same.length === 0) return "own";
+  return disk.uuid !== null && same.some(({ uuid }) => uuid !== null) ? "shared" : "unknown";
+}

@@ -77,10 +77,22 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await status(/Node not ready: n2 .* the device \/dev\/san of \/srv\/data does not exist/);
     });
 
-    await step("a shared disk refuses a move, and survives a stop of hb", async () => {
+    await step("a stop unmounts a shared disk that nothing else needs", async () => {
       await attach(n2, image);
+      await status(/^CLUSTER OK/);
+      await move("n2");
+      assertEquals(await mounters(), "n2");
+      await n2.shell("systemctl stop hb");
+      await status(/n2 is offline/);
+      await until("n1 has the disk", EVENTUAL_TIMEOUT_MS, async () => await mounters() === "n1");
+      await n2.shell("systemctl start hb");
+      await awaitBothReportActive(hosts, "n1");
+    });
+
+    await step("a disk that another unit needs refuses a move and a stop of hb", async () => {
+      await n1.shell("systemd-run --unit=reader -p RequiresMountsFor=/srv/data sleep infinity");
       await status(/Disk not managed: \/srv\/data stays mounted on n1/);
-      await assertRefusesMove(/stays mounted on n1 .* hb resource add/);
+      await assertRefusesMove(/does not move with .* hb resource add/);
       await n1.shell("systemctl stop hb");
       await status(/n1 may still have \/srv\/data mounted/, n2);
       assertEquals(await mounters(), "n1");

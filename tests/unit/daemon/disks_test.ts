@@ -2,9 +2,12 @@
 import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { devicePathOf } from "../../../src/daemon/checks/disks/devices.ts";
+import { findMounts } from "../../../src/daemon/checks/disks/mounts.ts";
 import { DiskWatch } from "../../../src/daemon/checks/disks/watch.ts";
 import { splitFailedAndInconclusiveChecks } from "../../../src/engine/node/readiness/findings.ts";
+import type { RunUtility } from "../../../src/host/system/utility.ts";
 import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
+import { clusterConfig } from "../../support/cluster_config.ts";
 
 const filesystem = (device: string): string =>
   `[[resource]]\nname = "fs"\nagent = "ocf:heartbeat:Filesystem"
@@ -69,5 +72,27 @@ Deno.test("a tag names the link that udev creates", () => {
   };
   for (const [source, path] of Object.entries(paths)) {
     assertEquals(devicePathOf(source), `/dev/disk/by-${path}`);
+  }
+});
+
+Deno.test("a mount resource provides the disk only to a service that runs with it", async () => {
+  const units: Readonly<Record<string, string>> = {
+    "app.service": "Id=app.service\nRequires=srv.mount",
+    "srv.mount": "Id=srv.mount\nWhat=/dev/san\nWhere=/srv",
+  };
+  const run: RunUtility = (argv) => {
+    const output = argv.slice(argv.indexOf("--") + 1).map((name) => units[name]).join("\n\n");
+    return Promise.resolve({ status: 0, output });
+  };
+  const unmanagedWith = async (...more: readonly string[]): Promise<string> => {
+    const app = '[[resource]]\nname = "app"\nagent = "systemd:app"';
+    const config = clusterConfig({ nodes: 2, more: [app, ...more] });
+    const found = await findMounts(config.resources, config, run);
+    assert(found.ok);
+    return found.value.flatMap(({ unit }) => unit ?? []).join();
+  };
+  for (const fs of [ABSENT, '[[resource]]\nname = "fs"\nagent = "systemd:srv.mount"']) {
+    assertEquals(await unmanagedWith(fs), "srv.mount");
+    assertEquals(await unmanagedWith(fs, '[[group]]\nname = "all"\nmembers = ["fs", "app"]'), "");
   }
 });

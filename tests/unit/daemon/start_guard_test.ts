@@ -5,7 +5,12 @@ import type { ShowUnits } from "../../../src/daemon/agent/show_units.ts";
 import { guardedResourcesOf } from "../../../src/daemon/agent/start_guard/guarded_resources.ts";
 import { findGuardedUnits } from "../../../src/daemon/agent/start_guard/guarded_units.ts";
 import { unitOfResource } from "../../../src/daemon/agent/start_guard/permit.ts";
-import { asNodeName, type ClusterConfig } from "../../../src/model/mod.ts";
+import {
+  asNodeName,
+  asResourceId,
+  type ClusterConfig,
+  type Sharing,
+} from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import { resource } from "../engine/executor/agents.ts";
 
@@ -69,4 +74,21 @@ Deno.test("a unit accepts the permit of a resource that pulls it in only if they
       "worker.service: app",
     ],
   );
+});
+
+Deno.test("a service's permit guards the mount of a shared disk, but not of the node's own", async () => {
+  const show: ShowUnits = (names) =>
+    Promise.resolve(ok(new Map(names.map((name) => [name, new Map()]))));
+  const config = configOf(table("app", "systemd:app"), table("web", "systemd:nginx"));
+  const guardOf = async (sharing: Sharing, ...users: readonly string[]): Promise<string> => {
+    const mounts = users.map((id) => ({ resource: asResourceId(id), unit: "srv.mount", sharing }));
+    const found = await findGuardedUnits(guarded(config), [], show, mounts);
+    assert(found.ok);
+    const mount = found.value.find(({ name }) => name === "srv.mount");
+    return mount?.isInDoubt ? "unchanged" : mount?.starters.map(({ id }) => id).join() ?? "none";
+  };
+  assertEquals(await guardOf("shared", "app"), "app");
+  assertEquals(await guardOf("own", "app"), "none");
+  assertEquals(await guardOf("unknown", "app"), "unchanged");
+  assertEquals(await guardOf("shared", "app", "web"), "none");
 });

@@ -2,11 +2,15 @@
  * Asks systemd which units belong to the guarded resources: each resource's own unit under its real
  * name, and the parts that it starts (`parts.sh` defines them).
  *
+ * The mount of a shared disk that is no resource belongs to the services that need it, because
+ * systemd starts the dependencies of a skipped unit.
+ *
  * A unit also accepts the permit of a colocated resource that pulls it in. Otherwise systemd would
  * skip it if hb starts the other resource first, as a socket before its service.
  */
 import { getOrInsertComputed, ok, type Result } from "../../../base/mod.ts";
 import { unitListOf } from "../../../engine/executor/mod.ts";
+import type { UnmanagedMount } from "../../../model/mod.ts";
 import type { ShowUnits, UnitProperties } from "../show_units.ts";
 import type { GuardedResource } from "./guarded_resources.ts";
 
@@ -16,6 +20,8 @@ export interface GuardedUnit {
   readonly starters: readonly [GuardedResource, ...GuardedResource[]];
   /** Its sockets that start at boot. One fails if a client connects while the unit is skipped. */
   readonly sockets: readonly string[];
+  /** It belongs to a disk that may be the node's own, so its guard is neither added nor removed. */
+  readonly isInDoubt: boolean;
 }
 
 const NEEDS: readonly string[] = ["Wants", "Requires", "BindsTo"];
@@ -43,12 +49,19 @@ export async function findGuardedUnits(
   resources: readonly GuardedResource[],
   others: readonly string[],
   show: ShowUnits,
+  unmanaged: readonly UnmanagedMount[] = [],
 ): Promise<Result<readonly GuardedUnit[], string>> {
   const shown = new Map<string, UnitProperties>();
   const idOf = (name: string): string => shown.get(name)?.get("Id") ?? name;
   const socketsOf = (name: string): readonly string[] =>
     listed(shown.get(name), ["TriggeredBy"]).filter((one) => one.endsWith(".socket"));
-  let level = resources.length === 0 ? [] : [...resources.map(({ unit }) => unit), ...others];
+  // A resource without a guard has no permit that could open the mount's.
+  const mounts = [...Map.groupBy(unmanaged, ({ unit }) => unit).values()].filter((users) =>
+    users.every((one) => one.sharing !== "own" && resources.some(({ id }) => id === one.resource))
+  ).flat();
+  let level = resources.length === 0
+    ? []
+    : [...[...resources, ...mounts].map(({ unit }) => unit), ...others];
   while (level.length > 0) {
     const found = await show(level, PROPERTIES);
     if (!found.ok) return found;
@@ -65,6 +78,9 @@ export async function findGuardedUnits(
   const units = new Map<string, [GuardedResource, ...GuardedResource[]]>();
   for (const resource of existing) {
     const reached = new Set([idOf(resource.unit)]);
+    for (const { resource: id, unit } of mounts) {
+      if (id === resource.id && !owners.has(unit) && !unguarded.has(unit)) reached.add(unit);
+    }
     for (const name of reached) {
       const starters = getOrInsertComputed(units, name, () => [owners.get(name) ?? resource]);
       if (!starters.includes(resource)) starters.push(resource);
@@ -77,6 +93,8 @@ export async function findGuardedUnits(
       }
     }
   }
+  const inDoubt = mounts.filter(({ unit, sharing }) => sharing === "unknown" && !owners.has(unit))
+    .flatMap(({ unit }) => [unit, ...partsOf(unit, shown.get(unit))]);
   const startsAtBoot = (socket: string): boolean =>
     !owners.has(socket) && !unguarded.has(socket) &&
     listed(shown.get(socket), ["WantedBy"]).includes("sockets.target");
@@ -85,6 +103,7 @@ export async function findGuardedUnits(
       name,
       starters,
       sockets: socketsOf(name).filter(startsAtBoot).toSorted(),
+      isInDoubt: inDoubt.includes(name),
     })),
   );
 }

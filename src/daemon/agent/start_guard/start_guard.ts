@@ -9,9 +9,10 @@
  * Invariant: a resource has its permit while it may be active here or is unmanaged. A guard is
  * written only after its permits are decided, so that a new guard cannot catch a running unit.
  */
+import { ok, type Result } from "../../../base/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../../../engine/executor/mod.ts";
 import type { LocalControl } from "../../../engine/node/mod.ts";
-import type { ClusterConfig, Millis, NodeName } from "../../../model/mod.ts";
+import type { ClusterConfig, Millis, NodeName, UnmanagedMount } from "../../../model/mod.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
@@ -51,6 +52,7 @@ export class StartGuards {
     private readonly self: NodeName,
     private readonly stateDirectory: string,
     private readonly control: () => LocalControl | undefined,
+    private readonly mounts: () => Promise<Result<readonly UnmanagedMount[], string>>,
     private readonly warn: (problem: string) => void,
   ) {
     this.#files = new GuardFiles(stateDirectory);
@@ -123,7 +125,10 @@ export class StartGuards {
 
   async #update(isCancelled: () => boolean): Promise<Millis> {
     const resources = this.#resources;
-    const units = await findGuardedUnits(resources, this.#otherUnits, show);
+    const mounts = resources.length === 0 ? ok([]) : await this.mounts();
+    const units = mounts.ok
+      ? await findGuardedUnits(resources, this.#otherUnits, show, mounts.value)
+      : mounts;
     if (isCancelled()) return Infinity;
     if (!units.ok) {
       this.#report([`Cannot update the start guards: ${units.problem}`]);
@@ -136,11 +141,12 @@ export class StartGuards {
       const isDecided = guarded.starters.every(({ unit }) => this.#states.get(unit) !== "unknown");
       this.#awaitsProbe ||= !isDecided;
       for (const [path, text] of guardFilesOf(guarded, resources, this.stateDirectory)) {
-        files.set(path, isDecided ? text : null);
+        files.set(path, isDecided && !guarded.isInDoubt ? text : null);
       }
     }
     const problems = await this.#files.update(files);
     this.#report(problems);
+    if (units.value.some(({ isInDoubt }) => isInDoubt)) return RETRY;
     return resources.length > 0 || problems.length > 0 ? INTERVAL : Infinity;
   }
 

@@ -3,11 +3,15 @@ import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { parseSystemdUnitProperties, unitListOf } from "../../../engine/executor/mod.ts";
 import { runForParsing, type RunUtility } from "../../../host/system/utility.ts";
 import {
+  type ClusterConfig,
+  colocatedUnits,
   FILE_SYSTEM_AGENT,
   fullSystemdUnitName,
+  isBinding,
   mountPointOf,
   type ResourceConfig,
   type ResourceId,
+  unitsOf,
 } from "../../../model/mod.ts";
 
 export interface Mount {
@@ -19,6 +23,8 @@ export interface Mount {
   readonly type: string;
   /** The mount unit, if it stays active after the resource has stopped. */
   readonly unit: string | null;
+  /** The units that stop with the resource. */
+  readonly stopped: readonly string[];
   readonly isReadOnly: boolean;
   /** The resource does not start without it. */
   readonly isRequired: boolean;
@@ -49,24 +55,30 @@ export const mayMount = ({ agent }: ResourceConfig): boolean =>
 
 export async function findMounts(
   resources: readonly ResourceConfig[],
+  config: ClusterConfig,
   run: RunUtility,
 ): Promise<Result<readonly Mount[], string>> {
   const roots = resources.flatMap(({ id, agent }) =>
     agent.class === "systemd" ? [[id, fullSystemdUnitName(agent.type)] as const] : []
   );
-  const managed = new Set(roots.map(([, name]) => name));
-  const units = await showWithDependencies([...managed], run);
+  const units = await showWithDependencies([...new Set(roots.map(([, name]) => name))], run);
   if (!units.ok) return units;
-  const provided = new Set(
-    resources.filter(({ agent }) => FILE_SYSTEM_AGENT.test(agent.type))
-      .map((one) => withoutFinalSlash(mountPointOf(one) ?? "")),
-  );
+  const clones = unitsOf(config).filter(({ clone }) => clone !== null);
+  const fileSystems = resources.filter(({ agent }) => FILE_SYSTEM_AGENT.test(agent.type));
   return ok([
     ...resources.flatMap((one) => mountOfAgent(one) ?? []),
-    ...roots.flatMap(([id, root]) =>
-      mountsOfUnit(id, root, units.value, managed)
-        .filter(({ path }) => root.endsWith(".mount") || !provided.has(path))
-    ),
+    ...roots.flatMap(([id, root]) => {
+      // A resource provides a mount only to those that run on its node.
+      const near = new Set(
+        [...clones, ...colocatedUnits(config, [id], "both", isBinding)]
+          .flatMap(({ members }) => members.map(({ id }) => id)),
+      );
+      const managed = roots.filter(([other, name]) => near.has(other) || !name.endsWith(".mount"));
+      const provided = fileSystems.filter(({ id }) => near.has(id))
+        .map((one) => withoutFinalSlash(mountPointOf(one) ?? ""));
+      return mountsOfUnit(id, root, units.value, new Set(managed.map(([, name]) => name)))
+        .filter(({ path }) => root.endsWith(".mount") || !provided.includes(path));
+    }),
   ]);
 }
 
@@ -82,7 +94,7 @@ function mountOfAgent(resource: ResourceConfig): Mount | null {
     : ["device", "directory", "fstype", "options"].map((name) => params[name]);
   return {
     ...{ resource: id, path: withoutFinalSlash(mountPointOf(resource) ?? ""), source, type },
-    ...{ unit: null, isReadOnly: isReadOnly(options) },
+    ...{ unit: null, stopped: [], isReadOnly: isReadOnly(options) },
     ...{ isRequired: true, startsAtBoot: false, hasProvider: false },
   };
 }
@@ -112,7 +124,7 @@ async function showWithDependencies(
   return ok(units);
 }
 
-/** @param managed the units of all resources. Each answers for its own dependencies. */
+/** @param managed the units of other resources. Each answers for its own dependencies. */
 function mountsOfUnit(
   resource: ResourceId,
   root: string,
@@ -129,7 +141,7 @@ function mountsOfUnit(
     return names;
   };
   const [started, required] = [reachedBy(STARTS), reachedBy(REQUIRES)];
-  const stopped = new Set([root, units.get(root)?.get("Id")]);
+  const stopped = new Set([root, units.get(root)?.get("Id") ?? root]);
   for (const name of started) {
     if (listed(units.get(name), STOPS_WITH).some((one) => stopped.has(one))) stopped.add(name);
   }
@@ -145,6 +157,7 @@ function mountsOfUnit(
       source: unit?.get("What") ?? "",
       type: unit?.get("Type") ?? "",
       unit: stopped.has(name) ? null : name,
+      stopped: [...stopped],
       isReadOnly: isReadOnly(unit?.get("Options")),
       isRequired: required.has(name),
       startsAtBoot: listed(unit, ["WantedBy", "RequiredBy"]).some((one) => BOOT_TARGET.test(one)),

@@ -5,7 +5,7 @@
  * not be older than an operation's result:
  * - A probe ends only after the first scan of its configuration.
  * - A start reports its unmanaged disks as mounted before it begins.
- * - A stop that unmounts a disk withdraws it before it ends.
+ * - A stop unmounts its unmanaged disks if it can, and reports the result before it ends.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import type { RawAgentRunResult, ResourceAgentOperation } from "../../../engine/executor/mod.ts";
@@ -18,14 +18,18 @@ import {
   type ClusterConfig,
   type Disk,
   isWitness,
+  managerOfDisk,
   type Millis,
   type NodeName,
   type ResourceId,
+  sharingOf,
   unitsOf,
+  type UnmanagedMount,
 } from "../../../model/mod.ts";
 import { describeAbsentDevice, devicePathOf, findDevice, readKernelMounts } from "./devices.ts";
 import { type Identity, readIdentity, UNKNOWN_IDENTITY } from "./identity.ts";
 import { findMounts, mayMount, type Mount } from "./mounts.ts";
+import { isNeeded, unmount } from "./unmount.ts";
 
 const PART = "the disk scan";
 /** While a disk is unmanaged and not mounted at boot. Each readiness verification scans too. */
@@ -50,6 +54,8 @@ export class DiskWatch {
   /** By device. A disk is read again when it is mounted or unmounted. */
   #identities = new Map<string, Identity & { readonly isMounted: boolean }>();
   readonly #starting = new Set<ResourceId>();
+  /** The mount points that a stop has failed to unmount. Another move would fail too. */
+  readonly #busy = new Set<string>();
   /** Counts the starts and stops. Each outdates a scan in progress. */
   #changes = 0;
   #queue: Promise<unknown> = Promise.resolve();
@@ -62,6 +68,7 @@ export class DiskWatch {
     private readonly self: NodeName,
     private readonly config: () => ClusterConfig,
     private readonly report: (disks: readonly Disk[]) => void,
+    private readonly peers: () => readonly Disk[] = () => [],
     private readonly run: RunUtility = (argv, kept) => runHostUtility(argv, TOOL_TIMEOUT, kept),
   ) {}
 
@@ -74,6 +81,15 @@ export class DiskWatch {
     return resources.map(({ id }) => ({ resource: id, kind: "inconclusive", reason }));
   }
 
+  async unmanaged(): Promise<Result<readonly UnmanagedMount[], string>> {
+    const scan = await this.#scanIfDue();
+    if (!scan.ok) return scan;
+    return ok((this.#disks ?? []).flatMap((disk) => {
+      const { resource, unit } = disk;
+      return unit === null ? [] : { resource, unit, sharing: sharingOf(disk, this.peers()) };
+    }));
+  }
+
   async around(
     { action, resource }: ResourceAgentOperation,
     run: () => Promise<RawAgentRunResult>,
@@ -81,8 +97,7 @@ export class DiskWatch {
     const { id } = resource;
     if (action === "probe" && resource.agent.class === "systemd") {
       const outcome = await run();
-      const isDue = (): boolean => this.#scanned !== this.config();
-      if (isDue()) await this.#enqueue(async () => isDue() ? await this.#scan(true) : ok([]));
+      await this.#scanIfDue();
       return outcome;
     }
     const hasDisk = this.#disks?.some((disk) => disk.resource === id);
@@ -95,6 +110,7 @@ export class DiskWatch {
     this.#starting.delete(id);
     this.#changes += 1;
     if (action === "stop") {
+      await this.#release(id);
       this.#publish(
         (this.#disks ?? []).map((disk) =>
           disk.resource === id && disk.unit === null ? { ...disk, isMounted: false } : disk
@@ -107,6 +123,43 @@ export class DiskWatch {
 
   close(): void {
     this.#task.close();
+  }
+
+  async #scanIfDue(): Promise<Result<Findings, string>> {
+    const isDue = (): boolean => this.#scanned !== this.config();
+    if (!isDue()) return ok([]);
+    return await this.#enqueue(async () => isDue() ? await this.#scan(true) : ok([]));
+  }
+
+  async #release(id: ResourceId): Promise<void> {
+    const all = this.#disks ?? [];
+    const mine = (): readonly Disk[] =>
+      (this.#disks ?? []).filter(({ resource, unit }) => resource === id && unit !== null);
+    const disks = mine().filter(({ atStop }) => atStop !== "kept");
+    if (disks.length === 0) return;
+    const tried = new Set<string>();
+    // A nested mount needs its parent.
+    for (const disk of disks.toSorted((a, b) => b.path.length - a.path.length)) {
+      const { path, unit } = disk;
+      if (disk.atStop === "unmounted") tried.add(path);
+      if (unit === null || managerOfDisk(disk, all) !== null) continue;
+      if (sharingOf(disk, this.peers()) === "own" || await isNeeded(unit, [], this.run)) continue;
+      await unmount(path, unit);
+    }
+    this.#changes += 1;
+    await this.#enqueue(() => this.#scan(false));
+    for (const { path, isMounted } of mine()) {
+      if (isMounted && tried.has(path)) this.#busy.add(path);
+    }
+  }
+
+  async #predictStop(mount: Mount, places: number): Promise<Disk["atStop"]> {
+    const { path, unit, stopped, startsAtBoot } = mount;
+    if (unit === null) return "unmounted";
+    if (startsAtBoot) return "kept";
+    if (this.#mounts.some((one) => one.path === path && one.unit === null)) return "held";
+    if (places === 0) return "unmounted";
+    return places > 1 || await isNeeded(unit, stopped, this.run) ? "held" : "unmounted";
   }
 
   #interval(): Millis {
@@ -129,7 +182,7 @@ export class DiskWatch {
     const resources = isWitness(config, this.self) ? [] : config.resources;
     if (this.#disks === null && !resources.some(mayMount)) return ok([]);
     if (isThorough) {
-      const mounts = await findMounts(resources, this.run);
+      const mounts = await findMounts(resources, config, this.run);
       if (!mounts.ok) return mounts;
       this.#mounts = mounts.value.filter(({ source }) => devicePathOf(source) !== null);
     }
@@ -174,14 +227,24 @@ export class DiskWatch {
       if (isOwn || mount.isReadOnly || CLUSTER_FILE_SYSTEM.test(mount.type)) continue;
       const isMounted = places.some(({ isWritable }) => isWritable);
       // The stop of a resource releases its own disk, so nothing needs to read that on a standby.
-      const isNeeded = device !== null && device.number !== null && (isMounted || unit !== null);
-      const identity = isNeeded
-        ? await this.#identify(device.path, isMounted, known, isThorough && unit !== null)
+      const isRead = device !== null && device.number !== null && (isMounted || unit !== null);
+      // The second mount leaves its trace on the node that mounted first.
+      const isSuspect = isMounted && !mount.startsAtBoot &&
+        this.peers().some((one) => one.path === path && one.isMounted);
+      const identity = isRead
+        ? await this.#identify(
+          device.path,
+          isMounted,
+          known,
+          (isThorough || isSuspect) && unit !== null,
+        )
         : UNKNOWN_IDENTITY;
       if (CLUSTER_FILE_SYSTEM.test(identity.type ?? "")) continue;
       const { uuid, wwn } = identity;
       const seemsShared = isMounted && showsSharing(mount, identity);
-      disks.push({ resource, path, unit, isMounted, uuid, wwn, seemsShared });
+      if (!isMounted) this.#busy.delete(path);
+      const atStop = await this.#predictStop(mount, places.length);
+      disks.push({ resource, path, unit, isMounted, atStop, uuid, wwn, seemsShared });
     }
     const unmanagedFirst = disks.toSorted((a, b) => Number(!a.unit) - Number(!b.unit));
     return ok({ disks: unmanagedFirst.slice(0, MAX_DISKS), absent });
@@ -203,8 +266,12 @@ export class DiskWatch {
   }
 
   #publish(found: readonly Disk[]): void {
-    const disks = found.map((disk) =>
-      disk.unit !== null && this.#starting.has(disk.resource) ? { ...disk, isMounted: true } : disk
+    const disks = found.map((disk): Disk =>
+      disk.unit === null ? disk : {
+        ...disk,
+        isMounted: disk.isMounted || this.#starting.has(disk.resource),
+        atStop: this.#busy.has(disk.path) ? "held" : disk.atStop,
+      }
     );
     if (JSON.stringify(disks) === JSON.stringify(this.#disks)) return;
     this.#disks = disks;

@@ -6,6 +6,7 @@ import {
   type Condition,
   conditionOf,
   isMountedTwice,
+  managerOfDisk,
   mayBeSameDisk,
 } from "../../../model/mod.ts";
 
@@ -34,17 +35,19 @@ export function diskConditionsOf(
       );
     }
     const [held] = pairs.find(([one, other]) =>
-      one.isMounted && !other.isMounted && other.unit !== null && mayBeSameDisk(one, other)
+      one.isMounted && one.atStop !== "unmounted" && !other.isMounted && other.unit !== null &&
+      mayBeSameDisk(one, other)
     ) ?? [];
     if (!held?.unit) {
       return [];
     }
     const { node, resource, unit } = held;
+    const command = commandToManageDisk({ resource, unit }, config, managerOfDisk(held, disks));
     return conditionOf(
       "disk_unmanaged",
       `Disk not managed: ${path} stays mounted on ${node} when ${resource} stops, so hb starts ` +
-        `${resource} on no other node until ${node} is fenced or rebooted. To move the disk with ` +
-        `it, run: ${commandToManageDisk({ resource, unit }, config)}`,
+        `${resource} on no other node until ${node} has unmounted it or is fenced. To move the ` +
+        `disk with it, run: ${command}`,
       { resource },
     );
   });

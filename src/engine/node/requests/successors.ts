@@ -21,6 +21,7 @@ import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {
   diskConflictOf,
+  disksOn,
   fatalFlawOf,
   promotionScoreOf,
   type Reason,
@@ -61,7 +62,7 @@ export class Successors {
   /** Why the node must not use a disk of the unit now. */
   diskConflictOf({ members }: Unit, name: NodeName): string | null {
     const node = this.#node(name);
-    const [reason] = (node.disks ?? [])
+    const [reason] = disksOn(node, this.cluster)
       .filter(({ resource }) => members.some(({ id }) => id === resource))
       .flatMap((disk) => diskConflictOf(disk, node, this.cluster) ?? []);
     return reason === undefined ? null : formatReasonClause(reason);

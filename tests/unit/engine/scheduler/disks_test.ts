@@ -10,6 +10,7 @@ import {
   type Disk,
   formatReasonClause,
   type ResourceStopEvidence,
+  sharingOf,
   STOPPED_RESOURCE_REPORT,
 } from "../../../../src/model/mod.ts";
 import { diskConditionsOf } from "../../../../src/engine/node/readiness/disk_conditions.ts";
@@ -34,7 +35,7 @@ function configWith(more = ""): ClusterConfig {
 
 const UNMOUNTED: Disk = {
   ...{ resource: db, path: "/srv", unit: "srv.mount" },
-  ...{ isMounted: false, uuid: "a", wwn: null, seemsShared: false },
+  ...{ isMounted: false, atStop: "held", uuid: "a", wwn: null, seemsShared: false },
 };
 const MOUNTED: Disk = { ...UNMOUNTED, isMounted: true };
 const SHARED: Disk = { ...MOUNTED, seemsShared: true };
@@ -99,6 +100,45 @@ Deno.test("a disk never stops a running service", () => {
   }
 });
 
+const STARTED = { [db]: { ...STOPPED_RESOURCE_REPORT, state: "started" } } as const;
+
+Deno.test("a move relies only on a stop that will unmount the disk", () => {
+  const startsWith = (atStop: Disk["atStop"], target?: Disk, more?: Partial<ClusterNodeState>) => {
+    const source = node("n1", { ...MOUNTED, atStop }, { standing: "standby", ...more });
+    return actionsOf([source, node("n2", target)]).includes("start n2");
+  };
+  const running = { resources: STARTED };
+  assert(startsWith("unmounted", UNMOUNTED, running));
+  assert(!startsWith("held", UNMOUNTED, running));
+  assert(!startsWith("unmounted", UNMOUNTED), "no stop is left");
+  assert(!startsWith("held", undefined, running), "the target's disks are unknown");
+  assert(startsWith("kept", undefined, running), "a disk that is mounted at boot");
+  assertEquals(actionsOf([gone("fenced", MOUNTED), node("n2")]), "start n2");
+});
+
+Deno.test("a service waits for the resource of another group that mounts its disk", () => {
+  const manager: Disk = { ...UNMOUNTED, resource: asResourceId("fs"), unit: null };
+  const nodesWith = (isMounted: boolean): readonly ClusterNodeState[] => [
+    standby(UNMOUNTED),
+    node("n2", undefined, { disks: [UNMOUNTED, manager].map((one) => ({ ...one, isMounted })) }),
+  ];
+  assertEquals(actionsOf(nodesWith(true)), "start n2");
+  assertMatch(
+    planOf(nodesWith(false)).blocked.map(({ reason }) => formatReasonClause(reason)).join(),
+    /run: hb constraint add colocation db fs && hb constraint add order fs db/,
+  );
+});
+
+Deno.test("a disk is a node's own if it is mounted at boot or differs from the peer's", () => {
+  assertEquals(sharingOf(UNMOUNTED, [MOUNTED]), "shared");
+  assertEquals(sharingOf(MOUNTED, [SHARED]), "shared");
+  assertEquals(sharingOf(MOUNTED, [MOUNTED]), "own");
+  assertEquals(sharingOf({ ...MOUNTED, atStop: "kept" }, [UNMOUNTED]), "own");
+  assertEquals(sharingOf(MOUNTED, [{ ...UNMOUNTED, uuid: "b" }]), "own");
+  assertEquals(sharingOf(MOUNTED, [{ ...UNMOUNTED, uuid: null }]), "unknown");
+  assertEquals(sharingOf(MOUNTED, []), "unknown");
+});
+
 Deno.test("the repair is offered only while the node with the mount can receive it", () => {
   const reasonWith = (peer: ClusterNodeState): string =>
     planOf([peer, node("n2", UNMOUNTED)]).blocked.map(({ reason }) => formatReasonClause(reason))
@@ -120,6 +160,7 @@ Deno.test("the status names a shared disk, and ignores each node's own", () => {
     diskConditionsOf([node("n1", one), node("n2", other)], configWith()).map(({ code }) => code)
       .join();
   assertEquals(codesOf(MOUNTED, UNMOUNTED), "disk_unmanaged");
+  assertEquals(codesOf({ ...MOUNTED, atStop: "unmounted" }, UNMOUNTED), "");
   assertEquals(codesOf(MOUNTED, SHARED), "disk_mounted_twice");
   assertEquals(codesOf(MOUNTED, MOUNTED), "");
   assertEquals(codesOf(SHARED, { ...SHARED, uuid: "b" }), "");

@@ -4,6 +4,9 @@
  *
  * Invariant: no start mounts an unmanaged disk while another node may have it mounted. A stop of
  * hb leaves the host running, so only a report or a fencing shows that a node has released it.
+ *
+ * A plan may rely on a stop to unmount the disk. The report changes with that stop whether it does
+ * or not, so the start is planned again.
  */
 import {
   type ClusterDecisionReason,
@@ -13,11 +16,19 @@ import {
   type Disk,
   isMountedTwice,
   isWitness,
+  managerOfDisk,
   mayBeSameDisk,
   safetyPolicyOf,
 } from "../../../../model/mod.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+
+/** A node that has not reported its disks may have those that another node mounts on demand. */
+export const disksOn = (node: ClusterNodeState, { nodes }: ClusterState): readonly Disk[] =>
+  node.disks ??
+    nodes.flatMap(({ disks = [] }) => disks)
+      .filter(({ atStop, isMounted }) => isMounted && atStop === "held")
+      .map((disk) => ({ ...disk, isMounted: false }));
 
 /** Why the disk's resource must not start on `node`, or null. It never stops a running resource. */
 export function diskConflictOf(
@@ -34,11 +45,18 @@ export function diskConflictOf(
     const other = others.find(({ disks }) => disks?.some((one) => isMountedTwice(disk, one)));
     return other ? { kind: "diskMountedTwice", path, nodes: [node.name, other.name] } : null;
   }
-  const holder = others.find((other) => mayHold(other, disk));
+  const manager = disk.unit === null ? null : managerOfDisk(disk, disksOn(node, state));
+  // Only its manager can mount it here: the start guard would leave the service without its disk.
+  const holder = others.find((other) => mayHold(other, disk)) ?? (manager ? node : undefined);
   if (holder === undefined) return null;
   // A node without hb would not learn of the new resource, and keep its mount.
-  const command = disk.unit !== null && isReporting(holder)
-    ? commandToManageDisk({ resource, unit: disk.unit }, state.config)
+  const unmanaged = [disk, ...holder.disks ?? []].find((one) => one.path === path && one.unit);
+  const command = unmanaged?.unit && isReporting(holder)
+    ? commandToManageDisk(
+      { resource: unmanaged.resource, unit: unmanaged.unit },
+      state.config,
+      managerOfDisk(unmanaged, disksOn(node, state)),
+    )
     : null;
   return { kind: "diskInUse", resource, path, holder: holder.name, command };
 }
@@ -49,8 +67,11 @@ const isReporting = ({ departure, standing, resources }: ClusterNodeState): bool
 function mayHold(other: ClusterNodeState, disk: Disk): boolean {
   if (other.disks === undefined) return disk.unit !== null;
   const isCurrent = isReporting(other) || other.departure?.evidence === "reported";
+  const leaves = ({ resource, atStop }: Disk): boolean =>
+    resource === disk.resource && atStop === "unmounted" && isReporting(other) &&
+    isActiveFailedOrChanging(resourceStatusOn(other, { id: resource }));
   return other.disks.some((one) =>
-    one.unit !== null && mayBeSameDisk(disk, one) && (one.isMounted || !isCurrent)
+    one.unit !== null && mayBeSameDisk(disk, one) && (one.isMounted ? !leaves(one) : !isCurrent)
   );
 }
 

@@ -18,7 +18,7 @@ import type { Obstacle, Preference } from "../../problem.ts";
 import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
-import { diskConflictOf } from "./disks.ts";
+import { diskConflictOf, disksOn } from "./disks.ts";
 import { membersBannedByConfigMismatch } from "./other_config.ts";
 import { excludedReplicas, prematureStarts } from "./outdated_replicas.ts";
 
@@ -66,7 +66,7 @@ const restartTurns = ({ wishes, config }: ScheduleInput): readonly Preference[] 
 /** The rest of a group stays with its disk too, unless it already runs on the node. */
 const diskConflicts = (input: ScheduleInput): readonly Preference[] =>
   input.nodes.flatMap((node) =>
-    (node.disks ?? []).flatMap((disk) => {
+    disksOn(node, input).flatMap((disk) => {
       const reason = diskConflictOf(disk, node, input);
       const unit = reason &&
         input.units.find(({ members }) => members.some(({ id }) => id === disk.resource));
