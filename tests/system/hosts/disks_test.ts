@@ -104,6 +104,8 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       const before = await n1.shell("systemctl show -p MainPID nginx");
       const [command] = await status(/hb resource add .*? --before [\w-]+/);
       await n1.shell(command);
+      await status(/^CLUSTER WARN: Failover not possible: .*-disk must run once/);
+      await n1.shell("hb set fencing.enabled false");
       await status(/^CLUSTER OK/);
       assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
       await move("n2");

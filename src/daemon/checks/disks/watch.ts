@@ -141,9 +141,10 @@ export class DiskWatch {
     // A nested mount needs its parent.
     for (const disk of disks.toSorted((a, b) => b.path.length - a.path.length)) {
       const { path, unit } = disk;
+      if (sharingOf(disk, this.peers()) === "own") continue;
       if (disk.atStop === "unmounted") tried.add(path);
       if (unit === null || managerOfDisk(disk, all) !== null) continue;
-      if (sharingOf(disk, this.peers()) === "own" || await isNeeded(unit, [], this.run)) continue;
+      if (await isNeeded(unit, [], this.run)) continue;
       await unmount(path, unit);
     }
     this.#changes += 1;
