@@ -35,6 +35,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
+import { ownExecutablePath } from "../../host/system/own_process.ts";
 import { StartGuards } from "../agent/start_guard/start_guard.ts";
 import { ConditionWatcher } from "../alert/condition_watcher.ts";
 import { IncidentWatcher } from "../alert/incident_watcher.ts";
@@ -303,7 +304,10 @@ export class Daemon {
       this.#drainer,
       {
         around: (operation, run) =>
-          this.#services.disks.around(operation, () => this.#databases.around(operation, run)),
+          this.#services.disks.around(operation, async () => {
+            if (operation.action === "start") await this.#startGuards.awaitUpdate();
+            return await this.#databases.around(operation, run);
+          }),
       },
     );
     const fencer = new FenceOperationRunner(
@@ -609,7 +613,7 @@ export class Daemon {
     );
     if (update === null) return null;
     if (update.why !== null) return update.why;
-    await this.#startGuards.withdraw();
+    await this.#startGuards.handOverTo(ownExecutablePath());
     const problem = await this.#prepareRestart() ?? await this.signals.reexec(() => {
       beforeExec();
       this.hangWatchdog.handOver();

@@ -54,7 +54,7 @@ import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
 import { ShutdownDelay } from "./shutdown_delay.ts";
 import { takeSnapshot } from "./take_snapshot.ts";
-import { hasNodeShutDownCleanly, resetPeers } from "./peer_facts.ts";
+import { hasNodeShutDownCleanly } from "./peer_facts.ts";
 
 const STRAYS = "the stray scan";
 
@@ -707,10 +707,6 @@ export class Node {
     this.#emit(...work.events);
     this.#adoptSettings(work.settings);
     safeguards.recordFenced(work.ended, now);
-    // The next daemon has not seen the peer's watchdog, so it needs this record.
-    for (const peer of resetPeers(this.#parts, this.#activeConfig.config, now)) {
-      entries.noteFenced(peer, entries.lastGenerationOf(peer), "fenced", now);
-    }
     this.#out.push(...this.#dispatch.dispatch(work.begun, now));
     // Plan again if a node has just been fenced, because starts may have been waiting for that.
     if (work.ended.length > 0) this.#coordinate(now);

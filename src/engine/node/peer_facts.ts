@@ -12,13 +12,11 @@ import {
   type Instant,
   isWitness,
   millisBetween,
-  needsStopProof,
   type NodeName,
   type NodeReport,
   type RecognizedDcAndEpoch,
   type ResourceId,
   type ResourceReport,
-  safetyPolicyOf,
   WATCHDOG_MARGIN,
 } from "../../model/mod.ts";
 import { leaseExemptionOf } from "../settings/mod.ts";
@@ -65,20 +63,6 @@ export function peerFactsOf(
     isReset: isResetByWatchdog(name, sources, config, now),
   };
 }
-
-/** The peers whose watchdog has proven their stop, in a cluster that does not fence. */
-export const resetPeers = (
-  sources: PeerSources,
-  config: ClusterConfig,
-  now: Instant,
-): readonly NodeName[] =>
-  config.watchdog === null || safetyPolicyOf(config).fences || !needsStopProof(config)
-    ? []
-    : sources.membership.names.filter((name) =>
-      !isWitness(config, name) && sources.entries.endingOf(name, config, now) === null &&
-      contactWith(name, sources, config, now) === "silent" &&
-      isResetByWatchdog(name, sources, config, now)
-    );
 
 function isResetByWatchdog(
   name: NodeName,

@@ -79,7 +79,7 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
 
     await step("a stop unmounts a shared disk that nothing else needs", async () => {
       await attach(n2, image);
-      await status(/^CLUSTER OK/);
+      await status(/^CLUSTER WARN: Failover not possible: .* n1 may still have/);
       await move("n2");
       assertEquals(await mounters(), "n2");
       await n2.shell("systemctl stop hb");
@@ -87,6 +87,14 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await until("n1 has the disk", EVENTUAL_TIMEOUT_MS, async () => await mounters() === "n1");
       await n2.shell("systemctl start hb");
       await awaitBothReportActive(hosts, "n1");
+    });
+
+    await step("a mount in a private namespace keeps the service on its node", async () => {
+      await n1.shell("systemd-run --unit=side -p Type=exec -p BindPaths=/srv/data:/mnt sleep 999");
+      assert((await n1.hb("move", GROUP_NAME, "n2", "--timeout", "10s")).code !== 0);
+      await awaitBothReportActive(hosts, "n1");
+      assertEquals(await mounters(), "n1");
+      await n1.shell("systemctl stop side");
     });
 
     await step("a disk that another unit needs refuses a move and a stop of hb", async () => {

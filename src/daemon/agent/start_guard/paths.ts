@@ -1,11 +1,15 @@
 /** Locates the files of the start guards, for the daemon and for the commands that remove them. */
 import { shellCommand } from "../../../base/mod.ts";
+import { statOrNull } from "../../../host/file/stat.ts";
 
 /** Only a file in the first directory covers a boot. */
 export const UNIT_DIRECTORIES = ["/etc/systemd/system", "/run/systemd/system"] as const;
 
 /** It sorts late, because an empty condition in a later drop-in would reset the guard. */
 export const START_GUARD_DROP_IN = "zz-hb-guard.conf";
+
+export const hasGuard = (unit: string): boolean =>
+  UNIT_DIRECTORIES.some((root) => statOrNull(`${root}/${unit}.d/${START_GUARD_DROP_IN}`) !== null);
 
 export const NOTICE_PREFIX = "hb-guard-";
 

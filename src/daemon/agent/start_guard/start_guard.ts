@@ -22,12 +22,13 @@ import { GuardFiles } from "./guard_files.ts";
 import { guardFilesOf } from "./guard_text.ts";
 import { type GuardedResource, guardedResourcesOf } from "./guarded_resources.ts";
 import { findGuardedUnits } from "./guarded_units.ts";
-import { permitOf, setPermit, unitOfResource } from "./permit.ts";
+import { hasGuard } from "./paths.ts";
+import { PERMIT_PREFIX, permitOf, setPermit, unitOfResource } from "./permit.ts";
 
 /** A unit can gain parts, and an administrator's override should not last. */
 const INTERVAL: Millis = 60_000;
 const RETRY: Millis = 10_000;
-const WITHDRAW_WITHIN: Millis = 5000;
+const UPDATE_WITHIN: Millis = 5000;
 
 /** A stop revokes the permit, so its end in maintenance must count as a change. */
 type PermitState = "stopped" | "unknown" | "unmanaged" | "active";
@@ -44,6 +45,7 @@ export class StartGuards {
   #states: ReadonlyMap<string, PermitState> = new Map();
   /** True if a guard is not written yet, because a probe has not finished. */
   #awaitsProbe: boolean = false;
+  #guardsMount: boolean = false;
   #updated: Promise<unknown> = Promise.resolve();
   #problems: ReadonlySet<string> = new Set();
 
@@ -80,12 +82,19 @@ export class StartGuards {
     if (hasProbed) this.#task.runNow();
   }
 
-  /** Removes the guards until the next `configure`. Another executable may grant no permits. */
-  async withdraw(): Promise<void> {
+  /** A start must not meet the stale guard of its disk, because systemd would skip only the mount. */
+  async awaitUpdate(): Promise<void> {
+    if (this.#guardsMount) await awaitWithTimeout(UPDATE_WITHIN, this.#updated);
+  }
+
+  /** Removes the guards until the next `configure`, if the program would grant no permits. */
+  async handOverTo(program: string): Promise<void> {
     if (this.#resources.length === 0) return;
+    const { status } = await runHostUtility(["grep", "-qaF", "--", PERMIT_PREFIX, program]);
+    if (status !== 1) return;
     this.#resources = [];
     this.#task.runAfter(Infinity);
-    await awaitWithTimeout(WITHDRAW_WITHIN, this.#queue(() => false));
+    await awaitWithTimeout(UPDATE_WITHIN, this.#queue(() => false));
   }
 
   close(): void {
@@ -136,12 +145,13 @@ export class StartGuards {
     }
     this.#setPermits(new Map());
     this.#awaitsProbe = false;
+    this.#guardsMount ||= mounts.ok && mounts.value.length > 0;
     const files = new Map<string, string | null>();
     for (const guarded of units.value) {
       const isDecided = guarded.starters.every(({ unit }) => this.#states.get(unit) !== "unknown");
       this.#awaitsProbe ||= !isDecided;
       for (const [path, text] of guardFilesOf(guarded, resources, this.stateDirectory)) {
-        files.set(path, isDecided && !guarded.isInDoubt ? text : null);
+        files.set(path, isDecided && (!guarded.isInDoubt || hasGuard(guarded.name)) ? text : null);
       }
     }
     const problems = await this.#files.update(files);

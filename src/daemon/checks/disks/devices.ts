@@ -87,5 +87,13 @@ export async function readKernelMounts(
   return ok(mounts);
 }
 
+/** An unmount does not reach a container's private copy of the mount. */
+export async function isMountedInAnyNamespace({ path }: Device, run: RunUtility): Promise<boolean> {
+  const script = 'set -- $(stat -Lc "0x%t 0x%T" -- "$0") && [ $# = 2 ] || exit\n' +
+    "cat /proc/[0-9]*/mountinfo 2>/dev/null | " +
+    'grep -qE "^[0-9]+ [0-9]+ $(($1)):$(($2)) .* - [^ ]+ [^ ]+ rw"';
+  return (await run(["sh", "-c", script, path], 4096)).status !== 1;
+}
+
 const unescaped = (field: string): string =>
   field.replaceAll(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(parseInt(code, 8)));

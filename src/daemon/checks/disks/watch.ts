@@ -26,7 +26,13 @@ import {
   unitsOf,
   type UnmanagedMount,
 } from "../../../model/mod.ts";
-import { describeAbsentDevice, devicePathOf, findDevice, readKernelMounts } from "./devices.ts";
+import {
+  describeAbsentDevice,
+  devicePathOf,
+  findDevice,
+  isMountedInAnyNamespace,
+  readKernelMounts,
+} from "./devices.ts";
 import { type Identity, readIdentity, UNKNOWN_IDENTITY } from "./identity.ts";
 import { findMounts, mayMount, type Mount } from "./mounts.ts";
 import { isNeeded, unmount } from "./unmount.ts";
@@ -226,7 +232,10 @@ export class DiskWatch {
       const places = kernel.value.get(device?.number ?? -1) ?? [];
       const isOwn = places.some((one) => one.path === "/" || (one.path === path && one.isBind));
       if (isOwn || mount.isReadOnly || CLUSTER_FILE_SYSTEM.test(mount.type)) continue;
-      const isMounted = places.some(({ isWritable }) => isWritable);
+      const wasMounted = this.#disks?.some((one) => one.path === path && one.isMounted) ?? true;
+      const isHidden = unit !== null && places.length === 0 && wasMounted && device !== null &&
+        await isMountedInAnyNamespace(device, this.run);
+      const isMounted = isHidden || places.some(({ isWritable }) => isWritable);
       // The stop of a resource releases its own disk, so nothing needs to read that on a standby.
       const isRead = device !== null && device.number !== null && (isMounted || unit !== null);
       // The second mount leaves its trace on the node that mounted first.
@@ -244,7 +253,7 @@ export class DiskWatch {
       const { uuid, wwn } = identity;
       const seemsShared = isMounted && showsSharing(mount, identity);
       if (!isMounted) this.#busy.delete(path);
-      const atStop = await this.#predictStop(mount, places.length);
+      const atStop = isHidden ? "held" : await this.#predictStop(mount, places.length);
       disks.push({ resource, path, unit, isMounted, atStop, uuid, wwn, seemsShared });
     }
     const unmanagedFirst = disks.toSorted((a, b) => Number(!a.unit) - Number(!b.unit));

@@ -5,6 +5,7 @@ import { asFenceDeviceName, asNodeName, type NodeName } from "../../../../src/mo
 import { assessFailoverReadiness } from "../../../../src/engine/failover/assess.ts";
 import { warnOfSplitBrainProtectionFaults } from "../../../../src/views/status/warnings/safeguards.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
+import { isolateNode } from "../../cli/simulated_cluster.ts";
 import { Rig } from "./rig.ts";
 
 const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
@@ -98,15 +99,12 @@ Deno.test("the status shows that SBD cannot fence a virtual machine, with the re
   assertMatch(first?.text ?? "", /^SBD not ready: pill cannot fence n1: .*allow_vm_watchdog true$/);
 });
 
-Deno.test("a watchdog's proof outlasts the daemons that have seen it", () => {
+Deno.test("a node that has stopped its resources before its watchdog fired is not called fenced", () => {
   const rig = settled({ nodes: 3, more: [WATCHDOG] }, false);
-  rig.crashPermanently(N1);
+  isolateNode(rig, N1);
   rig.run(12_000);
-  for (const name of rig.names.slice(1)) {
-    rig.sendInput(name, { kind: "leave" });
-    rig.run(3000);
-    rig.start(name);
-    rig.run(10_000);
-  }
   assertEquals(elsewhere(rig), ["ledger"]);
+  rig.network.heal();
+  rig.run(5000);
+  assertEquals(rig.reports(N2).filter(({ kind }) => kind === "stillThere"), []);
 });

@@ -18,6 +18,7 @@ import {
   isWitness,
   managerOfDisk,
   mayBeSameDisk,
+  resourcesNeedingProof,
   safetyPolicyOf,
 } from "../../../../model/mod.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
@@ -47,7 +48,8 @@ export function diskConflictOf(
   }
   const manager = disk.unit === null ? null : managerOfDisk(disk, disksOn(node, state));
   // Only its manager can mount it here: the start guard would leave the service without its disk.
-  const holder = others.find((other) => mayHold(other, disk)) ?? (manager ? node : undefined);
+  const holder = others.find((other) => mayHold(other, disk, state)) ??
+    (manager ? node : undefined);
   if (holder === undefined) return null;
   // A node without hb would not learn of the new resource, and keep its mount.
   const unmanaged = [disk, ...holder.disks ?? []].find((one) => one.path === path && one.unit);
@@ -64,14 +66,20 @@ export function diskConflictOf(
 const isReporting = ({ departure, standing, resources }: ClusterNodeState): boolean =>
   departure === undefined && standing !== "offline" && resources !== null;
 
-function mayHold(other: ClusterNodeState, disk: Disk): boolean {
+function mayHold(other: ClusterNodeState, disk: Disk, { config }: ClusterState): boolean {
   if (other.disks === undefined) return disk.unit !== null;
   const isCurrent = isReporting(other) || other.departure?.evidence === "reported";
+  // A watchdog proves that the node was reset, or that it has stopped the resource.
+  const { evidence, except = [] } = other.departure ?? {};
+  const hasStopped = ({ resource, atStop }: Disk): boolean =>
+    evidence === "leaseExpired" && atStop === "unmounted" && !except.includes(resource) &&
+    resourcesNeedingProof(config).has(resource);
   const leaves = ({ resource, atStop }: Disk): boolean =>
     resource === disk.resource && atStop === "unmounted" && isReporting(other) &&
     isActiveFailedOrChanging(resourceStatusOn(other, { id: resource }));
   return other.disks.some((one) =>
-    one.unit !== null && mayBeSameDisk(disk, one) && (one.isMounted ? !leaves(one) : !isCurrent)
+    one.unit !== null && mayBeSameDisk(disk, one) && !hasStopped(one) &&
+    (one.isMounted ? !leaves(one) : !isCurrent)
   );
 }
 
