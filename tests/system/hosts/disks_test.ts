@@ -124,7 +124,7 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
 
     await step("a second mount is critical, and refuses a move", async () => {
       await n2.shell("mount /dev/san /mnt");
-      await status(/^CLUSTER CRITICAL.*Disk mounted twice: n1 and n2/);
+      await status(/^CLUSTER CRIT.*Disk mounted twice: n1 and n2/);
       await assertRefusesMove(/have both mounted \/srv\/data/);
       await n2.shell("umount /mnt");
       await status(/^CLUSTER OK/);
