@@ -275,6 +275,10 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "The [server answers](../operate/replicas.md#if-the-agent-fails), so hb keeps it running. " +
     "The message has the cause.",
   ],
+  commits_waiting: [
+    ["Commits waiting"],
+    "A PostgreSQL primary [waits for its standby](../operate/postgresql.md#a-lost-standby). Run the command in the message.",
+  ],
   database_full: [["Database full"]],
   database_limit_lowered: [
     ["Database cannot restart"],

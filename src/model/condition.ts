@@ -111,6 +111,7 @@ export const CONDITIONS = {
   replication_unprotected: warning("partition", "Correct the setting in the message"),
   database_missing: warning("partition", "Mount the volume, or take a base backup"),
   database_agent_failing: warning("partition", "Correct the cause in the message"),
+  commits_waiting: critical("partition", "Restore the standby, or power it off and confirm that"),
   database_full: warning("partition", "Close idle connections, or raise the limit"),
   database_limit_lowered: warning("partition", "Finish the change with: hb restart CLONE"),
   wal_unarchived: warning("partition", "Archive the kept files, and delete their directory"),

@@ -39,11 +39,28 @@ export const unarchivedWalOf = (params: ResourceConfig["params"]): string =>
 export const lockFileOf = (params: ResourceConfig["params"]): string =>
   `${tmpdirOf(params)}/PGSQL.lock`;
 
+/** The file in which the agent names the synchronous standby. */
+export const repModeFileOf = (params: ResourceConfig["params"]): string =>
+  `${tmpdirOf(params)}/rep_mode.conf`;
+
 /** The permanent node attribute in which the primary's agent marks the state of each node's data. */
 export const dataStatusName = (id: ResourceId): string => `${id}-data-status`;
 
 /** The mark of the standby for which every commit waits. */
 export const SYNCHRONOUS_STANDBY = "STREAMING|SYNC";
+
+/** The agent may elect a node that has one of these marks. */
+export const ELECTABLE_MARKS: readonly (string | undefined)[] = [
+  undefined,
+  "LATEST",
+  SYNCHRONOUS_STANDBY,
+];
+
+/** hb's own mark, until the agent's next one is safe. The agent reads it as "not electable". */
+export const PENDING_MARK = "PENDING";
+
+/** The mark of a node without which the primary commits. */
+export const DISCONNECTED_MARK = "DISCONNECT";
 
 export const rejoinBanId = (clone: UnitName, node: NodeName): string =>
   `rejoin-${clone}-on-${node}`;

@@ -17,6 +17,7 @@ import {
   type NodeName,
   type ResourceId,
   type RuntimeSettingsByKey,
+  trustWindowOf,
 } from "../../model/mod.ts";
 import {
   type ActiveConfig,
@@ -655,9 +656,9 @@ export class Node {
 
   /** Records which replicas follow this node's primaries. The planner reads that record. */
   #updateReplicas(now: Instant): void {
-    const { attributes, replicas, runtimeSettings: { settings } } = this.#parts;
+    const { attributes, lifecycle, replicas, runtimeSettings: { settings } } = this.#parts;
     const view = { ...this.#activeConfig, settings, attributes };
-    this.#adoptSettings(replicas.settle(view, now));
+    this.#adoptSettings(replicas.settle(view, lifecycle.phase === "left", now));
   }
 
   /**
@@ -735,6 +736,8 @@ export class Node {
         externalChecks: this.#parts.external.report,
         isJudging: this.#commands.isJudging || undefined,
         databases: this.#parts.replicas.factsOn(self),
+        lacksRecords: this.#parts.replicas.lacksRecords || undefined,
+        trustWindow: trustWindowOf(config),
         ...this.#parts.strays.report,
         unsaved: this.#parts.persistence.unsaved(
           runtimeSettings.settings,
@@ -782,6 +785,7 @@ export class Node {
           unacknowledged: this.#parts.exemption.unacknowledged,
           nodes: this.#parts.entries.saved,
           versions: this.#parts.versions.last,
+          lacksRecords: this.#parts.replicas.lacksRecords,
           revision: this.#parts.transactions.saved,
           unfenced: safeguards.unfencer.saved,
         },

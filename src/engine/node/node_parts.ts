@@ -122,7 +122,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),
     readiness: new ResourceReadinessTracker(self, generation, membership, reports, executor, guard),
     rejoining: new RejoiningNodeTracker(watched),
-    replicas: new Replicas({ ...watched, executor, wall }, config, lease, now),
+    replicas: new Replicas({ ...watched, entries, executor, wall }, config, init, now),
     reports,
     safeguards: new Safeguards(
       config,

@@ -122,8 +122,9 @@ export class SavedStateWriteTracker {
    * Returns a request to save the lease, so that the daemon can keep using it after a restart.
    * Returns no request if the only change is an extension of less than `keepalive`.
    */
-  saveLease(left: InheritedLease | null, keepalive: Millis): readonly Effect[] {
-    const before = this.#lease;
+  saveLease(lease: InheritedLease | null, keepalive: Millis): readonly Effect[] {
+    const isUnsaved = this.#latest?.settings !== this.savedSettings;
+    const [before, left] = [this.#lease, lease && isUnsaved ? { ...lease, isUnsaved } : lease];
     if (before !== undefined && isSavedLeaseCurrent(before, left, keepalive)) return [];
     this.#lease = left;
     return [{ kind: "lease", left }];
@@ -161,6 +162,6 @@ function isSavedLeaseCurrent(
   const names = Object.keys({ ...before.peers, ...now.peers }) as NodeName[];
   return before.generation === now.generation && fits(before.arbiter, now.arbiter) &&
     fits(before.lent, now.lent) && before.isPeerFailing === now.isPeerFailing &&
-    before.proxyFor?.join() === now.proxyFor?.join() &&
+    before.isUnsaved === now.isUnsaved && before.proxyFor?.join() === now.proxyFor?.join() &&
     names.every((name) => fits(before.peers[name], now.peers[name]));
 }

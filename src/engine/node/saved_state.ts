@@ -26,6 +26,8 @@ const stamp = wholeNumberSchemaUpTo(MAX_SAVED_LOGICAL_TIMESTAMP);
 export const SAVED_STATE_SCHEMA = v.object({
   /** The version of hb that each peer last ran. */
   versions: v.optional(nameKeyedRecordSchema(v.string(), brandedNameSchema<NodeName>())),
+  /** See `KnownRecords`. */
+  lacksRecords: v.optional(v.boolean()),
   /** The fence device calls that this node has made. */
   fencing: v.optional(v.array(fenceAttemptSchema(SAVED_STATE_FIELD_SCHEMAS)), []),
   /** Digests of the fence devices that have unfenced this node since it booted. */

@@ -23,19 +23,17 @@ export class PgsqlDatabase implements Database {
   }
 
   holdingOf(holder: Holder): Holding {
-    const { copy, isPending, isLive, problem } = reportOf(holder);
+    const { copy, isPending, isLive } = reportOf(holder);
     if (isPending) return { kind: "pending" };
     if (copy === undefined) return { kind: "unreported" };
-    if (!holder.isStarted) return { kind: "cold", copy };
-    if (isLive) return { kind: "live", copy };
-    return problem === undefined ? { kind: "cold", copy } : { kind: "unreported" };
+    return { kind: holder.isStarted && isLive ? "live" : "cold", copy };
   }
 
   /** Only later commits wait for a standby that has become synchronous. It needs the earlier ones. */
   judge(primary: Holder, replica: Holder): ReplicaState | null {
     if (findDivergence(replica, primary) !== null) return "away";
-    const { problem, synchronized = [] } = reportOf(primary);
-    if (!this.isSynchronous || problem !== undefined) return null;
+    const { synchronized = [] } = reportOf(primary);
+    if (!this.isSynchronous || primary.report === undefined) return null;
     return synchronized.includes(replica.node.toLowerCase()) ? "following" : "undecided";
   }
 

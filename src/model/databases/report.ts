@@ -39,6 +39,10 @@ const PGSQL = v.object({
   ...COMMON,
   /** The standbys that have flushed the position at which they became synchronous, in lower case. */
   synchronized: v.optional(v.array(TEXT)),
+  /** The standby that the agent has made synchronous, in lower case. */
+  awaited: v.optional(TEXT),
+  /** A commit has been waiting for that standby. */
+  isWaiting: FLAG,
   isPaused: FLAG,
   /** When anyone last started a server on this data directory, in seconds. */
   startedAt: v.optional(NUMBER),

@@ -51,6 +51,8 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * saved.
    */
   isPeerFailing: v.optional(v.boolean()),
+  /** True if the runtime settings were not on disk, so the next daemon may lack some. */
+  isUnsaved: v.optional(v.boolean()),
   /**
    * An administrator can force quorum while nodes are absent. This lists the absent nodes whose
    * votes this node then counted as its own.

@@ -353,6 +353,10 @@ export const NODE_REPORT_SCHEMA = v.object({
   externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
   /** The node has yet to store or refuse an `hb standby --keep-services`. */
   isJudging: v.optional(v.boolean()),
+  /** The node may have forgotten replica records; see `known_records.ts`. */
+  lacksRecords: v.optional(v.boolean()),
+  /** The node's `trustWindowOf`. Absent if its trust does not expire. */
+  trustWindow: v.optional(WHOLE_NUMBER_SCHEMA),
   /** By resource. Absent if the node has no replicated database, or runs an older hb. */
   databases: v.optional(nameKeyedRecordSchema(DATABASE_REPORT_SCHEMA)),
   /**

@@ -30,6 +30,11 @@ export abstract class DatabaseAgent {
     return undefined;
   }
 
+  /** False until the agent has really promoted the server. */
+  acceptsWrites(_primary: NodeName): boolean {
+    return true;
+  }
+
   /** The reason why the agent lets no cluster promote this instance. */
   obstacleOn(_name: NodeName): Obstacle | null {
     return null;

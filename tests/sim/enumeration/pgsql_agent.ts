@@ -46,6 +46,8 @@ export class PgsqlAgent extends DatabaseAgent {
   readonly #marks = new Map<NodeName, Mark>();
   /** The servers that have replicated or been promoted since their start. */
   readonly #live = new Set<NodeName>();
+  /** The new primaries whose agent has yet to mark the other nodes. They accept no write. */
+  readonly #promoting = new Set<NodeName>();
   #hasDuties = false;
 
   override beforeAction(name: NodeName, action: AgentAction): RawAgentRunResult | null {
@@ -89,7 +91,9 @@ export class PgsqlAgent extends DatabaseAgent {
     const [standby, daemon] = [this.#standbys.get(name), cluster.daemons.get(name)];
     const synchronized = standby && replicas.missingOn(standby) === 0 ? [standby] : [];
     const data = { copy: replicas.copyOn(name), isLive: isPrimary || this.#live.has(name) };
-    const facts = { [id]: { ...data, ...isPrimary && { isPrimary, synchronized } } };
+    const facts = {
+      [id]: { ...data, ...isPrimary && { isPrimary, synchronized, awaited: standby } },
+    };
     if (daemon) cluster.deliver(name, daemon, { kind: "databases", facts });
   }
 
@@ -104,6 +108,10 @@ export class PgsqlAgent extends DatabaseAgent {
 
   override awaitedBy(primary: NodeName): NodeName | undefined {
     return this.#standbys.get(primary);
+  }
+
+  override acceptsWrites(primary: NodeName): boolean {
+    return !this.#promoting.has(primary);
   }
 
   override obstacleOn(name: NodeName): Obstacle | null {
@@ -136,19 +144,27 @@ export class PgsqlAgent extends DatabaseAgent {
   }
 
   #promote(name: NodeName, id: ResourceId): void {
+    const { site, site: { cluster } } = this;
+    this.#promoting.add(name);
+    const marks = this.#marksOn(name, id);
+    const others = site.runners.filter((one) => one !== name);
+    if (!others.every((one) => this.#mark(name, one, id, "DISCONNECT", marks))) {
+      return cluster.at(instantAfter(cluster.now, REPLY_TIME), () => {
+        if (site.holders(DATA).includes(name)) this.#promote(name, id);
+      });
+    }
+    this.#promoting.delete(name);
     this.replicas.onPromotion(name);
     this.#locked.add(name);
     this.#standbys.delete(name);
     this.#streamedAt.clear();
-    const marks = this.#marksOn(name, id);
-    for (const one of this.site.runners) {
-      this.#mark(name, one, id, one === name ? "LATEST" : "DISCONNECT", marks);
-    }
+    this.#mark(name, name, id, "LATEST", marks);
     if (!this.#hasDuties) this.#performDuties();
   }
 
   #markStandbys(primary: NodeName, id: ResourceId, isReadBack = false): void {
     const { site, replicas } = this;
+    if (this.#promoting.has(primary)) return;
     const marks = this.#marksOn(primary, id);
     this.#mark(primary, primary, id, "LATEST", marks);
     for (const name of site.runners.filter((one) => one !== primary)) {
@@ -233,7 +249,7 @@ export class PgsqlAgent extends DatabaseAgent {
         const duty of status?.duties?.filter((one) => one.node === node && one.isAutomatic) ?? []
       ) {
         cluster.note(node, `automatic ${duty.kind}`);
-        if (duty.kind === "detach") this.#streamedAt.delete(duty.standby);
+        if (duty.kind === "detach") this.#detach(node, duty.standby, duty.resource);
         else if (duty.kind === "unlock" || this.#rewind(node)) {
           this.#locked.delete(node);
           if (duty.kind === "unlock" && duty.hasStaleMark) {
@@ -244,6 +260,12 @@ export class PgsqlAgent extends DatabaseAgent {
         }
       }
     }
+  }
+
+  #detach(primary: NodeName, standby: NodeName, id: ResourceId): void {
+    if (!this.#mark(primary, standby, id, "DISCONNECT", this.#marksOn(primary, id))) return;
+    this.#standbys.delete(primary);
+    this.#streamedAt.delete(standby);
   }
 
   #rewind(node: NodeName): boolean {

@@ -59,7 +59,7 @@ export const SEQUENCE_BUGS: readonly SequenceBug[] = [
   {
     bug: "a primary commits alone before its standby knows",
     file: "src/engine/node/requests/standby_mark.ts",
-    guards: [["request.value !== SYNCHRONOUS_STANDBY", "false"]],
+    guards: [["!ELECTABLE_MARKS.includes(request.value ?? undefined)", "false"]],
     sequence: "pgsql-two-fenced/sever:n1",
     finds: /^stale: n\d promotes data without/m,
   },

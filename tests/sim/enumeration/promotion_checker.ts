@@ -84,6 +84,10 @@ export class PromotionChecker {
       if (isAbandoned && replicas.missingOn(name) > 0) return "stale replica";
       if (this.#catchingUp.has(name)) return "replica catches up";
     }
+    const { lastPrimary } = replicas;
+    if (lastPrimary !== name && absent.some((one) => one === lastPrimary)) {
+      if (this.#restarted.has(name)) return "absent replica may be newer";
+    }
     return this.#interrupted.has(name) && absent.some((other) => runners.includes(other))
       ? "absent replica may be newer"
       : null;

@@ -67,7 +67,7 @@ export class Replicas {
 
   /** The primary that the client and the replicas use: after a split brain, the newer one. */
   get primary(): NodeName | undefined {
-    const primaries = this.site.holders(DATA);
+    const primaries = this.site.holders(DATA).filter((name) => this.agent.acceptsWrites(name));
     return primaries.find((name) => name === this.lastPrimary) ?? primaries[0];
   }
 

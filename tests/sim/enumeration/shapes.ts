@@ -75,6 +75,7 @@ export const INITIAL_CLUSTERS: Readonly<Record<string, ConfigVariant>> = {
   "group-three": { ...shape(3, null, false), service: "group" },
   "pgsql-two-fenced": { ...shape(2, null, true), service: "pgsql" },
   "pgsql-three-fenced": { ...shape(3, null, true), service: "pgsql" },
+  "pgsql-witness-fenced": { ...shape(3, asNodeName("n3"), true), service: "pgsql" },
   "redis-two-fenced": { ...shape(2, null, true), service: "redis" },
   "redis-three": { ...shape(3, null, false), service: "redis" },
 };
@@ -107,7 +108,8 @@ function serviceTables({ service, isRenamed, edit, nodes }: ConfigVariant): read
   const agentOf = (id: ResourceId): string =>
     id === DATA && isPgsql
       ? '"ocf:heartbeat:pgsql"\nparams = { rep_mode = "sync" }'
-      : `"ocf:sim:${id}"`;
+      // hb permits a planned switchover only with an agent that it knows.
+      : `"ocf:sim:${id === DATA ? "Stateful" : id}"`;
   const resource = (id: ResourceId): string =>
     `[[resource]]\nname = "${nameOf(id)}"\nagent = ${agentOf(id)}`;
   const monitor = (interval: Millis, more = ""): string =>

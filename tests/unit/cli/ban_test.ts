@@ -25,7 +25,12 @@ const promoted = (rig: Rig): NodeName[] =>
 
 function database(): Rig {
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
-  const rig = Rig.settled({ nodes: 3, alone: ["db"], more });
+  const rig = Rig.settled({
+    nodes: 3,
+    alone: ["db"],
+    more,
+    resource: { db: ['agent = "ocf:pacemaker:Stateful"'] },
+  });
   rig.names.forEach((node, index) =>
     rig.sendRequest(node, {
       kind: "attribute",

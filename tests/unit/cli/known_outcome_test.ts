@@ -74,7 +74,13 @@ Deno.test("if a dependent resource is slow to stop, hb move keeps waiting and th
 
 Deno.test("hb standby waits for the new promotion even if the agent sets the promotion score only in a later monitor", async () => {
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
-  const rig = Rig.settled({ nodes: 2, alone: ["db"], defaults: ['monitor = "5s"'], more });
+  const rig = Rig.settled({
+    nodes: 2,
+    alone: ["db"],
+    defaults: ['monitor = "5s"'],
+    more,
+    resource: { db: ['agent = "ocf:pacemaker:Stateful"'] },
+  });
   const score = { kind: "attribute", name: "master-db", value: "10", scope: "reboot" } as const;
   rig.sendRequest(n1, { ...score, node: n1 });
   rig.run(500);

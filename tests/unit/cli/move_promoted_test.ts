@@ -15,7 +15,12 @@ function cluster(...scores: readonly (string | null)[]): Rig {
     '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true\nnotify = true',
     '[[colocation]]\nresource = "vip"\nwith = "dbs:promoted"',
   ];
-  const rig = Rig.settled({ nodes: scores.length, alone: ["db", "vip"], more });
+  const rig = Rig.settled({
+    nodes: scores.length,
+    alone: ["db", "vip"],
+    more,
+    resource: { db: ['agent = "ocf:pacemaker:Stateful"'] },
+  });
   rig.names.forEach((node, index) => {
     const value = scores[index] ?? null;
     rig.sendRequest(node, { kind: "attribute", node, name: "master-db", value, scope: "reboot" });

@@ -29,11 +29,8 @@ import { ownCommand } from "../../../host/system/own_process.ts";
 const FIRST_DELAY: Millis = 5000;
 const LONGEST_DELAY: Millis = 600_000;
 /** To end a rewind would leave the data unusable, so it gets far more time than it needs. */
-const TIMEOUTS = { rejoin: 86_400_000, unlock: 10_000, detach: 10_000 } as const;
+const TIMEOUTS = { rejoin: 86_400_000, unlock: 10_000 } as const;
 const ENV = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin" };
-
-const DETACH =
-  "select pg_terminate_backend(pid) from pg_stat_replication where application_name = lower(:'node')";
 
 type Duty = Extract<PgsqlDuty, { readonly kind: keyof typeof TIMEOUTS }>;
 
@@ -85,7 +82,6 @@ export class AutoRejoin {
     const isRepeated = last !== undefined && bootNow() < last.until + LONGEST_DELAY;
     const outcome = await runProgram({ programs: [program], args, env: ENV }, {
       timeout: TIMEOUTS[kind],
-      ...kind === "detach" && { input: DETACH },
     });
     const problem = describeProgramFailure(outcome, "timed out");
     // An unlock counts like a failure, or a server that keeps crashing would restart without a pause.
@@ -112,7 +108,7 @@ export class AutoRejoin {
   #commandFor(duty: Duty): readonly [what: string, command: readonly string[]] {
     const id = duty.resource;
     const params = this.daemon.config().resources.find((one) => one.id === id)?.params ?? {};
-    const { owner, psql, host, port } = pgsqlServerOf(params);
+    const { owner } = pgsqlServerOf(params);
     const asOwner = (...words: string[]): readonly string[] => [
       "/usr/bin/env",
       ...["runuser", "-u", owner, "--", ...words],
@@ -130,15 +126,6 @@ export class AutoRejoin {
         return [
           "no other node can be promoted, so hb deletes the agent's lock file",
           asOwner("sh", "-c", UNLOCK, "sh", lockFileOf(params)),
-        ];
-      case "detach":
-        return [
-          `${duty.standby} is off, so hb ends its replication connection`,
-          asOwner(
-            psql,
-            ...["-XAtqw", "-v", "ON_ERROR_STOP=1", "-v", `node=${duty.standby}`, "-d", "template1"],
-            ...["-p", port, ...host ? ["-h", host] : []],
-          ),
         ];
     }
   }

@@ -5,6 +5,8 @@ import {
   type ResourceAgentOperation,
 } from "../../../engine/executor/mod.ts";
 import {
+  dataStatusName,
+  DISCONNECTED_MARK,
   findOutdatedReplica,
   isFencingEnabled,
   type NodeName,
@@ -16,6 +18,7 @@ import type { LocalDatabase, LocalHost } from "../local_database.ts";
 import { PgsqlFreeze } from "./pgsql_freeze.ts";
 import { PgsqlProbe } from "./pgsql_probe.ts";
 import { visitProcesses } from "./pgsql_processes.ts";
+import { releaseCommits } from "./pgsql_release.ts";
 import { restartPgsql } from "./pgsql_restart.ts";
 import { runPgsql } from "./run_pgsql.ts";
 
@@ -48,6 +51,24 @@ export class LocalPgsql implements LocalDatabase {
       (work) => this.#inTurn(async () => signal.aborted ? "hb must stop it" : await work(signal)),
     );
     this.#restart = null;
+    await this.watch.refresh();
+    return problem;
+  }
+
+  /** True if the node is marked as lacking commits. */
+  hasDisconnected(node: NodeName): boolean {
+    const view = this.host.snapshot().nodes.find(({ name }) => name === node);
+    return view?.attributes.permanent[dataStatusName(this.id)] === DISCONNECTED_MARK;
+  }
+
+  /** Commits without the standby from now on. Returns the reason for a failure, or null. */
+  async release(standby: NodeName): Promise<string | null> {
+    // Only the agent can make the standby synchronous again, so the mark holds during the turn.
+    const problem = await this.#inTurn(async () =>
+      this.hasDisconnected(standby)
+        ? await releaseCommits(this.host.params(), standby)
+        : "it has returned"
+    );
     await this.watch.refresh();
     return problem;
   }

@@ -2,12 +2,13 @@
 # Prints the facts of a PostgreSQL server of version 10 or later. The last arguments run psql.
 # shellcheck source-path=SCRIPTDIR
 . ./pgsql_copy.sh
-data=$1 lock=$2 unarchived=$3 bin=$4
-shift 4
+data=$1 lock=$2 unarchived=$3 mode=$4 bin=$5
+shift 5
 cd / || exit
 stat -c started:%Y -- "$data/postmaster.opts" 2>/dev/null
 if [ -e "$lock" ]; then echo locked:true; elif [ -x "${lock%/*}" ]; then echo locked:false; fi
 [ ! -d "$unarchived" ] || echo unarchived:true
+sed -nE "s/^synchronous_standby_names = '\"?([^\"']+).*/awaited:\\1/p" -- "$mode" 2>/dev/null
 if { read -r pid <"$data/postmaster.pid" && kill -0 "${pid#-}"; } 2>/dev/null; then
   echo running:true
 else
@@ -25,6 +26,8 @@ select 'standby:' || concat_ws(' ', pid, sync_state, coalesce(flush_lsn - '0/0',
 select 'position:' || (case when pg_is_in_recovery() then pg_last_wal_replay_lsn()
   else pg_current_wal_flush_lsn() end - '0/0');
 select 'linked:true' from pg_stat_wal_receiver where status = 'streaming';
+select 'waiting:true' from pg_stat_activity
+  where wait_event = 'SyncRep' and query_start < now() - interval '2 s' limit 1;
 select 'paused:' || case when pg_is_in_recovery() then pg_is_wal_replay_paused() end;
 select 'delayed:true' from pg_settings where name = 'recovery_min_apply_delay' and setting <> '0';
 select 'setting:' || json_build_array(name, setting,

@@ -9,12 +9,14 @@ import {
   PGSQL_PROBE_INTERVAL,
   type PgsqlReport,
   pgsqlServerOf,
+  repModeFileOf,
   unarchivedWalOf,
   UNKNOWN_COPY,
 } from "../../../model/mod.ts";
 import { numberIn, type Params, type Probe, runAs, type Sample, valuesIn } from "../probe.ts";
 import { pgsqlCopyIn } from "./pgsql_copy.ts";
 import { PgsqlServer } from "./pgsql_server.ts";
+import { psqlCommandOf, psqlEnvOf } from "./psql.ts";
 import { settingsIn } from "./pgsql_settings.ts";
 import COPY from "./pgsql_copy.sh" with { type: "text" };
 import SCRIPT from "./pgsql_probe.sh" with { type: "text" };
@@ -35,24 +37,18 @@ export class PgsqlProbe implements Probe {
   }
 
   async sample(params: Params): Promise<Sample> {
-    const { owner, bin, data, psql, host, port } = pgsqlServerOf(params);
+    const { owner, bin, data } = pgsqlServerOf(params);
     const outcome = await runAs(owner, COPY + SCRIPT, [
       data,
       lockFileOf(params),
       unarchivedWalOf(params),
+      repModeFileOf(params),
       bin,
-      // The wrapper runs as root, so only psql may get this path.
-      ...params["pglibs"] ? ["env", `LD_LIBRARY_PATH=${params["pglibs"]}`] : [],
-      psql,
-      ...["-U", owner, "-p", port, "-d", params["pgdb"] || "template1"],
-      ...host ? ["-h", host] : [],
-    ], {
-      PGAPPNAME: "hb",
-      PGPASSWORD: params["monitor_password"] ?? "",
-    });
+      ...psqlCommandOf(params),
+    ], psqlEnvOf(params));
     const output = outcome.kind === "notSpawned" ? "" : outcome.output;
     const failure = describeProgramFailure(outcome, "timed out")
-      ?.replaceAll(/\b\w+:[\w/+=]+(\n|$)/g, "");
+      ?.replaceAll(/\b\w+:[\w/+=.-]+(\n|$)/g, "");
     // A node that only votes may lack PostgreSQL.
     const isInstalled = outcome.kind !== "exited" || outcome.status !== EXIT_NO_SUCH_USER;
     this.#copy = isInstalled ? pgsqlCopyIn(output) : EMPTY_COPY;
@@ -82,7 +78,10 @@ export class PgsqlProbe implements Probe {
     const nodes = params["node_list"]?.toLowerCase().split(/\s+/) ?? [];
     const isAwaited = params["rep_mode"] === "sync" && synchronized.length === 0 &&
       standbys.some(({ name }) => nodes.includes(name));
-    return { facts: { ...facts, synchronized }, pause: isAwaited ? EAGER : pause };
+    return {
+      facts: { ...facts, synchronized, ...has(output, "waiting") && { isWaiting: true } },
+      pause: isAwaited ? EAGER : pause,
+    };
   }
 
   /** A sample that fails early shows no start, and so no restart either. */
@@ -118,6 +117,7 @@ const standbysIn = (output: string): readonly Standby[] =>
 
 const filesIn = (output: string, params: Params): PgsqlReport => ({
   startedAt: numberIn(output, "started"),
+  awaited: valuesIn(output, "awaited")[0]?.toLowerCase().slice(0, 255),
   checkpoint: valuesIn(output, "checkpoint").toReversed().join(" ").slice(0, 40) || undefined,
   ...valuesIn(output, "locked").length > 0 && { isLocked: has(output, "locked") },
   ...has(output, "unarchived") && { unarchived: unarchivedWalOf(params) },

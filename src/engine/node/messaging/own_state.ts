@@ -41,6 +41,8 @@ export const URGENT_FIELDS = [
   "written",
   "externalChecks",
   "databases",
+  "lacksRecords",
+  "trustWindow",
   "isJudging",
   "fencing",
   "fenced",

@@ -10,6 +10,7 @@ import {
   banAppliesToNode,
   type ClusterConfig,
   dataStatusName,
+  ELECTABLE_MARKS,
   isFencingEnabled,
   isPgsql,
   isSynchronousPgsql,
@@ -20,7 +21,6 @@ import {
   type ResourceId,
   RESTART,
   restartAttributeName,
-  SYNCHRONOUS_STANDBY,
 } from "../../../model/mod.ts";
 import { parseScoreText } from "../../scheduler/mod.ts";
 import type { PgsqlDuty, Task } from "../snapshot/duty.ts";
@@ -39,13 +39,8 @@ import type { Verdict } from "./verdict.ts";
 
 type Cluster = Pick<ClusterStatusSnapshot, "nodes" | "units" | "quorum" | "maintenance" | "bans">;
 
-/** The agent may elect a node with one of these marks. The last needs asynchronous replication. */
-const FIT_MARKS: readonly (string | undefined)[] = [
-  undefined,
-  "LATEST",
-  SYNCHRONOUS_STANDBY,
-  "STREAMING|ASYNC",
-];
+/** The last needs asynchronous replication. */
+const FIT_MARKS: readonly (string | undefined)[] = [...ELECTABLE_MARKS, "STREAMING|ASYNC"];
 
 const CHANGED: Task = { kind: "cancel", reason: "the state of the clone has changed" };
 
@@ -89,7 +84,7 @@ class PgsqlClone {
     const restart = this.#restart(here, primary);
     if (restart !== null) return restart;
     if (primary === undefined) return this.#unlock(here) ?? this.#elect(here);
-    return primary === here ? this.#detach() : this.#rejoin(here);
+    return primary === here ? this.#detach(here) : this.#rejoin(here);
   }
 
   #isManaged({ node, failures }: ResourceStatusOnNode): boolean {
@@ -103,20 +98,22 @@ class PgsqlClone {
   #isEnabled({ kind }: Task, { node, state, busy }: ResourceStatusOnNode): boolean {
     const { unit, winners } = this.verdict;
     const isOn = this.config.clones.some(({ name, meta }) => name === unit && meta.autoRejoin);
-    if (kind === "rejoin" || kind === "detach") return isOn;
+    if (kind === "rejoin") return isOn;
     if (kind !== "unlock") return true;
     if (state !== "stopped" || busy !== null) return false;
     // hb itself keeps the standby from replacing a winner, so that needs no `auto_rejoin`.
     return winners.includes(node) || (isOn && isSynchronousPgsql(this.resource));
   }
 
-  #detach(): Task | null {
-    const standby = this.#nodes.find((one) =>
-      one.standing === "offline" && this.#markOn(one) === SYNCHRONOUS_STANDBY
-    );
-    return standby && isFencingEnabled(this.config.fencing)
-      ? { kind: "detach", standby: standby.name }
-      : null;
+  /** The agent notices a dead connection late, and can do nothing while the server is full. */
+  #detach({ node }: ResourceStatusOnNode): Task | null {
+    const { awaited, isFull } = this.#factsOn(this.#nodes.find(({ name }) => name === node));
+    const standby = this.#nodes.find(({ name }) => name.toLowerCase() === awaited);
+    if (standby === undefined) return null;
+    const isOff = standby.standing === "offline" && isFencingEnabled(this.config.fencing);
+    const { isLinked, isPending, problem, isFull: isBusy } = this.#factsOn(standby);
+    const isLost = !isNodeUp(standby) || !(isLinked || isPending || problem || isBusy);
+    return isOff || (isFull && isLost) ? { kind: "detach", standby: standby.name } : null;
   }
 
   #rejoin(here: ResourceStatusOnNode): Task | null {
@@ -144,9 +141,9 @@ class PgsqlClone {
   #elect({ node, state, busy }: ResourceStatusOnNode): Task | null {
     const own = this.#nodes.find(({ name }) => name === node);
     if (!own || !this.verdict.complete.includes(node) || !this.#isElectable(own)) return null;
-    const factsOn = ({ databases }: NodeView): PgsqlReport => databases?.[this.view.id] ?? {};
     const isSettled = state === "started" && busy !== "start" && busy !== "stop" &&
-      factsOn(own).isPrimary === false && !this.#nodes.some((one) => factsOn(one).isPrimary) &&
+      this.#factsOn(own).isPrimary === false &&
+      !this.#nodes.some((one) => this.#factsOn(one).isPrimary) &&
       !this.view.on.some((one) => one.busy === "promote");
     const score = own.attributes.transient[`master-${this.view.id}`];
     return isSettled && score !== undefined && parseScoreText(score, null) < 0
@@ -234,6 +231,10 @@ class PgsqlClone {
       !this.cluster.bans?.some((ban) =>
         ban.resource === this.verdict.unit && banAppliesToNode(ban, name)
       );
+  }
+
+  #factsOn(node: NodeView | undefined): PgsqlReport {
+    return node?.databases?.[this.view.id] ?? {};
   }
 
   #markOn({ attributes }: NodeView): string | undefined {

@@ -66,6 +66,8 @@ interface Promoted {
   readonly unit: Unit;
   readonly members: readonly ResourceConfig[];
   readonly database: Database | null;
+  /** The daemon exits, and leaves the primary running. */
+  readonly isLast: boolean;
   /** The time from which each replica's score counts. */
   readonly trustedFrom: Map<NodeName, Instant>;
   readonly floor: Floor;
@@ -90,7 +92,7 @@ export class Recorder {
   constructor(private readonly parts: RecorderParts, private readonly instances: Instances) {}
 
   /** Returns the settings with this node's record of the clone brought up to date. */
-  update(unit: Unit, view: View, now: Instant): RuntimeSettingsByKey {
+  update(unit: Unit, view: View, isLast: boolean, now: Instant): RuntimeSettingsByKey {
     const members = unit.members.filter(({ id }) => this.#isOnlyPrimary(id, now));
     const [first] = members;
     if (first === undefined || !this.#mayExclude(view, now)) {
@@ -102,7 +104,7 @@ export class Recorder {
       unit.name,
       () => ({ trustedFrom: new Map(), floor: new Floor() }),
     );
-    const promoted = { unit, members, database: databaseOf(members), ...timers };
+    const promoted = { unit, members, database: databaseOf(members), isLast, ...timers };
     return this.#write(promoted, first.id, view, now);
   }
 
@@ -258,6 +260,8 @@ export class Recorder {
   #observe(promoted: Promoted, node: NodeName, view: View, now: Instant): ReplicaState {
     const { self, leadership, membership, reports } = this.parts;
     const { unit, members, database, trustedFrom } = promoted;
+    // Nothing would record a replica that fails from now on.
+    if (promoted.isLast && !judgesItsData(promoted)) return "away";
     const peer = membership.peer(node);
     if (peer.kind !== "alive") {
       trustedFrom.delete(node);

@@ -17,7 +17,6 @@ import {
   type HinderedReplica,
   type Holder,
   includesCopy,
-  type InheritedLease,
   type Instant,
   isPgsql,
   isUniqueClone,
@@ -42,7 +41,8 @@ import {
   outranksCurrent,
 } from "./election.ts";
 import { dataNodesOf, Instances, type View } from "./instances.ts";
-import { KnownRecords } from "./known_records.ts";
+import { type Inheritance, KnownRecords, type KnownRecordsParts } from "./known_records.ts";
+import { Orphans } from "./orphans.ts";
 import { Recorder, type RecorderParts } from "./recorder.ts";
 import { Restarts } from "./restart_progress.ts";
 import { without } from "./survivors.ts";
@@ -63,18 +63,24 @@ export class Replicas {
   readonly restarts: Restarts;
   readonly #known: KnownRecords;
   readonly #instances: Instances;
+  readonly #orphans: Orphans;
   readonly #recorder: Recorder;
 
   constructor(
-    private readonly parts: RecorderParts,
+    private readonly parts: RecorderParts & KnownRecordsParts,
     config: ClusterConfig,
-    lease: InheritedLease | null,
+    inherited: Inheritance,
     now: Instant,
   ) {
     this.restarts = new Restarts(parts.executor);
-    this.#known = new KnownRecords(parts, config, lease, now);
+    this.#known = new KnownRecords(parts, config, inherited, now);
     this.#instances = new Instances(parts);
+    this.#orphans = new Orphans(parts, this.#instances);
     this.#recorder = new Recorder(parts, this.#instances);
+  }
+
+  get lacksRecords(): boolean {
+    return this.#known.lacksRecords;
   }
 
   noteFacts(facts: DatabaseReports | undefined): void {
@@ -89,16 +95,20 @@ export class Replicas {
     return this.#instances.holderOn(node, database, now);
   }
 
-  /** Returns the settings with this node's records brought up to date. */
-  settle(view: View, now: Instant): RuntimeSettingsByKey {
+  /**
+   * Returns the settings with this node's records brought up to date.
+   * @param isLast true in the last step before this daemon exits.
+   */
+  settle(view: View, isLast: boolean, now: Instant): RuntimeSettingsByKey {
     this.#known.update(view.config, now);
     const clones = view.units.filter(({ clone }) => clone?.meta.promotable);
     for (const { id, agent } of clones.flatMap(({ members }) => members)) {
       if (isPgsql(agent)) this.restarts.update(id, view, now);
     }
+    this.#orphans.update(clones, view, now);
     // Clones that are not protected get a record too, or it would be wrong when that changes.
     return clones.reduce(
-      (settings, unit) => this.#recorder.update(unit, { ...view, settings }, now),
+      (settings, unit) => this.#recorder.update(unit, { ...view, settings }, isLast, now),
       view.settings,
     );
   }
@@ -164,7 +174,9 @@ export class Replicas {
     const election = database && !primary ? this.#electionOf(database, record, nodes, now) : null;
     const outdated = nodes.flatMap((node): OutdatedReplica | [] => {
       if (isDataLossAccepted(view.settings, unit, node, record)) return [];
-      const exclusion = record && this.#exclusionOf(node, clone, record, view, now);
+      const exclusion = record
+        ? this.#exclusionOf(node, clone, record, view, now)
+        : this.#doubtWithoutRecord(nodes);
       const candidate = election?.candidates.find((one) => one.node === node);
       const objection = database?.objectionTo(this.holderOn(node, database, now), primary) ??
         (election && candidate && objectionTo(candidate, election));
@@ -224,9 +236,18 @@ export class Replicas {
     const rival = current.find((one) =>
       !this.#known.has(one) && (one === primary || dataNodesOf(view.config).includes(one))
     );
-    return rival === undefined || !this.#known.has(node)
-      ? null
-      : { cause: "unknown", primary: rival, since: writtenAt };
+    if (rival !== undefined && this.#known.has(node)) {
+      return { cause: "unknown", primary: rival, since: writtenAt };
+    }
+    return this.#orphans.mayTrail(node, clone, record, now)
+      ? { cause: "unknown", primary: record.primary, since: writtenAt }
+      : null;
+  }
+
+  /** An absent node may have the record that this node has lost, or has never received. */
+  #doubtWithoutRecord(nodes: readonly NodeName[]): Exclusion | null {
+    const primary = nodes.find((node) => !this.#known.has(node));
+    return primary === undefined ? null : { cause: "unknown", primary, since: null };
   }
 
   /** True if a former primary ran without its successor: in a network partition, or by hand. */

@@ -24,6 +24,18 @@ export interface Switchover {
   readonly to: NodeName;
 }
 
+/** The agents that keep no data, or that switch over only to a complete copy. */
+const SAFE_AGENT = /^(Stateful|db2|drbd|pgsqlms|SAPHana(Controller)?|SAPInstance)$/;
+
+/** Why hb cannot show that the new primary has every write. Null if it can, or if the agent does. */
+export function unverifiedSwitchover({ unit, from, to }: Switchover): string | null {
+  const isVerified = !hasReplicas(unit) || databaseOf(unit.members) !== null ||
+    unit.members.some(({ agent }) => SAFE_AGENT.test(agent.type));
+  return isVerified
+    ? null
+    : `hb cannot verify that the replica of ${unit.name} on ${to} has every write from ${from}`;
+}
+
 export class CatchUp {
   readonly #targets = new Map<Switchover, Holder>();
 

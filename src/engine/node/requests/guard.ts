@@ -30,7 +30,7 @@ import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts"
 import type { Schedule } from "../../scheduler/mod.ts";
 import { isNodeInStandby } from "../../settings/mod.ts";
 import type { AdminOrAgentRequest } from "../input.ts";
-import type { Switchover } from "./catch_up.ts";
+import { type Switchover, unverifiedSwitchover } from "./catch_up.ts";
 import {
   isUp,
   outcomeOf,
@@ -139,6 +139,14 @@ export function* judge(
     return {
       problem: `${reason}. Nothing was changed, because ${namesOf([service])} would move ` +
         `there. To continue, ${remedy}${orForce}`,
+    };
+  }
+  const [doubt] = switchovers.flatMap((one) => unverifiedSwitchover(one) ?? []);
+  if (doubt) {
+    return {
+      problem: `${doubt}. Nothing was changed. Check the replication${
+        isStrict ? "" : `, and then use hb ${request.kind} with --force`
+      }`,
     };
   }
 

@@ -9,7 +9,7 @@ export type Task =
    * Neither does the mark that a peer's failed promotion has left.
    */
   | { readonly kind: "unlock"; readonly hasStaleMark: boolean }
-  /** This primary still waits for a standby whose node is known to be off. */
+  /** This primary still waits for a lost standby. */
   | { readonly kind: "detach"; readonly standby: NodeName }
   /** This standby has the data of every node, so the agent's slow election could only confirm it. */
   | { readonly kind: "elect" }

@@ -89,6 +89,7 @@ export const CONSEQUENCES: {
   },
   node_unclean: NODE_LOSS,
   node_unreachable: NODE_LOSS,
+  commits_waiting: { database_full: sameNode, database_agent_failing: sameNode },
   node_never_seen: { failover_impossible: obstructs },
   node_not_ready: { failover_impossible: obstructs },
   port_closed: { failover_impossible: obstructs },

@@ -9,6 +9,7 @@ import {
   describeLoweredLimits,
   isPgsql,
   type NodeName,
+  PENDING_MARK,
 } from "../../../model/mod.ts";
 import { allReportedResources, isNodeUp, type ReportedResource, upNodeNames } from "../queries.ts";
 
@@ -56,17 +57,18 @@ export function warnOfFailingAgents(snapshot: ClusterStatusSnapshot): readonly C
 
 export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condition[] =>
   databaseInstancesOf(snapshot).flatMap((instance) => {
-    const { resource: { id }, here: { node, state }, facts } = instance;
+    const { resource: { id }, here, here: { node, state }, facts } = instance;
     const running: DatabaseReport = state === "started" ? facts : {};
     const { isBroken, isFull, isPrimary, problem, lowered = [] } = running;
     const where = `${id} on ${node}`;
     return ([
       ["replication_broken", isBroken && `Replication broken: ${where} ${describeBreak(instance)}`],
+      ["commits_waiting", here.promoted && describeWait(instance, running, snapshot)],
       ["database_full", isFull && `Database full: ${where} has no free connection slot`],
       [
         "replication_unverified",
         problem &&
-        `Replication not verified: hb cannot query ${where}, so it may promote a lagging replica: ` +
+        `Replication not verified: hb cannot query ${where}, so no replica becomes current: ` +
           problem,
       ],
       ["replication_unprotected", describeWeakSettings(where, running)],
@@ -86,6 +88,29 @@ export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condi
       text ? conditionOf(kind, text, { node, resource: id }) : []
     );
   });
+
+/** Without a waiting client, only the missing connection shows that a commit would wait. */
+function describeWait(
+  { resource: { id }, here }: DatabaseInstance,
+  { awaited, isWaiting, isFull, synchronized }: DatabaseReport,
+  { nodes, conditions = [] }: ClusterStatusSnapshot,
+): string | null {
+  const standby = nodes.find(({ name }) => name.toLowerCase() === awaited);
+  if (standby === undefined || !(isWaiting || isFull || synchronized?.length === 0)) return null;
+  const { name, standing, mayRun, attributes } = standby;
+  const start = `Commits waiting: ${id} on ${here.node} waits for its standby ${name}`;
+  const unable = conditions.flatMap(({ code, node }) =>
+    code === "state_not_saved" ? node ?? [] : []
+  );
+  if (attributes.permanent[dataStatusName(id)] === PENDING_MARK && unable.length > 0) {
+    return `${start}, because ${unable.join(", ")} cannot save that the standby is outdated. ` +
+      "Repair the state directory there";
+  }
+  return isNodeUp(standby) || (standing === "offline" && !mayRun?.includes(id))
+    ? null
+    : `${start}, which is unreachable and may still be promoted. To commit alone now, power off ` +
+      `${name} and run: hb fence confirm ${name}`;
+}
 
 function describeWeakSettings(
   where: string,

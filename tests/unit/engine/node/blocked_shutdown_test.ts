@@ -87,6 +87,7 @@ Deno.test("the last node stops all its resources at shutdown, even if order cons
   rig.run(2000);
   assert(rig.host(n1).running.has(asResourceId("front")));
   shutDown(rig, n2);
+  rig.run(1000);
   shutDown(rig, n1);
   assertEquals(rig.runsOn(n1), []);
   assertMatch(logOf(rig, n1), /Stopping resources: front, because hb is shutting down and the DC/);

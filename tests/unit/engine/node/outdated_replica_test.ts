@@ -58,7 +58,7 @@ function load(rig: Rig, shape: ClusterShape): void {
   rig.run(1500);
 }
 
-Deno.test("with wait_for_all, a DRBD secondary that was banned while offline is not promoted if it boots alone", async () => {
+Deno.test("a DRBD secondary that was banned while offline is not promoted if it boots alone", async () => {
   for (const more of [[FENCING], [FENCING, ARBITER]]) {
     for (const waits of [false, true]) {
       const cluster = [`wait_for_all = ${waits}`];
@@ -71,7 +71,7 @@ Deno.test("with wait_for_all, a DRBD secondary that was banned while offline is 
       rig.crash(PRIMARY);
       rig.start(SECONDARY);
       rig.run(1000);
-      assertEquals(promotesSecondary(rig), !waits, [...cluster, ...more].join("\n"));
+      assertEquals(promotesSecondary(rig), false, [...cluster, ...more].join("\n"));
       if (!waits) continue;
       rig.start(PRIMARY);
       assertEquals([promotesSecondary(rig), banCounts(rig)], [false, [1, 1]]);

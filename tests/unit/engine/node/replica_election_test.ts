@@ -79,8 +79,8 @@ Deno.test("the floor trails the oldest current disk by a minute", () => {
   }
 });
 
-Deno.test("a standby that is restored beside its primary does not lower the floor", () => {
-  for (const [files, primaries] of [["a30", []], ["a60", [n2]]] as const) {
+Deno.test("a standby that is restored beside its primary does not lower the floor, and needs consent without it", () => {
+  for (const [files, finding] of [["a30", "behind"], ["a60", undefined]] as const) {
     const pair = synchronousPair();
     pair.tell(n2, { ...live("a60"), startedAt: 7 });
     pair.tell(n1, { ...live("a60"), isPrimary: true, synchronized: ["n2"], startedAt: 5 });
@@ -89,7 +89,8 @@ Deno.test("a standby that is restored beside its primary does not lower the floo
     pair.tell(n2, { copy: copy(files) });
     pair.crash(n1);
     pair.run(10_000);
-    assertEquals(pair.primaries, primaries, files);
+    assertEquals(pair.primaries, [], files);
+    assertEquals(pair.status(n2).snapshot.outdatedReplicas?.[0]?.objection?.finding, finding);
   }
 });
 

@@ -7,7 +7,7 @@ import { hb } from "../../cli/simulated_cluster.ts";
 import { CLONE, Pair, PGSQL, REDIS } from "./database_pair.ts";
 import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
-Deno.test("a synchronous standby is current once it has caught up, or by its mark if the probe is broken", () => {
+Deno.test("a synchronous standby is current once it has caught up, but not by its mark alone", () => {
   for (const proof of [{ synchronized: ["n2"] }, { problem: "no psql" }]) {
     const pair = new Pair(PGSQL);
     pair.tell(n1, { isPrimary: true, synchronized: [] });
@@ -19,7 +19,11 @@ Deno.test("a synchronous standby is current once it has caught up, or by its mar
     pair.tell(n1, proof);
     assertEquals(pair.nagios().includes("Replication not verified"), "problem" in proof);
     pair.tell(n1, {});
-    assertEquals(pair.outdated, [], "a silent primary excludes no standby");
+    assertEquals(
+      pair.outdated,
+      "problem" in proof ? [n2] : [],
+      "a silent primary excludes no standby",
+    );
     const verified = () => pair.status().snapshot.verifiedReplicas?.map(({ node }) => node);
     assertEquals(verified(), "problem" in proof ? undefined : [n2]);
     pair.tell(n1, { problem: "no psql" });

@@ -1,6 +1,6 @@
 /** Tests when the agent of a synchronous primary can read back the mark that lets it commit alone. */
 import { assertEquals } from "@std/assert";
-import type { NodeName } from "../../../../src/model/mod.ts";
+import { type NodeName, trustWindowOf } from "../../../../src/model/mod.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { isolateNode } from "../../cli/simulated_cluster.ts";
 import { CLONE, PGSQL } from "./database_pair.ts";
@@ -10,13 +10,14 @@ import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
 const MARK = { kind: "attribute", name: "db-data-status", scope: "forever" } as const;
 const SYNC = "STREAMING|SYNC";
 const ALONE = "DISCONNECT";
+const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.9:2379"]';
 const WITNESS = [...FENCING, '[[node]]\nname = "n3"\nwitness = true'];
 
 /** The primary is n1, and its standby n2. */
 class Cluster extends ServiceRig {
   constructor(nodes: number, more: readonly string[] = FENCING, keys: string[] = []) {
     const shape: ClusterShape = { nodes, alone: ["db"], resource: { db: PGSQL }, cluster: keys };
-    super({ ...shape, more: [CLONE, ...more] });
+    super({ ...shape, more: [CLONE, ...more], needsProof: true });
     this.restorePower = () => {};
     this.names.forEach((node, at) => {
       this.host(node).scoreAfter = ({ action }) => action === "start" ? `${100 - at}` : null;
@@ -106,12 +107,12 @@ Deno.test("a first write that only the primary has is not accepted, even by its 
   assertEquals(rig.setMark(ALONE), ALONE);
 });
 
-Deno.test("a standby that has left, or is dead in a pair that cannot fence, is marked", () => {
+Deno.test("a standby that has left, or is dead in a pair that accepts a timeout, is marked", () => {
   const left = new Cluster(2);
   left.sendInput(n2, { kind: "leave" });
   left.during(3000);
   assertEquals(left.setMark(ALONE), ALONE);
-  const unfenced = new Cluster(2, []);
+  const unfenced = new Cluster(2, ["[fencing]\nenabled = false"]);
   unfenced.crash(n2);
   unfenced.during(8000);
   assertEquals(unfenced.setMark(ALONE), ALONE);
@@ -179,8 +180,43 @@ Deno.test("an unfenced standby is not marked while a reboot would erase the majo
     for (let call = 0; call < 2; call++) assertEquals(rig.setMark(ALONE, 1500), "PENDING");
     assertEquals(rig.sendRequest(n1, { kind: "fenceConfirm", node: n2 }), null);
     rig.during(500);
+    // The primary's own copy shows its commits, but the witness's state would not.
+    assertEquals(rig.setMark(ALONE), full === n1 ? ALONE : "PENDING");
+    rig.host(full).disk.writeError = null;
+    rig.during(8000);
     assertEquals(rig.setMark(ALONE), ALONE);
   }
+});
+
+Deno.test("a standby's own full disk blocks no commit beside a witness", () => {
+  const rig = new Cluster(2, WITNESS);
+  rig.host(n2).disk.writeError = FULL;
+  rig.setMark(ALONE);
+  assertEquals(rig.setMark(ALONE), ALONE);
+});
+
+Deno.test("without fencing or with a failed one, a pair commits alone after the trust window", () => {
+  for (const more of [FENCING, [...FENCING, ARBITER], []]) {
+    const rig = new Cluster(2, more);
+    rig.blockFencing();
+    rig.crash(n2);
+    rig.during(trustWindowOf(rig.config));
+    assertEquals(rig.setMark(ALONE), SYNC);
+    rig.during(trustWindowOf(rig.config) / 4);
+    assertEquals(rig.setMark(ALONE), ALONE);
+  }
+});
+
+Deno.test("a standby that cannot save forgets no mark when its daemon restarts in a partition", () => {
+  const rig = new Cluster(2);
+  rig.host(n2).disk.writeError = FULL;
+  assertEquals(rig.setMark(ALONE), ALONE);
+  rig.crash(n1);
+  rig.kill(n2);
+  rig.host(n2).runtime.saved = null;
+  rig.start(n2);
+  rig.during(15_000);
+  assertEquals(promotedIn(rig), []);
 });
 
 Deno.test("a frozen primary without quorum keeps waiting for its standby", () => {

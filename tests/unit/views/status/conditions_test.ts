@@ -70,6 +70,15 @@ const CASES: Readonly<Record<CriticalCode, StatusDocument>> = {
     ],
   }),
   split_brain: withVip([reportOnNode(n1, "started"), reportOnNode(n2, "started")]),
+  commits_waiting: onDc({
+    nodes: [
+      localNodeView({ databases: { db: { awaited: n2, isWaiting: true } } }),
+      peerView({ standing: "unclean" }),
+    ],
+    units: [unitViewOf([resourceViewOf("db", "ocf:heartbeat:pgsql", [
+      { ...reportOnNode(n1, "started"), promoted: true },
+    ])])],
+  }),
   disk_mounted_twice: onDc({
     conditions: [
       conditionOf("disk_mounted_twice", "Disk mounted twice: n1 and n2", { resource: web }),
