@@ -73,7 +73,7 @@ const CASES: Readonly<Record<CriticalCode, StatusDocument>> = {
   commits_waiting: onDc({
     nodes: [
       localNodeView({ databases: { db: { awaited: n2, isWaiting: true } } }),
-      peerView({ standing: "unclean" }),
+      peerView({ ...LOST, standing: "unclean" }),
     ],
     units: [unitViewOf([resourceViewOf("db", "ocf:heartbeat:pgsql", [
       { ...reportOnNode(n1, "started"), promoted: true },
