@@ -14,13 +14,16 @@ export interface Holder {
 
 /** The data with which an instance would become primary. */
 export type Holding =
-  /** The node reports no copy, as if only the agent can query. The replica record alone judges it. */
+  /** The node reports no copy, as with an older release. The replica record alone judges it. */
   | { readonly kind: "unreported" }
   | { readonly kind: "pending" }
   /** The server has kept running since it replicated, so nobody has replaced its files. */
   | { readonly kind: "live"; readonly copy: DataCopy }
-  /** The server is stopped, or has only loaded its files. */
-  | { readonly kind: "cold"; readonly copy: DataCopy };
+  /**
+   * The server is stopped, has only loaded its files, or cannot be queried. Its position may exceed
+   * that of the same data on another node by `margin`.
+   */
+  | { readonly kind: "cold"; readonly copy: DataCopy; readonly margin?: number };
 
 /** An `undecided` replica keeps its place in the replica record. */
 export type ReplicaState = "following" | "away" | "undecided";

@@ -2,7 +2,7 @@
 import { type AgentRef, formatAgentRef } from "../config/agent_ref.ts";
 import type { NodeName, ResourceId } from "../names.ts";
 import type { Hindrance } from "../state/hindered_replica.ts";
-import { compareCopies } from "./data_copy.ts";
+import { compareCopies, UNKNOWN_COPY } from "./data_copy.ts";
 import type { Database, Holder, Holding, MemoryRules, Ranks, ReplicaState } from "./database.ts";
 import type { RedisReport } from "./report.ts";
 
@@ -47,16 +47,18 @@ export class RedisDatabase implements Database, MemoryRules {
   constructor(readonly id: ResourceId) {}
 
   holdingOf(holder: Holder): Holding {
-    const { copy, stored, isPending, isLive } = reportOf(holder);
+    const { copy, stored, isPending, isLive, unlogged: margin } = reportOf(holder);
     if (isPending) return { kind: "pending" };
     if (copy === undefined || stored === undefined) return { kind: "unreported" };
-    if (!holder.isStarted) return { kind: "cold", copy: stored };
-    return isQueried(holder) ? { kind: isLive ? "live" : "cold", copy } : { kind: "unreported" };
+    if (!holder.isStarted) return { kind: "cold", copy: stored, margin };
+    if (!isQueried(holder)) return { kind: "cold", copy: UNKNOWN_COPY };
+    return isLive ? { kind: "live", copy } : { kind: "cold", copy, margin };
   }
 
   /** A link that is down proves nothing by itself, because the primary may just have died. */
   judge(primary: Holder, replica: Holder): ReplicaState | null {
-    if (!isQueried(primary) || !isQueried(replica)) return null;
+    if (primary.report === undefined) return null;
+    if (!isQueried(primary) || replica.report?.problem !== undefined) return "away";
     const { isFull, isPrimary, history, required, fork } = reportOf(primary);
     const own = reportOf(replica);
     if (isFull && own.isBroken) return "away";

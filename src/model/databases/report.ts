@@ -83,6 +83,8 @@ const REDIS = v.object({
   saved: v.optional(NUMBER),
   /** The position of an append-only file that a start would ignore, as after `CONFIG SET`. */
   logged: v.optional(NUMBER),
+  /** The recent pings and `PUBLISH` traffic in `stored`, which a peer's position may omit. */
+  unlogged: v.optional(NUMBER),
   /** The server has loaded its files, and has neither followed a primary nor been one since. */
   isRestored: FLAG,
 });

@@ -58,6 +58,14 @@ for (const appendonly of ["no", "yes"]) {
       cli("set first 1");
       await save();
       await sample();
+      if (appendonly === "yes") {
+        cli(`publish news ${"x".repeat(1000)}`);
+        cli(`set large ${"x".repeat(5000)}`);
+        await sample();
+        const { unlogged = 0 } =
+          (await newProbe().sample({ ...params, socket_name: "none" })).facts;
+        assert(unlogged > 1000 && unlogged < 1200, `the stamp has ${unlogged} unlogged bytes`);
+      }
       sh("cp -a data backup");
       cli("set second 2");
       const position = Number(/master_repl_offset:(\d+)/.exec(cli("info"))?.[1]);

@@ -11,6 +11,7 @@ import type {
   ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
 import type { AgentAction, Instant, RedisReport, ResourceId } from "../../../src/model/mod.ts";
+import { databaseInstancesOf } from "../../../src/views/status/mod.ts";
 import { Pair, PGSQL, REDIS } from "../engine/node/database_pair.ts";
 import { n1, n2 } from "../engine/node/service_rig.ts";
 
@@ -105,6 +106,7 @@ async function runRedis(
   pair: Pair,
   facts: RedisReport,
   operation: Partial<ResourceAgentOperation>,
+  host: Partial<LocalHost> = {},
 ) {
   const probe = {
     sample: () => Promise.resolve({ facts, pause: Infinity }),
@@ -114,13 +116,38 @@ async function runRedis(
   const warnings: string[] = [];
   const redis = new LocalRedis(ID, {
     ...hostOf(pair),
+    ...host,
     warn: (text) => warnings.push(text.split(":")[0]!),
   }, probe);
   await redis.watch.refresh();
-  await redis.around(operation as ResourceAgentOperation, () => Promise.resolve(exited(0)));
+  let hasRun = false;
+  const outcome = await redis.around(operation as ResourceAgentOperation, () => {
+    hasRun = true;
+    return Promise.resolve(exited(0));
+  });
   redis.watch.close();
-  return { warnings };
+  return { warnings, hasRun, status: outcome.kind === "exited" ? outcome.status : null };
 }
+
+Deno.test("the demotion of a second Redis primary fails before the agent replaces its data", async () => {
+  for (
+    const [isSecond, keys, expected] of [
+      [true, "", [false, 1]],
+      [true, "promote_outdated = true", [true, 0]],
+      [false, "", [true, 0]],
+    ] as const
+  ) {
+    const pair = new Pair(REDIS, 2, keys);
+    const facts = { isPrimary: true };
+    for (const node of [n1, n2]) pair.tell(node, facts);
+    const snapshot = structuredClone(pair.status().snapshot);
+    Object.assign(snapshot.units[0]!.resources[0]!.on[1]!, { promoted: isSecond });
+    const instance = () => databaseInstancesOf(snapshot)[0];
+    const host = { snapshot: () => snapshot, instance };
+    const { hasRun, status } = await runRedis(pair, facts, { action: "demote" }, host);
+    assertEquals([hasRun, status], [...expected]);
+  }
+});
 
 Deno.test("a Redis demotion awaits the replicas, except after a lost lease", async () => {
   const pair = new Pair(REDIS);

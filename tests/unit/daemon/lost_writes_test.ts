@@ -38,12 +38,21 @@ Deno.test("hb keeps Redis's files once, unless the primary has their data", asyn
   }
 });
 
-Deno.test("a failed copy blocks the resynchronization of newer writes until it succeeds", async () => {
+Deno.test("a failed copy blocks the resynchronization of possibly newer writes until it succeeds", async () => {
   const { state, writes } = node();
   state.isWritable = false;
-  assertEquals(await writes.keep({ ...BASE, own: files("unknown") }), null);
-  assertMatch(state.warnings.join(), /^No data files kept/);
-  assertMatch(`${await writes.keep({ ...BASE, own: files("a51") })}`, /cannot keep its files/);
+  for (
+    const [data, primary] of [["a51", BASE.primary], ["unknown", BASE.primary], [
+      "a50",
+      {},
+    ]] as const
+  ) {
+    assertMatch(
+      `${await writes.keep({ ...BASE, own: files(data), primary })}`,
+      /cannot keep its files/,
+    );
+  }
+  assertEquals(await writes.keep({ ...BASE, own: files("a50") }), null);
   state.isWritable = true;
   assertEquals(await writes.keep({ ...BASE, own: files("a51") }), null);
   assertMatch(state.warnings.at(-1)!, /^Data files kept/);

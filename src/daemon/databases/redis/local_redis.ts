@@ -4,7 +4,8 @@ import {
   type RawAgentRunResult,
   type ResourceAgentOperation,
 } from "../../../engine/executor/mod.ts";
-import type { Millis, ResourceId } from "../../../model/mod.ts";
+import type { AgentAction, Millis, ResourceId } from "../../../model/mod.ts";
+import { databaseInstancesOf } from "../../../views/status/mod.ts";
 import type { RunAgent } from "../../agent/run_agent.ts";
 import { DatabaseWatch } from "../database_watch.ts";
 import type { LocalDatabase, LocalHost } from "../local_database.ts";
@@ -35,8 +36,7 @@ export class LocalRedis implements LocalDatabase {
     run: RunAgent,
   ): Promise<RawAgentRunResult> {
     const { watch } = this;
-    // The agent resynchronizes in these two actions.
-    const output = action === "start" || action === "notify" ? await this.#keepFiles() : null;
+    const output = await this.#objectionTo(action);
     if (output !== null) return { kind: "exited", status: OCF.error, output, notes: [] };
     // A node that has lost its lease must stop without delay.
     if (action === "demote" && !isLocal && watch.facts.isPrimary) {
@@ -52,12 +52,33 @@ export class LocalRedis implements LocalDatabase {
     return outcome;
   }
 
+  /** Returns why the agent must not run, or null. It resynchronizes in these three actions. */
+  async #objectionTo(action: AgentAction): Promise<string | null> {
+    if (action === "start" || action === "notify") return await this.#keepFiles();
+    // The stop after a failed demotion saves the memory, and the next start keeps those files.
+    return action === "demote" && this.#hasOtherPrimary() && !this.#isCache()
+      ? `ocf-exit-reason:${this.id} has run as a second primary, so hb restarts it to keep its data`
+      : null;
+  }
+
   async #keepFiles(): Promise<string | null> {
     const own = await this.watch.refresh();
-    const { unit, primary } = this.host.instance() ?? {};
-    const isCache = this.host.config().clones
-      .some(({ name, meta }) => name === unit?.name && meta.promoteOutdated);
+    const primary = this.host.instance()?.primary;
     const { hasIgnoredDump } = this.probe;
-    return await this.#lostWrites.keep({ own, primary, isCache, hasIgnoredDump });
+    return await this.#lostWrites.keep({ own, primary, isCache: this.#isCache(), hasIgnoredDump });
+  }
+
+  #hasOtherPrimary(): boolean {
+    const snapshot = this.host.snapshot();
+    return databaseInstancesOf(snapshot).some(({ resource, here }) =>
+      resource.id === this.id && here.node !== snapshot.node && here.promoted
+    );
+  }
+
+  #isCache(): boolean {
+    const unit = this.host.instance()?.unit.name;
+    return this.host.config().clones.some(({ name, meta }) =>
+      name === unit && meta.promoteOutdated
+    );
   }
 }

@@ -1,13 +1,13 @@
 /**
  * Protects the writes that only this node's Redis files have, before a resynchronization.
  *
- * Invariant: the agent replaces files only if the primary has their data, or hb has kept them. The
- * exception is a primary or a file that hb cannot read, which would otherwise block every replica.
+ * Invariant: the agent replaces files only if the primary has their data, or hb has kept them.
  */
 import type { Result } from "../../../base/mod.ts";
 import {
   compareCopies,
   type DataCopy,
+  includesCopy,
   type RedisReport,
   type ResourceId,
   UNKNOWN_COPY,
@@ -22,18 +22,13 @@ export interface Resynchronization {
   readonly hasIgnoredDump: boolean;
 }
 
-/** `unreadable` means that hb lacks the facts, and `loss` that they do not rule one out. */
-type Risk = "none" | "unreadable" | "loss";
-
-function riskOf({ own, primary, isCache, hasIgnoredDump }: Resynchronization): Risk {
-  if (own.isPrimary || own.isLinked) return "none";
-  if (hasIgnoredDump) return "loss";
-  if (primary === undefined) return "none";
+function mayLoseWrites({ own, primary, isCache, hasIgnoredDump }: Resynchronization): boolean {
+  if (own.isPrimary || own.isLinked) return false;
+  if (hasIgnoredDump) return true;
+  if (primary === undefined) return false;
   const [source, files] = [primary.copy ?? UNKNOWN_COPY, copyOfFiles(own)];
-  const comparison = compareCopies(files, source);
-  if (files.kind === "empty" || comparison === "behind" || comparison === "equal") return "none";
-  if (isCache && comparison === "unknown") return "none";
-  return source.kind === "unknown" || files.kind === "unknown" ? "unreadable" : "loss";
+  if (files.kind === "empty" || includesCopy(source, files)) return false;
+  return !isCache || compareCopies(files, source) !== "unknown";
 }
 
 /** An append-only file that was enabled at run time has the data that was in memory. */
@@ -53,24 +48,19 @@ export class LostWrites {
 
   /** Returns why the agent must not run, or null. */
   async keep(facts: Resynchronization): Promise<string | null> {
-    const risk = riskOf(facts);
+    const isAtRisk = mayLoseWrites(facts);
     const data = JSON.stringify(copyOfFiles(facts.own));
-    if (risk === "none") this.#kept = null;
-    if (risk === "none" || this.#kept === data) return null;
+    if (!isAtRisk) this.#kept = null;
+    if (!isAtRisk || this.#kept === data) return null;
     const why = `${this.id} may have saved writes on this node that its primary lacks`;
     const kept = await this.keepFiles();
-    if (!kept.ok && risk === "loss") {
-      return `${why}, and hb cannot keep its files; move them away: ${kept.problem}`;
-    }
-    if (kept.ok) this.#kept = data;
-    this.warn(describe(kept, why));
+    if (!kept.ok) return `${why}, and hb cannot keep its files; move them away: ${kept.problem}`;
+    this.#kept = data;
+    this.warn(
+      kept.value === ""
+        ? `No data files kept: ${why}, but hb found no files`
+        : `Data files kept: ${why}. They are in ${kept.value}; delete it when you no longer need it`,
+    );
     return null;
   }
-}
-
-function describe(kept: Result<string, string>, why: string): string {
-  if (!kept.ok) return `No data files kept: ${why}, but hb cannot link them: ${kept.problem}`;
-  return kept.value === ""
-    ? `No data files kept: ${why}, but hb found no files`
-    : `Data files kept: ${why}. They are in ${kept.value}; delete it when you no longer need it`;
 }

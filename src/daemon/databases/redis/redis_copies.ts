@@ -46,12 +46,12 @@ export class RedisCopies {
   }
 
   /** The stamp for files that were just read. Null if there is no data to describe. */
-  nextStamp(info: RedisInfo): Stamp | null {
+  nextStamp(info: RedisInfo, unlogged = 0): Stamp | null {
     const { disk, memory } = this;
     const hasSaved = this.#lastSave?.run === info.run && this.#lastSave.at !== info.savedAt;
     this.#lastSave = { run: info.run, at: info.savedAt };
     if (disk === null || memory === null || lineageOf(memory.copy).length === 0) return null;
-    return { format: 1, memory, file: bindingOf(disk, memory, info, hasSaved) };
+    return { format: 1, memory, file: bindingOf(disk, memory, info, hasSaved, unlogged) };
   }
 }
 
@@ -65,6 +65,7 @@ function bindingOf(
   memory: Memory,
   { log }: RedisInfo,
   hasSaved: boolean,
+  unlogged: number,
 ): Binding | null {
   const last = stamp?.file ?? null;
   if (file === null) return null;
@@ -76,6 +77,6 @@ function bindingOf(
     return bind(file, lineageOf(placed).length > lineageOf(known).length ? placed : known, last);
   }
   return memory.isLive && log.state === "complete"
-    ? bind(asReported(file, log), memory.copy, last)
+    ? { ...bind(asReported(file, log), memory.copy, last), unlogged }
     : last;
 }

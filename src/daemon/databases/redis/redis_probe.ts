@@ -16,12 +16,14 @@ import {
 import { parseInfo, type RedisInfo, requestInfo, saysFull } from "./redis_info.ts";
 import { type Dump, RedisPositions } from "./redis_positions.ts";
 import { parseStamp } from "./redis_stamp.ts";
+import { UnloggedTraffic } from "./unlogged_traffic.ts";
 
 const INTERVAL: Millis = 1000;
 
 export class RedisProbe implements Probe {
   readonly #positions = new RedisPositions();
   readonly #copies = new RedisCopies();
+  readonly #traffic = new UnloggedTraffic();
   #config: RedisConfig | undefined;
   #files: RedisFiles | null = null;
   /** The server's state when the files were last read and stamped. */
@@ -77,18 +79,21 @@ export class RedisProbe implements Probe {
     const hasChanged = version !== this.#version;
     if (hasChanged) await this.#readFiles(params, config, info.pid);
     const positions = this.#positions.read(info, at);
+    const unlogged = this.#traffic.note(info, at);
     if (info.isLoading) return { ...positions, ...this.#data(), copy: UNKNOWN_COPY, isLive: false };
     this.#copies.noteServer(info, !positions.isRestored, primary);
     if (this.#files !== null && !this.#files.areForeign) {
-      if (hasChanged && await this.#stamp(params, config, info)) this.#version = version;
+      if (hasChanged && await this.#stamp(params, config, info, unlogged)) this.#version = version;
       this.#copies.noteGrowth(info);
     }
     return { ...positions, ...this.#data() };
   }
 
   #data(): RedisReport {
-    const { stored, memory } = this.#copies;
-    return { stored, copy: memory?.copy ?? stored, isLive: memory?.isLive ?? false };
+    const { stored, memory, disk } = this.#copies;
+    const unlogged = disk?.stamp?.file?.unlogged;
+    const copy = memory?.copy ?? stored;
+    return { stored, copy, isLive: memory?.isLive ?? false, ...!!unlogged && { unlogged } };
   }
 
   async #readFiles(params: Params, config: RedisConfig, pid: number | undefined): Promise<void> {
@@ -100,8 +105,13 @@ export class RedisProbe implements Probe {
   }
 
   /** Returns false if the stamp must be written again. */
-  async #stamp(params: Params, config: RedisConfig, info: RedisInfo): Promise<boolean> {
-    const [stamp, { disk }] = [this.#copies.nextStamp(info), this.#copies];
+  async #stamp(
+    params: Params,
+    config: RedisConfig,
+    info: RedisInfo,
+    unlogged: number,
+  ): Promise<boolean> {
+    const [stamp, { disk }] = [this.#copies.nextStamp(info, unlogged), this.#copies];
     if (stamp === null || disk === null) return true;
     const written = await writeStamp(params, config, JSON.stringify(stamp));
     if (written.ok) this.#copies.disk = { ...disk, stamp };

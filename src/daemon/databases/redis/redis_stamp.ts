@@ -40,6 +40,8 @@ const BINDING = v.object({
   size: NUMBER,
   since: NUMBER,
   copy: DATA_COPY_SCHEMA,
+  /** The recent unlogged traffic that `copy` includes. Only an append-only file has it. */
+  unlogged: v.optional(NUMBER),
 });
 
 const STAMP = v.object({ format: v.literal(1), memory: MEMORY, file: v.nullable(BINDING) });

@@ -13,8 +13,10 @@ import { assert } from "../../../base/mod.ts";
 import {
   compareCopies,
   type DataCopy,
+  dataCopy,
   type Holding,
   includesCopy,
+  lineageOf,
   type NodeName,
   type Objection,
 } from "../../../model/mod.ts";
@@ -31,23 +33,38 @@ export interface Candidate {
 export interface Election {
   readonly candidates: readonly Candidate[];
   /** Null before the first promotion. It has no floor if the primary's files had no lineage. */
-  readonly record: { readonly floor?: DataCopy } | null;
+  readonly record: { readonly primary?: NodeName; readonly floor?: DataCopy } | null;
 }
 
 interface Compared extends Candidate {
   readonly copy: DataCopy;
 }
 
-const withCopies = (candidates: readonly Candidate[]): readonly Compared[] =>
-  candidates.flatMap((one) => "copy" in one.holding ? { ...one, copy: one.holding.copy } : []);
+const withCopies = (candidates: readonly Candidate[], election: Election): readonly Compared[] =>
+  candidates.flatMap((one) =>
+    "copy" in one.holding ? { ...one, copy: discounted(one, election) ?? one.holding.copy } : []
+  );
+
+/**
+ * The copy without its margin, if only that puts it ahead of the last primary's files. The primary
+ * wins such a tie, because it logs each write before it sends it.
+ */
+function discounted({ holding }: Candidate, { candidates, record }: Election): DataCopy | null {
+  const primary = candidates.find(({ node }) => node === record?.primary)?.holding;
+  if (holding.kind !== "cold" || primary?.kind !== "cold" || !holding.margin) return null;
+  const [head, ...ancestors] = lineageOf(holding.copy);
+  if (head === undefined || compareCopies(holding.copy, primary.copy) !== "ahead") return null;
+  const least = dataCopy({ ...head, end: Math.max(0, head.end - holding.margin) }, ancestors);
+  return includesCopy(primary.copy, least) ? least : null;
+}
 
 /** Why the candidate's data must not be promoted. The record may exclude its node as well. */
 export function objectionTo(candidate: Candidate, election: Election): Objection | null {
   if (candidate.holding.kind === "pending") return { finding: "pending", rival: candidate.node };
-  const [own] = withCopies([candidate]);
+  const [own] = withCopies([candidate], election);
   if (own === undefined) return null;
   const others = election.candidates.filter(({ node }) => node !== own.node);
-  const rivals = withCopies(others);
+  const rivals = withCopies(others, election);
   if (own.isCurrent && own.holding.kind === "live") {
     return findBetter(own, rivals.filter(({ ranByHand }) => ranByHand));
   }
@@ -61,10 +78,12 @@ export function objectionTo(candidate: Candidate, election: Election): Objection
 }
 
 /** True if every node's copy is known, and the candidate has all their writes. */
-export function isComplete(candidate: Candidate, { candidates }: Election): boolean {
-  const [own] = withCopies([candidate]);
+export function isComplete(candidate: Candidate, election: Election): boolean {
+  const [own] = withCopies([candidate], election);
   return own !== undefined && own.copy.kind === "data" &&
-    candidates.every(({ holding }) => "copy" in holding && includesCopy(own.copy, holding.copy));
+    election.candidates.every(({ holding }) =>
+      "copy" in holding && includesCopy(own.copy, holding.copy)
+    );
 }
 
 /**
@@ -72,7 +91,7 @@ export function isComplete(candidate: Candidate, { candidates }: Election): bool
  * happens if the primary lost its memory.
  */
 export function outranksCurrent(candidate: Candidate, election: Election): boolean {
-  const [own] = withCopies([candidate]);
+  const [own] = withCopies([candidate], election);
   const current = election.candidates.filter(({ isCurrent }) => isCurrent);
   const floor = election.record?.floor;
   if (own === undefined || current.length === 0) return false;
@@ -107,9 +126,7 @@ function findIncomparable(
 ): Objection | null {
   for (const rival of rivals.filter((one) => !isSuperseded(one, election))) {
     const finding = compareCopies(own.copy, rival.copy);
-    if (finding === "equal" || finding === "ahead") continue;
-    if (finding === "unknown" && lacksLineage(own, election)) continue;
-    return { finding, rival: rival.node };
+    if (finding !== "equal" && finding !== "ahead") return { finding, rival: rival.node };
   }
   return null;
 }
@@ -121,11 +138,8 @@ function isSuperseded({ copy, isCurrent }: Compared, { record }: Election): bool
   return floor?.kind === "data" && copy.kind === "data" ? !includesCopy(copy, floor) : !isCurrent;
 }
 
-/** Redis's files without a stamp are not comparable, and must still start. The record judges them. */
-const lacksLineage = ({ copy }: Compared, { record }: Election): boolean =>
-  record !== null && record.floor === undefined && copy.kind !== "empty";
-
 function checkFloor({ node, copy }: Compared, { record }: Election): Objection | null {
+  if (record !== null && copy.kind === "unknown") return { finding: "unknown", rival: node };
   if (record?.floor?.kind !== "data" || includesCopy(copy, record.floor)) return null;
   if (copy.kind !== "data") return { finding: copy.kind, rival: node };
   const isUnrelated = compareCopies(copy, record.floor) === "unrelated";

@@ -41,7 +41,15 @@ Deno.test("the election objects to every copy that may lack another's writes", (
       ["a survivor and offline work", "a10", "a55, by hand", "a50, live", "- behind"],
       ["a slow probe", "a10", "pending", "a50", "pending pending"],
       ["an older release", "a10", "unreported", "a50", "- -"],
-      ["an older release's files", undefined, "a0", "b0", "- -"],
+      ["files without a stamp", undefined, "a0", "b0", "unknown unknown"],
+      ["the only current files without a stamp", undefined, "a0", "b0, outdated", "- unknown"],
+      [
+        "unreadable files without a floor",
+        undefined,
+        "unknown",
+        "a50, outdated",
+        "unknown unknown",
+      ],
       ["two new servers", null, "empty", "empty", "- -"],
       ["an adoption", null, "empty", "a0", "empty -"],
       ["two data sets", null, "a0", "b0", "unknown unknown"],
@@ -254,4 +262,43 @@ Deno.test("a Redis replica that falls behind during the demotion is not promoted
   pair.during(1000);
   pair.tell(n1, { ...primary, position: 950, required: 950 });
   assertEquals(pair.during(5000).filter((one) => /^promote/.test(one)), ["promote db n1"]);
+});
+
+Deno.test("a Redis replica is outdated while hb cannot query it or its primary", () => {
+  const primary = { isPrimary: true, history: "a", position: 900 };
+  const reports = { [n1]: primary, [n2]: { ...primary, isPrimary: false, isLinked: true } };
+  for (const node of [n1, n2]) {
+    const pair = new Pair(REDIS);
+    for (const one of [n1, n2]) pair.tell(one, reports[one]!);
+    pair.tell(node, { problem: "denied" });
+    pair.run(15_000);
+    assertEquals(pair.outdated, [n2]);
+    pair.tell(node, reports[node]!);
+    assertEquals(pair.outdated, []);
+  }
+});
+
+Deno.test("a restarted Redis that hb cannot query is not promoted, and neither is its peer", async () => {
+  for (const [problem, primaries] of [["denied", []], [undefined, [n1]]] as const) {
+    const pair = new Pair(REDIS);
+    await hb(pair, n1, "stop data");
+    pair.host(n2).duration = ({ action }) => action === "start" ? 2000 : 0;
+    pair.tell(n1, { ...files("a50"), problem });
+    pair.tell(n2, files("a50"));
+    await hb(pair, n1, "start data --no-wait");
+    pair.during(5000);
+    assertEquals(pair.primaries, [...primaries]);
+  }
+});
+
+Deno.test("a Redis replica's file beats the primary's only by more than its unlogged traffic", async () => {
+  for (const [data, winner] of [["a520", n1], ["a601", n2]] as const) {
+    const pair = new Pair(REDIS);
+    await hb(pair, n1, "stop data");
+    pair.tell(n1, { ...files("a500"), unlogged: 100 });
+    pair.tell(n2, { ...files(data), unlogged: 100 });
+    await hb(pair, n1, "start data --no-wait");
+    pair.during(5000);
+    assertEquals(pair.primaries, [winner]);
+  }
 });
