@@ -2,6 +2,9 @@
  * Adds the notifications of clones with `notify = true`. Every running instance gets one before and
  * one after each phase, with lists of what runs and what changes. The variables have the names that
  * OCF agents read.
+ *
+ * A failed instance is notified only of its own demotion and stop. Its agent may wait for the dead
+ * service until the timeout, and the recovery of the whole clone would wait with it.
  */
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
@@ -47,6 +50,7 @@ export function notificationsFor(
         !fenced.has(copy.host) && copy.held === null
       ),
     );
+    const failed = new Set(active.values().filter(hasFailed));
     let earlier: readonly Draft[] = [];
     const fences = new Set<NodeName>();
     return PHASES.flatMap((operation) => {
@@ -56,8 +60,10 @@ export function notificationsFor(
       const isBeyond = (): boolean => steps.length === 0 && fences.size > 0 && !isSimulation;
       if (phase.length === 0 || isBeyond()) return [];
       for (const step of steps) for (const name of step.fences) fences.add(name);
+      const isNotified = (copy: Copy): boolean =>
+        !failed.has(copy) || steps.some((step) => isSameInstance(step.copy, copy));
       const round = (type: "pre" | "post"): Draft[] =>
-        [...active].map((copy) => {
+        [...active].filter(isNotified).map((copy) => {
           const reason = { kind: "notice", when: type, operation, of: unit.name } as const;
           const meta = {
             notify_key_type: type,
@@ -72,6 +78,7 @@ export function notificationsFor(
       for (const { copy } of steps) {
         if (operation === "stop") active.delete(copy);
         if (operation === "start") active.add(copy);
+        if (operation === "stop") failed.delete(copy);
       }
       for (const step of phase) for (const name of step.fences) fences.add(name);
       const post = isBeyond() ? [] : round("post");
@@ -102,6 +109,11 @@ export function notificationsFor(
   }
   return notices;
 }
+
+/** With `on_fail = "demote"`, only the role has failed. */
+const hasFailed = ({ broken, seen }: Copy): boolean => broken === seen.failure?.reason;
+
+const isSameInstance = (a: Copy, b: Copy): boolean => a.host === b.host && a.id === b.id;
 
 function listsOf(
   instances: readonly Service[],

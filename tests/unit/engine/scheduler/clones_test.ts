@@ -146,6 +146,52 @@ Deno.test("no post-stop notification follows a stop that on_fail forbids", () =>
   assertEquals([notifiesWith("block"), notifiesWith("restart")], [false, true]);
 });
 
+/** The notifications of each node's instance, in order. */
+function noticesOf(input: ScheduleInput): readonly string[] {
+  const { actions } = computePlan(input);
+  return ["n1", "n2"].map((name) =>
+    actions.filter(({ kind, node }) => kind === "notify" && node === name)
+      .map(({ meta }) => `${meta["notify_type"]}-${meta["notify_operation"]}`).join(" ")
+  );
+}
+
+Deno.test("a failed instance is notified only of its own demotion and stop, until it has restarted", () => {
+  const tables = clone({ promotable: true, notify: true });
+  const primary = { has: { db: { ...failed("monitor"), promoted: true } } };
+  const own = "pre-demote post-demote pre-stop post-start";
+  assertEquals(noticesOf(tableInput(tables, primary, { has: { db: failed("monitor") } })), [
+    own,
+    "pre-stop post-start",
+  ]);
+  assertEquals(noticesOf(tableInput(tables, primary, { has: { db: RUNS } })), [
+    own,
+    "pre-demote post-demote pre-stop post-stop pre-start post-start",
+  ]);
+});
+
+Deno.test("an instance that runs until its stop gets every notification", () => {
+  const tables = clone({ promotable: true, notify: true });
+  const primary = { has: { db: { ...failed("monitor"), promoted: true } } };
+  const [, leaving] = noticesOf(
+    tableInput(tables, primary, { has: { db: RUNS }, standing: "standby" }),
+  );
+  assertEquals(leaving, "pre-demote post-demote pre-stop");
+});
+
+Deno.test("a primary that on_fail only demotes is notified of its successor", () => {
+  const monitor = { name: "monitor", interval: "1s", role: "promoted", on_fail: "demote" };
+  const tables = { ...clone({ promotable: true, notify: true }), "resource.operation": [monitor] };
+  const report = failed("monitor");
+  const lastFailure = { ...report.lastFailure!, role: "promoted" } as const;
+  const [former] = noticesOf(
+    tableInput(tables, { has: { db: { ...report, lastFailure, promoted: true } } }, {
+      has: { db: RUNS },
+      attributes: { "master-db": "5" },
+    }),
+  );
+  assertEquals(former, "pre-demote post-demote pre-promote post-promote");
+});
+
 Deno.test("a start does not wait for the notification of a blocked stop", () => {
   const input = tableInput(clonedGroup({ notify: true }), { has: { fs: RUNS, db: STUCK } }, {
     has: { fs: RUNS },
