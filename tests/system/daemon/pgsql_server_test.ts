@@ -1,20 +1,24 @@
 /** Tests hb's own handling of a PostgreSQL server that the real agent starts, on a Unix socket. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { execFileSync } from "node:child_process";
-import { runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { type RunAgent, runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
 import { runPgsqlLogin } from "../../../src/daemon/databases/pgsql/pgsql_login.ts";
 import { awaitRecovery } from "../../../src/daemon/databases/pgsql/pgsql_recovery.ts";
 import { restartPgsql } from "../../../src/daemon/databases/pgsql/pgsql_restart.ts";
 import { PgsqlServer, refusalOf } from "../../../src/daemon/databases/pgsql/pgsql_server.ts";
+import { runPgsql } from "../../../src/daemon/databases/pgsql/run_pgsql.ts";
 import { sleep } from "../../../src/daemon/databases/probe.ts";
 import {
   type AgentExecutionEnvironment,
   agentInvocationOf,
   createOneOffOperation,
+  type ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
+import { runProgram } from "../../../src/host/process/program.ts";
 import type { NodeName, ResourceConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { POSTGRES_BIN_DIRECTORY as BIN } from "../postgresql/bin_directory.ts";
+import { whyNoNamespaces } from "./namespaces.ts";
 
 const PASSWORD = "monitor-secret";
 const AS_ROOT = { ignore: Deno.uid() !== 0 };
@@ -70,6 +74,33 @@ class Database implements Disposable {
       await sleep(delay);
       return await runAgentOperation(this.#start, this.#host, limits);
     }, { delaysFailover: () => false, warn: (text) => this.warnings.push(text) });
+    return outcome.kind === "exited" ? outcome.status : outcome.kind;
+  }
+
+  async stop(): Promise<number | string> {
+    const stop = { ...this.#start, action: "stop" } as const;
+    return await this.#guard(stop, (limits) => runAgentOperation(stop, this.#host, limits));
+  }
+
+  /** Without a cluster, the agent cannot replicate, so a notification of 3 s stands in for it. */
+  async notify(type: string, operation: string): Promise<"finished" | "ended"> {
+    const meta = { notify_type: type, notify_operation: operation };
+    let isFinished = false;
+    const status = await this.#guard({ ...this.#start, action: "notify", meta }, async (limits) => {
+      const program = { programs: ["/bin/sleep"], args: ["3"], env: {} } as const;
+      const outcome = await runProgram(program, { timeout: 60_000, ...limits });
+      isFinished = outcome.kind === "exited" && outcome.status === 0;
+      return outcome;
+    });
+    assertEquals(status, 0);
+    return isFinished ? "finished" : "ended";
+  }
+
+  async #guard(operation: ResourceAgentOperation, run: RunAgent): Promise<number | string> {
+    const outcome = await runPgsql(operation, run, {
+      delaysFailover: () => false,
+      warn: (text) => this.warnings.push(text),
+    });
     return outcome.kind === "exited" ? outcome.status : outcome.kind;
   }
 
@@ -161,4 +192,75 @@ Deno.test("a refused login is a sign of life, but unusable files are not", AS_RO
   assertEquals(await server.find(), { isPrimary: true });
   assert(await server.stop(30_000));
   assertEquals(await server.find(), null);
+});
+
+Deno.test("post-demote ends early only if the server has died", AS_ROOT, async () => {
+  using database = new Database();
+  assertEquals(await database.start(), 0);
+  assertEquals(await database.notify("post", "demote"), "finished");
+  database.sh("pg_ctl -D data -m immediate stop");
+  assertEquals(
+    await Promise.all([database.notify("post", "demote"), database.notify("post", "promote")]),
+    ["ended", "finished"],
+  );
+});
+
+/** Registers a test that runs in a process with its own network namespace. */
+function isolatedTest(name: string, run: () => Promise<void>): void {
+  Deno.test(name, { ignore: AS_ROOT.ignore || whyNoNamespaces !== null }, async () => {
+    if (Deno.env.has("HB_TEST_ISOLATED")) return await run();
+    const test = ["test", "--no-check", "-A", "--filter", name, import.meta.filename!];
+    const { success, stdout } = await new Deno.Command("unshare", {
+      args: ["--net", Deno.execPath(), ...test],
+      env: { HB_TEST_ISOLATED: "1" },
+    }).output();
+    assert(success, new TextDecoder().decode(stdout));
+  });
+}
+
+isolatedTest("a shutdown waits only for the standbys whose address the host has", async () => {
+  const ip = (words: string): unknown => execFileSync("ip", words.split(" "));
+  const [kept, removed] = [["192.0.2.1", "2001:db8::1"], ["192.0.2.2", "2001:db8::2"]];
+  ip("link set lo up");
+  for (const address of [...kept, ...removed]) ip(`address add ${address} dev lo`);
+  using database = new Database();
+  database.sh(`echo "listen_addresses='*'" >>data/postgresql.conf
+    echo "wal_sender_timeout=0" >>data/postgresql.conf
+    echo "host replication all all trust" >>data/pg_hba.conf`);
+  assertEquals(await database.start(), 0);
+  const receivers = [...kept, ...removed].map((address) =>
+    new Deno.Command(`${BIN}/pg_receivewal`, {
+      args: [
+        "-nw",
+        "-h",
+        address,
+        "-U",
+        "postgres",
+        "-D",
+        Deno.makeTempDirSync({ dir: database.home }),
+      ],
+      stderr: "null",
+    }).spawn()
+  );
+  const senders = (): string[] =>
+    database.sh(`ps -o args= --ppid $(head -n 1 data/postmaster.pid) |
+      sed -n 's/.*walsender postgres \\(.*\\)(.* streaming.*/\\1/p' | sort`).trim().split("\n");
+  try {
+    await eventually(() => senders().length === 4);
+    for (const receiver of receivers) receiver.kill("SIGSTOP");
+    for (const address of removed) ip(`address flush dev lo to ${address}`);
+    const stop = database.stop();
+    await eventually(() => senders().length <= 2);
+    await sleep(1500);
+    assertEquals(senders(), kept);
+    for (const receiver of receivers.slice(0, 2)) receiver.kill("SIGCONT");
+    assertEquals(await stop, 0);
+  } finally {
+    for (const receiver of receivers) {
+      try {
+        receiver.kill("SIGKILL");
+      } catch { /* It has exited with its server. */ }
+    }
+    await Promise.all(receivers.map(({ status }) => status));
+  }
 });

@@ -39,7 +39,7 @@ const hostOf = (pair: Pair): LocalHost => ({
 });
 
 const operationOf = (action: AgentAction): ResourceAgentOperation =>
-  ({ action, resource: { id: ID, params: PARAMS } }) as unknown as ResourceAgentOperation;
+  ({ action, meta: {}, resource: { id: ID, params: PARAMS } }) as unknown as ResourceAgentOperation;
 
 Deno.test("hb kills only a PostgreSQL that has failed, must stop and is frozen", async () => {
   for (

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Inspects or signals the processes of the PostgreSQL server in a data directory.
-data=$1 task=$2 bin=$3
+data=$1 task=$2 bin=$3 target=$4
 read -r postmaster <"$data/postmaster.pid" || exit
 # After a crash, the file may name another program.
 [ "$(readlink "/proc/$postmaster/cwd")" = "$(readlink -f -- "$data")" ] || exit
@@ -40,6 +40,15 @@ case $task in
     [ -n "$(find "$data/pg_wal/archive_status" -name '*.ready' ! -newermt '10 seconds ago')" ] || exit 0
     for pid in $(titled archiver "$@"); do kill -s KILL "$pid" && echo killed:true; done
     ;;
+  # Prints each WAL sender with its local address, in the kernel's notation.
+  senders)
+    for pid in $(titled 'wal ?sender' "$@"); do
+      sockets=$(readlink "$pid"/fd/* | sed -n 's/^socket:.\(.*\).$/\1/p' | xargs)
+      cat "$pid"/net/tcp "$pid"/net/tcp6 2>/dev/null | awk -v pid="$pid" -v sockets=" $sockets " '
+        index(sockets, " " $10 " ") { sub(/:.*/, "", $2); print "sender:" pid, $2 }'
+    done
+    ;;
+  cut) titled 'wal ?sender' "$@" | grep -xF -- "$target" | xargs -r kill -s TERM ;;
   activity)
     echo "postmaster:$(switches "$1")"
     echo "all:$(switches "$@")"

@@ -10,12 +10,18 @@ import SCRIPT from "./pgsql_processes.sh" with { type: "text" };
 
 type Signal = "CONT" | "INT" | "QUIT" | "KILL";
 
-export type ProcessTask = "activity" | "address" | "archiver" | "reconnect" | "recovery" | Signal;
+type Query = "activity" | "address" | "recovery" | "senders";
 
-/** Returns no output if no server was found. */
-export async function visitProcesses(params: Params, task: ProcessTask): Promise<string> {
+export type ProcessTask = Query | Signal | "archiver" | "cut" | "reconnect";
+
+/** Returns no output if no server was found. `target` is the process that `cut` ends. */
+export async function visitProcesses(
+  params: Params,
+  task: ProcessTask,
+  target = "",
+): Promise<string> {
   const { owner, data, bin } = pgsqlServerOf(params);
-  const outcome = await runAs(owner, SCRIPT, [data, task, bin]);
+  const outcome = await runAs(owner, SCRIPT, [data, task, bin, target]);
   return outcome.kind === "exited" && outcome.status === 0 ? outcome.output : "";
 }
 
