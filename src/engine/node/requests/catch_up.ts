@@ -33,7 +33,7 @@ export function unverifiedSwitchover({ unit, from, to }: Switchover): string | n
     unit.members.some(({ agent }) => SAFE_AGENT.test(agent.type));
   return isVerified
     ? null
-    : `hb cannot verify that the replica of ${unit.name} on ${to} has every write from ${from}`;
+    : `nothing shows that the replica of ${unit.name} on ${to} has every write from ${from}`;
 }
 
 export class CatchUp {

@@ -39,7 +39,9 @@ export function warnOfLockedFormerPgsqlPrimaries(
       ? conditionOf(
         "former_primary_locked",
         `Former primary locked: ${id} cannot start on ${node}, and no node is promoted. ` +
-          (duty?.kind === "unlock"
+          (duty?.kind === "unlock" && duty.isAutomatic
+            ? "No other node can take over, so hb is unlocking it"
+            : duty?.kind === "unlock"
             ? `No other node can take over, so delete ${LOCK_FILE} there (see ${GUIDE}), then run: ${cleanup}`
             : `Keep ${LOCK_FILE}, because another node should be promoted (see ${GUIDE})`),
         { node, resource: id },
