@@ -263,7 +263,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   replication_unprotected: [
     ["Replication not protected"],
     "Correct the [PostgreSQL setting](../operate/replicas.md#postgresql-and-redis) that the " +
-    "message names.",
+    "message names, or set up [DRBD's handler](../operate/drbd.md#setup).",
   ],
   database_missing: [
     ["Database missing"],

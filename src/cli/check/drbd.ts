@@ -1,7 +1,4 @@
-/**
- * Warns if DRBD is not set up to tell hb that a replica is outdated. hb could then promote that
- * replica and lose data.
- */
+/** Warns if DRBD is not set up to notify hb that a replica is outdated. */
 import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import {
   type DrbdOptions,
@@ -21,6 +18,7 @@ import type { CliIo } from "../io.ts";
 type Host = Pick<CliIo, "runTool">;
 
 const DATA_LOSS = "hb can promote an outdated replica and lose committed writes";
+const NO_FAILOVER = "a failover waits for hb accept-data-loss";
 
 export async function checkDrbd(
   { config, locate }: ConfigParseResult,
@@ -48,7 +46,7 @@ export async function checkDrbd(
 /**
  * Warns if hb could promote an outdated DRBD replica. DRBD's fence-peer handler bans such a
  * replica, and only the cluster's nodes store the ban. If two quorums can form without a common
- * node, the second quorum may not know of the ban.
+ * node, the second quorum may not know of the ban until its trust window closes.
  */
 function quorumWarnings(name: string, config: ClusterConfig): readonly string[] {
   const warning = (cause: string, remedy: string): string =>
@@ -58,22 +56,9 @@ function quorumWarnings(name: string, config: ClusterConfig): readonly string[] 
   }
   const votes = config.nodes.reduce((sum, node) => sum + node.votes, 0);
   const isHalfQuorate = isTwoNodeCluster(config) || (config.arbiter !== null && votes % 2 === 0);
-  if (!isHalfQuorate) return [];
-  const warnings: string[] = [];
-  if (!config.waitForAll) {
-    warnings.push(
-      warning(
-        "a secondary that was offline can gain quorum",
-        "Set wait_for_all = true in [cluster], or add a witness",
-      ),
-    );
-  }
-  if (!isFencingEnabled(config.fencing)) {
-    warnings.push(
-      warning("an isolated secondary can gain quorum", "Configure node fencing, or add a witness"),
-    );
-  }
-  return warnings;
+  return isHalfQuorate && !isFencingEnabled(config.fencing)
+    ? [warning("an isolated secondary can gain quorum", "Configure node fencing, or add a witness")]
+    : [];
 }
 
 async function warningsFor(drbd: DrbdResource, host: Host): Promise<readonly string[]> {
@@ -82,7 +67,7 @@ async function warningsFor(drbd: DrbdResource, host: Host): Promise<readonly str
   if (!read.ok) return [`Cannot check the fencing of DRBD resource ${name}: ${read.problem}`];
   const options = read.value;
   const policy = (options.get("fencing") ?? "dont-care") !== "dont-care" ? [] : [
-    `No DRBD fencing policy for ${name}: DRBD never calls its fence-peer handler, so ${DATA_LOSS}. ` +
+    `No DRBD fencing policy for ${name}: DRBD never calls its fence-peer handler, so ${NO_FAILOVER}. ` +
     'Add "fencing resource-and-stonith;" to its net section (DRBD 8.4: disk section)',
   ];
   return [...policy, ...await handlerWarnings(name, options, host)];
@@ -96,7 +81,7 @@ async function handlerWarnings(
   const fence = options.get("fence-peer");
   if (!fence) {
     return [
-      `No DRBD fence-peer handler for ${name}: ${DATA_LOSS}. Set fence-peer in its handlers ` +
+      `No DRBD fence-peer handler for ${name}: ${NO_FAILOVER}. Set fence-peer in its handlers ` +
       "section to /usr/lib/drbd/crm-fence-peer.9.sh (DRBD 8.4: crm-fence-peer.sh)",
     ];
   }

@@ -16,6 +16,7 @@ import {
   type ClusterConfig,
   databaseOf,
   type DatabaseReports,
+  isDrbd,
   isPgsql,
   isRedis,
   isUniqueClone,
@@ -28,6 +29,7 @@ import {
 } from "../../model/mod.ts";
 import { type DatabaseInstance, databaseInstancesOf } from "../../views/status/mod.ts";
 import type { RunAgent } from "../agent/run_agent.ts";
+import { LocalDrbd } from "./drbd/local_drbd.ts";
 import type { LocalDatabase, LocalHost } from "./local_database.ts";
 import { LocalPgsql } from "./pgsql/local_pgsql.ts";
 import { PgsqlServer } from "./pgsql/pgsql_server.ts";
@@ -56,7 +58,7 @@ export class Databases {
     const [config, before] = [this.daemon.config(), this.#resources];
     this.#resources = isWitness(config, this.self) ? [] : unitsOf(config)
       .flatMap((unit) => unit.clone?.meta.promotable && !isUniqueClone(unit) ? unit.members : [])
-      .filter((resource) => databaseOf([resource]) !== null);
+      .filter((resource) => databaseOf([resource]) !== null || isDrbd(resource.agent));
     for (const { id, agent } of before) {
       if (this.#resourceOf(id)?.agent.type === agent.type) continue;
       this.#databases.get(id)?.watch.close();
@@ -64,7 +66,9 @@ export class Databases {
     }
     for (const { id, agent } of this.#resources.filter(({ id }) => !this.#databases.has(id))) {
       const host = this.#hostOf(id);
-      this.#databases.set(id, isPgsql(agent) ? new LocalPgsql(id, host) : new LocalRedis(id, host));
+      if (isDrbd(agent)) this.#databases.set(id, new LocalDrbd(host));
+      else if (isPgsql(agent)) this.#databases.set(id, new LocalPgsql(id, host));
+      else this.#databases.set(id, new LocalRedis(id, host));
     }
     if (before.length + this.#databases.size > 0) this.#report();
   }
@@ -76,8 +80,10 @@ export class Databases {
   /** Wraps an operation of any agent. */
   async around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
     const { id, agent, params } = operation.resource;
-    if (!isPgsql(agent) && !isRedis(agent)) return await run();
     const database = this.#databases.get(id);
+    if (!isPgsql(agent) && !isRedis(agent)) {
+      return await (database?.around(operation, run) ?? run());
+    }
     // The engine's step, which has ordered the operation, must end before a snapshot or a report.
     await Promise.resolve();
     const host = { warn: this.daemon.warn, delaysFailover: (): boolean => false };

@@ -37,6 +37,8 @@ const SCHEMA = v.object({
   floor: v.optional(DATA_COPY_SCHEMA),
   /** What the verified standby had received when the primary was demoted in order. */
   received: v.optional(DATA_COPY_SCHEMA),
+  /** See `engine/node/replicas/drbd.ts`. */
+  mayWriteAlone: v.optional(v.boolean()),
   /** The replicas that were current once. Only messages use this list. */
   former: v.array(
     v.object({ node: NODE, since: WALL_CLOCK_TIMESTAMP_SCHEMA, diverged: v.boolean() }),

@@ -34,6 +34,8 @@ export const isIpAddressAgent = (agent: AgentRef): boolean =>
 export const FILE_SYSTEM_AGENT = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
 export const BLOCK_DEVICE_AGENT = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
 
+export const isDrbd = (agent: AgentRef): boolean => agent.class === "ocf" && agent.type === "drbd";
+
 export const isStorageAgent = ({ type }: AgentRef): boolean =>
   FILE_SYSTEM_AGENT.test(type) || BLOCK_DEVICE_AGENT.test(type);
 

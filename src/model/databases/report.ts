@@ -89,11 +89,22 @@ const REDIS = v.object({
   isRestored: FLAG,
 });
 
-export const DATABASE_REPORT_SCHEMA = v.object({ ...PGSQL.entries, ...REDIS.entries });
+const DRBD = v.object({
+  /** The resource has a fencing policy and a fence-peer handler. */
+  isFenced: FLAG,
+  /** The distinct states of the peers' disks, such as UpToDate. Absent if hb cannot read them. */
+  peerDisks: v.optional(v.array(TEXT)),
+});
+
+export const DATABASE_REPORT_SCHEMA = v.object({
+  ...PGSQL.entries,
+  ...REDIS.entries,
+  ...DRBD.entries,
+});
 
 export interface PgsqlReport extends Infer<typeof PGSQL> {}
 export interface RedisReport extends Infer<typeof REDIS> {}
-export interface DatabaseReport extends PgsqlReport, RedisReport {}
+export interface DatabaseReport extends PgsqlReport, RedisReport, Infer<typeof DRBD> {}
 
 export type DatabaseReports = Readonly<Record<string, DatabaseReport>>;
 

@@ -31,6 +31,8 @@ case $own in n1) peer=n2 ;; *) peer=n1 ;; esac
 case " $* " in
 *" --version "*) echo DRBD_KERNEL_VERSION_CODE=0x090200; echo DRBDADM_VERSION_CODE=0x091600 ;;
 *" sh-dev "*) echo /dev/drbd0 ;;
+*" show "*) [ -e dont-care ] || echo "    fencing resource-and-stonith;" ;;
+*" dump all "*) printf 'resource mysql {\\n    fence-peer /bin/true;\\n}\\n' ;;
 *" events2 "*)
   if [ -e $own ]; then
     state="Connecting role:Unknown" disk=DUnknown
@@ -130,6 +132,26 @@ scenario(
       async () => (await Deno.readTextFile(`${state}/n2`).catch(() => "")) === "Secondary\n",
       () => n1.diagnostics(),
     );
+    await serves(n1);
+
+    // Without a fencing policy, a move still works, but a failover needs consent.
+    await Deno.writeTextFile(`${state}/dont-care`, "");
+    const reports = (text: string) =>
+      until(
+        text,
+        EVENTUAL_TIMEOUT_MS,
+        async () => (await n1.hb("status")).output.includes(text),
+        () => n1.diagnostics(),
+      );
+    await reports("Replication not protected: drbd on n1");
+    const unfenced = await n1.hb("move", "mysql", "n2");
+    assertEquals(unfenced.code, 0, unfenced.output);
+    await serves(n2);
+    await n2.crash();
+    await Deno.remove(`${state}/n2`);
+    await reports("no current replica is available");
+    assertEquals(await Deno.readTextFile(`${state}/n1`), "Secondary\n");
+    await n1.hb("accept-data-loss", "disk", "n1", "--yes");
     await serves(n1);
     const refused = await Deno.readTextFile(`${state}/refused`).catch(() => "");
     assertEquals(refused, "", "one was promoted before the other was demoted");

@@ -17,8 +17,8 @@ Deno.test("if the quorum settings could let an outdated DRBD replica miss its ba
       ["", fence],
       ["", fence + witness],
       ["wait_for_all = true", fence + arbiter],
-      ["", fence + arbiter, "Set wait_for_all = true in [cluster], or add a witness"],
-      ["wait_for_all = false", fence, "Set wait_for_all = true in [cluster], or add a witness"],
+      ["", fence + arbiter],
+      ["wait_for_all = false", fence],
       ["wait_for_all = true", arbiter, "Configure node fencing, or add a witness"],
       ['no_quorum = "ignore"', fence + witness, 'Set no_quorum = "stop" in [cluster]'],
     ] as const

@@ -2,11 +2,11 @@
  * Reads a DRBD resource's options, and verifies that its fencing handlers would call hb's tools.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import type { ResourceConfig } from "../../../model/mod.ts";
+import { isDrbd, type ResourceConfig } from "../../../model/mod.ts";
 import type { HostUtilityResult } from "../../../host/process/run_tool.ts";
 import { filteredBy, runForParsing } from "../../../host/system/utility.ts";
 
-type RunTool = (
+export type RunTool = (
   argv: readonly [string, ...string[]],
   keptBytes?: number,
 ) => Promise<HostUtilityResult>;
@@ -28,10 +28,12 @@ export interface DrbdResource {
  * not use the DRBD agent.
  */
 export function drbdResourceOf({ agent, params }: ResourceConfig): DrbdResource | null {
+  return isDrbd(agent) ? drbdResourceIn(params) : null;
+}
+
+export function drbdResourceIn(params: ResourceConfig["params"]): DrbdResource | null {
   const { drbd_resource: name, drbdconf: conf = "/etc/drbd.conf" } = params;
-  return agent.class === "ocf" && agent.type === "drbd" && name !== undefined
-    ? { name, conf }
-    : null;
+  return name === undefined ? null : { name, conf };
 }
 
 export async function readDrbdOptions(

@@ -42,6 +42,7 @@ import {
   setReplicaRecord,
 } from "../../settings/mod.ts";
 import { attributesOf } from "../node_states.ts";
+import { arePeersUpToDate, mayWriteAlone } from "./drbd.ts";
 import { Floor } from "./floor.ts";
 import {
   dataNodesOf,
@@ -139,7 +140,9 @@ export class Recorder {
     const isForced = isDataLossAccepted(settings, unit.name, self, last);
     const own = { primary: self, resource, definition: definitions[resource] ?? "", writtenAt };
     const nodes = nextRecord(last, own, peers, isForced);
-    const next = { ...nodes, ...this.#describeData(promoted, last, nodes, now) };
+    const isAlone = mayWriteAlone(unit, this.instances.ownReports, last?.mayWriteAlone === true);
+    const data = this.#describeData(promoted, last, nodes, now);
+    const next = { ...nodes, ...data, ...isAlone && { mayWriteAlone: true } };
     const runs = judgesItsData(promoted) ? undefined : this.#runsOf(last, next, now);
     const cleared = clearFormerRecords(settings, unit.name, last, self, 0);
     return setReplicaRecord(cleared, unit.name, { ...next, runs }, self, 0);
@@ -214,6 +217,10 @@ export class Recorder {
       reviseReplicaRecord(settings, unit.name, self, record, self, 0);
     if (last.primary !== self) return last.current.includes(self) ? write(null) : settings;
     const instance = this.instances.on(self, resourceOf(unit, own), now);
+    const isSecondary = instance?.state === "started" && !instance.promoted && !instance.busy;
+    if (own.mayWriteAlone && isSecondary && arePeersUpToDate(unit, this.instances.ownReports)) {
+      return write({ ...own, mayWriteAlone: undefined });
+    }
     const isDemoting = instance?.state === "started" && instance.busy === "demote";
     const database = databaseOf(unit.members);
     if (database && own.verified && (own.received || isDemoting && this.#mayExclude(view, now))) {

@@ -33,6 +33,7 @@ import {
   replicaRecordBy,
   replicaRecordOf,
 } from "../../settings/mod.ts";
+import { arePeersUpToDate, hasUnknownPeer } from "./drbd.ts";
 import {
   type Candidate,
   type Election,
@@ -176,7 +177,7 @@ export class Replicas {
       if (isDataLossAccepted(view.settings, unit, node, record)) return [];
       const exclusion = record
         ? this.#exclusionOf(node, clone, record, view, now)
-        : this.#doubtWithoutRecord(nodes);
+        : this.#doubtWithoutRecord(node, clone, nodes, now);
       const candidate = election?.candidates.find((one) => one.node === node);
       const objection = database?.objectionTo(this.holderOn(node, database, now), primary) ??
         (election && candidate && objectionTo(candidate, election));
@@ -239,15 +240,33 @@ export class Replicas {
     if (rival !== undefined && this.#known.has(node)) {
       return { cause: "unknown", primary: rival, since: writtenAt };
     }
-    return this.#orphans.mayTrail(node, clone, record, now)
+    const isUnconfirmed = record.mayWriteAlone && node !== record.primary &&
+      !arePeersUpToDate(clone, this.#reportsIfStarted(record.primary, clone, now));
+    return isUnconfirmed || this.#orphans.mayTrail(node, clone, record, now)
       ? { cause: "unknown", primary: record.primary, since: writtenAt }
       : null;
   }
 
   /** An absent node may have the record that this node has lost, or has never received. */
-  #doubtWithoutRecord(nodes: readonly NodeName[]): Exclusion | null {
-    const primary = nodes.find((node) => !this.#known.has(node));
+  #doubtWithoutRecord(
+    node: NodeName,
+    clone: Unit,
+    nodes: readonly NodeName[],
+    now: Instant,
+  ): Exclusion | null {
+    // All nodes wait for the last report, or the first to report would be promoted.
+    const isUncompared = nodes.some((one) =>
+      hasUnknownPeer(clone, this.#reportsIfStarted(one, clone, now))
+    );
+    const primary = nodes.find((one) => !this.#known.has(one) || (isUncompared && one !== node));
     return primary === undefined ? null : { cause: "unknown", primary, since: null };
+  }
+
+  #reportsIfStarted(node: NodeName, { members }: Unit, now: Instant): DatabaseReports | undefined {
+    const isStarted = members.some(({ id }) =>
+      this.#instances.on(node, id, now)?.state === "started"
+    );
+    return isStarted ? this.factsOn(node) : undefined;
   }
 
   /** True if a former primary ran without its successor: in a network partition, or by hand. */

@@ -7,6 +7,7 @@ import {
   type DatabaseReport,
   dataStatusName,
   describeLoweredLimits,
+  isDrbd,
   isPgsql,
   type NodeName,
   PENDING_MARK,
@@ -26,9 +27,10 @@ export function databaseInstancesOf(snapshot: ClusterStatusSnapshot): readonly D
   if (!nodes.some(({ databases }) => databases)) return [];
   const viewOf = (node: NodeName) => nodes.find(({ name }) => name === node);
   return allReportedResources(snapshot).flatMap((one) => {
-    const { resource: { id, on }, here } = one;
+    const { resource: { id, on, agent }, here } = one;
     const view = viewOf(here.node);
-    const isSilent = view && !view.databases && nodes.some(({ databases }) => databases?.[id]);
+    const isSilent = !isDrbd(agent) && view && !view.databases &&
+      nodes.some(({ databases }) => databases?.[id]);
     const facts = isSilent ? OLDER_RELEASE : view?.databases?.[id];
     const [primary] = on.filter(({ promoted, state }) => promoted && state === "started")
       .flatMap(({ node }) => viewOf(node) ?? []);
@@ -114,7 +116,7 @@ function describeWait(
 
 function describeWeakSettings(
   where: string,
-  { weakCommit, conninfoFile, recoveryTarget, nextTarget }: DatabaseReport,
+  { weakCommit, conninfoFile, recoveryTarget, nextTarget, isFenced }: DatabaseReport,
 ): string | null {
   const target = recoveryTarget ?? nextTarget;
   const causes = [
@@ -127,6 +129,9 @@ function describeWeakSettings(
     conninfoFile &&
     `${conninfoFile} overrides the agent's primary_conninfo, so this node may never become ` +
       "eligible as a standby. Delete that line, and reload PostgreSQL",
+    isFenced === false &&
+    "DRBD has no fencing policy or no fence-peer handler, so a failover waits for " +
+      "hb accept-data-loss. Run there: hb check",
   ].filter((cause) => cause);
   return causes.length > 0 ? `Replication not protected: ${where}: ${causes.join(". ")}` : null;
 }
