@@ -2,9 +2,9 @@
  * The checks of a MariaDB or MySQL server that replicates outside hb. They become text in
  * cluster.toml, so that nodes of any release can run them.
  *
- * A read-only server must never have the virtual IP, so that test is the placement check. A server
- * that has stopped replicating is still better than none, and every survivor has lost its source.
- * That test is therefore the virtual IP's preflight, which refuses only planned moves.
+ * A read-only server must never have the virtual IP, so that test is the placement check. The daemon
+ * recognizes it, and then compares the servers' positions (`model/databases/mariadb_group.ts`). Every
+ * survivor has lost its source, so the test of the threads is only the virtual IP's preflight.
  */
 
 export interface MariadbChecks {
@@ -20,7 +20,8 @@ export interface MariadbChecks {
 /** Members of Galera, NDB and group replication have no replica status. */
 const MEMBERSHIP = "show global status where variable_name in " +
   "('wsrep_cluster_size', 'Ndb_cluster_node_id'); " +
-  "show global variables like 'group_replication_group_name'";
+  "show global variables where variable_name in " +
+  "('group_replication_group_name', 'server_id', 'read_only')";
 
 /**
  * Errors below 2000 come from a live server, such as one at `max_connections`, which must keep its
@@ -65,6 +66,13 @@ export const reportsSource = (output: string): boolean =>
     /^(wsrep_cluster_size|Ndb_cluster_node_id)\t[1-9]/m,
     /^group_replication_group_name\t[\da-f]/im,
   ].some((pattern) => pattern.test(output));
+
+/** True if both servers are writable, and the first has never connected to the second. */
+export function lacksChannel(replica: string, source: string): boolean {
+  const [, id] = /^server_id\t(\d+)$/m.exec(source) ?? [];
+  return id !== undefined && ![replica, source].some(reportsReadOnly) &&
+    !new RegExp(`^ *(Master|Source)_Server_Id: ${id}$`, "m").test(replica);
+}
 
 /** True if the server belongs to a cluster that refuses writes in a minority. */
 export const reportsOwnQuorum = (output: string): boolean =>

@@ -6,7 +6,11 @@ import {
   spellNodeName,
   type UnitName,
 } from "../../model/mod.ts";
-import { promotedNodesOf, type StatusDocument } from "../../views/status/mod.ts";
+import {
+  activeResourceStatesOf,
+  promotedNodesOf,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -23,7 +27,7 @@ const JOIN_WITHIN: Millis = 15_000;
 
 export const acceptDataLossCommand: Command = {
   name: "accept-data-loss",
-  operands: "CLONE NODE",
+  operands: "CLONE|GROUP NODE",
   summary: "Allow the promotion of an outdated replica",
   details:
     "hb does not promote a replica that was stopped or unreachable while a primary ran, or a\n" +
@@ -31,7 +35,8 @@ export const acceptDataLossCommand: Command = {
     "command allows one promotion on NODE, and the writes that it lacks are lost. Without\n" +
     "--yes, it only shows what is at stake.\n\n" +
     "The command does not replace fencing, and does not override bans or promotion scores. For\n" +
-    "ocf:heartbeat:pgsql it deletes the node's data-status, so that the agent sets a score.",
+    "ocf:heartbeat:pgsql it deletes the node's data-status, so that the agent sets a score.\n" +
+    "For the GROUP of a replicated MariaDB, it lets the virtual IP start on NODE.",
   examples: [{ args: "db-clone node2 --yes", purpose: "Continue with the older data on node2" }],
   options: [
     { name: "yes", help: "State that you accept the loss of acknowledged writes" },
@@ -85,6 +90,13 @@ async function awaitJoin(
 function progressOf(name: UnitName, { snapshot }: StatusDocument): ControlRequestProgress {
   const unit = snapshot.units.find((one) => one.name === name);
   if (unit === undefined) return FAILED_BECAUSE_RESOURCE_REMOVED;
+  if (unit.clone === null) {
+    const node = activeResourceStatesOf(unit, snapshot).find(({ state }) => state === "started")
+      ?.node;
+    return node === undefined
+      ? { kind: "waiting", what: unit.blocked ?? `${name} is starting` }
+      : { kind: "done", text: `${name} runs on ${node}` };
+  }
   const [primary] = promotedNodesOf(unit, snapshot);
   return primary === undefined
     ? { kind: "waiting", what: unit.blocked ?? "check its promotion score with: hb status -A" }

@@ -263,8 +263,8 @@ export async function discoverService(
     { ...request, check },
     hosts,
   );
-  const { warnings: unverified, hasOwnQuorum } = await requireReplicationSource(request, hosts);
-  [...warnings, ...unverified].forEach((line) => io.printError(line));
+  const { hasOwnQuorum } = await requireReplicationSource(request, hosts);
+  warnings.forEach((line) => io.printError(line));
   if (request.service !== null && request.check === null) {
     io.printError(`Warning: ${request.service} has no health check`);
   }

@@ -74,8 +74,8 @@ export async function chooseDataLayout(
       "loses the writes that the other node has not received.",
       check?.preflight === undefined
         ? "hb does not test the replication, or whether a server accepts writes."
-        : "The virtual IP avoids a read-only server. If a server's replication stops, hb warns " +
-          "and refuses a planned move to it. hb does not measure the lag.",
+        : "The virtual IP avoids a read-only server. hb refuses a planned move to a server that " +
+          "lags or has stopped replicating, and a failover waits for the relay log.",
       ...units.filter(({ isEnabled }) => !isEnabled).map(({ name }) =>
         `${service} does not start at boot on ${name}. Run there: systemctl enable ${service}`
       ),

@@ -111,7 +111,12 @@ export function protect(
     const withData = (flag: string): string => {
       const data = flag === "local-data" ? "local" : undefined;
       const isWaiting = flag !== "stateless" && waitingWith({ ...choice, data }).length > 0;
-      return command(`--${flag}`, ...isWaiting ? ["--fencing", "manual"] : []);
+      const isUnread = flag === "replicated" && !isMariadb(doubts);
+      return command(
+        `--${flag}`,
+        ...isUnread ? ["--local-data"] : [],
+        ...isWaiting ? ["--fencing", "manual"] : [],
+      );
     };
     const choices = dataChoicesFor(draft, given).flatMap(([when, flag]) =>
       flag === undefined ? [`- ${when}.`] : [`- ${when}:`, withData(flag)]
@@ -141,6 +146,9 @@ export function protect(
   return { text, notes: text === draft.text ? [] : [note] };
 }
 
+const isMariadb = (doubts: readonly DataDoubt[]): boolean =>
+  doubts.every(({ service }) => knownServiceOf(service)?.units.includes("mariadb"));
+
 type DataChoice = readonly [condition: string, flag?: typeof DATA_FLAGS[number]];
 
 function dataChoicesFor({ doubts, isBackend }: Draft, given: ParsedArgs): readonly DataChoice[] {
@@ -157,7 +165,12 @@ function dataChoicesFor({ doubts, isBackend }: Draft, given: ParsedArgs): readon
     : isFile || isBackend || hasDisk || given.values.has("url") || given.flags.has("insecure") ||
         (given.values.get("check") ?? "tcp") !== "tcp" || known[0]?.kind === "mail"
     ? []
-    : [["If it replicates its data itself", "replicated"]];
+    : [[
+      `If it replicates its data itself${
+        isMariadb(doubts) ? "" : ", and a move may lose recent writes"
+      }`,
+      "replicated",
+    ]];
   return [
     ...mayBeStateless ? [stateless] : [],
     doubts.every(({ mayBeShared }) => mayBeShared)

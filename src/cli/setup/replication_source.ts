@@ -1,49 +1,70 @@
-/** Checks the claim of `--replicated` for MariaDB and MySQL, before hb writes a new configuration. */
+/** Checks the claim of `--replicated` before hb writes a new configuration. */
 import { shellCommand } from "../../base/mod.ts";
-import { mariadbChecksFor, reportsOwnQuorum, reportsSource } from "../check/mariadb_checks.ts";
+import {
+  lacksChannel,
+  mariadbChecksFor,
+  reportsOwnQuorum,
+  reportsSource,
+} from "../check/mariadb_checks.ts";
 import { findClient } from "./client_check.ts";
 import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import type { SetupCommandOptions } from "./request.ts";
 
-interface Replication extends Pick<SetupCommandOptions, "hasOwnQuorum"> {
-  readonly warnings: readonly string[];
-}
+const NO_COPY = "hb copies no data, so clients would lose their writes in a move.";
 
-/** Aborts if every server reports that it has no source. Warns if that is unknown. */
+/** Aborts if a server would miss writes, or if hb cannot tell and no option accepts that. */
 export async function requireReplicationSource(
-  { service, replicated, check }: SetupCommandOptions,
+  { service, replicated, acceptsLag, check }: SetupCommandOptions,
   hosts: readonly RootShellHost[],
-): Promise<Replication> {
-  if (!replicated || service === null || check === null || hosts.length < 2) {
-    return { warnings: [] };
-  }
+): Promise<Pick<SetupCommandOptions, "hasOwnQuorum">> {
+  if (!replicated || service === null || check === null || hosts.length < 2) return {};
+  const unverified = (cause: string, ...remedies: readonly string[]): Record<never, never> =>
+    acceptsLag ? {} : abortProcedure([
+      `Replication not verified: ${cause}. The virtual IP could go to a server that lacks writes.`,
+      ...remedies,
+      "- To use your own check, write the configuration and use --config (docs/start/setup.md).",
+      "- To accept that a move may lose writes, add --local-data.",
+    ].join("\n"));
   const client = await findClient(service, check.port, hosts);
   const checks = typeof client === "string" ? null : mariadbChecksFor(shellCommand(client.command));
-  // The plan then states that hb does not test the replication.
-  if (checks === null) return { warnings: [] };
+  if (checks === null) {
+    const why = typeof client === "string" ? `, because ${client}` : "";
+    return unverified(`hb cannot read the replication of ${service}${why}`);
+  }
   const servers = await runAllOrAbort(
     hosts,
     async (host) => ({ name: host.name, ...await host.runUtility(["sh", "-c", checks.sources]) }),
   );
-  if (servers.some(({ output }) => reportsSource(output))) {
-    return { warnings: [], hasOwnQuorum: servers.every(({ output }) => reportsOwnQuorum(output)) };
-  }
   const unknown = servers.filter(({ status }) => status !== 0).map(({ name }) => name);
   if (unknown.length > 0) {
-    return {
-      warnings: [
-        `Warning: replication not verified: root cannot read the replica status of ${service} on ` +
-        `${unknown.join(", ")}, and no other server has a replication source. Check that the ` +
-        "servers replicate, or clients will lose their writes in a move",
-      ],
-    };
+    return unverified(
+      `root cannot read the replica status of ${service} on ${unknown.join(", ")}`,
+      "- Start the server, and give root a socket login or a password in ~root/.my.cnf.",
+    );
   }
-  abortProcedure([
-    `${service} does not replicate: none of ${servers.map(({ name }) => name).join(", ")} has a ` +
-    "replication source, or uses Galera or group replication. hb copies no data, so clients " +
-    "would lose their writes in a move.",
-    "- Set up the replication, and repeat the command.",
-    "- If each node may serve its own data, use --local-data instead of --replicated.",
-  ].join("\n"));
+  if (servers.every(({ output }) => reportsOwnQuorum(output))) return { hasOwnQuorum: true };
+  if (!servers.some(({ output }) => reportsSource(output))) {
+    abortProcedure([
+      `${service} does not replicate: none of ${
+        servers.map(({ name }) => name).join(", ")
+      } has a ` +
+      `replication source, or uses Galera or group replication. ${NO_COPY}`,
+      "- Set up the replication, and repeat the command.",
+      "- If each node may serve its own data, use --local-data instead of --replicated.",
+    ].join("\n"));
+  }
+  for (const replica of servers) {
+    const source = servers.find((one) =>
+      one !== replica && lacksChannel(replica.output, one.output)
+    );
+    if (source === undefined) continue;
+    abortProcedure([
+      `${service} on ${replica.name} is writable, but does not replicate from ${source.name}. ${NO_COPY}`,
+      "- Start that replication, or turn read_only on for the replica. Then repeat the command.",
+    ].join("\n"));
+  }
+  return check.kind === "command"
+    ? {}
+    : unverified("a TCP check does not read the replication", "- Omit --check.");
 }

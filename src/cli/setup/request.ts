@@ -26,6 +26,8 @@ export interface SetupCommandOptions {
   readonly replicated?: boolean;
   /** The replicated servers refuse writes in a minority, so the virtual IP may overlap. */
   readonly hasOwnQuorum?: boolean;
+  /** `--local-data` beside `--replicated`: hb need not be able to read the replication. */
+  readonly acceptsLag?: boolean;
   /** Where the data lives, if an option states it. */
   readonly data?: "shared" | "local";
   readonly fencing?: "manual" | "off";
@@ -102,7 +104,7 @@ export const checkOfUrl = (
 /** The names that a cluster may have if `--name` is absent. */
 export const DEFAULT_NAMES = { http: "web", other: "main" } as const;
 
-/** The options that state where the data lives. They exclude each other. */
+/** The options that state where the data lives. They exclude each other, except for `acceptsLag`. */
 export const DATA_FLAGS = ["stateless", "replicated", "shared-data", "local-data"] as const;
 
 /** The options that `hb setup` and `hb service add` share. */
@@ -223,7 +225,8 @@ function choiceOf(
 export function readProtection(
   { values, flags }: Pick<ParsedArgs, "values" | "flags">,
 ): Result<Pick<SetupCommandOptions, "data" | "fencing">, string> {
-  const [given, second] = DATA_FLAGS.filter((one) => flags.has(one));
+  const [given, second] = DATA_FLAGS
+    .filter((one) => flags.has(one) && !(one === "local-data" && flags.has("replicated")));
   if (second !== undefined) return refuse(`--${given} and --${second} exclude each other`);
   const fencing = values.get("fencing");
   if (fencing !== undefined && fencing !== "manual" && fencing !== "off") {
@@ -236,7 +239,10 @@ export function readProtection(
 function readLayout(
   service: string | null,
   flags: ParsedArgs["flags"],
-): Result<Pick<SetupCommandOptions, "stateless" | "replicated">, string | readonly string[]> {
+): Result<
+  Pick<SetupCommandOptions, "stateless" | "replicated" | "acceptsLag">,
+  string | readonly string[]
+> {
   const given = DATA_FLAGS.find((one) => flags.has(one));
   if (given !== undefined && service === null) return refuse(`--${given} requires --service`);
   const known = knownServiceOf(service ?? "");
@@ -251,6 +257,7 @@ function readLayout(
   return ok({
     stateless: given === "stateless",
     replicated: given === "replicated",
+    ...given === "replicated" && flags.has("local-data") && { acceptsLag: true },
   });
 }
 

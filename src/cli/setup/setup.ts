@@ -54,6 +54,8 @@ export const setupCommand: Command = {
     "  nowhere, or on each node   --stateless     the service runs on every node\n" +
     "  the service replicates it  --replicated    hb moves only the virtual IP\n" +
     "  on shared storage          --shared-data   the service runs on one node at a time\n\n" +
+    "With --replicated, hb reads the replication of MariaDB and MySQL. For another service, add\n" +
+    "--local-data to accept that a move may lose writes.\n\n" +
     "A web server, proxy or DNS server needs no option, nor does a known service whose data hb\n" +
     "finds on shared storage. A service that must run once also needs fencing: start with\n" +
     "--fencing manual, and add the real devices with hb fence add.\n\n" +

@@ -57,6 +57,8 @@ interface OperationWrapper {
     operation: ResourceAgentOperation,
     run: RunAgent,
   ): Promise<RawAgentRunResult>;
+  /** Also called for a built-in agent. */
+  after(operation: ResourceAgentOperation): Promise<void>;
 }
 
 export class AgentRunner {
@@ -148,6 +150,7 @@ export class AgentRunner {
       : isInProcessAgent(operation.resource.agent)
       ? await this.#runQueued(operation, { signal })
       : await (this.databases?.around(operation, run) ?? run());
+    await this.databases?.after(operation);
     for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
     return await this.#restarts.annotate(operation, outcome, signal);
   }

@@ -308,6 +308,7 @@ export class Daemon {
             if (operation.action === "start") await this.#startGuards.awaitUpdate();
             return await this.#databases.around(operation, run);
           }),
+        after: (operation) => this.#databases.after(operation),
       },
     );
     const fencer = new FenceOperationRunner(

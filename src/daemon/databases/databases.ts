@@ -21,6 +21,7 @@ import {
   isRedis,
   isUniqueClone,
   isWitness,
+  mariadbGroupsOf,
   type NodeName,
   type ResourceConfig,
   type ResourceId,
@@ -31,6 +32,7 @@ import { type DatabaseInstance, databaseInstancesOf } from "../../views/status/m
 import type { RunAgent } from "../agent/run_agent.ts";
 import { LocalDrbd } from "./drbd/local_drbd.ts";
 import type { LocalDatabase, LocalHost } from "./local_database.ts";
+import { MariadbWatch } from "./mariadb_watch.ts";
 import { LocalPgsql } from "./pgsql/local_pgsql.ts";
 import { PgsqlServer } from "./pgsql/pgsql_server.ts";
 import { runPgsql } from "./pgsql/run_pgsql.ts";
@@ -49,6 +51,7 @@ export interface DatabasesHost {
 export class Databases {
   #resources: readonly ResourceConfig[] = [];
   readonly #databases = new Map<ResourceId, LocalDatabase>();
+  readonly #servers = new Map<ResourceId, MariadbWatch>();
   readonly #opinion = new SecondOpinion((text) => this.daemon.warn(text));
 
   constructor(private readonly self: NodeName, private readonly daemon: DatabasesHost) {}
@@ -70,11 +73,34 @@ export class Databases {
       else if (isPgsql(agent)) this.#databases.set(id, new LocalPgsql(id, host));
       else this.#databases.set(id, new LocalRedis(id, host));
     }
-    if (before.length + this.#databases.size > 0) this.#report();
+    const hadServers = this.#servers.size;
+    this.#watchServers(config);
+    if (before.length + hadServers + this.#databases.size + this.#servers.size > 0) this.#report();
+  }
+
+  #watchServers(config: ClusterConfig): void {
+    const groups = isWitness(config, this.self) ? [] : mariadbGroupsOf(config);
+    for (const [id, watch] of this.#servers) {
+      if (groups.some(({ check, client }) => check === id && client === watch.client)) continue;
+      watch.close();
+      this.#servers.delete(id);
+    }
+    for (const { check, client } of groups) {
+      if (this.#servers.has(check)) continue;
+      this.#servers.set(check, new MariadbWatch(client, () => this.#report()));
+    }
+  }
+
+  /** Call this after an operation of any agent, before its result is reported. */
+  async after({ action, resource: { id } }: ResourceAgentOperation): Promise<void> {
+    if (action !== "stop" && action !== "probe") return;
+    const group = mariadbGroupsOf(this.daemon.config()).find((one) => one.addresses.includes(id));
+    if (group !== undefined) await this.#servers.get(group.check)?.noteRemoval();
   }
 
   close(): void {
     this.#databases.forEach(({ watch }) => watch.close());
+    this.#servers.forEach((watch) => watch.close());
   }
 
   /** Wraps an operation of any agent. */
@@ -132,7 +158,10 @@ export class Databases {
   }
 
   #report(): void {
-    const entries = [...this.#databases].map(([id, { watch }]) => [id, watch.facts] as const);
+    const entries = [
+      ...[...this.#databases].map(([id, { watch }]) => [id, watch.facts] as const),
+      ...[...this.#servers].map(([id, { facts }]) => [id, facts] as const),
+    ];
     this.daemon.report(entries.length > 0 ? Object.fromEntries(entries) : undefined);
   }
 }

@@ -85,13 +85,16 @@ function remedyFor(objection: ClusterDecisionReason): string | null {
 }
 
 export function explainOutdatedReplica(
-  { name, members }: Unit,
-  { name: node, resources }: ClusterNodeState,
+  { name, members, clone }: Unit,
+  { name: node, resources, standing }: ClusterNodeState,
   cluster: ClusterState,
 ): FailoverObstacle | null {
   const replica = findOutdatedReplica(cluster, name, node);
-  if (!replica || members.some(({ id }) => resources?.[id]?.state !== "started")) return null;
-  const remedy = standbyRemedy(replica) ?? CHECK_REPLICATION;
+  const isRunning = clone === null
+    ? standing === "online" && replica?.objection?.replication !== "unreadable"
+    : members.every(({ id }) => resources?.[id]?.state === "started");
+  if (!replica || !isRunning) return null;
+  const remedy = standbyRemedy(replica) ?? (clone ? CHECK_REPLICATION : "check its replication");
   return { node, reason: describeOutdatedReplica(replica), remedy };
 }
 

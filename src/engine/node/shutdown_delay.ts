@@ -4,7 +4,7 @@
  * A replica cannot catch up without its primary, so the clone would have no primary until this node
  * returns. The node remains an ordinary member meanwhile, so an older DC needs no rule for it.
  */
-import type { Guard } from "../../base/mod.ts";
+import { getOrInsertComputed, type Guard } from "../../base/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
@@ -13,6 +13,7 @@ import {
   type Instant,
   instantAfter,
   isWitness,
+  mariadbGroupOf,
   type Millis,
   NEVER,
   type NodeName,
@@ -26,6 +27,7 @@ import { setNodeStandby } from "../settings/mod.ts";
 import type { Coordination } from "./coordination.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 import type { Replicas } from "./replicas/replicas.ts";
+import { CatchUp } from "./requests/catch_up.ts";
 import { advance, judge, type Verdict } from "./requests/guard.ts";
 
 /** Leaves most of hb.service's TimeoutStopSec to the resources. */
@@ -45,6 +47,7 @@ export class ShutdownDelay {
   #endsAt: Instant = NEVER;
   #stages: Generator<void, Verdict> | null = null;
   #waitsFor: string | null = null;
+  readonly #catchUps = new Map<string, CatchUp>();
 
   constructor(
     private readonly parts: Parts,
@@ -82,8 +85,10 @@ export class ShutdownDelay {
 
   *#judge(view: View, now: Instant): Generator<void, Verdict> {
     const { self, executor, lifecycle } = this.parts;
-    const promoted = view.units.filter(({ members }) =>
-      members.some(({ id }) => executor.reportOf(id, now)?.promoted)
+    const promoted = view.units.filter(({ name, members }) =>
+      members.some(({ id }) => executor.reportOf(id, now)?.promoted) ||
+      mariadbGroupOf(view.config, name)?.addresses
+        .some((id) => executor.reportOf(id, now)?.state === "started")
     );
     if (promoted.length === 0 || lifecycle.phase !== "ready") return {};
     const standby = { ...view, settings: setNodeStandby(view.settings, self, true, self, 0) };
@@ -102,6 +107,14 @@ export class ShutdownDelay {
       if (candidates.length === 0) continue;
       const verdict = yield* judge(request, standby, before, after, [unit]);
       if (verdict.waitsFor !== undefined) return verdict;
+      // A demotion waits for its replica, but the address of MariaDB would be down meanwhile.
+      const moves = verdict.switchovers?.filter(({ check }) => check !== undefined) ?? [];
+      const waitsFor = moves.length > 0 && getOrInsertComputed(
+        this.#catchUps,
+        unit.name,
+        () => new CatchUp(this.parts.replicas, moves, now),
+      ).awaited(now);
+      if (waitsFor) return { waitsFor };
       const next = verdict.problem && candidates.find((node) => this.#rejoins(unit, node, before));
       if (next) return { waitsFor: `${unit.name} is still rejoining on ${next.name}` };
     }

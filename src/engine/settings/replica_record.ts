@@ -1,6 +1,7 @@
 /** The format of a replica record, in which a primary's node lists the replicas that follow it. */
 import * as v from "valibot";
 import {
+  BINLOG_POSITION_SCHEMA,
   brandedNameSchema,
   DATA_COPY_SCHEMA,
   type Infer,
@@ -39,6 +40,9 @@ const SCHEMA = v.object({
   received: v.optional(DATA_COPY_SCHEMA),
   /** See `engine/node/replicas/drbd.ts`. */
   mayWriteAlone: v.optional(v.boolean()),
+  /** For MariaDB: the primary's `server_id`, and its position after the address was removed. */
+  serverId: v.optional(WHOLE_NUMBER_SCHEMA),
+  final: v.optional(BINLOG_POSITION_SCHEMA),
   /** The replicas that were current once. Only messages use this list. */
   former: v.array(
     v.object({ node: NODE, since: WALL_CLOCK_TIMESTAMP_SCHEMA, diverged: v.boolean() }),

@@ -79,7 +79,8 @@ export const setReplicaRecord: RuntimeSettingUpdater<[unit: UnitName, record: Re
   const textOf = (one: ReplicaRecord): string => {
     const { term, resource, definition, current, former, runs, reserve, startedAt } = one;
     const lists = [current, former, reserve, one.verified, one.starts, one.floor, one.received];
-    return JSON.stringify([term, resource, definition, runs, startedAt, one.mayWriteAlone, lists]);
+    const facts = [runs, startedAt, one.mayWriteAlone, one.serverId, one.final];
+    return JSON.stringify([term, resource, definition, facts, lists]);
   };
   return dataLoss.entriesIn(settings, unit).reduce(
     (all, { names }) => dataLoss.write(all, names, null, ...now),

@@ -54,34 +54,40 @@ export function runsEverywhere(unit: Unit, { nodes }: ClusterConfig): boolean {
   return Math.min(cloneMax, promotable ? promotedMax : Infinity) >= Math.max(2, runners);
 }
 
+interface ReplicatedGroup {
+  readonly name: string;
+  readonly addresses: readonly ResourceConfig[];
+  readonly checks: readonly ResourceConfig[];
+}
+
 /**
- * The addresses of servers that replicate outside hb. Each server accepts writes, so only the
+ * The groups before servers that replicate outside hb. Each server accepts writes, so only the
  * address keeps clients on one of them. `hb setup --replicated` gives such a group a location rule
  * on a check named `SERVICE-check`, whose clone is `SERVICE-check-clone`. A role check
  * (`warn = "false"`) follows another program's election, which has its own quorum.
  */
-export function replicatedAddressesOf(
+export function replicatedGroupsOf(
   { clones, groups, locations, resources }: ClusterConfig,
-): ReadonlySet<ResourceId> {
+): readonly ReplicatedGroup[] {
   const cloned = new Set<string>(
     clones.flatMap(({ name, of }) => name === `${of}-clone` ? of : []),
   );
-  const checks = new Set<string>(
-    resources.filter((one) => cloned.has(one.id) && isReplicaCheck(one)).map(({ id }) => id),
-  );
-  const followers = new Set(
-    locations.filter(({ where }) =>
-      where.kind === "rule" && attributeNamesInRule(where.rule).some((name) => checks.has(name))
-    ).map(({ resource }) => resource),
-  );
-  const members = new Set(
-    groups.flatMap(({ name, members }) => followers.has(name) ? members : []),
-  );
-  return new Set(
-    resources.filter(({ id, agent }) => members.has(id) && isIpAddressAgent(agent))
-      .map(({ id }) => id),
-  );
+  const all = resources.filter((one) => cloned.has(one.id) && isReplicaCheck(one));
+  return (all.length === 0 ? [] : groups).flatMap(({ name, members }) => {
+    const read = locations.flatMap(({ resource, where }) =>
+      resource === name && where.kind === "rule" ? attributeNamesInRule(where.rule) : []
+    );
+    const checks = all.filter(({ id }) => read.includes(id));
+    if (checks.length === 0) return [];
+    const addresses = resources.filter(({ id, agent }) =>
+      members.includes(id) && isIpAddressAgent(agent)
+    );
+    return { name, addresses, checks };
+  });
 }
+
+export const replicatedAddressesOf = (config: ClusterConfig): ReadonlySet<ResourceId> =>
+  new Set(replicatedGroupsOf(config).flatMap(({ addresses }) => addresses.map(({ id }) => id)));
 
 function isReplicaCheck({ id, agent, params }: ResourceConfig): boolean {
   const [, service] = /^(.+)-check$/.exec(id) ?? [];

@@ -11,6 +11,7 @@ import {
   WHOLE_NUMBER_SCHEMA as NUMBER,
 } from "../schema.ts";
 import { DATA_COPY_SCHEMA } from "./data_copy.ts";
+import { MARIADB_SCHEMA, type MariadbServer } from "./mariadb.ts";
 
 const FLAG = v.optional(v.boolean());
 
@@ -100,11 +101,14 @@ export const DATABASE_REPORT_SCHEMA = v.object({
   ...PGSQL.entries,
   ...REDIS.entries,
   ...DRBD.entries,
+  mariadb: v.optional(MARIADB_SCHEMA),
 });
 
 export interface PgsqlReport extends Infer<typeof PGSQL> {}
 export interface RedisReport extends Infer<typeof REDIS> {}
-export interface DatabaseReport extends PgsqlReport, RedisReport, Infer<typeof DRBD> {}
+export interface DatabaseReport extends PgsqlReport, RedisReport, Infer<typeof DRBD> {
+  readonly mariadb?: MariadbServer;
+}
 
 export type DatabaseReports = Readonly<Record<string, DatabaseReport>>;
 

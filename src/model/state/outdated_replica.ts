@@ -14,6 +14,8 @@ const OBJECTION_SCHEMA = v.object({
   setting: v.optional(v.string()),
   /** The rival is the running primary, and waiting does not help. */
   isBesidePrimary: v.optional(v.boolean()),
+  /** The state of MariaDB's replication from the rival. `unreadable` is about the rival itself. */
+  replication: v.optional(v.picklist(["lagging", "stopped", "absent", "unreadable"])),
 });
 
 export interface Objection extends Infer<typeof OBJECTION_SCHEMA> {}
@@ -51,7 +53,18 @@ export function describeOutdatedReplica(replica: OutdatedReplica): string {
   } from ${primary}`;
 }
 
-function describeObjection(node: NodeName, { finding, rival, setting }: Objection): string {
+function describeObjection(
+  node: NodeName,
+  { finding, rival, setting, replication }: Objection,
+): string {
+  if (replication !== undefined) {
+    return {
+      lagging: `the server on ${node} has not applied all writes from ${rival}`,
+      stopped: `the replication from ${rival} has stopped on ${node}`,
+      absent: `the server on ${node} does not replicate from ${rival}`,
+      unreadable: `the server on ${rival} cannot be queried`,
+    }[replication];
+  }
   if (setting !== undefined) {
     return `${setting} is set on ${node}, so a promotion there would discard all later commits`;
   }
@@ -74,12 +87,17 @@ export const isInferior = ({ node, objection }: OutdatedReplica): boolean =>
 
 /** True for a running standby that will not catch up by itself. */
 export const needsRepair = ({ objection }: OutdatedReplica): boolean =>
-  objection?.setting !== undefined || objection?.isBesidePrimary === true;
+  objection?.setting !== undefined || objection?.isBesidePrimary === true ||
+  (objection?.replication ?? "lagging") !== "lagging";
 
 /** How to make a running standby fit again. Null if it only needs time. */
 export function standbyRemedy({ unit, node, objection }: OutdatedReplica): string | null {
   if (objection?.setting !== undefined) {
     return `run ALTER SYSTEM RESET ${objection.setting} on every node, then: hb restart ${unit}`;
+  }
+  if (objection?.replication === "unreadable") return `check the server on ${objection.rival}`;
+  if (objection?.replication !== undefined && objection.replication !== "lagging") {
+    return `repair the replication on ${node}`;
   }
   return objection?.isBesidePrimary ? `run on ${node}: hb rejoin ${unit} --base-backup` : null;
 }
@@ -98,7 +116,9 @@ export function outdatedReplicaRemedy(
   }
   const holder = rival === node ? primary : rival;
   const repair = standbyRemedy(replica) ??
-    (holder === node || holder === source?.node
+    (objection?.replication === "lagging"
+      ? `wait until ${node} has caught up`
+      : holder === node || holder === source?.node
       ? `mount or recover the data on ${holder}`
       : `bring ${unit} back on ${holder}`);
   return `To keep these writes, ${repair}. To lose them, run: ${accept(node)}`;

@@ -1,5 +1,5 @@
 /** Two MariaDB servers that replicate to each other asynchronously. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { sleepMillis } from "../../../src/cli/demo/lab/until.ts";
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { addressOf, type Pair } from "./pair.ts";
@@ -92,7 +92,7 @@ export const MARIADB: Service = {
     await standby.shell("mariadb -e 'stop slave sql_thread'");
     const { code, output } = await standby.hb("move", pair.group, standby.name);
     assertEquals(code, 1, output);
-    assertStringIncludes(output, "Replication stopped");
+    assertMatch(output, /Replication stopped|replication from \S+ has stopped/);
     await standby.shell("mariadb -e 'start slave'; hb cleanup");
     await pair.awaitHealthy();
   },

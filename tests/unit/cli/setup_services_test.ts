@@ -256,16 +256,18 @@ Deno.test("the first active node is the one on which the service runs", async ()
 
 Deno.test("with --replicated, hb setup neither stops nor manages the service", async () => {
   const up = { ...data(), ...running("mariadb"), ...firewalld("") };
-  const output = await plan("mariadb --fencing manual --replicated", up);
+  const output = await plan("mariadb --fencing manual --replicated --local-data", up);
   assertStringIncludes(output, 'command = "client ping"');
   assertStringIncludes(output, "does not test the replication");
   assertStringIncludes(output, "does not start at boot on node2");
   assertEquals(opened(output), ["node1 3306/tcp", "node2 3306/tcp"]);
   assert(!/systemd:|disable/.test(output), output);
-  const down = await plan("mariadb --fencing manual --replicated", up, { "client ping": 1 }, 1);
+  const down = await plan("mariadb --fencing manual --replicated --local-data", up, {
+    "client ping": 1,
+  }, 1);
   assertStringIncludes(down, "node2: client ping fails");
   const hidden = await plan(
-    "mariadb --fencing manual --replicated",
+    "mariadb --fencing manual --replicated --local-data",
     up,
     running("mariadb", "127.0.0.1"),
     1,
@@ -273,7 +275,15 @@ Deno.test("with --replicated, hb setup neither stops nor manages the service", a
   assertStringIncludes(hidden, "would not accept connections");
   const other = { "/dev/tcp": 0, ...running("slapd") };
   assertStringIncludes(
-    await plan("slapd --port 389 --replicated --fencing manual", other),
+    await plan("slapd --port 389 --replicated --fencing manual", other, other, 1),
+    "hb cannot read the replication of slapd",
+  );
+  assertStringIncludes(
+    await plan("slapd --port 389 --replicated --local-data", other, other, 1),
+    "No fencing: vip",
+  );
+  assertStringIncludes(
+    await plan("slapd --port 389 --replicated --fencing manual --local-data", other),
     "/dev/tcp/127.0.0.1/389",
   );
 });
@@ -310,7 +320,7 @@ Deno.test("with --replicated, hb setup requires a writable MariaDB, or warns tha
   }
 });
 
-Deno.test("with --replicated, hb setup refuses only if every MariaDB reports no source", async () => {
+Deno.test("with --replicated, hb setup refuses MariaDB servers without a verified source", async () => {
   const server = (sources: string | number): ShellReplies => mariadb("read_only\tOFF", sources);
   const alone = server(
     "wsrep_cluster_size\t0\ngroup_replication_group_name\t\nNdb_cluster_node_id\t0",
@@ -325,7 +335,12 @@ Deno.test("with --replicated, hb setup refuses only if every MariaDB reports no 
   }
   await plan("mariadb --local-data", alone);
   assertStringIncludes(
-    await plan("mariadb --fencing manual --replicated", alone, server(1)),
+    await plan("mariadb --fencing manual --replicated", alone, server(1), 1),
+    "not verified",
+  );
+  await plan("mariadb --fencing manual --replicated --local-data", alone, server(1));
+  assertStringIncludes(
+    await plan("mariadb --fencing manual --replicated --check tcp", WRITABLE, WRITABLE, 1),
     "not verified",
   );
   const hasOwnQuorum = async (one: string, other: string): Promise<boolean> =>
@@ -354,6 +369,21 @@ Deno.test("with --replicated, hb setup refuses only if every MariaDB reports no 
       ),
     );
   }
+});
+
+Deno.test("with --replicated, each writable MariaDB must replicate from the other", async () => {
+  const server = (id: number, source: number, readOnly = "OFF"): ShellReplies =>
+    mariadb(
+      `read_only\t${readOnly}`,
+      `Master_Host: peer\n Master_Server_Id: ${source}\nread_only\t${readOnly}\nserver_id\t${id}`,
+    );
+  const options = "mariadb --fencing manual --replicated";
+  await plan(options, server(1, 2), server(2, 1));
+  await plan(options, server(1, 0), server(2, 1, "ON"));
+  assertStringIncludes(
+    await plan(options, server(1, 2), server(2, 10), 1),
+    "mariadb on node2 is writable, but does not replicate from node1",
+  );
 });
 
 Deno.test("hb setup checks a known service in its own protocol", async () => {

@@ -250,7 +250,7 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     ],
     [`${VIP} --service postgresql --replicated`, "promotable clone"],
     [`${VIP} --service mariadb --replicated --check none`, "needs a TCP check"],
-    [`${VIP} --service mariadb --replicated --local-data`, "exclude each other"],
+    [`${VIP} --service mariadb --replicated --shared-data`, "exclude each other"],
     [`${VIP} --replicated`, "requires --service"],
     [`${WEB} --port 80,`, "from 1 to 65535"],
     [`${WEB} --port 65536`, "from 1 to 65535"],

@@ -54,7 +54,7 @@ export class Instances {
     return (this.on(node, id, now)?.state ?? "unknown") !== "unknown";
   }
 
-  holderOn(node: NodeName, { id }: Database, now: Instant): Holder {
+  holderOn(node: NodeName, { id }: Pick<Database, "id">, now: Instant): Holder {
     const isStarted = this.on(node, id, now)?.state === "started";
     return { node, isStarted, report: this.reportsOn(node)?.[id] };
   }

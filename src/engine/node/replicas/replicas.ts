@@ -20,6 +20,8 @@ import {
   type Instant,
   isPgsql,
   isUniqueClone,
+  type MariadbGroup,
+  mariadbGroupOf,
   type NodeName,
   type OutdatedReplica,
   type ReplicaPositions,
@@ -43,6 +45,7 @@ import {
 } from "./election.ts";
 import { dataNodesOf, Instances, type View } from "./instances.ts";
 import { type Inheritance, KnownRecords, type KnownRecordsParts } from "./known_records.ts";
+import { MariadbReplicas } from "./mariadb_replicas.ts";
 import { Orphans } from "./orphans.ts";
 import { Recorder, type RecorderParts } from "./recorder.ts";
 import { Restarts } from "./restart_progress.ts";
@@ -64,6 +67,7 @@ export class Replicas {
   readonly restarts: Restarts;
   readonly #known: KnownRecords;
   readonly #instances: Instances;
+  readonly #mariadb: MariadbReplicas;
   readonly #orphans: Orphans;
   readonly #recorder: Recorder;
 
@@ -76,6 +80,7 @@ export class Replicas {
     this.restarts = new Restarts(parts.executor);
     this.#known = new KnownRecords(parts, config, inherited, now);
     this.#instances = new Instances(parts);
+    this.#mariadb = new MariadbReplicas(parts, this.#instances);
     this.#orphans = new Orphans(parts, this.#instances);
     this.#recorder = new Recorder(parts, this.#instances);
   }
@@ -92,7 +97,7 @@ export class Replicas {
     return this.#instances.reportsOn(node);
   }
 
-  holderOn(node: NodeName, database: Database, now: Instant): Holder {
+  holderOn(node: NodeName, database: Pick<Database, "id">, now: Instant): Holder {
     return this.#instances.holderOn(node, database, now);
   }
 
@@ -107,21 +112,32 @@ export class Replicas {
       if (isPgsql(agent)) this.restarts.update(id, view, now);
     }
     this.#orphans.update(clones, view, now);
+    const recorded = view.units.reduce((settings, unit) => {
+      const group = mariadbGroupOf(view.config, unit.name);
+      return group
+        ? this.#mariadb.update(unit, group, { ...view, settings }, isLast, now)
+        : settings;
+    }, view.settings);
     // Clones that are not protected get a record too, or it would be wrong when that changes.
     return clones.reduce(
       (settings, unit) => this.#recorder.update(unit, { ...view, settings }, isLast, now),
-      view.settings,
+      recorded,
     );
   }
 
   /** A clone that `hasReplicas` does not protect may promote any instance. */
   verdicts(view: View, now: Instant): readonly Verdict[] {
-    const eligible = dataNodesOf(view.config);
-    return view.units.filter(({ clone }) => clone?.meta.promotable).map((clone) =>
-      hasReplicas(clone)
-        ? this.#verdictOn(clone, view, now)
-        : { unit: clone.name, eligible, outdated: [], hindered: [], complete: [], winners: [] }
-    );
+    const nodes = dataNodesOf(view.config);
+    return view.units.flatMap((unit) => {
+      if (hasReplicas(unit)) return this.#verdictOn(unit, view, now);
+      const group = mariadbGroupOf(view.config, unit.name);
+      if (!group && !unit.clone?.meta.promotable) return [];
+      const outdated = group
+        ? nodes.flatMap((node) => this.#serverOn(node, unit, group, view, now))
+        : [];
+      const eligible = nodes.filter((node) => !outdated.some((one) => one.node === node));
+      return { unit: unit.name, eligible, outdated, hindered: [], complete: [], winners: [] };
+    });
   }
 
   /** The standbys that are proven to have every commit that this node acknowledged as primary. */
@@ -200,6 +216,36 @@ export class Replicas {
       complete: eligible.filter((node) => complete.some((one) => one.node === node)),
       winners: eligible.filter((node) => beaten.some((one) => one.objection?.rival === node)),
     };
+  }
+
+  /** Returns nothing if the node's MariaDB may get the group's address. */
+  #serverOn(
+    node: NodeName,
+    unit: Unit,
+    group: MariadbGroup,
+    view: View,
+    now: Instant,
+  ): OutdatedReplica | [] {
+    const record = replicaRecordOf(view.settings, unit, view.definitions);
+    if (isDataLossAccepted(view.settings, unit.name, node, record)) return [];
+    const source = this.#mariadb.sourceOf(unit, record) ?? node;
+    const finding = node === source
+      ? "complete"
+      : this.#mariadb.judge(node, source, unit, group, view, now);
+    const exclusion = record && this.#exclusionOf(node, unit, record, view, now);
+    const doubt = {
+      unit: unit.name,
+      node,
+      cause: "unknown",
+      primary: source,
+      since: null,
+    } as const;
+    if (typeof finding === "object") return { ...doubt, objection: finding };
+    if (finding === "lost" && record?.primary !== source) return doubt;
+    // A comparison overrules the record, but not the doubt whether an absent node has run since.
+    const applies = finding === "lost" ||
+      (exclusion?.cause === "unknown" && !this.#mariadb.isServing(unit));
+    return exclusion && applies ? { ...doubt, ...exclusion } : [];
   }
 
   #hindered(

@@ -3,6 +3,7 @@ import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   databaseOf,
   findOutdatedReplica,
+  mariadbGroupOf,
   type NodeName,
   type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
@@ -21,12 +22,21 @@ export function acceptDataLossRequest(
 ): Result<RuntimeSettingsByKey, string> {
   const { self, units, settings, definitions } = view;
   const unit = units.find((one) => one.name === name);
-  if (!unit?.clone?.meta.promotable) return refuse(`${name} is not a promotable clone`);
+  const addresses = mariadbGroupOf(view.config, name)?.addresses;
+  if (!unit || !(unit.clone?.meta.promotable || addresses)) {
+    return refuse(`${name} is not a promotable clone, or the group of a replicated MariaDB`);
+  }
   const snapshot = view.snapshot();
   const primary = snapshot.units.find((one) => one.name === name)?.resources
-    .flatMap(({ on }) => on).find(({ promoted }) => promoted);
+    .flatMap(({ id, on }) =>
+      on.filter(({ promoted, state }) => addresses?.includes(id) ? state === "started" : promoted)
+    )[0];
   if (primary !== undefined) {
-    return refuse(`${name} is promoted on ${primary.node}, so its replicas can catch up`);
+    return refuse(
+      `${name} ${
+        addresses ? "runs" : "is promoted"
+      } on ${primary.node}, so its replicas can catch up`,
+    );
   }
   const record = replicaRecordOf(settings, unit, definitions);
   if (!findOutdatedReplica(snapshot, unit.name, node)) {

@@ -5,12 +5,15 @@
  * would notice that too, but only after the clients have lost their virtual IP.
  */
 import {
+  channelFrom,
   databaseOf,
   type Holder,
   type Instant,
   instantAfter,
   type Millis,
   type NodeName,
+  reaches,
+  type ResourceId,
   type Unit,
 } from "../../../model/mod.ts";
 import { hasReplicas, type Replicas } from "../replicas/replicas.ts";
@@ -22,6 +25,8 @@ export interface Switchover {
   readonly unit: Unit;
   readonly from: NodeName;
   readonly to: NodeName;
+  /** That of a `MariadbGroup`. */
+  readonly check?: ResourceId;
 }
 
 /** The agents that keep no data, or that switch over only to a complete copy. */
@@ -54,13 +59,17 @@ export class CatchUp {
   }
 
   #isBehind(switchover: Switchover, now: Instant): boolean {
-    const { unit, from, to } = switchover;
+    const { unit, from, to, check } = switchover;
     const database = hasReplicas(unit) ? databaseOf(unit.members) : null;
-    if (!database?.memory) return false;
-    const target = this.#targets.get(switchover) ?? this.replicas.holderOn(from, database, now);
-    if (!target.report?.isPrimary) return false;
+    const id = database?.memory ? database.id : check;
+    if (id === undefined) return false;
+    const target = this.#targets.get(switchover) ?? this.replicas.holderOn(from, { id }, now);
+    const source = target.report?.mariadb;
+    if (source ? !source.channels || source.isClustered : !target.report?.isPrimary) return false;
     if (now < instantAfter(this.arrived, SAMPLED_AFTER)) return true;
     this.#targets.set(switchover, target);
-    return database.memory.trailsServer(target, this.replicas.holderOn(to, database, now));
+    const replica = this.replicas.holderOn(to, { id }, now);
+    return database?.memory?.trailsServer(target, replica) ??
+      !reaches(channelFrom(source?.serverId, replica.report?.mariadb)?.applied, source?.written);
   }
 }

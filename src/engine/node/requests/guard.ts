@@ -23,6 +23,7 @@ import {
   type ClusterState,
   describeFlaw,
   isWitness,
+  mariadbGroupOf,
   type NodeName,
   type Unit,
 } from "../../../model/mod.ts";
@@ -132,7 +133,10 @@ export function* judge(
     const [old, next] = [workers(service, without), workers(service, outcome)];
     const from = old.find((node) => !next.includes(node));
     const to = next.find((node) => !old.includes(node));
-    if (service.promoted && from && to) switchovers.push({ unit: service.unit, from, to });
+    const check = mariadbGroupOf(view.config, service.unit.name)?.check;
+    if ((service.promoted || check) && from && to) {
+      switchovers.push({ unit: service.unit, from, to, check });
+    }
     const flaw = from && to && successors.newFlawOf(service.unit, from, to);
     if (!flaw) continue;
     const { reason, remedy } = describeFlaw(flaw);

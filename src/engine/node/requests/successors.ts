@@ -68,11 +68,12 @@ export class Successors {
     return reason === undefined ? null : formatReasonClause(reason);
   }
 
-  /** Why the node's replica must not be promoted now. */
+  /** Why the node's replica must not become the primary now. */
   lagOf(unit: Unit, name: NodeName): string | null {
-    if (!unit.clone?.meta.promotable) return null;
     const replica = findOutdatedReplica(this.cluster, unit.name, name);
-    const score = promotionScoreOf(unit, this.#node(name).attributes) ?? 0;
+    const score = unit.clone?.meta.promotable
+      ? promotionScoreOf(unit, this.#node(name).attributes) ?? 0
+      : 0;
     if (score < 0 && !(replica && needsRepair(replica))) {
       return `its agent does not allow a promotion on ${name} (promotion score ${
         formatScore(score)

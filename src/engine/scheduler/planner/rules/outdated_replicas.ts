@@ -1,10 +1,15 @@
-/** Keeps the promoted role off outdated replicas. A running primary is never demoted for that. */
+/**
+ * Keeps the promoted role, or the address of replicated servers, off outdated replicas. A running
+ * primary is never demoted for that.
+ */
 import {
   databaseOf,
   findOutdatedReplica,
   INFINITY,
   isInferior,
+  isIpAddressAgent,
   type OutdatedReplica,
+  type ResourceConfig,
   type Unit,
 } from "../../../../model/mod.ts";
 import type { Wait } from "../../problem.ts";
@@ -16,12 +21,18 @@ import type { ScheduleInput } from "../input/schedule_input.ts";
 const ATTEMPTS = 3;
 
 export const excludedReplicas = (unit: Unit, input: ScheduleInput): readonly OutdatedReplica[] =>
-  unit.clone === null ? [] : input.nodes.flatMap((node) => {
+  input.outdatedReplicas === undefined ? [] : input.nodes.flatMap((node) => {
     const replica = findOutdatedReplica(input, unit.name, node.name);
-    return replica && !unit.members.some((one) => resourceStatusOn(node, one).promoted)
-      ? replica
-      : [];
+    const isPrimary = (one: ResourceConfig): boolean => {
+      const { promoted, state } = resourceStatusOn(node, one);
+      return unit.clone === null ? state === "on" && isIpAddressAgent(one.agent) : promoted;
+    };
+    return replica && !unit.members.some(isPrimary) ? replica : [];
   });
+
+/** True for a successor that is about to catch up. A ban would return the address to its source. */
+export const isAwaited = (unit: Unit, { objection }: OutdatedReplica): boolean =>
+  unit.clone === null && objection?.finding === "pending";
 
 /**
  * The outdated instances that must wait for a primary. Other agents may need a peer for a promotion.

@@ -20,7 +20,7 @@ import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_s
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { diskConflictOf, disksOn } from "./disks.ts";
 import { membersBannedByConfigMismatch } from "./other_config.ts";
-import { excludedReplicas, prematureStarts } from "./outdated_replicas.ts";
+import { excludedReplicas, isAwaited, prematureStarts } from "./outdated_replicas.ts";
 
 type Rule = (unit: Unit, input: ScheduleInput) => readonly Preference[];
 
@@ -108,8 +108,9 @@ const formerPrimaries: Rule = ({ name, clone, members }, { nodes }) =>
     .map((node) => ban(name, node.name, "a former primary must rejoin first"));
 
 const outdatedReplicas: Rule = (unit, input) =>
-  excludedReplicas(unit, input)
-    .map((one) => ban(one.unit, one.node, describeOutdatedReplica(one), { promoted: true }));
+  excludedReplicas(unit, input).filter((one) => !isAwaited(unit, one)).map((one) =>
+    ban(one.unit, one.node, describeOutdatedReplica(one), { promoted: unit.clone !== null })
+  );
 
 const awaitedPrimaries: Rule = (unit, input) =>
   prematureStarts(unit, input)
@@ -244,10 +245,11 @@ const RULES: readonly Rule[] = [
   errorPages,
 ];
 
-export const obstaclesOf = ({ nodes, units }: ScheduleInput): readonly Obstacle[] => [
-  ...units.flatMap((unit) => rejoinObstacles(unit, nodes)),
-  ...units.flatMap((unit) => unprobedPrimaries(unit, nodes)),
-  ...nodes.flatMap(({ name: node, unfencing, outdated }): Obstacle[] => [
+export const obstaclesOf = (input: ScheduleInput): readonly Obstacle[] => [
+  ...input.units.flatMap((unit) => rejoinObstacles(unit, input.nodes)),
+  ...input.units.flatMap((unit) => unprobedPrimaries(unit, input.nodes)),
+  ...input.units.flatMap((unit) => awaitedSuccessors(unit, input)),
+  ...input.nodes.flatMap(({ name: node, unfencing, outdated }): Obstacle[] => [
     ...unfencing === undefined ? [] : [
       {
         resource: null,
@@ -269,6 +271,15 @@ export const obstaclesOf = ({ nodes, units }: ScheduleInput): readonly Obstacle[
     ],
   ]),
 ];
+
+const awaitedSuccessors = (unit: Unit, input: ScheduleInput): readonly Obstacle[] =>
+  excludedReplicas(unit, input).filter((one) => isAwaited(unit, one)).map((one) => ({
+    resource: unit.name,
+    node: one.node,
+    tasks: ["start"],
+    reason: { kind: "told", text: describeOutdatedReplica(one) },
+    passing: true,
+  }));
 
 /** A restarted daemon reports its saved role. That keeps dependents running, but must start none. */
 const unprobedPrimaries = (
