@@ -17,7 +17,6 @@ import {
   type NodeName,
   type ResourceId,
   type RuntimeSettingsByKey,
-  trustWindowOf,
 } from "../../model/mod.ts";
 import {
   type ActiveConfig,
@@ -736,8 +735,7 @@ export class Node {
         externalChecks: this.#parts.external.report,
         isJudging: this.#commands.isJudging || undefined,
         databases: this.#parts.replicas.factsOn(self),
-        lacksRecords: this.#parts.replicas.lacksRecords || undefined,
-        trustWindow: trustWindowOf(config),
+        ...this.#parts.replicas.reportFor(config),
         ...this.#parts.strays.report,
         unsaved: this.#parts.persistence.unsaved(
           runtimeSettings.settings,

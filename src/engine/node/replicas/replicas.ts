@@ -22,10 +22,13 @@ import {
   isUniqueClone,
   type MariadbGroup,
   mariadbGroupOf,
+  mariadbGroupsOf,
   type NodeName,
+  type NodeReport,
   type OutdatedReplica,
   type ReplicaPositions,
   type RuntimeSettingsByKey,
+  trustWindowOf,
   type Unit,
   type UnitName,
 } from "../../../model/mod.ts";
@@ -87,6 +90,15 @@ export class Replicas {
 
   get lacksRecords(): boolean {
     return this.#known.lacksRecords;
+  }
+
+  reportFor(config: ClusterConfig): Pick<NodeReport, "lacksRecords" | "trustWindow"> {
+    const hasRecords = config.clones.some(({ meta }) => meta.promotable) ||
+      mariadbGroupsOf(config).length > 0;
+    return {
+      lacksRecords: (hasRecords && this.lacksRecords) || undefined,
+      trustWindow: hasRecords ? trustWindowOf(config) : undefined,
+    };
   }
 
   noteFacts(facts: DatabaseReports | undefined): void {
