@@ -3,8 +3,7 @@
  * cluster.toml, so that nodes of any release can run them.
  *
  * A read-only server must never have the virtual IP, so that test is the placement check. The daemon
- * recognizes it, and then compares the servers' positions (`model/databases/mariadb_group.ts`). Every
- * survivor has lost its source, so the test of the threads is only the virtual IP's preflight.
+ * recognizes it, and then compares the servers' positions (`model/databases/mariadb_group.ts`).
  */
 
 export interface MariadbChecks {
@@ -12,7 +11,6 @@ export interface MariadbChecks {
   readonly query: string;
   /** Shell code for `ocf:hb:check`. */
   readonly writable: string;
-  readonly preflight: readonly string[];
   /** Shell code that prints the input of `reportsSource`, and fails unless that is complete. */
   readonly sources: string;
 }
@@ -32,13 +30,6 @@ const WRITABLE = "BEGIN { was = (getline line <mark) > 0; close(mark) } { $1 = $
   '/^read_only (ON|NO_LOCK)/ { print >mark } / OFF/ { ok = 1; if (was) printf "" >mark } ' +
   "/^ERROR 1|: 1040 / { ok = !was } END { exit !ok }";
 
-/**
- * `Connecting` fails too, because a wrong password looks the same. A stopped server is left to the
- * placement check, which notices its return sooner.
- */
-const REPLICATING = '/_Running: [^Y]/ { print "Replication stopped:", $1, $2; bad = 1 } ' +
-  "/^ERROR/ && !/connect to local/ { print; bad = 1 } END { exit bad }";
-
 /** @param ping the shell code of a check. Returns null unless it is the ping of `hb setup`. */
 export function mariadbChecksFor(ping: string): MariadbChecks | null {
   const [, program, options] =
@@ -54,7 +45,6 @@ export function mariadbChecksFor(ping: string): MariadbChecks | null {
   return {
     query,
     writable: `${query} | awk -v mark="${mark}" '${WRITABLE}'`,
-    preflight: ["sh", "-c", `${status}; echo "$status" | awk '${REPLICATING}'`],
     sources: `${status} && echo "$status" && ${client} -NBe "${MEMBERSHIP}"`,
   };
 }
@@ -81,3 +71,7 @@ export const reportsOwnQuorum = (output: string): boolean =>
 
 /** @param output that of `query` or `writable`. MariaDB 12 adds values that begin with NO_LOCK. */
 export const reportsReadOnly = (output: string): boolean => /read_only\W+(ON|NO_LOCK)/.test(output);
+
+/** True if the command of a check is `writable`. */
+export const testsWritable = (command: readonly string[] = []): boolean =>
+  command.some((one) => one.includes("show variables like 'read_only'"));

@@ -23,6 +23,7 @@ import {
   urlOfCheck,
 } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
+import { testsWritable } from "../check/mariadb_checks.ts";
 import {
   abortForExistingCluster,
   abortIfHbRunsOrHasSavedState,
@@ -157,7 +158,8 @@ async function correctedConfig(
   // A cluster of an earlier release may not know a resource's name in a check.
   const address = check?.address ??
     (before.check?.address === request.vip ? request.vip : undefined);
-  const corrected = generate(check && { ...check, address });
+  const preflight = testsWritable(check?.command) ? before.check?.preflight : undefined;
+  const corrected = generate(check && { ...check, address, preflight });
   const isUnused = all.every(({ isRunning, hasState }) => !isRunning && !hasState);
   // The data may have moved since, and the file does not record every option about it.
   const needsSurvey = isUnused && resourcesThatMustRunOnce(parseConfigOrAbort(text)).size > 0;
@@ -166,7 +168,7 @@ async function correctedConfig(
     return await discoverConfig({ ...request, preferred: before.preferred }, all, witness, io);
   }
   // A replica fails the strict check by design, which is no reason to fall back to a ping.
-  const isWeaker = before.check?.preflight !== undefined && check?.preflight === undefined;
+  const isWeaker = testsWritable(before.check?.command) && !testsWritable(check?.command);
   if (isWeaker && request.check?.kind === "command") return null;
   const isCorrectable = texts.length === 1 && all.every(({ isRunning }) => isRunning) &&
     generate(before.check) === text &&

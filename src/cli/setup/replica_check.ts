@@ -6,7 +6,7 @@ import type { RequestedCheck } from "./request.ts";
 
 export interface ReplicaCheck {
   /** Replaces the ping, if the servers allow that. */
-  readonly strict?: Pick<RequestedCheck, "command" | "preflight">;
+  readonly strict?: Pick<RequestedCheck, "command">;
   /** The first node that accepts writes. */
   readonly preferred?: string;
   readonly warnings: readonly string[];
@@ -14,7 +14,7 @@ export interface ReplicaCheck {
 
 export async function chooseReplicaCheck(
   service: string,
-  { query, writable, preflight }: MariadbChecks,
+  { query, writable }: MariadbChecks,
   hosts: readonly RootShellHost[],
 ): Promise<ReplicaCheck> {
   const servers = (await runAllOrAbort(
@@ -31,7 +31,7 @@ export async function chooseReplicaCheck(
     preferred,
     warnings: [
       `Warning: weak health check: ${cause}. The virtual IP may go to a server that is read-only ` +
-      `or has stopped replicating. ${remedy}; hb check then prints a stricter check`,
+      `or lacks writes. ${remedy}; hb check then prints a stricter check`,
     ],
   });
   const denied = servers.find(({ status }) => status !== 0);
@@ -50,5 +50,5 @@ export async function chooseReplicaCheck(
     `promotes nothing. If ${preferred} fails, no node has the virtual IP until it returns or ` +
     "you promote a replica. hb status warns of each read-only server",
   ];
-  return { strict: { command: [writable], preflight }, preferred, warnings };
+  return { strict: { command: [writable] }, preferred, warnings };
 }

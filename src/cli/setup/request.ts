@@ -78,7 +78,7 @@ export interface RequestedCheck {
   readonly address?: string;
   /** Set by `resolveCheck`. */
   readonly command?: readonly string[];
-  /** The virtual IP's preflight, which tests the replication of a replicated service. */
+  /** The virtual IP's preflight in the file of an earlier attempt by a release up to 0.9.0. */
   readonly preflight?: readonly string[];
   readonly user?: string;
   /** The details of an HTTP check that `--url` specifies. The path includes the query. */

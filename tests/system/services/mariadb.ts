@@ -90,10 +90,12 @@ export const MARIADB: Service = {
     await pair.shell("mariadb -e 'set global max_connect_errors = default'");
     const { standby } = pair;
     await standby.shell("mariadb -e 'stop slave sql_thread'");
+    // The daemon queries the server every second.
+    await sleepMillis(2000);
     const { code, output } = await standby.hb("move", pair.group, standby.name);
     assertEquals(code, 1, output);
-    assertMatch(output, /Replication stopped|replication from \S+ has stopped/);
-    await standby.shell("mariadb -e 'start slave'; hb cleanup");
+    assertMatch(output, /replication from \S+ has stopped/);
+    await standby.shell("mariadb -e 'start slave'");
     await pair.awaitHealthy();
   },
 };

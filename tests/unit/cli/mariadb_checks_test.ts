@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { mariadbChecksFor } from "../../../src/cli/check/mariadb_checks.ts";
 
-const { writable, preflight } = mariadbChecksFor("mysqladmin --protocol=socket ping")!;
+const { writable } = mariadbChecksFor("mysqladmin --protocol=socket ping")!;
 const DOWN = "ERROR 2002 (HY000): Can't connect to local server through socket '/run/s' (2)";
 const DENIED = "ERROR 1045 (28000): Access denied for user 'root'@'localhost'";
 
@@ -38,25 +38,4 @@ Deno.test("a read-only or stopped MariaDB fails its check, and a full one keeps 
     assertEquals(await passes(writable, reply, "show variables", directory), expected, reply);
   }
   await Deno.remove(directory, { recursive: true });
-});
-
-Deno.test("the preflight requires every replication thread of MariaDB and MySQL", async () => {
-  for (
-    const [name, role] of [["all slaves", "Slave"], ["replica", "Replica"], ["slave", "Slave"]]
-  ) {
-    const threads = (io: string, sql: string): string =>
-      ` ${role}_IO_Running: ${io}\n ${role}_SQL_Running: ${sql}\n ${role}_SQL_Running_State: a\n`;
-    const cases = [
-      ["", true],
-      [threads("Yes", "Yes"), true],
-      [threads("Yes", "No"), false],
-      [threads("Connecting", "Yes"), false],
-      [threads("No", "Yes") + threads("Yes", "Yes"), false],
-      [DOWN, true],
-      [DENIED, false],
-    ] as const;
-    for (const [reply, expected] of cases) {
-      assertEquals(await passes(preflight[2]!, reply, `show ${name} status`), expected, reply);
-    }
-  }
 });

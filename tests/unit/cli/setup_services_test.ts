@@ -312,7 +312,7 @@ Deno.test("with --replicated, hb setup requires a writable MariaDB, or warns tha
     const output = await plan("mariadb --fencing manual --replicated", node1, node2);
     assertStringIncludes(output, text);
     assertStringIncludes(output, `prefer = ["${preferred}"]`);
-    assertEquals(/preflight = [^]*command = .*read_only/.test(output), isStrict, output);
+    assertEquals(/command = .*read_only/.test(output), isStrict, output);
     assertEquals(output.includes("does not test the replication"), !isStrict);
     // Without the strict checks, this is the file of 0.5.0.
     const file = /# Change this file[^]*level = 9\n/.exec(output)![0].replaceAll(/^ +/gm, "");
