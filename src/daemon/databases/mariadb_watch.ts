@@ -1,8 +1,8 @@
 /**
  * Keeps the facts of a local MariaDB or MySQL server up to date.
  *
- * Invariant: once the engine knows that the address is gone, the facts are pending, or come from a
- * query that began after the removal.
+ * Invariant: once the engine knows that the address is gone, `final` is absent, or comes from a query
+ * that began after the removal.
  */
 import { runProgram } from "../../host/process/program.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
@@ -40,7 +40,9 @@ export class MariadbWatch {
   /** Call this after an operation that may have removed the address, before its result is reported. */
   async noteRemoval(): Promise<void> {
     const { mariadb } = this.facts;
-    this.#publish({ isPending: true, mariadb: mariadb && { ...mariadb, final: undefined } });
+    // A server that hangs would delay its failover by another timeout.
+    const isPending = mariadb?.state !== "silent";
+    this.#publish({ isPending, mariadb: mariadb && { ...mariadb, final: undefined } });
     this.#task.runAfter(INTERVAL);
     // The periodic sample reports such an error.
     await awaitWithTimeout(FINAL_WITHIN, this.#sample().catch(() => {}));
