@@ -3,7 +3,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { execFileSync } from "node:child_process";
 import { PgsqlProbe } from "../../../src/daemon/databases/pgsql/pgsql_probe.ts";
 import { isServerAbsent } from "../../../src/daemon/databases/pgsql/pgsql_processes.ts";
-import { compareCopies, lineageOf } from "../../../src/model/mod.ts";
+import { releaseCommits } from "../../../src/daemon/databases/pgsql/pgsql_release.ts";
+import { asNodeName, compareCopies, lineageOf } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { POSTGRES_BIN_DIRECTORY } from "../postgresql/bin_directory.ts";
 
@@ -93,3 +94,23 @@ Deno.test("the probe reads the lineage and the settings of running and crashed s
     await Deno.remove(home, { recursive: true });
   }
 });
+
+Deno.test(
+  "a release drops only the standby that it names",
+  { ignore: Deno.uid() !== 0 },
+  async () => {
+    const home = await Deno.makeTempDir({ dir: "/tmp" });
+    const file = `${home}/rep_mode.conf`;
+    const params = { tmpdir: home, pgctl: `${home}/pg_ctl`, psql: "/bin/true", pgdba: "root" };
+    await Deno.symlink("/bin/true", params.pgctl);
+    try {
+      for (const [awaited, left] of [['"n2"', ""], ['"n22"', '"n22"']]) {
+        await Deno.writeTextFile(file, `synchronous_standby_names = '${awaited}'\n`);
+        assertEquals(await releaseCommits(params, asNodeName("N2")), null);
+        assertEquals(await Deno.readTextFile(file), `synchronous_standby_names = '${left}'\n`);
+      }
+    } finally {
+      await Deno.remove(home, { recursive: true });
+    }
+  },
+);

@@ -28,10 +28,11 @@ export class LocalDrbd implements LocalDatabase {
   }
 
   /** The engine must get the states after a demotion before it gets the demotion's result. */
-  async around(_: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
+  async around({ isLocal }: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
     const outcome = await run();
     this.#probe.isFencingDue = true;
-    await this.watch.refresh();
+    // A node that has lost its lease must stop without delay.
+    if (!isLocal) await this.watch.refresh();
     return outcome;
   }
 }

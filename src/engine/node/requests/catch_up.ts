@@ -30,7 +30,8 @@ export interface Switchover {
 }
 
 /** The agents that keep no data, or that switch over only to a complete copy. */
-const SAFE_AGENT = /^(Stateful|db2|drbd|pgsqlms|SAPHana(Controller)?|SAPInstance)$/;
+const SAFE_AGENT =
+  /^(Stateful|db2|drbd|mpathpersist|pgsqlms|sg_persist|SAPHana(Controller)?|SAPInstance)$/;
 
 /** Why hb cannot show that the new primary has every write. Null if it can, or if the agent does. */
 export function unverifiedSwitchover({ unit, from, to }: Switchover): string | null {

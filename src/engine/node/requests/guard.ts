@@ -145,13 +145,11 @@ export function* judge(
         `there. To continue, ${remedy}${orForce}`,
     };
   }
-  const [doubt] = switchovers.flatMap((one) => unverifiedSwitchover(one) ?? []);
-  if (doubt) {
-    return {
-      problem: `${doubt}. Nothing was changed. Check the replication${
-        isStrict ? "" : `, and then use hb ${request.kind} with --force`
-      }`,
-    };
+  for (const one of switchovers) {
+    const doubt = unverifiedSwitchover(one);
+    if (doubt === null) continue;
+    const remedy = `hb move ${one.unit.name} ${one.to} --force`;
+    return { problem: `${doubt}. Nothing was changed. Check the replication, then run: ${remedy}` };
   }
 
   const leading = lost.find(({ promoted }) => promoted) ?? lost[0];

@@ -95,7 +95,7 @@ export const warnOfDatabases = (snapshot: ClusterStatusSnapshot): readonly Condi
 function describeWait(
   { resource: { id }, here }: DatabaseInstance,
   { awaited, isWaiting, isFull, synchronized }: DatabaseReport,
-  { nodes, conditions = [] }: ClusterStatusSnapshot,
+  { nodes, maintenance, conditions = [] }: ClusterStatusSnapshot,
 ): string | null {
   const standby = nodes.find(({ name }) => name.toLowerCase() === awaited);
   if (standby === undefined || !(isWaiting || isFull || synchronized?.length === 0)) return null;
@@ -108,15 +108,21 @@ function describeWait(
     return `${start}, because ${unable.join(", ")} cannot save that the standby is outdated. ` +
       "Repair the state directory there";
   }
-  return isNodeUp(standby) || (standing === "offline" && !mayRun?.includes(id))
-    ? null
-    : `${start}, which is unreachable and may still be promoted. To commit alone now, power off ` +
-      `${name} and run: hb fence confirm ${name}`;
+  if (!isNodeUp(standby) && (standing !== "offline" || mayRun?.includes(id))) {
+    return `${start}, which is unreachable and may still be promoted. To commit alone now, power ` +
+      `off ${name} and run: hb fence confirm ${name}`;
+  }
+  return isWaiting && synchronized?.length === 0
+    ? `${start}, which does not replicate. ` +
+      (maintenance
+        ? "Start that server, or run: hb maintenance off"
+        : "If that lasts, see hb's log")
+    : null;
 }
 
 function describeWeakSettings(
   where: string,
-  { weakCommit, conninfoFile, recoveryTarget, nextTarget, isFenced }: DatabaseReport,
+  { weakCommit, conninfoFile, recoveryTarget, nextTarget, isFenced, peerDisks }: DatabaseReport,
 ): string | null {
   const target = recoveryTarget ?? nextTarget;
   const causes = [
@@ -129,7 +135,7 @@ function describeWeakSettings(
     conninfoFile &&
     `${conninfoFile} overrides the agent's primary_conninfo, so this node may never become ` +
       "eligible as a standby. Delete that line, and reload PostgreSQL",
-    isFenced === false &&
+    (isFenced === false || (!isFenced && Boolean(peerDisks?.length))) &&
     "DRBD has no fencing policy or no fence-peer handler, so a failover waits for " +
       "hb accept-data-loss. Run there: hb check",
   ].filter((cause) => cause);

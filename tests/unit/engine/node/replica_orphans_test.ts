@@ -47,7 +47,10 @@ Deno.test("a replica is outdated while its primary runs without hb", async () =>
 
 Deno.test("a planned switchover that neither hb nor the agent verifies needs --force", async () => {
   const rig = trio();
-  assertMatch(await hb(rig, n1, "move data n2"), /^\[1\] .*nothing shows .* with --force$/);
+  assertMatch(
+    await hb(rig, n1, "move data n2"),
+    /^\[1\] .*nothing shows .* run: hb move data n2 --force$/,
+  );
   assertMatch(await hb(rig, n1, "move data n2 --force"), /^\[0\]/);
   for (const other of [trio("ocf:linbit:drbd"), trio(undefined, "promote_outdated = true")]) {
     assertMatch(await hb(other, n1, "move data n2"), /^\[0\]/);
