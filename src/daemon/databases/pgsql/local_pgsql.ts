@@ -24,6 +24,7 @@ import { runPgsql } from "./run_pgsql.ts";
 
 export class LocalPgsql implements LocalDatabase {
   readonly watch: DatabaseWatch;
+  readonly #probe: PgsqlProbe = new PgsqlProbe();
   /** A stop has the parameters of its start, which the configuration may have replaced. */
   readonly #freezes = new WeakMap<object, PgsqlFreeze>();
   /** The agent must not see a server that hb restarts, so the two take turns. */
@@ -35,7 +36,7 @@ export class LocalPgsql implements LocalDatabase {
     private readonly host: LocalHost,
     private readonly restartServer: typeof restartPgsql = restartPgsql,
   ) {
-    this.watch = new DatabaseWatch(new PgsqlProbe(), host);
+    this.watch = new DatabaseWatch(this.#probe, host);
   }
 
   around(operation: ResourceAgentOperation, run: RunAgent): Promise<RawAgentRunResult> {
@@ -46,12 +47,15 @@ export class LocalPgsql implements LocalDatabase {
   /** Restarts the server in its role. Returns the reason for a failure, or null. */
   async restart(): Promise<string | null> {
     const { signal } = this.#restart = new AbortController();
+    const { isLive = false } = this.watch.facts;
     const problem = await this.restartServer(
       { params: this.host.params(), agentEnv: this.host.agentEnv() },
       (work) => this.#inTurn(async () => signal.aborted ? "hb must stop it" : await work(signal)),
     );
     this.#restart = null;
+    this.#probe.hasSameFiles = isLive && problem === null;
     await this.watch.refresh();
+    this.#probe.hasSameFiles = false;
     return problem;
   }
 

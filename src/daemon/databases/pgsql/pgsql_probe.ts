@@ -25,6 +25,8 @@ import SCRIPT from "./pgsql_probe.sh" with { type: "text" };
 const EAGER: Millis = 500;
 
 export class PgsqlProbe implements Probe {
+  /** hb has just restarted a live server in place, so nothing has replaced its files. */
+  hasSameFiles: boolean = false;
   /** The position at which each WAL sender, by process ID, was first seen to be synchronous. */
   #targets = new Map<string, number>();
   #copy: DataCopy = UNKNOWN_COPY;
@@ -87,7 +89,9 @@ export class PgsqlProbe implements Probe {
   /** A sample that fails early shows no start, and so no restart either. */
   #isLive(output: string): boolean {
     const start = numberIn(output, "started") ?? this.#liveStart;
-    if (has(output, "primary") || has(output, "linked")) this.#liveStart = start;
+    if (this.hasSameFiles || has(output, "primary") || has(output, "linked")) {
+      this.#liveStart = start;
+    }
     return start !== undefined && start === this.#liveStart;
   }
 
