@@ -657,7 +657,9 @@ export class Node {
   #updateReplicas(now: Instant): void {
     const { attributes, lifecycle, replicas, runtimeSettings: { settings } } = this.#parts;
     const view = { ...this.#activeConfig, settings, attributes };
-    this.#adoptSettings(replicas.settle(view, lifecycle.phase === "left", now));
+    // After a failed stop, the peers are about to take over.
+    const isLast = lifecycle.phase === "left" && this.#parts.executor.stuck().length === 0;
+    this.#adoptSettings(replicas.settle(view, isLast, now));
   }
 
   /**

@@ -30,6 +30,15 @@ export abstract class DatabaseAgent {
     return undefined;
   }
 
+  /** Ends an operation, which may take longer than the host's part of it. */
+  finish(
+    _name: NodeName,
+    outcome: RawAgentRunResult,
+    end: (result: RawAgentRunResult) => void,
+  ): void {
+    end(outcome);
+  }
+
   /** False until the agent has really promoted the server. */
   acceptsWrites(_primary: NodeName): boolean {
     return true;

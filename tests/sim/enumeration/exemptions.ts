@@ -29,6 +29,7 @@ export type Obstacle =
   | "network flaw"
   | "stale replica"
   | "lock file"
+  | "witness cannot save"
   | "replica catches up"
   | "absent replica may be newer";
 

@@ -23,7 +23,8 @@ import { DATA, DEADTIME } from "./shapes.ts";
 /** `wal_sender_timeout` */
 const SENDER_TIMEOUT: Millis = 3 * DEADTIME;
 /** The agent reads a mark back as soon as hb has replied. */
-const REPLY_TIME: Millis = 100;
+const REPLY_TIME: Millis = 20;
+const PROMOTE_TIMEOUT: Millis = DEADTIME;
 const DUTY_INTERVAL: Millis = 2000;
 /** The number of monitors without a primary before a standby may be promoted. */
 const ELECTION = 2;
@@ -108,6 +109,22 @@ export class PgsqlAgent extends DatabaseAgent {
 
   override awaitedBy(primary: NodeName): NodeName | undefined {
     return this.#standbys.get(primary);
+  }
+
+  override finish(
+    name: NodeName,
+    outcome: RawAgentRunResult,
+    end: (result: RawAgentRunResult) => void,
+    waited: Millis = 0,
+  ): void {
+    const { cluster } = this.site;
+    if (!this.#promoting.has(name) || !this.site.holders(DATA).includes(name)) return end(outcome);
+    if (waited < PROMOTE_TIMEOUT) {
+      const again = (): void => this.finish(name, outcome, end, waited + REPLY_TIME);
+      return cluster.at(instantAfter(cluster.now, REPLY_TIME), again);
+    }
+    cluster.host(name).promoted.delete(DATA);
+    end({ kind: "exited", status: 1, output: "", notes: [] });
   }
 
   override acceptsWrites(primary: NodeName): boolean {

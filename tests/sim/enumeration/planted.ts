@@ -46,7 +46,7 @@ export const SEQUENCE_BUGS: readonly SequenceBug[] = [
     bug: "a synchronous standby is outdated after deadtime",
     file: "src/engine/node/replicas/recorder.ts",
     guards: [["!database?.isSynchronous ||", "true ||"]],
-    sequence: "pgsql-three-fenced/crash:n2,crash:n1,start:n2",
+    sequence: "pgsql-three-fenced/crash:n2,kill-data:n1,start:n2",
     finds: /^unavailable:/m,
   },
   {
@@ -67,7 +67,7 @@ export const SEQUENCE_BUGS: readonly SequenceBug[] = [
     bug: "a restored standby counts as a survivor",
     file: "src/engine/node/replicas/election.ts",
     guards: [['own.holding.kind === "live"', "true"]],
-    sequence: "pgsql-two-fenced/restore:n2",
+    sequence: "pgsql-two-fenced/restore:n2,kill-data:n1",
     finds: /^stale: n2 promotes data without/m,
   },
   {

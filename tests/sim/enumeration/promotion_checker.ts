@@ -85,6 +85,10 @@ export class PromotionChecker {
       if (this.#catchingUp.has(name)) return "replica catches up";
     }
     const { lastPrimary } = replicas;
+    const { witness } = this.site.shape;
+    if (replicas.isSynchronous && witness !== null && this.site.isFull(witness)) {
+      if (absent.some((one) => runners.includes(one))) return "witness cannot save";
+    }
     if (lastPrimary !== name && absent.some((one) => one === lastPrimary)) {
       if (this.#restarted.has(name)) return "absent replica may be newer";
     }

@@ -100,6 +100,15 @@ export class SimulatedSite {
       this.defects.afterAction(name, action, id);
       if (id === DATA) this.replicas.agent.afterAction(name, action, resource.id);
     };
+    const deliver = this.cluster.deliver.bind(this.cluster);
+    this.cluster.deliver = (name, daemon, input) => {
+      if (input.kind !== "agentFinished") return deliver(name, daemon, input);
+      this.replicas.agent.finish(
+        name,
+        input.outcome,
+        (outcome) => deliver(name, daemon, { ...input, outcome }),
+      );
+    };
     for (const [name, host] of this.cluster.hosts) {
       const perform = host.perform.bind(host);
       host.perform = (operation, now) => {
