@@ -10,7 +10,9 @@ export function outdatedReplicaNotes({ snapshot }: StatusDocument): readonly str
       .filter((one) => one.unit === unit.name && up.has(one.node));
     if (outdated.length < left.length || promotedNodesOf(unit, snapshot).length > 0) return [];
     return outdated.map((one) =>
-      `hb does not promote ${unit.name}, because ${describeOutdatedReplica(one)}. ` +
+      `hb does not ${unit.clone ? "promote" : "start"} ${unit.name}, because ${
+        describeOutdatedReplica(one)
+      }. ` +
       outdatedReplicaRemedy(one)
     );
   });

@@ -265,7 +265,7 @@ export async function discoverService(
     { ...request, check },
     hosts,
   );
-  const { hasOwnQuorum } = await requireReplicationSource(request, hosts);
+  const { hasOwnQuorum } = await requireReplicationSource(request, check, hosts);
   warnings.forEach((line) => io.printError(line));
   if (request.service !== null && request.check === null) {
     io.printError(`Warning: ${request.service} has no health check`);

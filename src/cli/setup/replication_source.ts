@@ -5,17 +5,19 @@ import {
   mariadbChecksFor,
   reportsOwnQuorum,
   reportsSource,
+  testsWritable,
 } from "../check/mariadb_checks.ts";
 import { findClient } from "./client_check.ts";
 import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import type { SetupCommandOptions } from "./request.ts";
+import type { RequestedCheck, SetupCommandOptions } from "./request.ts";
 
 const NO_COPY = "hb copies no data, so clients would lose their writes in a move.";
 
 /** Aborts if a server would miss writes, or if hb cannot tell and no option accepts that. */
 export async function requireReplicationSource(
   { service, replicated, acceptsLag, check }: SetupCommandOptions,
+  resolved: RequestedCheck | null,
   hosts: readonly RootShellHost[],
 ): Promise<Pick<SetupCommandOptions, "hasOwnQuorum">> {
   if (!replicated || service === null || check === null || hosts.length < 2) return {};
@@ -64,7 +66,11 @@ export async function requireReplicationSource(
       "- Start that replication, or turn read_only on for the replica. Then repeat the command.",
     ].join("\n"));
   }
+  if (testsWritable(resolved?.command)) return {};
   return check.kind === "command"
-    ? {}
+    ? unverified(
+      `hb found no writable ${service}, so its check would be only a ping`,
+      "- Turn read_only off on the server that takes the writes.",
+    )
     : unverified("a TCP check does not read the replication", "- Omit --check.");
 }

@@ -12,9 +12,16 @@
  * With a direct reference, systemd would not restart a killed hb daemon until the unit had finished
  * starting or stopping.
  *
+ * A replicated MariaDB is not managed, and gets only the order: its successor needs its last writes.
+ *
  * If a virtual IP may drain, this file also starts the unit of `drain_unit.ts`.
  */
-import { fullSystemdUnitName, mayDrain, type ResourceConfig } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  fullSystemdUnitName,
+  mariadbGroupsOf,
+  mayDrain,
+} from "../../model/mod.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
@@ -34,6 +41,8 @@ export class SystemdDropInWriter {
   #paths: readonly string[] = [];
   /** The units that the last search found to be ordered after hb. */
   #late: ReadonlySet<string> = new Set();
+  /** The MariaDB units that must stop after hb. */
+  #servers: ReadonlySet<string> = new Set();
   /** Counts the calls, so that a later one or `close` cancels one that waits for systemd. */
   #calls = 0;
 
@@ -43,9 +52,10 @@ export class SystemdDropInWriter {
    * Writes a drop-in file for each systemd resource. Removes the drop-ins of systemd units that are
    * no longer configured.
    */
-  async configure(resources: readonly ResourceConfig[]): Promise<void> {
+  async configure(config: ClusterConfig): Promise<void> {
     // The directory exists only if the host runs systemd (sd_booted(3)).
     if (statOrNull(UNITS) === null) return;
+    const { resources } = config;
     const units = new Set(
       resources.flatMap(({ agent }) =>
         agent.class === "systemd" ? [fullSystemdUnitName(agent.type)] : []
@@ -56,8 +66,12 @@ export class SystemdDropInWriter {
     const drains = resources.some(mayDrain);
     await this.#apply(units, drains);
     if (drains) await this.#systemctl("start", "--no-block", DRAIN_UNIT);
-    const late = await this.#unitsAfterHb([...units]);
+    const servers = mariadbGroupsOf(config).length > 0
+      ? await this.#mariadbUnits()
+      : new Set<string>();
+    const late = await this.#unitsAfterHb([...units.union(servers)]);
     if (call !== this.#calls) return;
+    this.#servers = servers.difference(late);
     this.#late = late;
     await this.#apply(units, drains);
   }
@@ -66,11 +80,20 @@ export class SystemdDropInWriter {
     const files = new Map(
       [...units].map((unit) => [pathOf(unit), textFor(unit, !this.#late.has(unit))]),
     );
+    for (const unit of this.#servers.difference(units)) files.set(pathOf(unit), ORDER_ONLY);
     if (drains) files.set(`${UNITS}/${DRAIN_UNIT}`, DRAIN_UNIT_TEXT);
     const gone = this.#paths.filter((path) => !files.has(path));
     this.#paths = [...files.keys()];
     const changes = [...gone.map(remove), ...[...files].map((file) => this.#write(...file))];
     if (changes.includes(true)) await this.#systemctl("daemon-reload");
+  }
+
+  /** The configuration does not name the server's unit. */
+  async #mariadbUnits(): Promise<ReadonlySet<string>> {
+    const list = ["list-units", "--all", "--full", "--plain", "--no-legend", "mariadb*", "mysql*"];
+    const { status, output } = await runHostUtility(["systemctl", ...list]);
+    if (status !== 0) this.logError(`Cannot list the systemd units of MariaDB: ${output}`);
+    return mariadbUnitsIn(output);
   }
 
   async #systemctl(...args: readonly string[]): Promise<void> {
@@ -119,6 +142,14 @@ export class SystemdDropInWriter {
     }
   }
 }
+
+export const mariadbUnitsIn = (list: string): ReadonlySet<string> =>
+  new Set(list.match(/\b(mariadb|mysqld?)(@\S+)?\.service(?= +loaded )/g));
+
+const ORDER_ONLY = `# Written by hb, which must move the virtual IP before this unit stops.
+[Unit]
+Before=${RESOURCES_TARGET}
+`;
 
 const pathOf = (unit: string): string => `${UNITS}/${unit}.d/${NAME}`;
 

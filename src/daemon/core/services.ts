@@ -185,7 +185,7 @@ export class DaemonBackgroundServices {
     this.pings.configure(this.config.pings);
     this.#sbd.configure(this.config.fencing);
     this.arbiterWrites.configure(this.config.arbiter);
-    void this.#units.configure(this.config.resources);
+    void this.#units.configure(this.config);
     this.#programs.start(this.config.runs);
     this.readiness.start();
     this.#strays.start(this.config);
@@ -232,7 +232,7 @@ export class DaemonBackgroundServices {
     this.#sbd.configure(config.fencing);
     this.arbiterWrites.configure(config.arbiter);
     this.watchdog.configure(config.watchdog);
-    void this.#units.configure(config.resources);
+    void this.#units.configure(config);
     this.#strays.configure(config);
     this.#programs.configure(config.runs);
     void guard.runAsync(ALERTS, () => this.#alerts.configure(config.alerts));

@@ -7,16 +7,52 @@ const VARIABLES = "show global variables where variable_name in ('server_id', 'r
   "('Uptime', 'wsrep_cluster_size', 'Ndb_cluster_node_id')";
 
 /** For MariaDB, and for MySQL since 8.2, since 8.0.22 and before. */
-export const QUERIES: readonly string[] = [
+export const DIALECTS = [
   ["all slaves", "master"],
   ["replica", "binary log"],
   ["replica", "master"],
   ["slave", "master"],
-].map(([replica, source]) => `show ${replica} status; show ${source} status; ${VARIABLES}`);
+] as const;
+
+const SESSIONS = "from information_schema.processlist where";
+
+/** The statements that commit nothing, after any comments. */
+const READS = "^([[:space:](]|/[*][^*]*[*]/)*" +
+  "(select|show|with(?!(.|[[:space:]])*(update|delete)[[:space:]])|explain|check|lock|flush|backup)";
+
+const WRITERS = `select min(id) as Oldest_writer ${SESSIONS} user <> 'system user' and ` +
+  "command in ('Query', 'Execute', 'Bulk_execute', 'Killed') and " +
+  `left(info, 1000) not regexp '${READS}'`;
+
+const WORKERS = `select count(*) as Idle_workers ${SESSIONS} user = 'system user' and ` +
+  "state in ('Waiting for work from SQL thread', 'Waiting for an event from Coordinator')";
+
+/**
+ * The writers precede the position, which then includes every statement that has ended. The workers
+ * follow the thread that feeds them. Both need a temporary table, so they are read only on demand.
+ */
+export const queryFor = (dialect: number, needsWriters: boolean, last: Status | null): string =>
+  [
+    "select connection_id() as Session",
+    ...needsWriters ? [WRITERS] : [],
+    ...DIALECTS[dialect]!.map((name) => `show ${name} status`),
+    ...last?.needsWorkers ? [WORKERS] : [],
+    VARIABLES,
+  ].join("; ");
+
+/** Prints `Session` while that session still waits for its status. */
+export const stuckQueryFor = (session: number): string =>
+  `select id as Session ${SESSIONS} id = ${session} and info like 'show %'`;
+
+export const sessionIn = (output: string): number | undefined =>
+  Number(/^Session: (\d+)$/m.exec(output)?.[1]) || undefined;
 
 export interface Status extends MariadbServer {
   readonly uptime: number;
   readonly channels: readonly Channel[];
+  /** The lowest id of a client's session whose running statement may commit. */
+  readonly oldestWriter?: number;
+  readonly needsWorkers: boolean;
 }
 
 type Row = ReadonlyMap<string, string>;
@@ -42,12 +78,17 @@ export function readStatus(output: string, last: Status | null): Status | null {
   const numberOf = (name: string): number => Number(values.get(name) ?? 0);
   if (!values.has("Uptime") || !values.has("server_id")) return null;
   const uptime = numberOf("Uptime");
-  const isSerial = ["slave_parallel_threads", "slave_parallel_workers", "replica_parallel_workers"]
-    .every((name) => numberOf(name) === 0);
+  const column = (name: string): number =>
+    Number(rows.find((row) => row.has(name))?.get(name)) || 0;
+  const replicas = rows.filter((row) => row.has("Slave_IO_Running"));
+  // MariaDB has one pool of workers, and MySQL has one for each channel.
+  const workers = numberOf("slave_parallel_threads") ||
+    replicas.length * (numberOf("replica_parallel_workers") || numberOf("slave_parallel_workers"));
   const earlier = last !== null && uptime >= last.uptime ? last.channels : [];
   const binlog = rows.find((row) => row.has("File"));
-  const channels = rows.filter((row) => row.has("Slave_IO_Running"))
-    .map((row) => channelIn(row, earlier, isSerial));
+  const channels = replicas.map((row) =>
+    channelIn(row, earlier, column("Idle_workers") >= workers)
+  );
   return {
     state: values.get("read_only") === "OFF" ? "writable" : "readOnly",
     serverId: numberOf("server_id"),
@@ -56,24 +97,25 @@ export function readStatus(output: string, last: Status | null): Status | null {
       (channels.length === 0 && /^[\da-f]/i.test(values.get("group_replication_group_name") ?? "")),
     channels,
     uptime,
+    oldestWriter: column("Oldest_writer") || undefined,
+    needsWorkers: workers > 0 && channels.some((one) => !reaches(one.applied, one.received)),
   };
 }
 
-function channelIn(row: Row, earlier: readonly Channel[], isSerial: boolean): Channel {
+function channelIn(row: Row, earlier: readonly Channel[], areWorkersIdle: boolean): Channel {
   const serverId = Number(row.get("Master_Server_Id")) || 0;
   const last = earlier.find((one) => one.serverId === serverId);
   const thread = row.get("Slave_IO_Running");
   const received = positionIn(row, "Master_Log_File", "Read_Master_Log_Pos");
-  // A failed source can leave half a transaction, which is never applied. With parallel workers,
-  // this state does not show that they have finished.
-  const isDrained = isSerial && thread !== "Yes" && reaches(last?.received, received) &&
+  const isDrained = areWorkersIdle && reaches(last?.received, received) &&
     /has read all relay log/.test(row.get("Slave_SQL_Running_State") ?? "");
   return {
     serverId,
     link: thread === "Yes" ? "up" : thread === "No" ? "stopped" : "connecting",
     isApplying: row.get("Slave_SQL_Running") === "Yes",
     isIntact: thread === "Yes" || (last?.isIntact === true && reaches(received, last.received)),
+    isDrained,
     received,
-    applied: isDrained ? received : positionIn(row, "Relay_Master_Log_File", "Exec_Master_Log_Pos"),
+    applied: positionIn(row, "Relay_Master_Log_File", "Exec_Master_Log_Pos"),
   };
 }

@@ -2,16 +2,25 @@
  * Keeps the facts of a local MariaDB or MySQL server up to date.
  *
  * Invariant: once the engine knows that the address is gone, `final` is absent, or comes from a query
- * that began after the removal.
+ * that began after the removal, and after the last statement of an earlier session that could commit.
  */
 import { runProgram } from "../../host/process/program.ts";
+import { bootNow } from "../../host/system/clock.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import type { DatabaseReport, MariadbServer, Millis } from "../../model/mod.ts";
-import { QUERIES, readStatus, type Status } from "./mariadb_status.ts";
-import { ENV, TIMEOUT } from "./probe.ts";
+import {
+  DIALECTS,
+  queryFor,
+  readStatus,
+  sessionIn,
+  type Status,
+  stuckQueryFor,
+} from "./mariadb_status.ts";
+import { ENV, sleep, TIMEOUT } from "./probe.ts";
 
 const INTERVAL: Millis = 1000;
+const WHILE_COMMITTING: Millis = 200;
 
 /** A node that shuts down needs the position before it exits, but a hung server must not delay it. */
 const FINAL_WITHIN: Millis = 1000;
@@ -19,20 +28,30 @@ const FINAL_WITHIN: Millis = 1000;
 export class MariadbWatch {
   facts: DatabaseReport = { isPending: true };
   readonly #task = new PeriodicTask(
-    () => this.#sample().then(() => INTERVAL),
+    () => this.#sample().then(() => this.#pause),
     "the probe of a database",
     () => this.#publish(this.#unanswered("ERROR 1: internal error")),
   );
   #last: Status | null = null;
   #dialect = 0;
+  #isClosed = false;
   /** Only the latest query counts. */
   #queries = 0;
+  /** The first session of hb since the removal. Session ids only rise. */
+  #firstSession = Infinity;
+  /** A query that has timed out, as on a full disk. Its session stays, and so would each new one. */
+  #stuck: number | undefined;
 
-  constructor(readonly client: string, private readonly onChange: () => void) {
+  constructor(
+    readonly client: string,
+    private readonly onChange: () => void,
+    private readonly timeout: Millis = TIMEOUT,
+  ) {
     this.#task.runAfter(0);
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#queries++;
     this.#task.close();
   }
@@ -43,9 +62,23 @@ export class MariadbWatch {
     // A server that hangs would delay its failover by another timeout.
     const isPending = mariadb?.state !== "silent";
     this.#publish({ isPending, mariadb: mariadb && { ...mariadb, final: undefined } });
-    this.#task.runAfter(INTERVAL);
+    this.#firstSession = Infinity;
+    this.#task.runAfter(FINAL_WITHIN);
     // The periodic sample reports such an error.
-    await awaitWithTimeout(FINAL_WITHIN, this.#sample().catch(() => {}));
+    await awaitWithTimeout(FINAL_WITHIN, this.#awaitFinal().catch(() => {}));
+  }
+
+  async #awaitFinal(): Promise<void> {
+    const end = bootNow() + FINAL_WITHIN;
+    await this.#sample();
+    while (this.facts.mariadb?.isCommitting && bootNow() + WHILE_COMMITTING < end) {
+      await sleep(WHILE_COMMITTING / 2);
+      if (!this.#isClosed) await this.#sample();
+    }
+  }
+
+  get #pause(): Millis {
+    return this.facts.mariadb?.isCommitting ? WHILE_COMMITTING : INTERVAL;
   }
 
   async #sample(): Promise<void> {
@@ -55,34 +88,61 @@ export class MariadbWatch {
     const status = readStatus(output, this.#last);
     if (status === null) return this.#publish(this.#unanswered(output));
     this.#last = status;
-    const { uptime: _, ...server } = status;
+    const { uptime: _, needsWorkers: __, oldestWriter = Infinity, ...server } = status;
+    this.#firstSession = Math.min(this.#firstSession, sessionIn(output) ?? Infinity);
+    const final = this.facts.mariadb?.final;
+    const isCommitting = final === undefined && server.written !== undefined &&
+      oldestWriter < this.#firstSession;
     const isBroken = status.channels.some((one) => one.link === "stopped" || !one.isApplying);
     this.#publish({
       ...isBroken && { isBroken },
-      mariadb: { ...server, final: this.facts.mariadb?.final ?? server.written },
+      mariadb: {
+        ...server,
+        ...isCommitting ? { isCommitting } : { final: final ?? server.written },
+      },
     });
   }
 
   async #query(): Promise<string> {
-    for (let tried = 1;; tried++) {
-      const args = ["-c", `${this.client} -Ee "$0"`, QUERIES[this.#dialect]!];
-      const outcome = await runProgram(
-        { programs: ["/bin/sh"], args, env: { ...ENV, PATH: `/usr/local/bin:${ENV.PATH}` } },
-        { timeout: TIMEOUT, keptBytes: 65_536 },
-      );
-      const output = outcome.kind === "exited" ? outcome.output : "";
-      if (!/^ERROR 1064 /m.test(output) || tried === QUERIES.length) return output;
-      this.#dialect = (this.#dialect + 1) % QUERIES.length;
+    if (this.#stuck !== undefined) {
+      const { output, hasEnded } = await this.#run(stuckQueryFor(this.#stuck));
+      if (!hasEnded || /^(Session: |ERROR )/m.test(output)) return output;
+      this.#stuck = undefined;
     }
+    for (let tried = 1;; tried++) {
+      const needsWriters = this.facts.mariadb?.final === undefined;
+      const { output, hasEnded } = await this.#run(
+        queryFor(this.#dialect, needsWriters, this.#last),
+      );
+      if (!hasEnded) this.#stuck = sessionIn(output);
+      if (!/^ERROR 1064 /m.test(output) || tried === DIALECTS.length) return output;
+      this.#dialect = (this.#dialect + 1) % DIALECTS.length;
+    }
+  }
+
+  async #run(query: string): Promise<Readonly<{ output: string; hasEnded: boolean }>> {
+    const args = ["-c", `${this.client} --unbuffered -Ee "$0"`, query];
+    const outcome = await runProgram(
+      { programs: ["/bin/sh"], args, env: { ...ENV, PATH: `/usr/local/bin:${ENV.PATH}` } },
+      { timeout: this.timeout, keptBytes: 65_536 },
+    );
+    return {
+      output: "output" in outcome ? outcome.output : "",
+      hasEnded: outcome.kind === "exited",
+    };
   }
 
   /** Errors below 2000 come from a live server, except 1053, which announces its shutdown. */
   #unanswered(output: string): DatabaseReport {
-    const [problem] = /^ERROR (1(?!053)|.*: 1040 ).*|.*not found$/m.exec(output) ?? [];
+    const isStuck = this.#stuck !== undefined && sessionIn(output) === this.#stuck;
+    const [problem] = isStuck
+      ? ["the query for its status hangs, as it does if the binary log's disk is full"]
+      : /^ERROR (1(?!053)|.*: 1040 ).*|.*not found$/m.exec(output) ?? [];
     const mariadb: MariadbServer = {
       ...this.facts.mariadb,
       state: problem === undefined ? "silent" : "refusing",
       channels: undefined,
+      isCommitting: problem === undefined ? undefined : this.facts.mariadb?.isCommitting,
     };
     return { mariadb, problem: problem?.slice(0, 200) };
   }

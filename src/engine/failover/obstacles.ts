@@ -91,7 +91,7 @@ export function explainOutdatedReplica(
 ): FailoverObstacle | null {
   const replica = findOutdatedReplica(cluster, name, node);
   const isRunning = clone === null
-    ? standing === "online" && replica?.objection?.replication !== "unreadable"
+    ? standing === "online" && replica?.objection?.rival !== node
     : members.every(({ id }) => resources?.[id]?.state === "started");
   if (!replica || !isRunning) return null;
   const remedy = standbyRemedy(replica) ?? (clone ? CHECK_REPLICATION : "check its replication");

@@ -18,20 +18,24 @@ const CHANNEL_SCHEMA = v.object({
   isApplying: v.boolean(),
   /** The relay log has all that arrived since the link was last up. A restart may discard it. */
   isIntact: v.boolean(),
+  /** Nothing arrives, and nothing is left to apply but half a transaction from a failed source. */
+  isDrained: v.optional(v.boolean()),
   received: BINLOG_POSITION_SCHEMA,
   applied: BINLOG_POSITION_SCHEMA,
 });
 export interface Channel extends Infer<typeof CHANNEL_SCHEMA> {}
 
 export const MARIADB_SCHEMA = v.object({
-  /** A `silent` server is stopped or hung. A `refusing` one may still serve other clients. */
+  /** A `silent` server is stopped or hung. A `refusing` one is alive, but gives hb no status. */
   state: v.picklist(["writable", "readOnly", "silent", "refusing"]),
   /** This field and the next two are the last known. */
   serverId: v.optional(NUMBER),
   written: v.optional(BINLOG_POSITION_SCHEMA),
   /** A member of Galera, NDB or group replication, which has no positions to compare. */
   isClustered: v.optional(v.boolean()),
-  /** The first `written` that was read after this node last removed the address. */
+  /** A statement from before this node last removed the address may still commit. */
+  isCommitting: v.optional(v.boolean()),
+  /** The first `written` that was read after that removal and those statements. */
   final: v.optional(BINLOG_POSITION_SCHEMA),
   /** Absent unless the server answers. */
   channels: v.optional(v.array(CHANNEL_SCHEMA)),

@@ -95,7 +95,10 @@ export function standbyRemedy({ unit, node, objection }: OutdatedReplica): strin
   if (objection?.setting !== undefined) {
     return `run ALTER SYSTEM RESET ${objection.setting} on every node, then: hb restart ${unit}`;
   }
-  if (objection?.replication === "unreadable") return `check the server on ${objection.rival}`;
+  if (objection?.replication === "unreadable") {
+    const wayOut = objection.rival === node ? "" : " and its disk space, or stop that server";
+    return `check the server on ${objection.rival}${wayOut}`;
+  }
   if (objection?.replication !== undefined && objection.replication !== "lagging") {
     return `repair the replication on ${node}`;
   }
@@ -115,11 +118,13 @@ export function outdatedReplicaRemedy(
     return `To choose the data that remains, run: ${accept(node)}, or: ${accept(rival)}`;
   }
   const holder = rival === node ? primary : rival;
-  const repair = standbyRemedy(replica) ??
-    (objection?.replication === "lagging"
-      ? `wait until ${node} has caught up`
-      : holder === node || holder === source?.node
-      ? `mount or recover the data on ${holder}`
-      : `bring ${unit} back on ${holder}`);
+  const repair = objection?.replication === "unreadable"
+    ? `bring the server on ${rival} back`
+    : standbyRemedy(replica) ??
+      (objection?.replication === "lagging"
+        ? `wait until ${node} has caught up`
+        : holder === node || holder === source?.node
+        ? `mount or recover the data on ${holder}`
+        : `bring ${unit} back on ${holder}`);
   return `To keep these writes, ${repair}. To lose them, run: ${accept(node)}`;
 }

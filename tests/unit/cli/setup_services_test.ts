@@ -309,7 +309,9 @@ Deno.test("with --replicated, hb setup requires a writable MariaDB, or warns tha
     [WRITABLE, mariadb(1), "node1", false, "weak health check: root cannot query mariadb on node2"],
   ] as const;
   for (const [node1, node2, preferred, isStrict, text] of cases) {
-    const output = await plan("mariadb --fencing manual --replicated", node1, node2);
+    const options = "mariadb --fencing manual --replicated";
+    if (!isStrict) assertStringIncludes(await plan(options, node1, node2, 1), "not verified");
+    const output = await plan(isStrict ? options : `${options} --local-data`, node1, node2);
     assertStringIncludes(output, text);
     assertStringIncludes(output, `prefer = ["${preferred}"]`);
     assertEquals(/command = .*read_only/.test(output), isStrict, output);

@@ -1,5 +1,8 @@
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
+import { mariadbUnitsIn } from "../../../src/daemon/agent/unit_overrides.ts";
 import { readStatus, type Status } from "../../../src/daemon/databases/mariadb_status.ts";
+import { MariadbWatch } from "../../../src/daemon/databases/mariadb_watch.ts";
+import { holdsWithin } from "../../../src/daemon/databases/probe.ts";
 
 const CHANNEL = {
   Master_Log_File: "mysqld-bin.000012",
@@ -36,6 +39,7 @@ Deno.test("the probe reads the positions of MariaDB and MySQL", () => {
       link: "up",
       isApplying: true,
       isIntact: true,
+      isDrained: false,
       received: RECEIVED,
       applied: APPLIED,
     },
@@ -55,9 +59,91 @@ Deno.test("a relay log is intact until the server restarts or discards it", () =
   assertEquals(orphan(LINKED, { Read_Master_Log_Pos: 4 }).isIntact, false);
 });
 
-Deno.test("half a transaction counts as applied only if a single thread is idle", () => {
-  assertEquals(orphan(LINKED).applied, RECEIVED);
-  assertEquals(orphan(LINKED, { Read_Master_Log_Pos: 950 }).applied, APPLIED);
-  assertEquals(orphan(LINKED, { Slave_SQL_Running_State: "Waiting for table" }).applied, APPLIED);
-  assertEquals(orphan(LINKED, {}, { slave_parallel_threads: 4 }).applied, APPLIED);
+Deno.test("a relay log is drained once nothing arrives, and every thread is idle", () => {
+  assertEquals([orphan(LINKED).isDrained, orphan(LINKED).applied], [true, APPLIED]);
+  assertEquals(orphan(LINKED, { Slave_IO_Running: "Yes" }).isDrained, true);
+  assertEquals(orphan(LINKED, { Read_Master_Log_Pos: 950 }).isDrained, false);
+  assertEquals(orphan(LINKED, { Slave_SQL_Running_State: "Waiting for table" }).isDrained, false);
+  const workers = { slave_parallel_threads: 4, slave_parallel_workers: 4 };
+  assertEquals(
+    [{}, { Idle_workers: 3 }, { Idle_workers: 4 }].map((row) =>
+      orphan(LINKED, row, workers).isDrained
+    ),
+    [false, false, true],
+  );
+  assertEquals(
+    [LINKED?.needsWorkers, readStatus(outputOf({}, workers), null)?.needsWorkers],
+    [false, true],
+  );
+});
+
+/** Watches a client that prints the file `reply`, and then runs the file `then`. */
+async function withWatch(
+  test: (
+    watch: MariadbWatch,
+    reply: (text: string, then?: string) => void,
+    log: () => string,
+  ) => Promise<void>,
+): Promise<void> {
+  const dir = Deno.makeTempDirSync();
+  const reply = (text: string, then = ""): void => {
+    Deno.writeTextFileSync(`${dir}/reply`, `${text}\n`);
+    Deno.writeTextFileSync(`${dir}/then`, then);
+  };
+  reply(outputOf());
+  const client = `client() { cd ${dir}; echo "$*" >log; cat reply; . ./then; }; client`;
+  const watch = new MariadbWatch(client, () => {}, 500);
+  try {
+    await test(watch, reply, () => Deno.readTextFileSync(`${dir}/log`));
+  } finally {
+    watch.close();
+    Deno.removeSync(dir, { recursive: true });
+  }
+}
+
+const OPTIONS = { sanitizeOps: false, sanitizeResources: false };
+const soon = async (test: () => boolean): Promise<void> =>
+  assert(await holdsWithin(10_000, () => Promise.resolve(test())));
+
+Deno.test(
+  "the last position waits only for writers from before the removal",
+  OPTIONS,
+  () =>
+    withWatch(async (watch, reply) => {
+      reply(`Session: 20\n${outputOf({ Oldest_writer: 19 })}`);
+      await watch.noteRemoval();
+      await soon(() => watch.facts.mariadb?.isCommitting === true);
+      assertEquals(watch.facts.mariadb?.final, undefined);
+      reply(`Session: 30\n${outputOf({ Oldest_writer: 21 })}`);
+      await soon(() => watch.facts.mariadb?.final !== undefined);
+      assertEquals(watch.facts.mariadb?.isCommitting, undefined);
+    }),
+);
+
+Deno.test(
+  "a server whose status hangs is refusing, and gets no second such query",
+  OPTIONS,
+  () =>
+    withWatch(async (watch, reply, log) => {
+      reply("Session: 20", "sleep 5");
+      await soon(() => watch.facts.mariadb?.state === "refusing");
+      reply("Session: 20");
+      await soon(() => log().includes("id = 20"));
+      assert(!log().includes("master status"));
+      reply("", "sleep 5");
+      await soon(() => watch.facts.mariadb?.state === "silent");
+      reply(outputOf());
+      await soon(() => watch.facts.mariadb?.state === "writable");
+    }),
+);
+
+Deno.test("only the loaded units of a server are ordered before hb", () => {
+  const list = [
+    "mariadb.service loaded active running MariaDB",
+    "mariadb@a.service loaded inactive dead MariaDB",
+    "mysql.service not-found inactive dead mysql.service",
+    "mariadb.socket loaded active running MariaDB",
+    "mysqld_exporter.service loaded active running Exporter",
+  ];
+  assertEquals([...mariadbUnitsIn(list.join("\n"))], ["mariadb.service", "mariadb@a.service"]);
 });

@@ -71,7 +71,7 @@ export class MariadbReplicas {
     const { self, membership } = this.parts;
     const { config, definitions, settings } = view;
     const last = replicaRecordOf(settings, unit, definitions);
-    const holders = this.#holdersOf(group, view, now);
+    const holders = this.#holdersOf(group, this.sourceOf(unit, last), view, now);
     this.#notice(unit.name, holders, last, now);
     const isServing = String(holders) === self && group.addresses.some((id) => {
       const own = this.instances.on(self, id, now);
@@ -82,13 +82,19 @@ export class MariadbReplicas {
       return this.#write(unit, group, last, view, isLast, now);
     }
     this.#paces.delete(unit.name);
-    const { final } = this.#reportOn(self, group)?.mariadb ?? {};
+    const { mariadb, isPending } = this.#reportOn(self, group) ?? {};
+    const { final, isCommitting } = mariadb ?? {};
     const hasStopped = group.addresses.every((id) =>
       this.instances.on(self, id, now)?.state === "stopped"
     );
-    return last?.primary !== self || !hasStopped || !final || last.final
-      ? settings
-      : reviseReplicaRecord(settings, unit.name, self, { ...last, final, verified: [] }, self, 0);
+    if (last?.primary !== self || !hasStopped || last.final) return settings;
+    // Nothing would report a commit after this daemon's exit.
+    if (isLast && (isCommitting || isPending)) {
+      return this.#write(unit, group, last, view, isLast, now);
+    }
+    return final || (isCommitting && last.verified?.length)
+      ? reviseReplicaRecord(settings, unit.name, self, { ...last, final, verified: [] }, self, 0)
+      : settings;
   }
 
   /** The node with the latest writes. */
@@ -127,16 +133,18 @@ export class MariadbReplicas {
     const behind = replica?.channels === undefined
       ? own?.isPending ? object("lagging") : object("unreadable", node)
       : object(channel === undefined ? "absent" : isRunning ? "lagging" : "stopped");
+    const passesCheck = Number(attributesOf(source, view)[group.check]) > 0;
+    const isSilent = from?.state === "silent";
     // `update` may not have seen the latest reports yet.
-    if (this.#holdersOf(group, view, now).includes(source)) {
-      if (from?.state === "refusing") return object("unreadable");
+    if (this.#holdersOf(group, source, view, now).includes(source)) {
+      if (from?.state === "refusing" || (isSilent && passesCheck)) return object("unreadable");
       const isPrompt = isRunning && record?.verified?.includes(node);
       return isPrompt ? "complete" : from?.serverId === undefined ? object("lagging") : behind;
     }
     const endedAt = this.#sightings.get(unit.name)?.endedAt;
     const isRecent = endedAt !== undefined && now < instantAfter(endedAt ?? now, APPLY_WITHIN);
     const awaited: Objection = { ...object("lagging"), ...isRecent && { finding: "pending" } };
-    if (report?.isPending) return awaited;
+    if (report?.isPending || from?.isCommitting) return awaited;
     // An administrator has promoted the replica, and removed its source.
     const isPromoted = replica?.state === "writable" && replica.channels?.length === 0;
     if (isPromoted && from?.state !== "writable") return "lost";
@@ -147,13 +155,17 @@ export class MariadbReplicas {
       return isRunning && channel.link === "up" ? awaited : behind;
     }
     // A server that still passes its check has not failed, so the address can return to it.
-    if (from && Number(attributesOf(source, view)[group.check]) > 0) return object("unreadable");
-    if (channel === undefined) return behind;
-    if (!reaches(channel.applied, channel.received)) {
+    if (from && passesCheck) return object("unreadable");
+    if (channel === undefined) {
+      // A restarted replica names its source only after it has connected.
+      return replica?.channels && (isSilent || !from) ? object("unreadable") : behind;
+    }
+    const applied = channel.isDrained ? channel.received : channel.applied;
+    if (!reaches(applied, channel.received)) {
       return object(channel.isApplying ? "lagging" : "stopped");
     }
     const known = from?.written ?? record?.final ?? channel.received;
-    return channel.isIntact && reaches(channel.applied, known)
+    return channel.isIntact && reaches(applied, known)
       ? "lost"
       : { finding: "behind", rival: source };
   }
@@ -184,7 +196,9 @@ export class MariadbReplicas {
     const peers = dataNodesOf(config).filter((node) => node !== self).map((node) => {
       const [state, applies] = this.#observe(node, source, group, now);
       const wasPrompt = last?.primary === self && last.verified?.includes(node);
-      const isPrompt = applies === "following" || (applies === "undecided" && wasPrompt);
+      // The address has returned because of that statement, and another move would fail too.
+      const isPrompt = !source?.isCommitting &&
+        (applies === "following" || (applies === "undecided" && wasPrompt));
       // Nothing would record a replica that fails after this daemon's exit.
       return { node, state: isLast ? "away" as const : state, isPrompt, seenAt: writtenAt };
     });
@@ -222,11 +236,19 @@ export class MariadbReplicas {
     return [hasMissed ? "away" : state, applies.update(written, applied, now)];
   }
 
-  #holdersOf({ addresses }: MariadbGroup, { config }: View, now: Instant): readonly NodeName[] {
+  /** A failed address counts only on the source, because elsewhere its start has failed. */
+  #holdersOf(
+    { addresses }: MariadbGroup,
+    source: NodeName | undefined,
+    { config }: View,
+    now: Instant,
+  ): readonly NodeName[] {
     return dataNodesOf(config).filter((node) =>
-      addresses.some((id) =>
-        ["started", "failed", "stopFailed"].includes(this.instances.on(node, id, now)?.state ?? "")
-      )
+      addresses.some((id) => {
+        const state = this.instances.on(node, id, now)?.state;
+        return state === "started" ||
+          (node === source && (state === "failed" || state === "stopFailed"));
+      })
     );
   }
 

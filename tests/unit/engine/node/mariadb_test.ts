@@ -1,6 +1,7 @@
 /** The address of two MariaDB servers that replicate to each other. It starts on n1. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { mariadbChecksFor } from "../../../../src/cli/check/mariadb_checks.ts";
+import { outdatedReplicaNotes } from "../../../../src/cli/control/outdated_replicas.ts";
 import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import type { Channel, MariadbServer, NodeName, UnitName } from "../../../../src/model/mod.ts";
 import { n1, n2, ServiceRig } from "./service_rig.ts";
@@ -14,6 +15,7 @@ const unit = "main" as UnitName;
 const MOVE = { kind: "move", unit, to: n2 } as const;
 const STANDBY = { kind: "standby", node: n1, on: true } as const;
 const CONSENT = { kind: "acceptDataLoss", unit, node: n2 } as const;
+const COMMITTING = { final: undefined, isCommitting: true } as const;
 
 const at = (offset: number) => ({ file: 1, offset });
 
@@ -24,6 +26,7 @@ class Servers extends ServiceRig {
   source: Partial<MariadbServer> = {};
   replica: Partial<MariadbServer> = {};
   channel: Partial<Channel> = {};
+  isPending = false;
 
   constructor(address: readonly string[] = []) {
     const params = `params = { command = ${JSON.stringify(writable)}, fall = "3" }`;
@@ -88,7 +91,9 @@ class Servers extends ServiceRig {
       final: at(own),
       channels,
     } as const;
-    const facts = { "mariadb-check": { mariadb: { ...mariadb, ...more } } };
+    const pending = node === n1 && this.isPending &&
+      { isPending: true, mariadb: { ...mariadb, final: undefined } };
+    const facts = { "mariadb-check": pending || { mariadb: { ...mariadb, ...more } } };
     this.sendInput(node, { kind: "databases", facts });
   }
 
@@ -104,6 +109,18 @@ class Servers extends ServiceRig {
     this.sendInput(n1, { kind: "request", id: 7, request, confirm: true, wall: this.now });
     while (this.effects(n1, "reply").length === 0) this.pass(200);
     return this.effects(n1, "reply")[0]!.problem;
+  }
+
+  /** The probe after the next stop of the address finds a running statement. */
+  removeWhileCommitting(): void {
+    this.isPending = true;
+    this.pass(200);
+    this.agent = (node, { action, resource }) => {
+      if (node === n1 && action === "stop" && resource.id === "vip") {
+        [this.source, this.isPending] = [COMMITTING, false];
+      }
+      return null;
+    };
   }
 
   crashSource(): readonly NodeName[] {
@@ -236,4 +253,78 @@ Deno.test("servers with their own quorum need no positions", () => {
     assert(pair.status().snapshot.outdatedReplicas === undefined);
     assertEquals(pair.crashSource(), [n2]);
   }
+});
+
+Deno.test("the removed address waits for a running statement, and otherwise returns", () => {
+  for (const [request, ends] of [[MOVE, true], [MOVE, false], [STANDBY, false]] as const) {
+    const pair = new Servers();
+    pair.removeWhileCommitting();
+    pair.sendRequest(n1, request);
+    assertEquals(pair.pass(2000), []);
+    if (ends) pair.source = {};
+    assertEquals(pair.pass(6000), ends ? [n2] : request === MOVE ? [n1] : []);
+    pair.source = {};
+    assertEquals(pair.pass(8000), ends || request === STANDBY ? [n2] : [n1], "no later move");
+  }
+});
+
+Deno.test("a node that leaves while a statement may commit has no current successor", () => {
+  for (const probe of ["committing", "pending", "idle"]) {
+    const pair = new Servers();
+    if (probe === "committing") pair.source = COMMITTING;
+    pair.isPending = probe === "pending";
+    pair.pass(200);
+    pair.sendInput(n1, { kind: "leave" });
+    assertEquals(pair.pass(probe === "idle" ? 3000 : 125_000), probe === "idle" ? [n2] : []);
+  }
+});
+
+Deno.test("a source that passes its check but gives no status ends OK, and refuses a move", () => {
+  for (const state of ["silent", "refusing"] as const) {
+    const pair = new Servers();
+    pair.source = { state, channels: undefined };
+    pair.pass(1000);
+    assertMatch(pair.nagios(), /WARN.*n1 cannot be queried.*or stop that server/);
+    assertMatch(pair.command(MOVE) ?? "", /n1 cannot be queried/);
+  }
+});
+
+Deno.test("a replica that loses its link to a refusing source is not current", () => {
+  for (const link of ["up", "connecting"] as const) {
+    const pair = new Servers();
+    pair.source = { state: "refusing", channels: undefined };
+    pair.channel = { link };
+    pair.pass(8000);
+    assertEquals(pair.crashSource(), link === "up" ? [n2] : []);
+  }
+});
+
+Deno.test("half a transaction does not delay a failover, even if the link seems up", () => {
+  for (const isDrained of [true, false]) {
+    const pair = new Servers();
+    pair.write({ link: "up", isDrained });
+    pair.pass(400);
+    assertEquals(pair.crashSource(), isDrained ? [n2] : []);
+  }
+});
+
+Deno.test("a failed start does not make a node the source", () => {
+  const pair = new Servers();
+  pair.source = { channels: [] };
+  pair.agent = (node, { action, resource }) =>
+    node === n2 && action === "start" && resource.id === "vip"
+      ? { kind: "exited", status: 1, output: "", notes: [] }
+      : null;
+  pair.pass(1000);
+  pair.command(MOVE);
+  assertEquals(pair.pass(20_000), [n1]);
+});
+
+Deno.test("a restarted replica needs its source's server back, not a repair", () => {
+  const pair = new Servers();
+  pair.channel = { serverId: 0 };
+  assertEquals(pair.stopServer(), []);
+  assertMatch(pair.nagios(n2), /bring the server on n1 back/);
+  pair.crashSource();
+  assertMatch(outdatedReplicaNotes(pair.status(n2)).join(), /hb does not start main/);
 });
