@@ -27,7 +27,7 @@ const JOIN_WITHIN: Millis = 15_000;
 
 export const acceptDataLossCommand: Command = {
   name: "accept-data-loss",
-  operands: "CLONE|GROUP NODE",
+  operands: "RESOURCE NODE",
   summary: "Allow the promotion of an outdated replica",
   details:
     "hb does not promote a replica that was stopped or unreachable while a primary ran, or a\n" +
@@ -36,7 +36,7 @@ export const acceptDataLossCommand: Command = {
     "--yes, it only shows what is at stake.\n\n" +
     "The command does not replace fencing, and does not override bans or promotion scores. For\n" +
     "ocf:heartbeat:pgsql it deletes the node's data-status, so that the agent sets a score.\n" +
-    "For the GROUP of a replicated MariaDB, it lets the virtual IP start on NODE.",
+    "For the group of a replicated MariaDB, it lets the virtual IP start on NODE.",
   examples: [{ args: "db-clone node2 --yes", purpose: "Continue with the older data on node2" }],
   options: [
     { name: "yes", help: "State that you accept the loss of acknowledged writes" },

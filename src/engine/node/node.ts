@@ -785,7 +785,8 @@ export class Node {
           unacknowledged: this.#parts.exemption.unacknowledged,
           nodes: this.#parts.entries.saved,
           versions: this.#parts.versions.last,
-          lacksRecords: this.#parts.replicas.lacksRecords,
+          lacksRecords: this.#parts.replicas.reportFor(this.#activeConfig.config).lacksRecords ??
+            false,
           revision: this.#parts.transactions.saved,
           unfenced: safeguards.unfencer.saved,
         },

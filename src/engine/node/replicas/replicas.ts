@@ -88,15 +88,11 @@ export class Replicas {
     this.#recorder = new Recorder(parts, this.#instances);
   }
 
-  get lacksRecords(): boolean {
-    return this.#known.lacksRecords;
-  }
-
   reportFor(config: ClusterConfig): Pick<NodeReport, "lacksRecords" | "trustWindow"> {
     const hasRecords = config.clones.some(({ meta }) => meta.promotable) ||
       mariadbGroupsOf(config).length > 0;
     return {
-      lacksRecords: (hasRecords && this.lacksRecords) || undefined,
+      lacksRecords: (hasRecords && this.#known.lacksRecords) || undefined,
       trustWindow: hasRecords ? trustWindowOf(config) : undefined,
     };
   }
