@@ -4,6 +4,7 @@
  * It kills a failed PostgreSQL server that is frozen, extends the timeout of a recovery that makes
  * progress, and keeps the Redis files that a resynchronization would destroy.
  */
+import { virtualIpsOf } from "../../config/mod.ts";
 import {
   type AgentExecutionEnvironment,
   agentInvocationOf,
@@ -92,10 +93,13 @@ export class Databases {
   }
 
   /** Call this after an operation of any agent, before its result is reported. */
-  async after({ action, resource: { id } }: ResourceAgentOperation): Promise<void> {
+  async after({ action, resource, resource: { id } }: ResourceAgentOperation): Promise<void> {
     if (action !== "stop" && action !== "probe") return;
     const group = mariadbGroupsOf(this.daemon.config()).find((one) => one.addresses.includes(id));
-    if (group !== undefined) await this.#servers.get(group.check)?.noteRemoval();
+    if (group === undefined) return;
+    await this.#servers.get(group.check)?.noteRemoval(
+      action === "stop" ? virtualIpsOf(resource) : [],
+    );
   }
 
   close(): void {

@@ -24,6 +24,21 @@ const WRITERS = `select min(id) as Oldest_writer ${SESSIONS} user <> 'system use
   "command in ('Query', 'Execute', 'Bulk_execute', 'Killed') and " +
   `left(info, 1000) not regexp '${READS}'`;
 
+/** Lists the id and the client's port of each TCP session that is reading. */
+export const READERS = `select id, substring_index(host, ':', -1) ${SESSIONS} host like '%:%' ` +
+  `and command in ('Query', 'Execute') and left(info, 1000) regexp '${READS}'`;
+
+/**
+ * Returns the statements that end the readers whose connection is gone.
+ * @param readers the rows of `READERS`.
+ * @param connections lines that end with a peer's port, as those of `ss -Htn` do.
+ */
+export function killsOf(readers: string, connections: string): string {
+  const ports = new Set([...connections.matchAll(/:(\d+) *$/gm)].map(([, port]) => port));
+  return [...readers.matchAll(/^(\d+)\t(\d+)$/gm)]
+    .flatMap(([, id, port]) => ports.has(port) ? [] : `kill ${id};`).join("\n");
+}
+
 const WORKERS = `select count(*) as Idle_workers ${SESSIONS} user = 'system user' and ` +
   "state in ('Waiting for work from SQL thread', 'Waiting for an event from Coordinator')";
 

@@ -11,7 +11,9 @@ import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import type { DatabaseReport, MariadbServer, Millis } from "../../model/mod.ts";
 import {
   DIALECTS,
+  killsOf,
   queryFor,
+  READERS,
   readStatus,
   sessionIn,
   type Status,
@@ -24,6 +26,8 @@ const WHILE_COMMITTING: Millis = 200;
 
 /** A node that shuts down needs the position before it exits, but a hung server must not delay it. */
 const FINAL_WITHIN: Millis = 1000;
+
+type Answer = Readonly<{ output: string; hasEnded: boolean }>;
 
 export class MariadbWatch {
   facts: DatabaseReport = { isPending: true };
@@ -56,8 +60,11 @@ export class MariadbWatch {
     this.#task.close();
   }
 
-  /** Call this after an operation that may have removed the address, before its result is reported. */
-  async noteRemoval(): Promise<void> {
+  /**
+   * Call this after an operation that may have removed the address, before its result is reported.
+   * @param removed the IP addresses, if the operation was their stop.
+   */
+  async noteRemoval(removed: readonly string[] = []): Promise<void> {
     const { mariadb } = this.facts;
     // A server that hangs would delay its failover by another timeout.
     const isPending = mariadb?.state !== "silent";
@@ -65,16 +72,32 @@ export class MariadbWatch {
     this.#firstSession = Infinity;
     this.#task.runAfter(FINAL_WITHIN);
     // The periodic sample reports such an error.
-    await awaitWithTimeout(FINAL_WITHIN, this.#awaitFinal().catch(() => {}));
+    await awaitWithTimeout(FINAL_WITHIN, this.#awaitFinal(removed).catch(() => {}));
   }
 
-  async #awaitFinal(): Promise<void> {
+  async #awaitFinal(removed: readonly string[]): Promise<void> {
     const end = bootNow() + FINAL_WITHIN;
+    // A sample that began before the removal must not supply the position meanwhile.
+    this.#queries++;
+    for (const address of removed) await this.#endReads(address);
     await this.#sample();
     while (this.facts.mariadb?.isCommitting && bootNow() + WHILE_COMMITTING < end) {
       await sleep(WHILE_COMMITTING / 2);
       if (!this.#isClosed) await this.#sample();
     }
+  }
+
+  /** A read that has lost its client may be part of a stored routine that writes afterwards. */
+  async #endReads(address: string): Promise<void> {
+    const readers = await this.#shell(`${this.client} -NBe "$0"`, READERS);
+    if (readers.output === "") return;
+    // Removing the address usually destroys its sockets, so only the others can be listed.
+    const others = await this.#shell(
+      `ss -Htn not src "$0" | sed 's/.*:/:/'`,
+      address.includes(":") ? `[${address}]` : address,
+    );
+    const kills = killsOf(readers.output, others.output);
+    if (kills !== "") await this.#shell(`echo "$0" | ${this.client} --force`, kills);
   }
 
   get #pause(): Millis {
@@ -120,8 +143,12 @@ export class MariadbWatch {
     }
   }
 
-  async #run(query: string): Promise<Readonly<{ output: string; hasEnded: boolean }>> {
-    const args = ["-c", `${this.client} --unbuffered -Ee "$0"`, query];
+  #run(query: string): Promise<Answer> {
+    return this.#shell(`${this.client} --unbuffered -Ee "$0"`, query);
+  }
+
+  async #shell(script: string, operand: string): Promise<Answer> {
+    const args = ["-c", script, operand];
     const outcome = await runProgram(
       { programs: ["/bin/sh"], args, env: { ...ENV, PATH: `/usr/local/bin:${ENV.PATH}` } },
       { timeout: this.timeout, keptBytes: 65_536 },

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { mariadbUnitsIn } from "../../../src/daemon/agent/unit_overrides.ts";
-import { readStatus, type Status } from "../../../src/daemon/databases/mariadb_status.ts";
+import { killsOf, readStatus, type Status } from "../../../src/daemon/databases/mariadb_status.ts";
 import { MariadbWatch } from "../../../src/daemon/databases/mariadb_watch.ts";
 import { holdsWithin } from "../../../src/daemon/databases/probe.ts";
 
@@ -146,4 +146,13 @@ Deno.test("only the loaded units of a server are ordered before hb", () => {
     "mysqld_exporter.service loaded active running Exporter",
   ];
   assertEquals([...mariadbUnitsIn(list.join("\n"))], ["mariadb.service", "mariadb@a.service"]);
+});
+
+Deno.test("only a reader whose connection is gone is killed", () => {
+  const connections = "ESTAB 0 0 10.0.0.1:3306 10.0.0.2:40570  \n:51000\n";
+  assertEquals(
+    killsOf("25\t40570\n26\t3306\n27\t51000\n28\t4057\n", connections),
+    "kill 26;\nkill 28;",
+  );
+  assertEquals(killsOf("ERROR 2002 (HY000): Can't connect\n", ""), "");
 });
