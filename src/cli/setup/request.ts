@@ -134,7 +134,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
     name: "port",
     value: "PORT",
     many: true,
-    help: "A port to open and check, as in 53/udp (default: from the running service)",
+    help: "A port to open and check, as in 53/udp (default: by the running service)",
   },
   {
     name: "check",
