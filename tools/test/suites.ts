@@ -5,7 +5,6 @@
  * Jobs start in the order of the suites and their entries, so slow ones are listed first.
  */
 import { REGRESSIONS } from "../../tests/sim/regressions/all.ts";
-import { ALL_RELEASES, GATE_RELEASES } from "../../tests/system/upgrade/release.ts";
 import { GATE_SHAPES, SHAPES, titleOf } from "../../tests/system/web_year/shapes.ts";
 import type { Variant } from "./variants.ts";
 
@@ -237,13 +236,6 @@ export const SUITES: readonly Suite[] = [
     ...OTHER_ROOT,
     needs: [...HOSTS.needs, "micromamba"],
   },
-  {
-    name: "direct-upgrades",
-    tier: "release",
-    files: below("system/upgrade", "direct database"),
-    parts: GATE_RELEASES,
-    ...UPGRADES,
-  },
   // It boots two clusters of four hosts.
   {
     name: "guide-upgrade",
@@ -255,7 +247,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "all-upgrades",
     tier: "release",
-    files: below("system", "upgrade packages"),
+    files: [...below("system/upgrade", "direct database"), ...below("system", "upgrade packages")],
     ...UPGRADES,
     packages: `${PACKAGES} gnupg`,
   },
@@ -400,14 +392,6 @@ export const SUITES: readonly Suite[] = [
     files: ["system/web_year/random"],
     parts: SHAPES.map(titleOf),
     ...WEB_YEAR,
-  },
-  {
-    name: "other-upgrades",
-    tier: "soak",
-    repeats: ["direct-upgrades"],
-    files: below("system/upgrade", "direct database"),
-    parts: ALL_RELEASES.filter((release) => !GATE_RELEASES.includes(release)),
-    ...UPGRADES,
   },
   {
     name: "debian-13",

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
-import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { expectExit } from "./expect_exit.ts";
 import { bareHostScenario } from "./host_scenario.ts";
@@ -56,7 +56,7 @@ async function withBusyClient(lab: BootedLab, play: () => Promise<void>): Promis
 
 bareHostScenario("deployments cause no outage and lose no file", async (lab) => {
   const [n1, n2, n3] = lab.hosts as [BootedHost, BootedHost, BootedHost];
-  await setUpTlsSite(lab, HB[0]);
+  await setUpTlsSite(lab);
   await withBusyClient(lab, async () => {
     console.log("a bad edit ends at the standby");
     await n1.write(SITE, siteOf("page1", 8018));

@@ -2,7 +2,7 @@
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
-import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { enableSsh, labAddress } from "./ssh_access.ts";
 
 export const [CERTIFICATE, KEY] = ["/etc/ssl/www.crt", "/etc/ssl/private/www.key"];
@@ -44,7 +44,7 @@ export const presents = (
   });
 
 /** Runs the README's set-up on n1 and n2. n1 then serves `page1` with the certificate `v1`. */
-export async function setUpTlsSite(lab: BootedLab, executable: string): Promise<void> {
+export async function setUpTlsSite(lab: BootedLab): Promise<void> {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await enableSsh(lab.hosts);
   await Promise.all(lab.hosts.map((host) => host.shell("systemctl mask --now firewalld")));
@@ -52,7 +52,7 @@ export async function setUpTlsSite(lab: BootedLab, executable: string): Promise<
   await n1.write(SITE, siteOf("page1"));
   await n1.shell(`tar -cP ${SITE} ${CERTIFICATE} ${KEY} | ssh n2 tar -xP`);
   await Promise.all([n1, n2].map((host) => host.shell("systemctl restart nginx")));
-  await n1.copy(executable, "/opt/hb", 0o755);
+  await n1.copy(HB[0], "/opt/hb", 0o755);
   await n1.shell(`/opt/hb setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --stateless --yes`);
   await n1.shell("hb move web n1 && hb clear web");
 }

@@ -6,17 +6,16 @@ import { assert } from "@std/assert";
 import { ACCEPTED } from "./behaviour/accepted.ts";
 import { objections } from "./behaviour/differences.ts";
 import { runSideBySide } from "./behaviour/side_by_side.ts";
-import { executableOf, NEW, RELEASES, upgradeTest } from "./options.ts";
+import { NEW, OLD, upgradeTest } from "./options.ts";
+import { LAST } from "./release.ts";
 
-const RELEASE = RELEASES.at(-1)!;
-
-upgradeTest(`the new version behaves like ${RELEASE}`, async () => {
-  const executables = [await executableOf(RELEASE), NEW] as const;
+upgradeTest(`the new version behaves like ${LAST}`, async () => {
+  const executables = [OLD, NEW] as const;
   const found = await runSideBySide({ executables, accepted: ACCEPTED, patienceMs: 20_000 });
   const lines = objections(found, ACCEPTED);
   assert(
     lines.length === 0,
-    `Behaviour differs from ${RELEASE}. Restore it, or update behaviour/accepted.ts:\n` +
+    `Behaviour differs from ${LAST}. Restore it, or update behaviour/accepted.ts:\n` +
       lines.join("\n"),
   );
 });

@@ -1,18 +1,13 @@
-/** Upgrades a fenced database pair directly from each release, while a client writes. */
+/** Upgrades a fenced database pair from the last release, while a client writes. */
 import { assert, assertEquals } from "@std/assert";
 import type { DemoLab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { precedesRelease } from "../../../src/model/mod.ts";
 import { eventually, type Pair } from "../databases/pair.ts";
 import { REDIS_PROGRAMS, RedisPair } from "../databases/redis_pair.ts";
 import { POSTGRES_REQUIRED_PROGRAMS } from "../e2e/postgres.ts";
 import { awaitIdle, scenario, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { addressStamp } from "../../support/lab/address_stamp.ts";
 import { PostgresPair } from "../postgresql/pair.ts";
-import { executableOf, NEW, RELEASES } from "./options.ts";
-import type { Release } from "./release.ts";
-
-/** The changelog prescribes the order for these. Otherwise each database tests one order. */
-const PRIMARY_LAST: readonly Release[] = ["0.1.0"];
+import { NEW, OLD } from "./options.ts";
 
 async function install(node: LabNode, executable: string): Promise<void> {
   const path = `${node.directory}/hb`;
@@ -41,21 +36,16 @@ const instanceOn = async (node: LabNode, { port }: Pair) => [
   await addressStamp(node.space, SERVICE_ADDRESS),
 ];
 
-async function upgradeAndFailOver<Kind extends Pair>(
-  lab: DemoLab,
-  release: Release,
-  start: () => Promise<Kind>,
-  rejoin: (pair: Kind) => Promise<unknown>,
-): Promise<void> {
-  for (const node of lab.nodes) await install(node, await executableOf(release));
+async function upgradeAndFailOver(lab: DemoLab, start: () => Promise<Pair>): Promise<void> {
+  for (const node of lab.nodes) await install(node, OLD);
   const pair = await start();
   try {
     await eventually("the standby follows", async () => pair.replicates(...await pair.serving()));
     const [primary, standby] = await pair.serving();
     const readInstances = () => Promise.all(lab.nodes.map((node) => instanceOn(node, pair)));
     const before = await readInstances();
-    const isPrimaryFirst = pair.service === "redis" && !PRIMARY_LAST.includes(release);
-    for (const node of isPrimaryFirst ? [primary, standby] : [standby, primary]) {
+    // Each database tests one order.
+    for (const node of pair.service === "redis" ? [primary, standby] : [standby, primary]) {
       await upgrade(node, pair);
     }
     await pair.ready();
@@ -75,44 +65,21 @@ async function upgradeAndFailOver<Kind extends Pair>(
     }
     assert((await pair.serving())[0] === standby);
     await eventually("the fenced node returns", async () => await primary.status() !== null);
-    await rejoin(pair);
+    await pair.ready();
     assertEquals(await pair.writer.lost(), []);
   } finally {
     await pair.writer.stop();
   }
 }
 
-/** Removes the keys of the guide's configuration that a release lacks. */
-const configFor = (release: Release) => (config: string): string =>
-  [
-    ...precedesRelease(release, "0.5.0") ? [/^auto_rejoin .*\n/m] : [],
-    ...precedesRelease(release, "0.3.0") ? [/^timeout = "70s".*\n/m] : [],
-  ].reduce((text, key) => text.replace(key, ""), config);
+scenario(
+  "a PostgreSQL pair upgrades from the last release",
+  { needs: POSTGRES_REQUIRED_PROGRAMS, rootOnly: true },
+  (lab) => upgradeAndFailOver(lab, () => PostgresPair.start(lab, "automatic")),
+);
 
-for (const release of RELEASES) {
-  scenario(
-    `a PostgreSQL pair upgrades directly from ${release}`,
-    { needs: POSTGRES_REQUIRED_PROGRAMS, rootOnly: true },
-    (lab) => {
-      const isManual = precedesRelease(release, "0.5.0");
-      const start = () => PostgresPair.start(lab, "automatic", { edit: configFor(release) });
-      return upgradeAndFailOver(
-        lab,
-        release,
-        start,
-        (pair) => isManual ? pair.restore() : pair.ready(),
-      );
-    },
-  );
-  scenario(
-    `a Redis pair upgrades directly from ${release}`,
-    { needs: REDIS_PROGRAMS, rootOnly: true },
-    (lab) =>
-      upgradeAndFailOver(
-        lab,
-        release,
-        () => RedisPair.start(lab, "two", false),
-        (pair) => pair.ready(),
-      ),
-  );
-}
+scenario(
+  "a Redis pair upgrades from the last release",
+  { needs: REDIS_PROGRAMS, rootOnly: true },
+  (lab) => upgradeAndFailOver(lab, () => RedisPair.start(lab, "two", false)),
+);

@@ -1,18 +1,8 @@
 /** Tests an upgrade from the last release with offline nodes, failures and runtime settings. */
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { GROUP_NAME } from "../e2e/scenario.ts";
-import { NEW } from "./options.ts";
-import { eventually, fileOf, fromRelease, install, OLD } from "./released_cluster.ts";
-
-async function showMixedVersions(hosts: readonly BootedHost[], expected: boolean): Promise<void> {
-  for (const host of hosts) {
-    await eventually(`${host.name} shows ${expected ? "mixed" : "equal"} versions`, async () => {
-      const status = await host.shell("hb status");
-      return status.includes("MIXED-VERSION") === expected ? null : status;
-    });
-  }
-}
+import { NEW, OLD } from "./options.ts";
+import { eventually, fileOf, fromRelease, install } from "./released_cluster.ts";
 
 for (const [version, executable] of [["old", OLD], ["new", NEW]] as const) {
   fromRelease(
@@ -29,33 +19,6 @@ for (const [version, executable] of [["old", OLD], ["new", NEW]] as const) {
     },
   );
 }
-
-fromRelease(
-  "with mixed versions, a command either works or fails with an error that names the node with the old version",
-  async (admin, hosts) => {
-    const [n1, n2, n3] = hosts;
-    const namesOldNode = /\bn3\b.*older|upgrade.*\bn3\b/is;
-    await admin.replace(NEW, n1, n2);
-    await showMixedVersions(hosts, true);
-
-    const ban = await n1.hb("ban", GROUP_NAME, "n2");
-    assert(ban.code !== 0, ban.output);
-    assertMatch(ban.output, namesOldNode);
-    const change = await admin.ledger.set(n2);
-    if (change.code !== 0) assertMatch(change.output, namesOldNode);
-    await admin.verify();
-    await admin.ledger.set(n3, "--timeout", "10s");
-    await admin.verify();
-    assertEquals(admin.ledger.markers("unknown"), []);
-
-    await admin.replace(NEW, n3);
-    await showMixedVersions(hosts, false);
-    await admin.apply(n2);
-    await n1.shell(`hb ban ${GROUP_NAME} n2`);
-    assertStringIncludes(await n3.shell("hb status"), `hb clear ${GROUP_NAME}`);
-  },
-  "0.1.0",
-);
 
 const JOB = `[[resource]]
 name = "job"

@@ -14,10 +14,8 @@ import { withLabNamesAndAddresses } from "../hosts/readme_steps.ts";
 import { ACCEPTED_IN_GUIDE } from "./behaviour/accepted.ts";
 import { differences, objections } from "./behaviour/differences.ts";
 import { SEQUEL, UPGRADE } from "./behaviour/guide_script.ts";
-import { executableOf, NEW, RELEASES, upgradeTest } from "./options.ts";
-import { readReleasedFile } from "./release.ts";
-
-const RELEASE = RELEASES.at(-1)!;
+import { NEW, OLD, upgradeTest } from "./options.ts";
+import { LAST, readReleasedFile } from "./release.ts";
 
 const SITE = `cd /var/www/html; uname -n >index.html; truncate -s 1G endless
   echo 'limit_rate 20k;' >/etc/nginx/conf.d/rate.conf`;
@@ -67,7 +65,7 @@ class Recorder extends GuideReader {
 async function statusesOf(executable: string): Promise<Statuses> {
   const lab = await BootedLab.open([NEW], 4, 2);
   try {
-    const site = { ...await prepareSite(lab, await executableOf(RELEASE)), executable };
+    const site = { ...await prepareSite(lab, OLD), executable };
     const { n1, n2, admin } = site;
     const fence = await installPowerSwitch(lab);
     for (const host of lab.hosts) {
@@ -76,7 +74,7 @@ async function statusesOf(executable: string): Promise<Statuses> {
     }
     const reader = new Recorder(
       { n1: withDownload(n1, admin), n2: withDownload(n2, admin), admin },
-      await readReleasedFile(RELEASE, "docs/guide.md"),
+      await readReleasedFile(LAST, "docs/guide.md"),
     );
     await followGuide(site, reader);
     await reader.play(SEQUEL);
@@ -86,8 +84,8 @@ async function statusesOf(executable: string): Promise<Statuses> {
   }
 }
 
-upgradeTest(`the commands of the guide of ${RELEASE} keep their exit statuses`, async () => {
-  const runs = [await executableOf(RELEASE), NEW].map(statusesOf);
+upgradeTest(`the commands of the guide of ${LAST} keep their exit statuses`, async () => {
+  const runs = [OLD, NEW].map(statusesOf);
   await Promise.allSettled(runs);
   const [before = {}, after = {}] = await Promise.all(runs);
   console.log(JSON.stringify(after, null, 1));

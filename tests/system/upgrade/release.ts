@@ -13,19 +13,15 @@ export const RELEASE_COMMITS = {
   "0.6.0": "7cbce4b",
   "0.7.0": "7953a1e",
   "0.8.0": "65eb189",
+  "0.9.0": "cd4ffa3",
 } as const;
 export type Release = keyof typeof RELEASE_COMMITS;
 export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
 
-const [OLDEST, LAST] = [ALL_RELEASES[0]!, ALL_RELEASES.at(-1)!];
-const BETWEEN = ALL_RELEASES.slice(1, -1);
+export const LAST: Release = ALL_RELEASES.at(-1)!;
 
-/** The gate upgrades from these. The last release's commit draws the one in between. */
-export const GATE_RELEASES: readonly Release[] = [
-  OLDEST,
-  BETWEEN[parseInt(RELEASE_COMMITS[LAST], 16) % BETWEEN.length]!,
-  LAST,
-];
+/** The newest release that cannot upgrade directly by a reload. */
+export const TOO_OLD: Release = "0.8.0";
 
 export const buildLastRelease = (): Promise<string> => buildRelease(LAST);
 

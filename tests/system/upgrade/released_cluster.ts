@@ -13,16 +13,15 @@ import {
   SERVICE_ADDRESS,
 } from "../e2e/scenario.ts";
 import { setUpWebCluster } from "../hosts/host_scenario.ts";
+import { eventuallyMatches } from "../../support/eventually.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
-import { executableOf, NEW, RELEASES, upgradeTest } from "./options.ts";
-import type { Release } from "./release.ts";
+import { underLoad } from "./load.ts";
+import { NEW, OLD, upgradeTest } from "./options.ts";
 
 const problem = await bootProblem();
 if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
-const LAST = RELEASES.at(-1)!;
-export const OLD = await executableOf(LAST);
 
 export const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
 
@@ -39,6 +38,25 @@ export async function eventually(
   );
 }
 
+export const awaitState = (host: BootedHost, unit: string, state: string): Promise<unknown> =>
+  eventuallyMatches(() => host.shell(`systemctl show -P SubState ${unit}`), new RegExp(state));
+
+/** Adds a resource for each name, and waits until it runs on n1. Each must run once. */
+export async function addJobs(hosts: Hosts, jobs: readonly string[]): Promise<void> {
+  const [n1] = hosts;
+  for (const job of jobs) {
+    for (const host of hosts) {
+      await host.write(`/etc/systemd/system/${job}.service`, "[Service]\nExecStart=sleep 1d\n");
+    }
+  }
+  const tables = jobs.map((job) =>
+    `\n[[resource]]\nname = "${job}"\nagent = "systemd:${job}"\nprefer = ["n1"]\n`
+  );
+  await n1.write("/root/new.toml", await fileOf(n1) + tables.join(""), 0o600);
+  await n1.shell("hb apply /root/new.toml");
+  for (const job of jobs) await awaitState(n1, job, "running");
+}
+
 export async function install(host: BootedHost, executable: string): Promise<void> {
   await host.copy(executable, "/root/hb", 0o755);
   await host.shell("/root/hb check && /root/hb install && rm /root/hb");
@@ -48,7 +66,7 @@ export async function install(host: BootedHost, executable: string): Promise<voi
  * Performs an administrator's actions in the upgrade tests. After each action, it checks that the
  * cluster has kept its state.
  */
-class Administrator {
+export class Administrator {
   readonly ledger = new ChangeLedger();
 
   constructor(private online: readonly BootedHost[]) {}
@@ -106,19 +124,18 @@ class Administrator {
   }
 }
 
-type Hosts = readonly [BootedHost, BootedHost, BootedHost];
+export type Hosts = readonly [BootedHost, BootedHost, BootedHost];
 type Sequel = (client: LabHttpPoller) => Promise<void>;
 
 /**
  * Defines a test that begins with a release on three hosts. The test body, `play`, must not
- * interrupt the service on n1, but can return further steps that do.
+ * interrupt the service on n1 or lose a request, but can return further steps that do.
  */
 export function fromRelease(
   name: string,
   play: (admin: Administrator, hosts: Hosts) => Promise<void | Sequel>,
-  release: Release = LAST,
+  executable: string = OLD,
 ): void {
-  if (!RELEASES.includes(release)) return;
   upgradeTest(name, async () => {
     const lab = await BootedLab.open([NEW], 3);
     const hosts = lab.hosts as Hosts;
@@ -128,7 +145,7 @@ export function fromRelease(
       await setUpWebCluster(
         hosts,
         { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' },
-        await executableOf(release),
+        executable,
       );
       await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
       await n1.shell("hb attribute n2 site north && hb standby n3");
@@ -136,7 +153,7 @@ export function fromRelease(
       await admin.verify();
       const probe = lab.probe(SERVICE_ADDRESS, RELAXED);
       const assertUndisturbed = await watchService(n1, { probe, addressMonitor });
-      const sequel = await play(admin, hosts);
+      const sequel = await underLoad(lab, "n1", () => play(admin, hosts));
       await assertUndisturbed();
       await awaitSoleActiveNode(addressMonitor, "n1", EVENTUAL_TIMEOUT_MS);
       await sequel?.(probe);

@@ -1,9 +1,7 @@
 /** An administrator's actions on a fenced Redis pair, which leave a value in most saved fields. */
 import { DemoLab, type LabNode, until } from "../../../../src/cli/demo/lab/mod.ts";
 import { REDIS_DATA, RedisPair } from "../../databases/redis_pair.ts";
-import type { Release } from "../release.ts";
 import { type Files, readFiles } from "./files.ts";
-import { isSince } from "./since.ts";
 
 const TIMEOUT_MS = 120_000;
 
@@ -19,9 +17,7 @@ agent = "ocf:heartbeat:Dummy"
 [[resource]]
 name = "legacy"
 agent = "ocf:heartbeat:Dummy"
-`;
-
-const CHECKED = `[[resource]]
+[[resource]]
 name = "checked"
 agent = "ocf:heartbeat:Dummy"
 check = { command = ["/bin/true"], timeout = "30s" }
@@ -35,7 +31,7 @@ on = ["condition", "node"]
 `;
 
 /** Returns the files of n1. `/lab` replaces the path of the lab's temporary directory. */
-export async function recordCluster(release: Release, executable: string): Promise<Files> {
+export async function recordCluster(executable: string): Promise<Files> {
   const lab = await DemoLab.open({ hb: [executable], nodes: 2 });
   const n1 = lab.node(1);
   try {
@@ -45,18 +41,13 @@ export async function recordCluster(release: Release, executable: string): Promi
     } finally {
       await pair.writer.stop();
     }
-    await changeSettings(n1, release);
-    await causeFailures(pair, release);
+    await changeSettings(n1);
+    await causeFailures(pair);
     await hb(n1, "maintenance on");
-    // `tests/golden/batch_files` has those of the earlier releases.
-    if (isSince(release, "0.5.0")) {
-      await hb(n1, `tool pcs cluster cib ${n1.state}/cib.xml`);
-    }
+    await hb(n1, `tool pcs cluster cib ${n1.state}/cib.xml`);
     await n1.stop();
     const files = await readFiles(n1, n1.state);
-    if (isSince(release, "0.7.0")) {
-      files.set("hb-position.json", await n1.shell(`cat ${REDIS_DATA}/hb-position.json`));
-    }
+    files.set("hb-position.json", await n1.shell(`cat ${REDIS_DATA}/hb-position.json`));
     return new Map(
       [...files].map(([name, text]) => [name, text.replaceAll(lab.directory, "/lab")]),
     );
@@ -68,24 +59,19 @@ export async function recordCluster(release: Release, executable: string): Promi
   }
 }
 
-async function changeSettings(n1: LabNode, release: Release): Promise<void> {
+async function changeSettings(n1: LabNode): Promise<void> {
   const config = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
-  const tables = [
-    RESOURCES,
-    isSince(release, "0.2.0") ? CHECKED : "",
-    isSince(release, "0.4.0") ? ALERT : "",
-  ];
-  await Deno.writeTextFile(`${n1.directory}/new.toml`, config + tables.join(""));
+  await Deno.writeTextFile(`${n1.directory}/new.toml`, config + RESOURCES + ALERT);
   await hb(n1, `apply ${n1.directory}/new.toml`);
   await hb(n1, "attribute n1 site north");
-  if (isSince(release, "0.2.0")) await hb(n1, "ban app n2");
+  await hb(n1, "ban app n2");
   await hb(n1, "stop batch");
   await hb(n1, "standby n2");
   for (const unit of ["vip", "app", "legacy"]) await n1.sees(unit, "n1", TIMEOUT_MS);
   await hb(n1, "unmanage legacy");
 }
 
-async function causeFailures(pair: RedisPair, release: Release): Promise<void> {
+async function causeFailures(pair: RedisPair): Promise<void> {
   const [n1, n2] = pair.nodes as [LabNode, LabNode];
   const succeeds = (script: string): Promise<boolean> =>
     n1.shell(script).then(() => true, () => false);
@@ -97,8 +83,8 @@ async function causeFailures(pair: RedisPair, release: Release): Promise<void> {
   pair.withoutPower.add(n2);
   await pair.crash(n2);
   await awaitSaved("history.jsonl", '"kind":"fenced"');
-  if (isSince(release, "0.4.0")) await awaitSaved("conditions.json", '"code"');
-  if (isSince(release, "0.7.0")) await awaitSaved("outbox.json", '"condition"');
+  await awaitSaved("conditions.json", '"code"');
+  await awaitSaved("outbox.json", '"condition"');
 }
 
 const hb = (node: LabNode, words: string): Promise<string> =>

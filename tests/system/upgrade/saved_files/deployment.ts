@@ -6,17 +6,16 @@ import type { BootedHost } from "../../../support/lab/booted_host.ts";
 import { BootedLab } from "../../../support/lab/booted_lab.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../../e2e/scenario.ts";
 import { enableSsh } from "../../hosts/ssh_access.ts";
-import type { Release } from "../release.ts";
-import { type Files, NAMED_FILE, readFiles } from "./files.ts";
-import { isSince } from "./since.ts";
+import { ADOPTED_FILE, type Files, NAMED_FILE, readFiles } from "./files.ts";
 
 const CONFIG = "/etc/nginx/nginx.conf";
 
 const configOf = (page: string): string =>
-  `pid /run/nginx.pid;\nevents {}\nhttp { server { listen 80; return 200 "${page}"; } }\n`;
+  `pid /run/nginx.pid;\nevents {}\nhttp { server { listen 80; return 200 "${page}"; } }\n` +
+  `include ${ADOPTED_FILE};\n`;
 
 /** Returns the files of n1 under `deployments`. */
-export async function recordDeployment(release: Release, executable: string): Promise<Files> {
+export async function recordDeployment(executable: string): Promise<Files> {
   const lab = await BootedLab.open([executable], 2);
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   try {
@@ -24,6 +23,7 @@ export async function recordDeployment(release: Release, executable: string): Pr
     for (const host of lab.hosts) {
       // The record contains a copy of every file in this directory.
       await host.shell("find /etc/nginx -mindepth 1 -delete");
+      await host.write(ADOPTED_FILE, "# Empty\n");
       await host.write(CONFIG, configOf("page1"));
       await host.shell("systemctl mask --now firewalld && systemctl restart nginx");
     }
@@ -31,17 +31,13 @@ export async function recordDeployment(release: Release, executable: string): Pr
     await n1.shell(
       `/opt/hb setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --stateless --yes`,
     );
-    // Up to 0.8.0, a deployment records the earlier versions only after this.
-    if (isSince(release, "0.7.0")) {
-      await Promise.all([awaitShared(n1, n2, CONFIG), awaitShared(n2, n1, CONFIG)]);
-    }
-    const hasNamed = isSince(release, "0.8.0");
-    if (hasNamed) await n1.write(NAMED_FILE, "# Empty\n");
+    await Promise.all([awaitShared(n1, n2, CONFIG), awaitShared(n2, n1, CONFIG)]);
+    await n1.write(NAMED_FILE, "# Empty\n");
     for (const page of ["page2", "page3"]) {
-      await n1.write(CONFIG, configOf(page) + (hasNamed ? `include ${NAMED_FILE};\n` : ""));
+      await n1.write(CONFIG, `${configOf(page)}include ${NAMED_FILE};\n`);
       await n1.shell("hb deploy nginx --yes");
     }
-    if (isSince(release, "0.7.0")) await awaitShared(n1, n2, hasNamed ? NAMED_FILE : '"n1"');
+    await awaitShared(n1, n2, NAMED_FILE);
     return await readFiles(n1, STATE_DIRECTORY, "deployments");
   } catch (cause) {
     console.error(await n1.diagnostics());

@@ -7,6 +7,9 @@ export type Files = Map<string, string>;
 /** The recorded deployments include this file, which is outside `compare`. */
 export const NAMED_FILE = "/srv/named.conf";
 
+/** Like `NAMED_FILE`, but the configuration already includes it at the set-up. */
+export const ADOPTED_FILE = "/srv/adopted.conf";
+
 interface Node {
   shell(script: string): Promise<string>;
 }

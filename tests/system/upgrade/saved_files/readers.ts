@@ -1,5 +1,6 @@
 /** Opens each kind of saved file with today's code, and checks the facts that `record.ts` left. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { readAdopted } from "../../../../src/cli/deploy/adopted.ts";
 import { readAttempts, readRecord } from "../../../../src/cli/deploy/record.ts";
 import { main } from "../../../../src/cli/mod.ts";
 import { RootShellHost } from "../../../../src/cli/ssh/host.ts";
@@ -29,7 +30,7 @@ import { fakeIo } from "../../../unit/cli/fake_io.ts";
 import { alert } from "../../../unit/daemon/alerts_rig.ts";
 import { statusDocumentOf } from "../../../unit/views/status/documents.ts";
 import type { Release } from "../release.ts";
-import { NAMED_FILE } from "./files.ts";
+import { ADOPTED_FILE, NAMED_FILE } from "./files.ts";
 import { openDirectory, readState } from "./state_reader.ts";
 import { assertWhole } from "./whole.ts";
 
@@ -62,6 +63,7 @@ export const READERS: Readonly<Record<string, readonly [since: Release, read: Re
   "deployments/nginx/shared/n2.json": ["0.7.0", readSharedFiles],
   "outbox.json": ["0.7.0", readOutbox],
   "hb-position.json": ["0.7.0", readPosition],
+  "deployments/nginx/adopted.json": ["0.9.0", readAdoptedFiles],
 };
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
@@ -200,12 +202,17 @@ async function readDeployments({ directory, text }: SavedFile): Promise<void> {
   assertMatch(entries.map((entry) => atob(entry?.content ?? "")).join(), /page3.*page2.*page1/s);
 }
 
+const namedFiles = (isSince: SavedFile["isSince"]): readonly string[] => [
+  ...isSince("0.9.0") ? [ADOPTED_FILE] : [],
+  ...isSince("0.8.0") ? [NAMED_FILE] : [],
+];
+
 async function readReceipt({ directory, text, isSince }: SavedFile): Promise<void> {
   const path = `${deploymentDirectoryOf(NGINX, directory)}/${DEPLOYMENT_RECEIPT.name}`;
   const receipt = parseJson(DEPLOYMENT_RECEIPT.schema, await Deno.readTextFile(path));
   assertWhole(receipt, JSON.parse(text));
   assertEquals(receipt?.received, (await readRecord(hostWith(directory), NGINX)).received);
-  if (isSince("0.8.0")) assertEquals(receipt?.named, [NAMED_FILE]);
+  assertEquals(receipt?.named ?? [], namedFiles(isSince));
 }
 
 async function readDeploymentAttempts({ directory }: SavedFile): Promise<void> {
@@ -214,12 +221,18 @@ async function readDeploymentAttempts({ directory }: SavedFile): Promise<void> {
   assertEquals(await readAttempts(host, NGINX), stamps.toReversed());
 }
 
+async function readAdoptedFiles({ directory, text }: SavedFile): Promise<void> {
+  const paths = await readAdopted(hostWith(directory), NGINX);
+  assertWhole({ format: 1, paths }, JSON.parse(text));
+  assertEquals(paths, [ADOPTED_FILE]);
+}
+
 async function readSharedFiles({ directory, text, isSince }: SavedFile): Promise<void> {
   const path = sharedFilesPathOf(NGINX, n2, directory);
   const shared = parseJson(SHARED_FILES_SCHEMA, await Deno.readTextFile(path));
   assertWhole(shared, JSON.parse(text));
   assertEquals(shared?.hashes.map(([file]) => file), [
     "/etc/nginx/nginx.conf",
-    ...isSince("0.8.0") ? [NAMED_FILE] : [],
+    ...namedFiles(isSince),
   ]);
 }

@@ -21,7 +21,7 @@ import { assertWhole } from "./whole.ts";
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
-/** Release 0.1.0 distributed cluster.toml in these. `legacy_file.ts` reads them as plain text. */
+/** Release 0.1.0 distributed cluster.toml in these. The engine no longer acts on them. */
 const LEGACY_SETTING = /^(given|givenText|verdict|applied)(\/|$)/;
 
 type Opened = Extract<Awaited<ReturnType<typeof openStateDirectory>>, { ok: true }>["value"];
