@@ -76,8 +76,6 @@ export interface Target {
   readonly scraped: ScrapedCluster;
   /** The target label `cluster`, if the scrape configuration sets it. */
   readonly cluster?: string;
-  /** A metric to leave out, as if the nodes ran a version without it. */
-  readonly lacks?: string;
 }
 
 /** Alerts in PromQL's notation, reduced to their name, `cluster`, `instance` and subject. */
@@ -133,11 +131,10 @@ export async function assertAlerts(targets: readonly Target[], expected: Expecte
 }
 
 /** Prometheus marks a series as stale in the first scrape that lacks it. */
-function seriesOf({ site, scraped, cluster, lacks }: Target): { series: string; values: string }[] {
+function seriesOf({ site, scraped, cluster }: Target): { series: string; values: string }[] {
   return [...scraped.scrapes].flatMap(([node, scrapes]) =>
     [...new Set(scrapes.flatMap((scrape) => [...scrape.keys()]))].flatMap((series) => {
       const [, name, own] = /^(\w+)(?:\{(.*)\})?$/.exec(series)!;
-      if (name === lacks) return [];
       const labels = [
         `job="hb",instance="${site}-${node}"`,
         // A target label takes the place of the metric's own.

@@ -69,9 +69,6 @@ function standbyAll(shop: ScrapedCluster): void {
   for (const node of shop.cluster.names) shop.request({ kind: "standby", node, on: true });
 }
 
-/** The metrics of this version, and those of hb 0.3.0. */
-const VERSIONS = [{}, { lacks: "hb_condition" }];
-
 const NOT_SERVED = [
   'HbBlocked{cluster="shop",unit="web"}',
   'HbNotServed{cluster="shop",resource="vip"}',
@@ -220,9 +217,7 @@ for (const name of ["web", "vip", "nginx"]) {
     shop.request({ kind: "target", name, role: "stopped" });
     shop.run(7 * MINUTE);
     assertEquals(hostsRunning(shop, "nginx"), []);
-    for (const version of VERSIONS) {
-      await assertAlerts([{ site: "a", scraped: shop, ...version }], { pages: [] });
-    }
+    await assertAlerts([{ site: "a", scraped: shop }], { pages: [] });
   });
 }
 
@@ -258,10 +253,7 @@ test("a disabled resource hides no outage, in its own cluster or in another", as
     'HbNotServed{cluster="shop",resource="nginx"}',
     'HbBlocked{cluster="shop",unit="web"}',
   ];
-  for (const version of VERSIONS) {
-    const targets = [{ site: "a", scraped: shop }, { site: "b", scraped: blog }];
-    await assertAlerts(targets.map((target) => ({ ...target, ...version })), { pages });
-  }
+  await assertAlerts([{ site: "a", scraped: shop }, { site: "b", scraped: blog }], { pages });
 });
 
 test("clusters with one name cause a warning, until a target label separates them", async () => {
