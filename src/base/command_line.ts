@@ -74,7 +74,7 @@ export function parseOptionsAndOperands(
 }
 
 /** Splits NAME=VALUE at the first `=`. Returns null if the word has no `=` or no name. */
-export function splitNameValue(word: string): readonly [name: string, value: string] | null {
+function splitNameValue(word: string): readonly [name: string, value: string] | null {
   const at = word.indexOf("=");
   return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
 }
