@@ -1,5 +1,5 @@
 /** Suggests a correction ("did you mean …?") for a mistyped word. */
-// @ts-types="@types/damerau-levenshtein"
+// @ts-types="./std/edit_distance.d.ts"
 import editDistance from "damerau-levenshtein";
 
 /** Returns a suffix such as `; did you mean "deadtime"?`, or "" if no candidate is similar. */
