@@ -67,8 +67,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no quorum. Run: hb status"
       # A resource also stops with a disabled or unmanaged one that it depends on. The metrics do
-      # not show dependencies, so a cluster with such a resource must report a problem too: a
-      # critical condition or, up to hb 0.3.0, any warning.
+      # not show dependencies, so a cluster with such a resource must report a critical condition too.
       - alert: HbNotServed
         expr: |
           max by (cluster, resource) (
@@ -78,7 +77,6 @@ groups:
               unless on (job, instance) (
                 (hb_resource_disabled == 1 or hb_resource_managed == 0)
                 unless on (job, instance) hb_condition{severity="critical"}
-                unless on (job, instance) (hb_warnings > 0 unless on (job, instance) hb_condition)
               )
             )
             * on (job, instance) group_left (cluster) instance:hb_deciding:info

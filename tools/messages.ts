@@ -35,7 +35,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   incompatible_versions: [
     ["Incompatible versions"],
-    "The nodes share no protocol level. [Upgrade](../operate/upgrade.md) the older one.",
+    "A node is too old for this version. [Upgrade](../operate/upgrade.md) it to the version that the message names.",
   ],
   mixed_versions: [["MIXED-VERSION"], "Finish the [rolling upgrade](../operate/upgrade.md)."],
   waiting_for_peers: [
@@ -306,10 +306,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "[which node may start](../operate/postgresql.md#no-node-is-promoted).",
   ],
   all_nodes_banned: [["No node left"], "Bans exclude every online node. Lift one with `hb clear`."],
-  bans_unsupported: [
-    ["Bans need all nodes upgraded"],
-    "An older hb ignores bans while it is the DC. Upgrade it.",
-  ],
+  bans_unsupported: [[], "No longer raised. See `incompatible_versions`."],
 
   // Fencing
   node_unclean: [
@@ -428,7 +425,6 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "`authkeys` uses `crc`. Change it to `sha1` on all nodes.",
   ],
   heartbeat3_waiting: [[], "In Heartbeat 3 mode, this node waits for its peer."],
-  unclassified: [[], "An older daemon sent a warning without a code. Look up its message."],
 
   // Runtime settings
   cluster_maintenance: [["Cluster in maintenance"]],

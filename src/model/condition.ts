@@ -121,6 +121,7 @@ export const CONDITIONS = {
     "Find the node with the latest data with: hb status -A",
   ),
   all_nodes_banned: warning("partition", "Lift a ban with: hb clear RESOURCE"),
+  // No longer raised, but a stored conditions.json may have it.
   bans_unsupported: warning("partition", "Upgrade the node"),
 
   // Fencing
@@ -158,7 +159,6 @@ export const CONDITIONS = {
   heartbeat3_mode: warning("node", "Finish the migration from Heartbeat"),
   heartbeat3_unauthenticated: warning("node", "Use sha1 in authkeys"),
   heartbeat3_waiting: warning("node", "Check the Heartbeat peer"),
-  unclassified: warning("node", "Upgrade the daemon to get a specific code"),
 
   // Runtime settings
   cluster_maintenance: notice("partition", "End it with: hb maintenance off"),

@@ -36,7 +36,6 @@ export interface Drain {
   readonly hops: readonly string[];
 }
 
-/** hb 0.5.0 takes the word for a hop, and skips it. */
 const UNLIMITED = "unlimited";
 
 export const formatDrain = ({ connections, isOpen, isUnlimited, hops }: Drain): string =>

@@ -4,7 +4,7 @@
  */
 import { type ConfigParseResult, parseConfig } from "../../config/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
-import { precedesRelease, RELEASES } from "../../model/mod.ts";
+import { LAST_RELEASE, precedesRelease } from "../../model/mod.ts";
 import { joinWithAnd } from "../../views/status/mod.ts";
 
 export interface VersionConflict {
@@ -12,9 +12,6 @@ export interface VersionConflict {
   readonly isCertain: boolean;
   readonly text: string;
 }
-
-/** An upgrade may skip releases, so a node of unknown version can run any. */
-const OLDEST_RELEASE = RELEASES[0];
 
 export function findVersionConflicts(
   before: ConfigParseResult,
@@ -26,7 +23,7 @@ export function findVersionConflicts(
   );
   return nodes.flatMap(({ name, hb, lastVersion }) => {
     if (hb?.understood || !after.config?.nodes.some((node) => node.name === name)) return [];
-    const unknown = unknownTo(lastVersion ?? OLDEST_RELEASE, added);
+    const unknown = unknownTo(lastVersion ?? LAST_RELEASE, added);
     if (unknown.length === 0) return [];
     const version = lastVersion === undefined
       ? "its version is unknown"

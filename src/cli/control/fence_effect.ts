@@ -155,9 +155,4 @@ function obstacleTo(node: NodeName, { snapshot }: StatusDocument): ControlReques
   };
 }
 
-/**
- * True if the cluster regards the node as fenced. hb 0.1.0 does not report `stopEvidence`, so with
- * that version any offline node counts as fenced.
- */
-const isAccepted = ({ state, stopEvidence }: NodeView): boolean =>
-  stopEvidence === undefined ? state === "offline" : stopEvidence === "fenced";
+const isAccepted = ({ stopEvidence }: NodeView): boolean => stopEvidence === "fenced";

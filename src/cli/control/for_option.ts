@@ -26,10 +26,7 @@ export function parseSettingLifetimeOption({ values }: ParsedArgs): Result<Milli
     : ok(length);
 }
 
-/**
- * Returns the request field `lasts`, which is the lifetime of a runtime setting. Without --for the
- * field is omitted, because older daemons do not support it.
- */
+/** Returns the request field `lasts`, which is the lifetime of a runtime setting. */
 export const settingLifetimeRequestField = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };
 

@@ -5,6 +5,7 @@ import { findSecretsInParams, type NodeName, type ResourceConfig } from "../../m
 import { isNodeUp, possiblyActiveNodesOf, type StatusDocument } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
+import { explainOldPeers } from "../../model/mod.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
@@ -52,6 +53,8 @@ export const deployCommand: Command = {
     if (!fetched.ok) return printCommandFailure(fetched.problem, io);
     const [config, status] = [active.value, fetched.value];
     if (config === null) return cannot("this hb cannot read the daemon's configuration");
+    const old = explainOldPeers(status.snapshot.nodes);
+    if (old !== null) return cannot(old);
     const listing = config.resources.filter(({ compare = [] }) => compare.length > 0);
     const resource = listing.find(({ id }) => id as string === name);
     const target = resolveResourceOperand(name, status);

@@ -103,14 +103,7 @@ export function clusterStateFromStatus(
   };
 }
 
-/**
- * Returns a node's state from its entry in the status document. The status of an older hb lacks the
- * field `state`, so the older field `standing` is the fallback.
- */
-function stateOf(view: NodeView | undefined): NodeState {
-  if (view === undefined) return "offline";
-  return view.state ?? (view.standing === "pending" ? "joining" : view.standing);
-}
+const stateOf = (view: NodeView | undefined): NodeState => view?.state ?? "offline";
 
 function reportsOf(
   node: NodeName,

@@ -23,7 +23,7 @@ export interface ConfigProblem {
   readonly isAdvice?: boolean;
 }
 
-/** A key or a form of value, and the first release that accepts it. */
+/** A key that the last release rejects, and the first release that accepts it. */
 export interface NewerSyntax {
   readonly what: string;
   readonly since: Release;

@@ -1,5 +1,4 @@
 /** Starts and stops the programs that the [[run]] tables of the active configuration define. */
-import { isDeepStrictEqual } from "node:util";
 import type { Millis, SupervisedProgramConfig } from "../../model/mod.ts";
 import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
@@ -74,4 +73,5 @@ export class ProgramSupervisor {
 }
 
 const isSame = (one: SupervisedProgramConfig, other: SupervisedProgramConfig): boolean =>
-  isDeepStrictEqual([one.name, one.user, one.command], [other.name, other.user, other.command]);
+  JSON.stringify([one.name, one.user, one.command]) ===
+    JSON.stringify([other.name, other.user, other.command]);

@@ -34,4 +34,4 @@ export {
   type NodeHealthCheckTestResults,
 } from "./transactions.ts";
 export { outdatedTwoNodePeerWarning } from "./two_node_peer.ts";
-export { type ConfigValidationResultsByNode } from "./two_step_requests.ts";
+export { type ConfigValidationResultsByNode } from "./installed_file.ts";

@@ -293,15 +293,6 @@ export const RUNTIME_SETTING_KINDS = {
     TEXT,
     () => null,
   ),
-  /**
-   * Records which run (generation) of a node's daemon wrote the node's `exemption` setting. The
-   * `exemption` setting lists the resources that may keep running after the node's lease expires.
-   */
-  exemptionAuthor: new RuntimeSettingDefinition<[NodeName], number>(
-    "exemptionAuthor/NODE",
-    GENERATION_CODEC,
-    () => null,
-  ),
   /** The replicas that followed a clone's primary on the node. */
   replicas: new RuntimeSettingDefinition<[UnitName, NodeName], ReplicaRecord>(
     "replicas/CLONE/NODE",
@@ -355,8 +346,7 @@ export function describeRuntimeSettingChange(key: string, text: string | null): 
     const description = kind.describe(key, text);
     if (description !== undefined) return description;
   }
-  // Do not log these obsolete settings. Release 0.1.0 used them to distribute cluster.toml, and
-  // saved state files still contain them.
-  if (/^(given|givenText|verdict|applied)(\/|$)/.test(key)) return null;
+  // Saved state files still contain these obsolete settings.
+  if (/^(given|givenText|verdict|applied|exemptionAuthor)(\/|$)/.test(key)) return null;
   return `${key} (a setting of a newer hb version) is ${text ?? "not set"}`;
 }

@@ -142,7 +142,7 @@ export type CheckSymptom = typeof CHECK_SYMPTOMS[number];
 export const CHECK_REACTIONS = ["warn", "count", "hold", "drain", "move", "restart"] as const;
 export type CheckReaction = typeof CHECK_REACTIONS[number];
 
-/** A status without a reaction sets no limit. It comes from hb 0.5.0, or `on_fail` applies. */
+/** A status without a reaction sets no limit. `on_fail` then applies. */
 export const allowsReaction = (
   check: Pick<HealthCheckStatus, "reaction"> | undefined,
   wanted: CheckReaction,

@@ -3,12 +3,7 @@
  * host's validation and installation of the file.
  */
 import { formatConfigAsToml, hashOfConfigText, parseConfig } from "../../../src/config/mod.ts";
-import {
-  type ClusterConfig,
-  instantAfter,
-  type Millis,
-  type NodeName,
-} from "../../../src/model/mod.ts";
+import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 import { hasNode } from "../generate/config_files.ts";
@@ -21,39 +16,30 @@ export function configTextOf(file: ClusterConfig): string {
   return text;
 }
 
-/** The interval at which `hb apply` polls whether each node accepts the new cluster.toml. */
-const POLL: Millis = 200;
-const APPLY_TIMEOUT: Millis = 10_000;
-
+/** Sends the request of `hb apply`, which replaces the file that the node has. */
 export function applyConfigFile(
   cluster: SimulatedCluster,
   name: NodeName,
   file: ClusterConfig,
 ): void {
-  const text = configTextOf(file);
-  const daemon = cluster.daemons.get(name);
-  const until = instantAfter(cluster.now, APPLY_TIMEOUT);
-  const ask = (kind: "giveFile" | "applyFile") =>
-    cluster.onHost(name, 0, () => {
-      if (daemon === undefined || cluster.daemons.get(name) !== daemon) return;
-      cluster.deliver(name, daemon, {
-        kind: "request",
-        id: 0,
-        request: { kind, text },
-        wall: cluster.now,
-      });
-    });
-  const poll = () => {
-    if (daemon === undefined || cluster.daemons.get(name) !== daemon) return;
-    const { given, nodes } = daemon.node.snapshot(cluster.host(name).clock.at(cluster.now));
-    const verdicts = nodes.filter(({ because }) => because === "self" || because === "heard")
-      .map((node) => given?.verdicts.find((one) => one.node === node.name)?.word);
-    if (verdicts.every((word) => word === "can")) return ask("applyFile");
-    if (!verdicts.includes("cannot") && cluster.now < until) cluster.onHost(name, POLL, poll);
-  };
-  ask("giveFile");
-  cluster.onHost(name, POLL, poll);
+  cluster.onHost(name, 0, () => {
+    const daemon = cluster.daemons.get(name);
+    if (daemon === undefined) return;
+    const request = applyRequest(cluster.host(name).file ?? cluster.config, file);
+    cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+  });
 }
+
+export const applyRequest = (current: ClusterConfig, file: ClusterConfig) => ({
+  kind: "changeConfig" as const,
+  id: "apply",
+  text: configTextOf(file),
+  base: hashOfConfigText(configTextOf(current)),
+  what: "apply",
+  login: null,
+  force: false,
+  withoutQuorum: false,
+});
 
 const WRITE: Millis = 10;
 

@@ -1,5 +1,6 @@
 /** Tests the status page in a real browser. `--screenshots` regenerates the README's images. */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
+import { conditionOf } from "../../../src/model/mod.ts";
 import type { Page } from "playwright-core";
 import { screenshotFile, withVersion } from "../../contracts/docs/screenshots.ts";
 import { BROKEN_STANDBY_STATUS, CRITICAL_STATUS, HEALTHY_STATUS } from "./status_fixtures.ts";
@@ -140,7 +141,10 @@ browserTest(
       ...HEALTHY_STATUS,
       snapshot: { ...HEALTHY_STATUS.snapshot, ...changes },
     });
-    const others = [changed({ maintenance: true }), changed({ warnings: ["the disk is full"] })];
+    const others = [
+      changed({ maintenance: true }),
+      changed({ conditions: [conditionOf("state_not_saved", "the disk is full")] }),
+    ];
     for (const document of [HEALTHY_STATUS, CRITICAL_STATUS, ...others]) {
       stage.document = document;
       for (const width of [360, 1440]) {

@@ -3,6 +3,7 @@
  * back to its original node.
  */
 import { assertEquals, assertMatch } from "@std/assert";
+import { conditionOf } from "../../../src/model/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
@@ -140,7 +141,10 @@ Deno.test("hb drill refuses an unsafe drill with the reason, and moves nothing",
   const cases: readonly (readonly [StatusDocument, RegExp])[] = [
     [statusDocumentOf({ ...NODES, maintenance: true }), /the cluster is in maintenance/],
     [
-      statusDocumentOf({ ...NODES, warnings: ["the disk is full"] }),
+      statusDocumentOf({
+        ...NODES,
+        conditions: [conditionOf("state_not_saved", "the disk is full")],
+      }),
       /the cluster is not healthy: the disk is full$/,
     ],
     [statusDocumentOf(alone), /no other node can run web/],

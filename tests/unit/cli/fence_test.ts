@@ -183,11 +183,6 @@ Deno.test("hb fence confirm fails if the node sends heartbeats again before the 
   assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
 });
 
-Deno.test("if the daemon does not report whether nodes are fenced, hb fence confirm succeeds once the target is shown as offline", async () => {
-  const { code } = await type("fence confirm n2 --yes", { documents: [unclean(), offline()] });
-  assertEquals(code, 0);
-});
-
 Deno.test("hb fence confirm fails for a node that is sending heartbeats", async () => {
   const refusal = "n2 is not off: it is heard at this moment";
   const { code, complaints } = await type("fence confirm n2 --yes", {

@@ -1,7 +1,7 @@
 /** Tests which HTTP statuses a generated health check accepts. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { adviseOnLogins, adviseOnStatuses } from "../../../src/cli/check/service_advice.ts";
+import { adviseOnStatuses } from "../../../src/cli/check/service_advice.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { expectationFrom } from "../../../src/cli/setup/seen_status.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
@@ -57,21 +57,4 @@ Deno.test("hb check advises only on the statuses that hb setup wrote without evi
     "hb set resource.s.check.status '[200,204,301,302,303,307,308,401]'",
   ]);
   assertEquals(advise("[200, 204, 301, 302, 303, 307, 308, 404]"), []);
-});
-
-Deno.test("hb check shows how to accept a login prompt only for a generated check", () => {
-  const generated = "# If the check fails on every node, the service keeps running.";
-  const advise = (comment: string, keys: string): readonly string[] => {
-    const text = `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "s"\n` +
-      `agent = "systemd:nginx"\n${comment}\n[resource.check]\nhttp = "http://127.0.0.1/"\n${keys}\n`;
-    return adviseOnLogins(parseConfig(text, "c.toml"), text)
-      .map((line) => line.replace(/.* run: hb set resource.s.check.status /, ""));
-  };
-  assertMatch(advise(generated, "").join(), /^'\[200,201,202,.*,308,401\]'$/);
-  assertEquals(advise(generated, "status = [200, 204, 301, 302, 303, 307, 308, 404]"), [
-    "'[200,204,301,302,303,307,308,404,401]'",
-  ]);
-  assertEquals(advise(generated, "status = [200, 204, 301, 302, 303, 307, 308, 401]"), []);
-  assertEquals(advise(generated, "status = [200]"), []);
-  assertEquals(advise("", ""), []);
 });

@@ -1,6 +1,6 @@
 /** The warnings of `hb check` about known services, and the manual's table of them. */
 import { assertEquals } from "@std/assert";
-import { adviseOnExclusions, adviseOnServices } from "../../../src/cli/check/service_advice.ts";
+import { adviseOnServices } from "../../../src/cli/check/service_advice.ts";
 import { adviseOnUntiedAddresses } from "../../../src/cli/check/untied_addresses.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { asNodeName, KNOWN_SERVICES } from "../../../src/model/mod.ts";
@@ -62,20 +62,6 @@ Deno.test("the manual lists the known services with their data and usual ports",
       units.map((unit) => [unit, DATA[kind], ports.join(", ")])
     ),
   );
-});
-
-Deno.test("hb check names the files that an earlier hb setup excluded because they differed", () => {
-  const advise = (value: string): readonly string[] => {
-    const text = `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "s"\n` +
-      `agent = "systemd:named"\ncompare = ["/etc/bind"]\ncompare_exclude = ${value}\n`;
-    return adviseOnExclusions(parseConfig(text, "c.toml"), text, "c.toml")
-      .map(({ message }) => message.replace(/ because .*/, ""));
-  };
-  assertEquals(advise('["rndc.key", "/etc/bind/db"] # each host generates its own'), [
-    "Files excluded by hb setup: it excluded /etc/bind/db",
-  ]);
-  assertEquals(advise('["rndc.key"] # each host generates its own'), []);
-  assertEquals(advise('["/etc/bind/db"] # each node has its own version'), []);
 });
 
 Deno.test("hb check notes an address that a stateless server listens on, unless it is tied", async () => {

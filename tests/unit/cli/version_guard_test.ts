@@ -10,10 +10,11 @@ import { hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
-/** Returns a cluster whose n2 has this version. 0.3.0 and 0.4.0 send the same feature set. */
+/** Returns a cluster whose n2 has this version. */
 function pairWith(version: string | null): Rig {
   const resource = { app: ['agent = "ocf:heartbeat:Dummy"'] };
   const rig = new Rig(clusterConfig({ nodes: 2, groups: ["web: vip app prefer n1"], resource }));
+  rig.host(n1).release = { ...PROTOCOL_LEVELS, version: "0.10.0" };
   rig.host(n2).release = { ...PROTOCOL_LEVELS, version };
   for (const name of rig.names) rig.start(name);
   rig.run(3000);
@@ -27,33 +28,26 @@ function afterCrashOf(version: string | null): Rig {
   return rig;
 }
 
-const APOSTROPHE = "alert add ops o'brien@example.org";
-const SET = 'set resource.app.compare ["/srv"]';
+const SET = "set fencing.allow_vm_watchdog true";
 const REFUSED =
-  /^\[1\].*n2 is offline and last ran hb 0\.3\.0\. It needs hb 0\.4\.0 for .*--force/s;
+  /^\[1\].*n2 is offline and last ran hb 0\.9\.0\. It needs hb 0\.10\.0 for .*--force/s;
 
 Deno.test("every command refuses a key that an offline node does not know, unless it is forced", async () => {
-  const lines = [
-    SET,
-    `${SET} --dry-run`,
-    "apply /new.toml",
-    'resource add new ocf:heartbeat:Dummy --set compare=["/srv"]',
-    "tool pcs resource promotable web promote-outdated=true",
-  ];
-  for (const line of lines) {
-    const rig = afterCrashOf("0.3.0");
-    const text = configTextOf(rig.config).replace('name = "app"', '$&\ncompare = ["/srv"]');
+  for (const line of [SET, `${SET} --dry-run`, "apply /new.toml"]) {
+    const rig = afterCrashOf("0.9.0");
+    const text = configTextOf(rig.config).replace(/allow_vm_watchdog = false\n/, "")
+      .replace("[fencing]\n", "$&allow_vm_watchdog = true\n");
     const run = (words: string): Promise<string> =>
       hb(rig, n1, words, { readFile: () => Promise.resolve(ok(text)) });
     assertMatch(await run(line), REFUSED, line);
     const forced = await run(`${line} --force`);
-    assertMatch(forced, /^\[0\].*Warning: n2 is offline and last ran hb 0\.3\.0/s);
+    assertMatch(forced, /^\[0\].*Warning: n2 is offline and last ran hb 0\.9\.0/s);
     assertNotMatch(forced, /no effect/);
   }
 });
 
 Deno.test("a restarted daemon remembers the version of an offline node", async () => {
-  const rig = afterCrashOf("0.3.0");
+  const rig = afterCrashOf("0.9.0");
   rig.kill(n1);
   rig.start(n1);
   rig.run(5000);
@@ -62,8 +56,8 @@ Deno.test("a restarted daemon remembers the version of an offline node", async (
 
 Deno.test("a change needs no --force if the offline node knows the keys that it adds", async () => {
   const ACCEPTED = /^\[0\](?!.*It needs hb)/s;
-  assertMatch(await hb(afterCrashOf("0.4.0"), n1, SET), ACCEPTED);
-  const rig = afterCrashOf("0.3.0");
+  assertMatch(await hb(afterCrashOf("0.10.0"), n1, SET), ACCEPTED);
+  const rig = afterCrashOf("0.9.0");
   assertMatch(await hb(rig, n1, "set cluster.retry_failed false"), ACCEPTED);
   await hb(rig, n1, `${SET} --force`);
   assertMatch(await hb(rig, n1, "set resource.app.monitor 7s"), ACCEPTED);
@@ -74,17 +68,12 @@ Deno.test("a new key causes a warning if the version of an offline node is unkno
   assertMatch(output, /^\[0\].*Warning: n2 .* version is unknown/s);
 });
 
-Deno.test("a mail address may have an apostrophe if all nodes can load it", async () => {
-  assertMatch(await hb(afterCrashOf("0.6.0"), n1, APOSTROPHE), /^\[0\]/);
-  assertMatch(await hb(afterCrashOf("0.5.0"), n1, APOSTROPHE), /^\[1\].*needs hb 0\.6\.0/s);
-});
-
 Deno.test("a rejection recommends an upgrade only if an online node lacks a key", async () => {
   const rejectionBy = (version: string): Promise<string> => {
     const rig = pairWith(version);
     rig.host(n2).rejectsConfig = true;
     return hb(rig, n1, SET);
   };
-  assertMatch(await rejectionBy("0.3.0"), /^\[1\].*upgrade n2 first: .*hb 0\.4\.0 for compare/s);
-  assertMatch(await rejectionBy("0.4.0"), /^\[1\](?!.*upgrade)/s);
+  assertMatch(await rejectionBy("0.9.0"), /^\[1\].*upgrade n2 first: .*hb 0\.10\.0 for allow_vm/s);
+  assertMatch(await rejectionBy("0.10.0"), /^\[1\](?!.*upgrade)/s);
 });

@@ -26,10 +26,6 @@ Deno.test("[NAME] in a check gives the same configuration as the address", () =>
         named.config!.resources,
         parse(address!, check.replace("X", host!)).config!.resources,
       );
-      assertEquals(
-        named.syntax!.some(({ what, since }) => /name in a check/.test(what) && since === "0.5.0"),
-        true,
-      );
     }
   }
 });

@@ -72,12 +72,6 @@ for (const [kind, direct] of Object.entries(DIRECT)) {
     assertMatch(problemsOf(withThird(PAIR + direct, false)), /only one link connects n1 and n3/);
   });
 
-  Deno.test(`a ${kind} link that omits a node needs hb 0.5.0`, () => {
-    const isNew = (text: string) =>
-      parseConfig(text, "").syntax?.some((one) => one.since === "0.5.0");
-    assertEquals([isNew(PAIR + direct), isNew(withThird(PAIR + direct))], [false, true]);
-  });
-
   Deno.test(`a ${kind} link is removed with its last node`, () => {
     const one = edited(withThird(PAIR + direct, false), removeNodeFromConfig("n1"));
     assertEquals(endsOf(configOf(one)), ["n2,n3", "n2"]);

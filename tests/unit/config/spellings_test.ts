@@ -1,7 +1,7 @@
 /** Alternative spellings of values, and the advice for those that are ambiguous. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { type ConfigParseResult, parseConfig, parseDrainTime } from "../../../src/config/mod.ts";
-import { mayDrain, precedesRelease, type ResourceConfig } from "../../../src/model/mod.ts";
+import { mayDrain, type ResourceConfig } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const parse = (line: string): ConfigParseResult =>
@@ -15,12 +15,9 @@ const errorsOf = (line: string): string =>
   parse(line).problems.filter(({ severity }) => severity === "error")
     .map(({ message }) => message).join("\n");
 
-/** Also asserts that commands keep the line from a 0.4.0 node, which would reject it. */
 function accepted(line: string): ResourceConfig {
   assertEquals(errorsOf(line), "");
-  const { config, syntax = [] } = parse(line);
-  assertEquals(syntax.filter(({ since }) => precedesRelease("0.4.0", since)).length, 1, line);
-  return config!.resources[0]!;
+  return parse(line).config!.resources[0]!;
 }
 
 Deno.test("a time may have days, and spaces between its parts", () => {

@@ -1,12 +1,11 @@
 /** Hashes the compared files through the real child process. */
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { clusterMounts, hashComparedFiles } from "../../../src/daemon/checks/observe/files.ts";
 import { FileScanner } from "../../../src/daemon/checks/observe/scanner.ts";
 import {
   FileComparison,
   findFileDifferences,
 } from "../../../src/engine/node/readiness/file_comparison.ts";
-import { hashFiles } from "../../../src/host/file/file_hashes.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
 import { asNodeName, type FileDigests, type Instant } from "../../../src/model/mod.ts";
@@ -66,7 +65,7 @@ Deno.test("files on a file system of the cluster are skipped, also behind a symb
   assertEquals(await hashed(links), expected);
 });
 
-Deno.test("certbot's files are compared with a 0.5.0 peer, and its archive only until the upgrade", async () => {
+Deno.test("certbot's files are compared, except its archive", async () => {
   const root = await Deno.realPath(await Deno.makeTempDir());
   const paths = [`${root}/letsencrypt`];
   const { resources } = configOf({ web: ['agent = "systemd:a"', `compare = ["${paths[0]}"]`] });
@@ -80,14 +79,7 @@ Deno.test("certbot's files are compared with a 0.5.0 peer, and its archive only 
     )).files;
   };
   try {
-    const [own, upgraded] = [await renewed("1"), await renewed("2")];
-    const all = await hashFiles({ paths, exclude: [], mounts: [] }, run);
-    assert(all.ok);
-    const old = {
-      resource: resources[0]!.id,
-      selection: JSON.stringify([paths, []]),
-      ...all.value,
-    };
+    const [own, other] = [await renewed("1"), await renewed("2")];
     const key = { id: "1", secret: new Uint8Array(32) };
     const [here, there] = [new FileComparison(), new FileComparison()];
     let [ours, theirs, minute]: [readonly FileDigests[], readonly FileDigests[], number] = [
@@ -95,7 +87,7 @@ Deno.test("certbot's files are compared with a 0.5.0 peer, and its archive only 
       [],
       0,
     ];
-    const differing = [[old], upgraded].map((peer) => {
+    const differing = [other].map((peer) => {
       for (const end = minute + 6; minute < end; minute += 1) {
         theirs = there.update(peer, ours, key, at(60 * minute)).files;
         ours = here.update(own, theirs, key, at(60 * minute)).files;
@@ -103,7 +95,7 @@ Deno.test("certbot's files are compared with a 0.5.0 peer, and its archive only 
       return findFileDifferences(asNodeName("n1"), ours, [[asNodeName("n2"), theirs]])
         .map(({ path }) => path?.replace(`${paths[0]}/`, ""));
     });
-    assertEquals(differing, [["archive/a", "live/a"], ["live/a"]]);
+    assertEquals(differing, [["live/a"]]);
   } finally {
     await Deno.remove(root, { recursive: true });
   }

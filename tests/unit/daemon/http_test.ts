@@ -183,10 +183,13 @@ Deno.test("a client that disconnects or stops reading does not block other clien
 
 Deno.test("a closing server answers pending requests and closes idle connections", async () => {
   const { promise, resolve } = Promise.withResolvers<Response>();
-  await withServer({ handler: () => promise }, async (port, server) => {
-    const asking = sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+  const asked = Promise.withResolvers<void>();
+  const handler = () => (asked.resolve(), promise);
+  await withServer({ handler }, async (port, server) => {
+    // The server accepts in order, so it has this connection when the request arrives.
     const idle = await connect(port);
-    await new Promise((asked) => setTimeout(asked, 100));
+    const asking = sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+    await asked.promise;
     const closing = server.close();
     assertEquals(await readToEnd(idle), "");
     resolve(new Response("last"));

@@ -46,19 +46,17 @@ Deno.test("fetching a peer's events gives up after a few requests if the peer do
   assertEquals([await fetch(), counts.messages], [{ ok: false, problem: "it did not respond" }, 8]);
 });
 
-Deno.test("hb does not fetch the event log of a peer that is offline, runs an older hb or has only a serial link", () => {
+Deno.test("hb does not fetch the event log of a peer that is offline or has only a serial link", () => {
   const config = (kind: string) =>
     ({ links: [{ name: eth0, kind }], heartbeat: null }) as unknown as ClusterConfig;
   const hb = { ...PROTOCOL_LEVELS, version: null, understood: true };
   assertEquals([
     explainWhyPeerCannotSendEvents(peerView({ hb }), config("bcast")),
     explainWhyPeerCannotSendEvents(peerView({ hb }), config("serial")),
-    explainWhyPeerCannotSendEvents(peerView({ hb: { ...hb, featureSet: 1 } }), config("bcast")),
     explainWhyPeerCannotSendEvents(peerView({ because: "silent" }), config("bcast")),
   ], [
     null,
     "it has no direct network link to this node",
-    "it runs an older hb",
     "it is offline or unreachable",
   ]);
 });

@@ -63,8 +63,7 @@ export class TestSchedule {
     const installation = await readInstallation(agent, program);
     const last = isRequested ? null : this.#last;
     if (
-      last !== null && last.pause > 0 &&
-      stillStands(last, installation, await awaitWithTimeout(SCAN_WAIT, scan()))
+      last !== null && stillStands(last, installation, await awaitWithTimeout(SCAN_WAIT, scan()))
     ) {
       return last.problem;
     }

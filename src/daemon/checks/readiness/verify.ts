@@ -33,12 +33,14 @@ import { runPreflightBesideUnit } from "./outdated_preflight.ts";
 import { runPreflightCommand } from "./preflight.ts";
 import { DECISION_TIMEOUT, type PreflightTest } from "./test_schedule.ts";
 
+type Test = () => Promise<StandbyReadinessProblem | null>;
+
 /** Runs a preflight's test, or answers without it. Resources with one key share a preflight. */
 export type PreflightRunner = (
   resource: ResourceConfig,
   key: string,
   test: PreflightTest,
-) => ReturnType<PreflightTest>;
+) => ReturnType<Test>;
 
 const TOOL_TIMEOUT: Millis = 10_000;
 /**
@@ -65,11 +67,7 @@ export async function verifyAgentsAndRunPreflights(
   runPreflight: PreflightRunner = (_resource, _key, test) => test(),
 ): Promise<readonly ResourceReadinessProblem[]> {
   const results = new Map<string, StandbyReadinessProblem | null>();
-  const once = async (
-    key: string,
-    test: PreflightTest,
-    limit = BLOCKED_AFTER,
-  ): ReturnType<PreflightTest> => {
+  const once = async (key: string, test: Test, limit = BLOCKED_AFTER): ReturnType<Test> => {
     if (!results.has(key) && !signal.aborted) {
       const ended = await awaitWithTimeout(
         limit,

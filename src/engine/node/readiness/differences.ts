@@ -86,7 +86,6 @@ export function differencesOf(
       earlier.map(([name, { namedFiles = [] }]) => [name, namedFiles]),
     ).filter(({ path }) => path !== null),
   ];
-  // A node of 0.6.0 reports only that its files have differed for some time.
   const isPending = (id: ResourceId): boolean =>
     own.files.some((one) => one.resource === id && !one.isBehind && one.differing.length === 0);
   const missedDeployments = nodes.flatMap(([other, { files, namedFiles }]) =>

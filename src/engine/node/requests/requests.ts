@@ -8,6 +8,7 @@ import {
   describeBan,
   errorIfRuntimeSettingsTooLarge,
   type Event,
+  explainOldPeers,
   type FenceAction,
   formatClearBanCommand,
   INFINITY,
@@ -131,11 +132,17 @@ function attributeSet(
   return { kind: "setting", what, by, user };
 }
 
+/** A ban with an ID comes from a program, such as DRBD's fence handler, and protects data. */
+const needsCurrentPeers = (request: SettingRequest): boolean =>
+  request.kind === "restart" || (request.kind === "ban" && request.id === null);
+
 function accept(
   request: SettingRequest,
   view: AdminRequestContext,
   wall: WallTime,
 ): Result<RuntimeSettingsByKey, string> {
+  const old = needsCurrentPeers(request) ? explainOldPeers(view.snapshot().nodes) : null;
+  if (old !== null) return refuse(old);
   const accepted = acceptOne(request, view, wall);
   if (!accepted.ok || accepted.value === view.settings) return accepted;
   const excess = errorIfRuntimeSettingsTooLarge(accepted.value);
@@ -249,10 +256,6 @@ const isRepeatedByAgent = (
 
 type AttributeRequest = AdminOrAgentRequest & { readonly kind: "attribute" };
 
-/**
- * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
- * transient one goes to `TransientAttributes`.
- */
 /** Each node finds its turn by these attributes (`engine/node/replicas/duties.ts`). */
 function restartInPlace(
   name: string,
@@ -268,6 +271,7 @@ function restartInPlace(
   return ok(view.settings);
 }
 
+/** A permanent attribute becomes a runtime setting; a transient one goes to `TransientAttributes`. */
 function acceptAttribute(
   request: AttributeRequest,
   view: AdminRequestContext,

@@ -32,7 +32,7 @@ import {
   changeResourceList,
   leaseExemptionChangeToken,
   leaseExemptionOf,
-  withLeaseExemptionAndGeneration,
+  withLeaseExemption,
 } from "../../settings/mod.ts";
 import { resourcesToLeaveRunning } from "./left_running.ts";
 import type { RuntimeSettings } from "../settings/runtime_settings.ts";
@@ -151,9 +151,8 @@ export class LeaseExemption {
     const isCurrent = ids.length === 0 ? stored === null : stored === this.#revision &&
       asAll === this.#isPublishedAsAll && isSameList(ids, this.#published);
     if (!isCurrent) {
-      const author = { node: self, generation: this.membership.inheritableLease.generation };
       runtimeSettings.adopt(
-        withLeaseExemptionAndGeneration(runtimeSettings.settings, author, asAll ? "all" : ids),
+        withLeaseExemption(runtimeSettings.settings, self, asAll ? "all" : ids),
       );
     }
     this.#publishOthers(asAll ? [] : ids);

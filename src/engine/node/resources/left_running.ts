@@ -12,13 +12,13 @@ import { lastHeartbeatOfAlivePeer, type Membership } from "../../membership/mod.
 import type { ActiveConfig } from "../../reconfiguration/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
+  awaitsProofOfStop,
   type ClusterConfig,
   digestListsOverlap,
   type ResourceId,
   resourcesNeedingProof,
   safetyPolicyOf,
   statelessResourcesOf,
-  supportsFeature,
 } from "../../../model/mod.ts";
 
 /**
@@ -57,7 +57,7 @@ export function resourcesThatPeerAwaits(
   const { allowsSurvivor, distrustsUnheard, fences } = safetyPolicyOf(config);
   const waits = allowsSurvivor && distrustsUnheard && !fences && membership.names.every((name) => {
     const heartbeat = lastHeartbeatOfAlivePeer(membership.peer(name));
-    return heartbeat !== null && supportsFeature(heartbeat.release, "stopProof") &&
+    return heartbeat !== null && awaitsProofOfStop(heartbeat.release) &&
       digestListsOverlap(heartbeat.configDigest, configDigest);
   });
   const awaited = waits ? resourcesNeedingProof(config) : new Set<ResourceId>();

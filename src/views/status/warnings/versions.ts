@@ -2,16 +2,17 @@
 import {
   type Condition,
   conditionOf,
+  explainOldPeers,
   type HbReleaseInfo,
   type NodeName,
 } from "../../../model/mod.ts";
-import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import { isNodeUp } from "../queries.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MIXED = "MIXED-VERSION";
 
-/** Groups the nodes that are up by version. An older daemon's status may not include versions. */
+/** Groups the nodes that are up by version. */
 const versionsIn = ({ nodes }: ClusterStatusSnapshot): ReadonlyMap<string, readonly NodeName[]> => {
   const known = nodes.filter(isNodeUp).flatMap(({ name, hb }) => hb ? { name, hb } : []);
   const groups = Map.groupBy(known, ({ hb }) => formatHbVersion(hb));
@@ -40,19 +41,23 @@ export function warnOfVersionMismatch(snapshot: ClusterStatusSnapshot): readonly
       ),
     ]
     : [];
-  const apart = snapshot.nodes.flatMap(({ name, hb }) =>
-    hb?.understood === false
-      ? conditionOf(
-        "incompatible_versions",
-        `Incompatible versions: ${name} runs ${formatHbVersion(hb)} (protocol ${
-          formatProtocolLevelRange(hb)
-        }) ` +
-          "and cannot communicate with this node. Upgrade the older node",
-        { node: name },
-      )
-      : []
-  );
+  const apart = snapshot.nodes.flatMap(({ name, hb }) => {
+    const text = hb && explainIncompatibility(name, hb);
+    return text
+      ? conditionOf("incompatible_versions", `Incompatible versions: ${text}`, { node: name })
+      : [];
+  });
   return [...apart, ...mixed];
+}
+
+function explainIncompatibility(name: NodeName, hb: NonNullable<NodeView["hb"]>): string | null {
+  if (!hb.understood) {
+    return `${name} runs ${formatHbVersion(hb)} (protocol ${formatProtocolLevelRange(hb)}) ` +
+      "and cannot communicate with this node. Upgrade the older node";
+  }
+  const old = explainOldPeers([{ name, hb }]);
+  return old &&
+    `${old}. Until then, hb refuses configuration changes, bans, deployments and restarts`;
 }
 
 /** Formats a version, such as `hb 1.2.0`. */

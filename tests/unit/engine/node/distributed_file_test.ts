@@ -5,7 +5,7 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { ClusterConfig } from "../../../../src/model/mod.ts";
-import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
+import { applyRequest } from "../../../sim/cluster/config_distribution.ts";
 import { ReconfigurationRig } from "./reconfiguration_rig.ts";
 import { WEB } from "./rig.ts";
 
@@ -15,23 +15,18 @@ const slower = (config: ClusterConfig): ClusterConfig => ({
   warntime: config.warntime * 2,
 });
 
-/**
- * Asks a node to have the new cluster.toml validated (request `giveFile`), and then applied
- * (request `applyFile`). Returns the reply to the last request.
- */
+/** Sends the request of `hb apply`. Returns the reason for a refusal, or null. */
 function apply(
-  { rig }: ReconfigurationRig,
+  { rig, config }: ReconfigurationRig,
   on: ReconfigurationRig["activeNode"],
   file: ClusterConfig,
 ): string | null {
-  const text = configTextOf(file);
-  assertEquals(rig.sendRequest(on, { kind: "giveFile", text }), null);
-  assertStringIncludes(
-    rig.sendRequest(on, { kind: "applyFile", text }) ?? "",
-    "has not validated the file yet",
-  );
+  const refusal = rig.sendRequest(on, applyRequest(config, file));
+  if (refusal !== null) return refusal;
   rig.run(1000);
-  return rig.sendRequest(on, { kind: "applyFile", text });
+  const { revisions } = rig.daemons.get(on)!.node.snapshot(rig.host(on).clock.at(rig.now));
+  const { state, why } = revisions!.changes.at(-1)!;
+  return state === "committed" ? null : why;
 }
 
 const nodesUsing = ({ rig }: ReconfigurationRig, file: ClusterConfig): readonly string[] =>
@@ -86,7 +81,6 @@ Deno.test("a partition without quorum refuses to distribute a file", () => {
   const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
   cluster.isolateActiveNode();
   cluster.rig.run(5000);
-  const text = configTextOf(slower(cluster.config));
-  const answer = cluster.rig.sendRequest(cluster.activeNode, { kind: "giveFile", text });
+  const answer = apply(cluster, cluster.activeNode, slower(cluster.config));
   assertStringIncludes(answer ?? "", "has no quorum");
 });

@@ -29,7 +29,7 @@ function filesOf(paths: readonly string[], changed: readonly string[] = []): Com
 }
 
 /** Exchanges reports until they settle. Each node's differences are from all earlier nodes. */
-function compare(all: readonly ComparedFiles[], asSent = (one: FileDigests, _at: number) => one) {
+function compare(all: readonly ComparedFiles[]) {
   const nodes = all.map(() => new FileComparison());
   const sent = all.map((): readonly FileDigests[] => []);
   const unlisted = all.map(() => false);
@@ -37,7 +37,7 @@ function compare(all: readonly ComparedFiles[], asSent = (one: FileDigests, _at:
     nodes.forEach((node, at) => {
       const peers = sent.toSpliced(at, 1).flat();
       const result = node.update([all[at]!], peers, KEY, minute * 60_000 as Instant);
-      sent[at] = result.files.map((one) => asSent(one, at));
+      sent[at] = result.files;
       unlisted[at] = result.unlisted.length > 0;
       assert(JSON.stringify(sent[at]).length < 9000);
     });
@@ -89,26 +89,4 @@ Deno.test("a node-local file among 2,000 sites is no difference, and hides no eq
   assertEquals([result.paths, result.unlisted], [[[], []], [false, false]]);
   assertEquals(new Set(result.nodes[0]!.equalPaths(own, result.sent[1]!)), common);
   assertEquals(compare([own, { ...filesOf([], paths), common }]).unlisted, [true, true]);
-});
-
-const asOlder = (one: FileDigests, at: number): FileDigests =>
-  at === 1 ? { ...one, format: undefined } : one;
-
-Deno.test("a peer with hb 0.8.0 receives whole lists", () => {
-  const paths = sites(250);
-  const { sent } = compare([filesOf(paths), filesOf(paths, [paths[0]!])], asOlder);
-  const [bucket] = sent[0]![0]!.differing;
-  assertEquals(Object.keys(bucket!), ["bucket", "files"]);
-  assert(bucket!.files!.length > 50 && bucket!.files!.some(({ path }) => path === paths[0]));
-});
-
-Deno.test("files that only hb 0.8.0 hashes are no difference", () => {
-  const [paths, more] = [sites(2), [...sites(2), "/etc/more~"]];
-  const linked = { ...filesOf(paths), hasRefusedLink: true };
-  assertEquals(compare([linked, filesOf(more)], asOlder).paths, [[], []]);
-  assertEquals(compare([linked, filesOf(more)]).paths, [[], ["/etc/more~"]]);
-  const withLeftover = { ...filesOf(more), inUse: filesOf(paths) };
-  for (const older of [paths, more]) {
-    assertEquals(compare([withLeftover, filesOf(older)], asOlder).paths, [[], []]);
-  }
 });

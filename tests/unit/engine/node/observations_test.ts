@@ -3,7 +3,6 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import {
   type ClientFirewall,
-  type ComparedFiles,
   type Listener,
   NOTHING_OBSERVED,
   type ObservedHost,
@@ -514,8 +513,6 @@ Deno.test("a mere difference of files allows a planned move", async () => {
   }
 });
 
-const KEY: ClusterKey = { id: "1", secret: new Uint8Array(32) };
-
 const filesOf = (files: Readonly<Record<string, string>>) => (
   { resource: nginx, selection: "/etc", hashes: new Map(Object.entries(files)), received: {} }
 );
@@ -550,12 +547,8 @@ Deno.test("a node has missed a deployment of named files, unless they may differ
   }
 });
 
-Deno.test("an unused leftover causes no warning, but is still hashed for an older node", () => {
+Deno.test("an unused leftover causes no warning", () => {
   const own = { ...filesOf({ ...OLD_FILES, "/etc/a~": "0" }), inUse: filesOf(OLD_FILES) };
   const cluster = new Cluster().observe(n1, { files: [own] }).store(n2, OLD_FILES, {});
   assertEquals(cluster.wait(200).warnings(), "");
-  const digestsOf = (files: ComparedFiles, peers: readonly FileDigests[]): FileDigests =>
-    new FileComparison().update([files], peers, KEY, 0 as Instant).files[0]!;
-  const older = { ...digestsOf({ ...own, inUse: undefined }, []), omitsLeftovers: undefined };
-  assertEquals(digestsOf(own, [older]).buckets, older.buckets);
 });

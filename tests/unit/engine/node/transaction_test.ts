@@ -115,14 +115,8 @@ Deno.test("a configuration change that an isolated node proposes is refused and 
 
 Deno.test("if a client validates a new cluster.toml but does not apply it, another client can still change the configuration", () => {
   const cluster = new TransactionRig();
-  const text = configTextOf(cluster.file(1));
-  cluster.rig.sendRequest(n1, { kind: "giveFile", text });
-  cluster.rig.run(200);
+  assertEquals(cluster.change(n1, 1, { dryRun: true }), "validated");
   assertEquals(cluster.change(n2, 2), "committed");
-  assertStringIncludes(
-    cluster.rig.sendRequest(n1, { kind: "applyFile", text }) ?? "",
-    "at the same time",
-  );
 });
 
 Deno.test("if both sides of a partition change cluster.toml, one version wins after the partition ends, and the other is backed up", () => {

@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { IMITATED_TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
-import { localNodeView, n2 } from "../../views/status/documents.ts";
+import { n2 } from "../../views/status/documents.ts";
 import { FENCING } from "../../views/status/fencing.ts";
 import { callTool, type ToolTestOptions } from "./call_tool.ts";
 
@@ -71,7 +71,7 @@ Deno.test("hb_standby and hb_takeover run hb move for the selected resources", a
 
 Deno.test("heartbeat -s prints whether the daemon is running, and heartbeat -k fails and suggests systemctl stop hb", async () => {
   await check([
-    ["heartbeat -s", "heartbeat OK [hb 0.1.0] is running on n1 [n1]... | [0]"],
+    ["heartbeat -s", "heartbeat OK [hb 0.9.0] is running on n1 [n1]... | [0]"],
     ["heartbeat -k", "[1]"],
     ["haresources2cib", "hb convert /etc/ha.d"],
     ["haresources2cib --stdout -c /a/ha.cf /a/haresources", "hb convert /a/ha.cf /a/haresources"],
@@ -245,17 +245,8 @@ Deno.test("crm and crm_resource pass their force option to hb, which allows a mo
     ["crm resource ban vip n1 force", "hb ban vip n1 --force"],
     ["crm --force node standby n1", "hb standby n1 --force"],
   ]);
-  const readiness = { verified: true, failed: [], inconclusive: [], excluded: [] };
-  const current = { scene: { nodes: [localNodeView({ readiness })] } };
   for (const command of ["crm_resource -M -r vip", "crm_resource -B -r vip -N n1"]) {
-    const answers = [
-      await summarize(`${command} -f`, current),
-      await summarize(command, current),
-      // Without `current`, this call simulates an older daemon, whose status does not show whether
-      // nodes could start a resource. Such a daemon would reject the `force` field, so the command
-      // must omit it.
-      await summarize(`${command} -f`),
-    ];
-    assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);
+    const answers = [await summarize(`${command} -f`), await summarize(command)];
+    assertEquals(answers.map((text) => text.includes('"force":true')), [true, false]);
   }
 });

@@ -1,4 +1,5 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
+import { conditionOf } from "../../../../src/model/mod.ts";
 import { createStatusHttpApp } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
@@ -229,16 +230,19 @@ Deno.test("the status port rejects POST, PUT, DELETE and PATCH with 405", async 
 });
 
 Deno.test("/api/v1/status returns the status document with its warnings", async () => {
-  const body = await (await ask(statusDocumentOf({ warnings: ["look here"] }), "/api/v1/status"))
+  const body = await (await ask(
+    statusDocumentOf({ conditions: [conditionOf("state_not_saved", "look here")] }),
+    "/api/v1/status",
+  ))
     .json();
   assertEquals(body.made, { at: "2026-11-22T08:52:13.000Z", by: "n1" });
   assertEquals(body.warnings, [{
-    code: "unclassified",
+    code: "state_not_saved",
     severity: "warning",
     node: null,
     resource: null,
     text: "look here",
-    remedy: "Upgrade the daemon to get a specific code",
+    remedy: conditionOf("state_not_saved", "").remedy,
   }]);
   assertEquals(body.snapshot.units[0].resources[1].id, "nginx");
   assertEquals(body.nagios.code, 1);

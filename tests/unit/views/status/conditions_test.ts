@@ -199,13 +199,6 @@ Deno.test("two conditions with the same code and subject are one series", async 
   ]);
 });
 
-Deno.test("the warnings of an older daemon are shown without a code, and a newer one's only once", () => {
-  const coded = conditionOf("state_not_saved", "Cannot save the state: full", { node: n1 });
-  const codes = (document: StatusDocument) => statusWarningsOf(document).map(({ code }) => code);
-  assertEquals(codes(onDc({ warnings: [coded.text] })), ["unclassified"]);
-  assertEquals(codes(onDc({ warnings: [coded.text], conditions: [coded] })), ["state_not_saved"]);
-});
-
 Deno.test("a resource that is not probed yet is a warning, unless a probe has found part of it stopped", () => {
   const group = (...states: readonly ResourceStatusOnNode["state"][]): string => {
     const resources = states.map((state, index) =>

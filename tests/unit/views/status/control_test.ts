@@ -82,9 +82,10 @@ Deno.test("an operator request that the daemon refuses returns 409 with the reas
 
 Deno.test("only root or the daemon's user may replace cluster.toml", async () => {
   const app = createControlApp(() => statusDocumentOf(), () => Promise.resolve(null), INSIDE);
-  const body = JSON.stringify({ text: "[cluster]" });
+  const body = JSON.stringify({ id: "1", text: "[cluster]", base: "0", what: "apply" });
   const statusFor = async (uid: number | null) =>
-    (await app.request("/control/give-file", { method: "POST", body }, { by: null, uid })).status;
+    (await app.request("/control/change-config", { method: "POST", body }, { by: null, uid }))
+      .status;
   assertEquals([await statusFor(0), await statusFor(7)], [200, 200]);
   assertEquals([await statusFor(1000), await statusFor(null)], [403, 403]);
 });

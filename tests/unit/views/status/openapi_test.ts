@@ -1,5 +1,6 @@
 /** Validates real HTTP responses against the OpenAPI document. */
 import { Ajv2020 } from "ajv/2020";
+import { conditionOf } from "../../../../src/model/mod.ts";
 import { assert, assertEquals } from "@std/assert";
 import { createStatusHttpApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { openApiDocument } from "../../../../src/views/status/http/openapi.ts";
@@ -30,7 +31,7 @@ const DOCUMENTS: readonly StatusDocument[] = [
         blocked: "n1 has failed",
       }),
     ],
-    warnings: ["look here"],
+    conditions: [conditionOf("state_not_saved", "look here")],
   }),
   STATUS_WITH_FAILING_SAFEGUARDS,
   statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS }),

@@ -1,6 +1,6 @@
 import { assert, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { renderStatusPageHtml } from "../../../../src/views/status/mod.ts";
-import { asResourceId } from "../../../../src/model/mod.ts";
+import { asResourceId, conditionOf } from "../../../../src/model/mod.ts";
 import {
   FAILED_MONITOR,
   FIXTURE_TIME,
@@ -53,7 +53,10 @@ Deno.test("the static page has no scripts or external resources, and reloads its
 });
 
 Deno.test("the page shows warnings above the nodes, and omits the section if there are none", () => {
-  const page = renderStatusPageHtml(statusDocumentOf({ warnings: ["look here"] }), "UTC");
+  const page = renderStatusPageHtml(
+    statusDocumentOf({ conditions: [conditionOf("state_not_saved", "look here")] }),
+    "UTC",
+  );
   assert(page.indexOf("look here") < page.indexOf("<h2>Nodes"));
   assertNotMatch(renderStatusPageHtml(statusDocumentOf(), "UTC"), /<h2>Warnings/);
 });

@@ -22,7 +22,11 @@ import {
   web,
   webResourcesOn,
 } from "./documents.ts";
-import { asUnitName, NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
+import {
+  asUnitName,
+  conditionOf,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
+} from "../../../../src/model/mod.ts";
 import { CLONE_VIEWS, STATUS_WITH_OVERRIDES, THREE_NODE_VIEWS } from "./clones.ts";
 import { FENCING } from "./fencing.ts";
 import { STATUS_WITH_FAILING_SAFEGUARDS, STATUS_WITH_HEALTHY_SAFEGUARDS } from "./guarded.ts";
@@ -236,7 +240,12 @@ const CASES: readonly Case[] = [
           ]),
         ], { holder: null, blocked: "nginx could not be stopped on n2" }),
       ],
-      warnings: ["Cannot save the state in /var/lib/hb: no space left on device"],
+      conditions: [
+        conditionOf(
+          "state_not_saved",
+          "Cannot save the state in /var/lib/hb: no space left on device",
+        ),
+      ],
     }),
   },
   {

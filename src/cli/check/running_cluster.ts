@@ -1,0 +1,53 @@
+/** Checks the file, and this executable, against the cluster that is running. */
+import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
+import { explainOldPeers, isTwoNodeCluster } from "../../model/mod.ts";
+import { outdatedTwoNodePeerWarning } from "../../engine/node/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import type { ParsedArgs } from "../command.ts";
+import { fetchDaemonStatus } from "../daemon_client.ts";
+import type { CliIo } from "../io.ts";
+
+export async function checkRunningCluster(
+  parsed: ConfigParseResult,
+  file: string,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<readonly ConfigProblem[]> {
+  if (parsed.config === null) return [];
+  // `hb check` also runs before the daemon has started.
+  const status = await fetchDaemonStatus(given, io);
+  if (!status.ok) return [];
+  return [
+    ...checkVersions(parsed, file, status.value),
+    ...checkTwoNodePeer(parsed, file, status.value),
+  ];
+}
+
+/** A daemon runs `hb check` before a reload, so this error keeps an old one running. */
+function checkVersions(
+  { config, locate }: ConfigParseResult,
+  file: string,
+  { snapshot, version }: StatusDocument,
+): readonly ConfigProblem[] {
+  if (snapshot.cluster !== config?.name) return [];
+  const old = explainOldPeers(
+    snapshot.nodes.map(({ name, hb }) => ({ name, hb: name === snapshot.node ? { version } : hb })),
+  );
+  if (old === null) return [];
+  const message = `Incompatible versions: ${old}, or stop hb on all nodes before the upgrade`;
+  return [{ severity: "error", file, ...locate(["cluster", "name"]), message }];
+}
+
+/** Until a peer has left its two-node configuration, the printed guarantees do not hold. */
+function checkTwoNodePeer(
+  { config, locate }: ConfigParseResult,
+  file: string,
+  { snapshot }: StatusDocument,
+): readonly ConfigProblem[] {
+  if (config === null || config.nodes.length < 2 || isTwoNodeCluster(config)) return [];
+  const peer = snapshot.revisions?.twoNodePeer;
+  const index = config.nodes.findIndex(({ name }) => name === peer);
+  if (peer === undefined || index < 0) return [];
+  const { line, column } = locate(["node", index, "name"]);
+  return [{ severity: "warning", file, line, column, message: outdatedTwoNodePeerWarning(peer) }];
+}
