@@ -14,6 +14,10 @@ export const statelessResourcesOf = (
 export const statelessColocationId = (group: string, member: string): string =>
   `${group}-with-stateless-${member}`;
 
+/** The name of a colocation that ranks the nodes as a membership does (`services_behind.ts`). */
+export const statelessUseId = (unit: string, service: string): string =>
+  `${unit}-uses-stateless-${service}`;
+
 export const statelessOrderId = (first: string, then: string): string =>
   `stateless-${first}-then-${then}`;
 
