@@ -2,6 +2,7 @@
  * Parses command-line options as GLib and getopt do: short options can be bundled, and a value is
  * either attached or the next argument.
  */
+import { parseArgs } from "node:util";
 import { getOwnProperty } from "./own.ts";
 import { ok, refuse, type Result } from "./result.ts";
 
@@ -32,60 +33,48 @@ export type CommandLineOptionError =
 /**
  * Splits arguments into options and operands. A flag has a value only if one is attached, as in
  * `--json=yes`. All arguments after `--` are operands.
+ * @param isOperand true for an argument that only looks like an option, such as a negative score.
  */
 export function parseOptionsAndOperands(
   args: readonly string[],
   known: CommandLineOptionsBySpelling,
+  isOperand: (word: string) => boolean = () => false,
 ): Result<ParsedCommandLine, CommandLineOptionError> {
+  const options = Object.fromEntries(
+    Object.entries(known).map(([spelling, [, kind]]) =>
+      [spelling, { type: kind === "flag" ? "boolean" : "string" }] as const
+    ),
+  );
   const given: [string, string | null][] = [];
   const operands: string[] = [];
-  for (let at = 0; at < args.length; at++) {
-    const word = args[at] as string;
-    if (word === "--") return ok({ given, operands: [...operands, ...args.slice(at + 1)] });
-    if (!word.startsWith("-") || word === "-") {
-      operands.push(word);
-      continue;
-    }
-    const dashes = word.startsWith("--") ? "--" : "-";
-    let rest = word.slice(dashes.length);
-    while (rest !== "") {
-      const [spelling, attached, more] = dashes === "--"
-        ? splitLong(rest)
-        : splitLetter(rest, known);
-      const option = getOwnProperty(known, spelling);
-      if (option === undefined) return refuse({ kind: "unknown", word: `${dashes}${spelling}` });
-      const [meaning, kind] = option;
-      rest = more;
-      if (kind === "flag" || attached !== null) {
-        given.push([meaning, attached]);
-        continue;
+  const parse = (words: string[]): Result<ParsedCommandLine, CommandLineOptionError> => {
+    for (const token of parseArgs({ args: words, options, strict: false, tokens: true }).tokens) {
+      const word = words[token.index] as string;
+      if (token.kind === "positional") operands.push(token.value);
+      else if (token.kind === "option-terminator") {
+        // `parseArgs` also reports the last dash of `-f-` as `--`.
+        if (word !== "--") return refuse({ kind: "unknown", word: "--" });
+      } else if (isOperand(word)) {
+        operands.push(word);
+        return parse(words.slice(token.index + 1));
+      } else {
+        const [meaning, kind] = getOwnProperty(known, token.name) ?? [];
+        if (meaning === undefined) return refuse({ kind: "unknown", word: token.rawName });
+        const { value = null, inlineValue } = token;
+        if (kind === "value" && value === null) return refuse({ kind: "noValue", word, meaning });
+        // `parseArgs` has no optional values, so it has consumed the next option.
+        const isOmitted = kind === "maybe" && !inlineValue && value?.startsWith("-");
+        given.push([meaning, isOmitted ? null : value]);
+        if (isOmitted) return parse(words.slice(token.index + 1));
       }
-      const next = args[at + 1];
-      const hasValue = next !== undefined && (kind === "value" || !next.startsWith("-"));
-      if (kind === "value" && !hasValue) return refuse({ kind: "noValue", word, meaning });
-      given.push([meaning, hasValue ? next : null]);
-      if (hasValue) at += 1;
     }
-  }
-  return ok({ given, operands });
-}
-
-type Split = readonly [spelling: string, attached: string | null, more: string];
-
-function splitLong(word: string): Split {
-  const at = word.indexOf("=");
-  return at < 0 ? [word, null, ""] : [word.slice(0, at), word.slice(at + 1), ""];
-}
-
-function splitLetter(word: string, known: CommandLineOptionsBySpelling): Split {
-  const [letter = ""] = word;
-  const rest = word.slice(letter.length);
-  const takesRest = rest !== "" && (getOwnProperty(known, letter)?.[1] ?? "flag") !== "flag";
-  return takesRest ? [letter, rest, ""] : [letter, null, rest];
+    return ok({ given, operands });
+  };
+  return parse([...args]);
 }
 
 /** Splits NAME=VALUE at the first `=`. Returns null if the word has no `=` or no name. */
-export function splitNameValue(word: string): readonly [name: string, value: string] | null {
+function splitNameValue(word: string): readonly [name: string, value: string] | null {
   const at = word.indexOf("=");
   return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
 }

@@ -1,4 +1,5 @@
 /** General-purpose helpers that know nothing about clusters. They are pure and import no module. */
+export * from "./bom.ts";
 export * from "./bug.ts";
 export * from "./command_line.ts";
 export * from "./computed.ts";

@@ -1,4 +1,6 @@
 /** Suggests a correction ("did you mean …?") for a mistyped word. */
+// @ts-types="./std/edit_distance.d.ts"
+import editDistance from "damerau-levenshtein";
 
 /** Returns a suffix such as `; did you mean "deadtime"?`, or "" if no candidate is similar. */
 export function formatSpellingSuggestion(word: string, candidates: readonly string[]): string {
@@ -33,31 +35,5 @@ function distanceTo(asked: string, candidate: string, tolerance: number): number
   const [short, long] = asked.length < candidate.length ? [asked, candidate] : [candidate, asked];
   if (short.length >= 4 && long.includes(short)) return Math.min(1, long.length - short.length);
   // The edit distance is expensive, so skip it if the lengths alone exceed the tolerance.
-  return long.length - short.length > tolerance ? Infinity : editDistance(asked, candidate);
-}
-
-/**
- * Counts insertions, deletions, substitutions and adjacent transpositions (optimal string alignment
- * distance).
- */
-export function editDistance(one: string, other: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: other.length + 1 }, (_, column) => column);
-  for (let row = 1; row <= one.length; row++) {
-    const current = [row];
-    for (let column = 1; column <= other.length; column++) {
-      const same = one[row - 1] === other[column - 1];
-      const swapped = row > 1 && column > 1 && one[row - 1] === other[column - 2] &&
-        one[row - 2] === other[column - 1];
-      current[column] = Math.min(
-        (last[column] ?? 0) + 1,
-        (current[column - 1] ?? 0) + 1,
-        (last[column - 1] ?? 0) + (same ? 0 : 1),
-        swapped ? (beforeLast[column - 2] ?? 0) + 1 : Infinity,
-      );
-    }
-    beforeLast = last;
-    last = current;
-  }
-  return last[other.length] ?? 0;
+  return long.length - short.length > tolerance ? Infinity : editDistance(asked, candidate).steps;
 }

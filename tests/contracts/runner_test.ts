@@ -59,6 +59,14 @@ Deno.test("the pool keeps within its cores, and starts nothing after a refusal",
   assertEquals(await traceOf(false), "+1 +2 +4 -1 -2 -4");
 });
 
+Deno.test("a pool with less than one core runs every job", async () => {
+  const jobs = (["spare", "spare", 1, "all"] as const)
+    .map((cores) => ({ name: `${cores}`, suite: { ...SUITE, cores }, files: [] }));
+  const names: string[] = [];
+  await runPool(jobs, ({ name }) => Promise.resolve(names.push(name) > 0), 0.5);
+  assertEquals(names, ["1", "spare", "spare", "all"]);
+});
+
 Deno.test("the gate accepts only a whole pass on the present source", () =>
   inTemporaryDirectory(async (root) => {
     const [a, b] = ["tests/system/a_test.ts", "tests/system/b_test.ts"];

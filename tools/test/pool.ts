@@ -15,7 +15,7 @@ export async function runPool(
     const loads = new Map<Promise<void>, number>();
     for (const job of queue) {
       const wanted = job.suite.cores;
-      const load = wanted === "spare" ? 1 : wanted === "all" ? cores : Math.min(wanted, cores);
+      const load = wanted === "all" ? cores : Math.min(wanted === "spare" ? 1 : wanted, cores);
       while (loads.values().reduce((sum, one) => sum + one, load) > cores) {
         await Promise.race(loads.keys());
       }

@@ -1,5 +1,5 @@
 /**
- * The overload of `parseArgs` that hb's commands use. The result's `_` field lists the operands.
+ * The overload of `parseArgs` that the tools use. The result's `_` field lists the operands.
  *
  * The `unknown` callback is called for each undeclared option and each operand. Only options have a
  * `key`. If the callback returns false, the argument is dropped.

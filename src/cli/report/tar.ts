@@ -1,11 +1,10 @@
-/**
- * Writes text files to a gzipped ustar archive, as specified in POSIX.1-2017, pax, "ustar
- * Interchange Format".
- */
+/** Writes text files to a gzipped tar archive. */
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
+import { createTar } from "nanotar";
 
-const BLOCK = 512;
+/** An archive must end with two empty blocks, but nanotar only pads its last record. */
+const END: Uint8Array = new Uint8Array(1024);
 
 /**
  * Returns the files as a .tar.gz archive.
@@ -13,31 +12,7 @@ const BLOCK = 512;
  * @param seconds the modification time of every file, in seconds since 1970.
  */
 export function createTarGz(files: ReadonlyMap<string, string>, seconds: number): Uint8Array {
-  const parts = [...files].flatMap(([path, text]) => {
-    const content = new TextEncoder().encode(text);
-    const padding = new Uint8Array((BLOCK - content.length % BLOCK) % BLOCK);
-    return [headerOf(path, content.length, seconds), content, padding];
-  });
-  return new Uint8Array(gzipSync(Buffer.concat([...parts, new Uint8Array(2 * BLOCK)])));
-}
-
-function headerOf(path: string, size: number, seconds: number): Uint8Array {
-  const octal = (value: number, width: number) => `${value.toString(8).padStart(width - 1, "0")}\0`;
-  const fields: readonly (readonly [at: number, text: string])[] = [
-    [0, path],
-    [100, octal(0o600, 8)],
-    [108, octal(0, 8)],
-    [116, octal(0, 8)],
-    [124, octal(size, 12)],
-    [136, octal(seconds, 12)],
-    // The checksum is computed with its own field set to spaces.
-    [148, " ".repeat(8)],
-    [156, "0"],
-    [257, "ustar\x0000"],
-  ];
-  const header = new Uint8Array(BLOCK);
-  const put = (at: number, text: string) => header.set(new TextEncoder().encode(text), at);
-  for (const [at, text] of fields) put(at, text);
-  put(148, `${header.reduce((sum, byte) => sum + byte, 0).toString(8).padStart(6, "0")}\0 `);
-  return header;
+  const attrs = { mode: "600", uid: 0, gid: 0, mtime: seconds * 1000 };
+  const tar = createTar([...files].map(([name, data]) => ({ name, data })), { attrs });
+  return new Uint8Array(gzipSync(Buffer.concat([tar, END])));
 }

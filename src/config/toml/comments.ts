@@ -5,6 +5,7 @@
  * the table, key or list item on its line or on the next one. If that is gone, the comment moves to
  * the next line that remains.
  */
+import { withoutBom } from "../../base/mod.ts";
 import { tomlDefinitionsOf } from "./document.ts";
 import { tryParseToml } from "./parser.ts";
 import { tomlSpansOf } from "./spans.ts";
@@ -32,7 +33,7 @@ const isComment = (line: string): boolean => line.trim() !== "";
 
 /** Returns null if the text is not valid TOML. */
 function layoutOf(source: string): Layout | null {
-  const text = source.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n").replace(/(?<!\n)$/, "\n");
+  const text = withoutBom(source).replaceAll("\r\n", "\n").replace(/(?<!\n)$/, "\n");
   const [parsed, spans] = [tryParseToml(text), tomlSpansOf(text)];
   if ("fault" in parsed || spans === null) return null;
   const definitions = tomlDefinitionsOf(parsed.program);

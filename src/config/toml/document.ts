@@ -1,6 +1,6 @@
 /** Parses a TOML document into plain values, and keeps the syntax node that defines each value. */
 import type { AST } from "toml-eslint-parser";
-import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
+import { getOwnProperty, ok, refuse, type Result, withoutBom } from "../../base/mod.ts";
 import { scanTomlOutline } from "./outline.ts";
 import { tryParseToml } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";
@@ -35,7 +35,7 @@ export interface TomlDocument {
 }
 
 export function parseTomlDocument(source: string): Result<TomlDocument, string> {
-  const text = source.replace(/^\uFEFF/, "");
+  const text = withoutBom(source);
   const { excess } = scanTomlOutline(text.replaceAll("\r\n", "\n"));
   if (excess !== null) {
     return refuse(`the file is too large at line ${excess.at.line}: ${excess.reason}`);

@@ -2,6 +2,7 @@
  * Parses TOML text into a tree, with error recovery: a line with a syntax error is reported and
  * skipped, and the rest is parsed.
  */
+import { withoutBom } from "../../base/mod.ts";
 import type { ConfigProblemList } from "./problem.ts";
 import { explainRepeatedKey, explainSyntaxError } from "./syntax_explanation.ts";
 import {
@@ -48,8 +49,15 @@ export function parseTomlWithRecovery(
     );
     return null;
   }
-  // Strip the byte order mark and carriage returns that some editors add.
-  const lines = text.replace(/^\uFEFF/, "").split(/\r?\n/);
+  const lines = withoutBom(text).split(/\r?\n/);
+  const nul = lines.findIndex((line) => line.includes("\0"));
+  if (nul >= 0) {
+    problems.error(
+      { line: nul + 1, column: (lines[nul] ?? "").indexOf("\0") + 1 },
+      "Cannot read this file: it is not UTF-8 text, because it contains a NUL character",
+    );
+    return null;
+  }
   const { values, excess, again } = scanTomlOutline(lines.join("\n"));
   for (const { line, first } of again) {
     const text = lines[line - 1] ?? "";

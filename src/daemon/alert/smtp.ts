@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
+import { writeAllBytes } from "../../host/file/durable_file.ts";
 import { readSmtpReply } from "../../host/net/smtp_reply.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
@@ -81,8 +82,8 @@ class Session {
    * @param command null only reads the greeting.
    */
   async send(command: string | null): Promise<boolean> {
-    let unsent = new TextEncoder().encode(command === null ? "" : `${command}\r\n`);
-    while (unsent.length > 0) unsent = unsent.subarray(await this.connection.write(unsent));
+    const line = command === null ? "" : `${command}\r\n`;
+    await writeAllBytes(this.connection, new TextEncoder().encode(line));
     const { text, last } = await readSmtpReply(this.connection);
     this.reply = text;
     if (/^[23]/.test(last)) return true;

@@ -8,6 +8,7 @@
  *   longer. systemd sends SIGTERM for both a stop and a restart, so hb reads systemd's job list to
  *   distinguish them.
  */
+import { isDeepStrictEqual } from "node:util";
 import { reasonToRefuseLiveConfigChange } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -45,7 +46,7 @@ const MIN_DEADTIME_FOR_REEXEC: Millis = 600;
 
 const PROGRAM = ownExecutablePath();
 /** The executable's metadata at startup, for detecting an update. */
-const INITIAL_PROGRAM_MARK = JSON.stringify(fileFingerprintOf(PROGRAM));
+const INITIAL_PROGRAM_MARK = fileFingerprintOf(PROGRAM);
 
 /**
  * The timeout for running `hb check`, which can be slow because it queries the agents. This timeout
@@ -105,7 +106,7 @@ export async function awaitPendingDiskWrites(
 }
 
 const isReplaced = (): boolean =>
-  JSON.stringify(fileFingerprintOf(PROGRAM)) !== INITIAL_PROGRAM_MARK;
+  !isDeepStrictEqual(fileFingerprintOf(PROGRAM), INITIAL_PROGRAM_MARK);
 
 async function whyNotResumed(
   options: DaemonOptions,

@@ -1,4 +1,5 @@
 /** Starts and stops the programs that the [[run]] tables of the active configuration define. */
+import { isDeepStrictEqual } from "node:util";
 import type { Millis, SupervisedProgramConfig } from "../../model/mod.ts";
 import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
@@ -73,5 +74,4 @@ export class ProgramSupervisor {
 }
 
 const isSame = (one: SupervisedProgramConfig, other: SupervisedProgramConfig): boolean =>
-  JSON.stringify([one.name, one.user, one.command]) ===
-    JSON.stringify([other.name, other.user, other.command]);
+  isDeepStrictEqual([one.name, one.user, one.command], [other.name, other.user, other.command]);

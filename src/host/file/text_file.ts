@@ -9,6 +9,7 @@ import type { FfiByteBuffer } from "../system/libc.ts";
 const MIB = 1024 * 1024;
 const STDIN = "/dev/stdin";
 const CHUNK = 64 * 1024;
+const NOT_UTF8 = "it is not UTF-8 text";
 
 /**
  * Reads a UTF-8 file of at most `maxMib` MiB. On failure, returns the reason. The path must be a
@@ -27,25 +28,17 @@ export async function readTextOrBzip2(path: string, maxMib = 4): Promise<Result<
 
 /**
  * Like `readTextOrBzip2`, for files in legacy encodings. Invalid UTF-8, which mostly occurs in
- * comments, becomes U+FFFD. Callers must not accept that character in a name or value.
+ * comments, becomes U+FFFD. Callers must not accept that character in a name or value. A byte order
+ * mark is dropped. A NUL is refused, because no such file has one unless it is UTF-16 or binary.
  */
 export async function readTextFileWithLossyDecoding(
   path: string,
   maxMib = 4,
 ): Promise<Result<string, string>> {
   const bytes = await readUnpacked(path, maxMib);
-  return bytes.ok
-    ? ok(new TextDecoder(utf16Of(bytes.value) ?? "utf-8").decode(bytes.value))
-    : bytes;
+  if (!bytes.ok) return bytes;
+  return bytes.value.includes(0) ? refuse(NOT_UTF8) : ok(new TextDecoder().decode(bytes.value));
 }
-
-/** Returns the UTF-16 encoding that the byte order mark indicates, or null if there is none. */
-const utf16Of = ([first, second]: FfiByteBuffer): string | null =>
-  first === 0xff && second === 0xfe
-    ? "utf-16le"
-    : first === 0xfe && second === 0xff
-    ? "utf-16be"
-    : null;
 
 async function readUnpacked(path: string, maxMib: number): Promise<Result<FfiByteBuffer, string>> {
   const bytes = await readBytes(path, maxMib);
@@ -109,11 +102,12 @@ async function readWhole(file: Source, maxMib: number): Promise<Result<FfiByteBu
 
 type Source = Pick<Deno.FsFile, "read" | "close">;
 
+/** Keeps a byte order mark, because hb compares these texts with files and writes them back. */
 function decode(bytes: Uint8Array): Result<string, string> {
   try {
     return ok(new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes));
   } catch {
-    return refuse("it is not UTF-8 text");
+    return refuse(NOT_UTF8);
   }
 }
 

@@ -1,4 +1,6 @@
 /** The shared cluster keys, and the parsing of the keys file. */
+import { withoutBom } from "../../base/mod.ts";
+
 export interface ClusterKey {
   /**
    * The key's ID: 1 to 32 characters from `A-Z a-z 0-9 . _ -`. It distinguishes the keys during a
@@ -16,7 +18,7 @@ export type ClusterKeys = readonly [ClusterKey, ...ClusterKey[]];
 
 /** Splits a keys file into lines, ignoring a byte order mark. */
 export const splitKeysFileIntoLines = (text: string): readonly string[] =>
-  text.replace(/^\uFEFF/, "").split(/\r?\n/);
+  withoutBom(text).split(/\r?\n/);
 
 /** Splits a line into its fields, ID and SECRET. An empty line or a comment has none. */
 export const splitKeyLineIntoFields = (line: string): readonly string[] =>

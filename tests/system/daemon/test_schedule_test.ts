@@ -68,6 +68,16 @@ Deno.test(
   },
 );
 
+Deno.test("no scan precedes the repetition of a failed test", async () => {
+  const schedule = new TestSchedule({ agent: { class: "hb", type: "vip" }, preflight: ["true"] });
+  const actions = {
+    test: () => Promise.resolve(FAILED),
+    scan: () => Promise.reject(new Error("scanned")),
+  };
+  await schedule.run(false, actions);
+  assertEquals(await schedule.run(false, actions), FAILED);
+});
+
 const CMS = `mkdir site site/conf.d site/old; touch site/own site/nested site/old/a.conf
 echo 'include ../site/nested;' >site/own; chown -R 4711 site
 echo 'include ../site/own; include ../site/conf.d/*.conf;' >etc/main`;
@@ -109,4 +119,10 @@ echo '${includes.map((name) => `include ../${name};`).join(" ")}' >etc/main`);
   const userIncludes = await listUserIncludes(web, runTool);
   const narrowed = ["owned", "group", "link", "home/b/web", "sticky/*", "user/absent", "tree/file"];
   assertEquals(userIncludes, narrowed.map((name) => `${web.root}/${name}`));
+});
+
+Deno.test("a user's include is listed with `?` for a `[` in its name", AS_ROOT, async () => {
+  await using web = await server(`mkdir sites; touch 'sites/a[1].conf' sites/a1.conf
+chown 4711 'sites/a[1].conf'; echo 'include ../sites/*.conf;' >etc/main`);
+  assertEquals(await listUserIncludes(web, runTool), [`${web.root}/sites/a?1].conf`]);
 });

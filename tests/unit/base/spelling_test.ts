@@ -1,15 +1,13 @@
 import { assertEquals } from "@std/assert";
-import { editDistance, findClosestSpelling } from "../../../src/base/mod.ts";
+import { findClosestSpelling } from "../../../src/base/mod.ts";
 
 const KEYS = ["keepalive", "deadtime", "warntime", "initdead", "auto_failback", "monitor"];
 
-Deno.test("editDistance counts an insertion, deletion, substitution or transposition as one edit", () => {
+Deno.test("an insertion, deletion, substitution or transposition counts as one edit", () => {
   assertEquals(
-    ["deadtimes", "dedtime", "deadtine", "daedtime"].map((word) => editDistance(word, "deadtime")),
-    [1, 1, 1, 1],
+    ["stoop", "stp", "stap", "sotp", "tspo"].map((word) => findClosestSpelling(word, ["stop"])),
+    ["stop", "stop", "stop", "stop", null],
   );
-  assertEquals(editDistance("", "abc"), 3);
-  assertEquals(editDistance("same", "same"), 0);
 });
 
 Deno.test("findClosestSpelling finds the intended key despite typos, case, separators or a missing prefix", () => {

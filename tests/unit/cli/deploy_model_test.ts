@@ -36,6 +36,8 @@ class Site {
   readonly #history: Entry[] = [];
   /** The files that each host had after its last deployment. */
   readonly #deployed = new Map<Host, Record<string, string | undefined>>();
+  /** Each host's files whose removal hb has yet to record: it needs a node that has the file. */
+  readonly #unrecorded = new Map<Host, readonly string[]>();
   /** The hosts that have ever had each version. */
   readonly #holders = new Map<string, Set<Host>>();
   /** The files that all hosts have had in common since the set-up or a deployment. */
@@ -57,6 +59,7 @@ class Site {
     }
     this.steps.push(`${this.hosts.length} ${start} hosts with ${named} named files`);
     setUp(this.hosts);
+    for (const host of this.hosts) this.#unrecorded.set(host, Object.keys(host.files));
   }
 
   step(): void {
@@ -114,6 +117,7 @@ class Site {
     const [names, last] = [[...NAMES, "stray", NAMED], this.#deployed.get(host)];
     const wasDeployed = (name: string): boolean =>
       all.some((one) => this.#deployed.has(one) && this.#deployed.get(one)![name] === files[name]);
+    const present = all.flatMap((one) => Object.keys(one.files));
     const kept = host.deploy(peers, flag, plans);
     if (kept.includes("conflict")) return false;
     this.#unseen.delete(files[NAMED]);
@@ -126,6 +130,7 @@ class Site {
       names: [
         ...plans.flatMap(({ changes }) => changes.map(nameOf)),
         ...names.filter((name) => !last || last[name] !== files[name]),
+        ...this.#unrecorded.get(host)?.filter((name) => present.includes(name)) ?? [],
       ],
       isNew: kept.length === 0 && names.some((name) => name in files && !wasDeployed(name)),
       knownTo: new Set(all),
@@ -133,6 +138,9 @@ class Site {
     });
     this.#exchange(all);
     for (const one of all) {
+      const had = names.filter((name) => this.#deployed.get(one)?.[name] !== undefined);
+      const known = [...this.#unrecorded.get(one) ?? [], ...had];
+      this.#unrecorded.set(one, known.filter((name) => !present.includes(name)));
       const agreed = names.filter((name) => one.files[name] === files[name]);
       const deployed = Object.fromEntries(agreed.map((name) => [name, files[name]]));
       this.#deployed.set(one, { ...this.#deployed.get(one) ?? one.files, ...deployed });
@@ -212,9 +220,13 @@ class Site {
 const agree = (one: Host, other: Host): boolean =>
   [...NAMES, "stray"].every((name) => one.files[name] === other.files[name]);
 
+/** In each, a later deployment records a removal. */
+const RARE_SEEDS = [1822, 5893, 9612];
+
 Deno.test("random deployments and undos agree with a model", () => {
   const shortest = new Map<string, string>();
-  for (let seed = 1; seed <= Number(Deno.env.get("SEEDS") ?? 1000); seed++) {
+  const length = Number(Deno.env.get("SEEDS") ?? 1000);
+  for (const seed of [...RARE_SEEDS, ...Array.from({ length }, (_, at) => at + 1)]) {
     const site = new Site(new Random(seed));
     try {
       while (site.steps.length < 25) site.step();

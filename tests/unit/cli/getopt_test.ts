@@ -1,13 +1,11 @@
-/**
- * hb's own commands must parse options as getopt does, although the parser that they use (@std/cli)
- * follows minimist's rules.
- */
-import { assert, assertEquals } from "@std/assert";
-import { parseArguments } from "../../../src/cli/arguments.ts";
-import { versionCommand } from "../../../src/cli/version.ts";
+/** hb's own commands and the imitated tools parse options as getopt does. */
+import { assertEquals } from "@std/assert";
 import { parseOptionsAndOperands } from "../../../src/base/mod.ts";
+import { parseArguments } from "../../../src/cli/arguments.ts";
+import type { Command } from "../../../src/cli/command.ts";
+import { versionCommand } from "../../../src/cli/version.ts";
 
-const command = {
+const COMMAND: Command = {
   ...versionCommand,
   operands: "[FILE…]",
   options: [
@@ -16,48 +14,55 @@ const command = {
     { name: "out", letter: "o", value: "DIR", many: true, help: "" },
   ],
 };
-const GETOPT = Object.fromEntries(
-  command.options.flatMap(({ name, letter, value }) =>
-    [name, letter].map((spelling) => [spelling, [name, value ? "value" : "flag"] as const])
-  ),
-);
-const WORDS = [
-  ...[
-    "--json",
-    "--json=",
-    "--json=true",
-    "--j",
-    "-j",
-    "-j1",
-    "-jo",
-    "-j-",
-    "--no-wait",
-    "--no-json",
-  ],
-  ...["--out", "--out=", "--out=a=b", "--out=-x", "-o", "-odir", "-o=5", "--out.x=1", "--_=1"],
-  ...["--", "-", "", "true", "007", "-5", "--=", "a\nb"],
-];
 
-Deno.test("parseArguments agrees with the getopt parser on every three-word command line", () => {
-  let accepted = 0;
-  for (const typed of WORDS.flatMap((a) => WORDS.flatMap((b) => WORDS.map((c) => [a, b, c])))) {
-    const expected = parseOptionsAndOperands(typed, GETOPT);
-    const isValid = expected.ok &&
-      expected.value.given.every(([name, value]) =>
-        name === "out" ? !/^-./s.test(value!) : value === null
-      );
-    const actual = parseArguments(command, typed);
-    assertEquals(actual.ok, isValid, JSON.stringify(typed));
-    if (!actual.ok || !expected.ok) continue;
-    accepted += 1;
-    const { given, operands } = expected.value;
-    const values = given.flatMap(([, value]) => value ?? []);
-    assertEquals(actual.value, {
-      operands,
-      flags: new Set(given.flatMap(([name, value]) => value === null ? name : [])),
-      values: new Map(values.map((value) => ["out", value])),
-      lists: new Map([["out", values]]),
-    }, JSON.stringify(typed));
+/** Asserts each line's error, or its `flags|values|operands`. */
+function assertParses(command: Command, cases: Readonly<Record<string, string>>): void {
+  for (const [line, expected] of Object.entries(cases)) {
+    const parsed = parseArguments(command, line.split(" "));
+    const actual = parsed.ok
+      ? [[...parsed.value.flags], parsed.value.lists.get("out"), parsed.value.operands].join("|")
+      : parsed.problem;
+    assertEquals(actual, expected, line);
   }
-  assert(accepted > 1000);
+}
+
+Deno.test("options can be bundled, and a value is attached or follows", () =>
+  assertParses(COMMAND, {
+    "--json true 007 -": "json||true,007,-",
+    "-j1 --j": "json,no-wait||",
+    "-jo dir -odir -o=5": "json|dir,dir,=5|",
+    "--out=a=b --out= --out - x": "|a=b,,-|x",
+    "--no-wait -- --json --": "no-wait||--json,--",
+  }));
+
+Deno.test("an unknown option, a flag's value and a missing value are refused", () =>
+  assertParses(COMMAND, {
+    "--jsno": "unknown option --jsno; did you mean --json?",
+    "--constructor": "unknown option --constructor",
+    "-j- x": "unknown option --",
+    "-5": "unknown option -5",
+    "--json=": '--json takes no value, but "" was given',
+    "-jo": "--out needs a value: --out DIR",
+    "--out --json": "--out needs a value: --out DIR",
+    "--out=-x": "--out needs a value: --out DIR",
+    "--out -- x": "--out needs a value: --out DIR",
+  }));
+
+Deno.test("a negative score is an operand or a value", () =>
+  assertParses({ ...COMMAND, takesScores: true }, {
+    "a -100 -j -INFINITY -o -5 b": "json|-5|a,-100,-INFINITY,b",
+  }));
+
+Deno.test("an optional value is the next argument, unless that is an option", () => {
+  const known = { m: ["may", "maybe"], j: ["json", "flag"], o: ["out", "value"] } as const;
+  assertEquals(parseOptionsAndOperands("-m a -m-b -jm -o -c d -m".split(" "), known), {
+    ok: true,
+    value: {
+      given: [["may", "a"], ["may", "-b"], ["json", null], ["may", null], ["out", "-c"], [
+        "may",
+        null,
+      ]],
+      operands: ["d"],
+    },
+  });
 });

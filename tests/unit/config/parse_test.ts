@@ -161,6 +161,17 @@ Deno.test("locate returns the position of a key, or of the enclosing table if th
   assertEquals(locate(["nothing"]), { line: 1, column: 1 });
 });
 
+Deno.test("UTF-16 without a byte order mark is refused as not UTF-8", () => {
+  const { config, problems } = parseConfig(
+    BASE.trimStart().replaceAll(/./gs, "$&\0"),
+    "cluster.toml",
+  );
+  assertEquals([config, problems.map(({ line, column, message }) => [line, column, message])], [
+    null,
+    [[1, 2, "Cannot read this file: it is not UTF-8 text, because it contains a NUL character"]],
+  ]);
+});
+
 Deno.test("a byte order mark and CRLF line endings do not affect parsing", () => {
   const text = `\uFEFF${BASE.replaceAll("\n", "\r\n")}`;
   assertEquals(parseConfig(text, "").config, parseConfig(BASE, "").config);

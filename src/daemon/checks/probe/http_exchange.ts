@@ -1,6 +1,7 @@
 /** Sends a health check's GET request and evaluates the response (RFC 9112). */
 import { Buffer } from "node:buffer";
 import type { HealthCheckResult, SingleHealthCheckRunSettings } from "../../../model/mod.ts";
+import { writeAllBytes } from "../../../host/file/durable_file.ts";
 import { HttpResponseReader } from "../../../host/net/http_response.ts";
 
 /**
@@ -27,7 +28,7 @@ export async function performHttpHealthCheck(
   url: URL,
   check: SingleHealthCheckRunSettings,
 ): Promise<HealthCheckResult> {
-  await send(connection, requestText(url, check));
+  await writeAllBytes(connection, Buffer.from(requestText(url, check)));
   const buffer = new Uint8Array(2048);
   let received = 0;
   const response = new HttpResponseReader(async () => {
@@ -70,11 +71,6 @@ export async function performHttpHealthCheck(
   }
   const part = received >= MAX_BYTES ? "first 64 KiB of the response" : "response body";
   return { verdict: "failed", cause: "body", detail: `the expected text is not in the ${part}` };
-}
-
-async function send(connection: CheckConnection, text: string): Promise<void> {
-  let unsent = Buffer.from(text);
-  while (unsent.length > 0) unsent = unsent.subarray(await connection.write(unsent));
 }
 
 function requestText(

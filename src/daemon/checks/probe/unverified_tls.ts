@@ -6,6 +6,7 @@
  * Deno moves their bytes over the socket, so no call blocks.
  */
 import { Buffer } from "node:buffer";
+import { writeAllBytes } from "../../../host/file/durable_file.ts";
 
 const LIBRARIES: readonly string[] = ["libssl.so.3", "libssl.so.1.1"];
 
@@ -143,7 +144,7 @@ export class UnverifiedTls {
     while (true) {
       const count = api.BIO_read(api.SSL_get_wbio(this.#session), chunk, chunk.length);
       if (count <= 0) return;
-      for (let sent = 0; sent < count;) sent += await this.tcp.write(chunk.subarray(sent, count));
+      await writeAllBytes(this.tcp, chunk.subarray(0, count));
     }
   }
 }

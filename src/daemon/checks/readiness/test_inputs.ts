@@ -3,7 +3,7 @@ import { shellProgram } from "../../../base/mod.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { type AgentRef, fullSystemdUnitName, type Millis } from "../../../model/mod.ts";
-import { accountQueryOf, isStartedBySystemd } from "../probe/preflight_unit.ts";
+import { isStartedBySystemd } from "../probe/preflight_unit.ts";
 import SCRIPT from "./test_inputs.sh" with { type: "text" };
 
 export const INPUT_TIMEOUT: Millis = 10_000;
@@ -16,10 +16,4 @@ export async function readInstallation(agent: AgentRef, program: string): Promis
     INPUT_TIMEOUT,
   );
   return status === 0 ? output : null;
-}
-
-/** True unless the unit is known to have a user, as which its syntax test runs. */
-export async function testsAsRoot(agent: AgentRef): Promise<boolean> {
-  return !isStartedBySystemd(agent, hasSystemd()) ||
-    (await runHostUtility(accountQueryOf(agent), INPUT_TIMEOUT)).status !== 0;
 }

@@ -63,7 +63,8 @@ export class TestSchedule {
     const installation = await readInstallation(agent, program);
     const last = isRequested ? null : this.#last;
     if (
-      last !== null && stillStands(last, installation, await awaitWithTimeout(SCAN_WAIT, scan()))
+      last !== null && last.pause > 0 &&
+      stillStands(last, installation, await awaitWithTimeout(SCAN_WAIT, scan()))
     ) {
       return last.problem;
     }

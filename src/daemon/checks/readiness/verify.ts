@@ -33,14 +33,12 @@ import { runPreflightBesideUnit } from "./outdated_preflight.ts";
 import { runPreflightCommand } from "./preflight.ts";
 import { DECISION_TIMEOUT, type PreflightTest } from "./test_schedule.ts";
 
-type Test = () => Promise<StandbyReadinessProblem | null>;
-
 /** Runs a preflight's test, or answers without it. Resources with one key share a preflight. */
 export type PreflightRunner = (
   resource: ResourceConfig,
   key: string,
   test: PreflightTest,
-) => ReturnType<Test>;
+) => ReturnType<PreflightTest>;
 
 const TOOL_TIMEOUT: Millis = 10_000;
 /**
@@ -67,7 +65,11 @@ export async function verifyAgentsAndRunPreflights(
   runPreflight: PreflightRunner = (_resource, _key, test) => test(),
 ): Promise<readonly ResourceReadinessProblem[]> {
   const results = new Map<string, StandbyReadinessProblem | null>();
-  const once = async (key: string, test: Test, limit = BLOCKED_AFTER): ReturnType<Test> => {
+  const once = async (
+    key: string,
+    test: PreflightTest,
+    limit = BLOCKED_AFTER,
+  ): ReturnType<PreflightTest> => {
     if (!results.has(key) && !signal.aborted) {
       const ended = await awaitWithTimeout(
         limit,

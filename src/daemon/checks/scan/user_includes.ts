@@ -1,15 +1,19 @@
 /** Finds the *user includes*: those through which a user other than root can add directives. */
 import { join } from "node:path";
 import { explainUntrustedPath } from "../../../config/mod.ts";
+import { hasSystemd } from "../../../host/facts/host.ts";
 import { readPathComponentPermissions } from "../../../host/facts/path.ts";
 import { matchesGlob } from "../../../host/file/glob.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
-import { trustShellCode } from "../probe/preflight_unit.ts";
+import type { AgentRef, Millis } from "../../../model/mod.ts";
+import { accountQueryOf, isStartedBySystemd, trustShellCode } from "../probe/preflight_unit.ts";
 
 const ROOT = { uid: 0, gid: 0 };
 const WILDCARD = /[*?[]/;
 const SHARED_WRITE = 0o022;
 const STICKY = 0o1000;
+const QUERY_TIMEOUT: Millis = 10_000;
 
 /** @param includes as in `NamedFiles`, on this host. */
 export async function findUserIncludes(
@@ -19,6 +23,12 @@ export async function findUserIncludes(
   const found: string[] = [];
   for (const pattern of includes) found.push(...await exposedParts(run, "/", pattern.split("/")));
   return [...new Set(found)];
+}
+
+/** True unless the unit is known to have a user, as which its syntax test runs. */
+export async function testsAsRoot(agent: AgentRef): Promise<boolean> {
+  return !isStartedBySystemd(agent, hasSystemd()) ||
+    (await runHostUtility(accountQueryOf(agent), QUERY_TIMEOUT)).status !== 0;
 }
 
 /**

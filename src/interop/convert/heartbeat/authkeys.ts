@@ -56,7 +56,7 @@ const HEADER = `
 
 function readLines(task: ConfigConversionContext): readonly AuthkeysLine[] {
   const file = findConverterInputFile(task, "authkeys");
-  return (file?.text ?? "").replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((content, index) => {
+  return (file?.text ?? "").split(/\r?\n/).flatMap((content, index) => {
     const [first = "", second = "", secret = ""] = content.trim().split(/\s+/);
     if (first === "" || first.startsWith("#")) return [];
     const shown = [first, second, secret].map((word) =>

@@ -38,7 +38,7 @@ export function readHaCf(
   { name: file, text }: ConverterInputFile,
   account: StatementConversionTracker,
 ): readonly HaCfDirective[] {
-  return text.replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((whole, index) => {
+  return text.split(/\r?\n/).flatMap((whole, index) => {
     const content = whole.replace(/#.*/, "");
     const [written = "", ...values] = content.trim().split(/\s+/);
     if (written === "") return [];

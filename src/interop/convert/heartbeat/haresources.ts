@@ -45,7 +45,7 @@ function wholeLines(
 ): readonly (readonly Word[])[] {
   const lines: Word[][] = [];
   let isContinued = false;
-  text.replace(/^\uFEFF/, "").split(/\r?\n/).forEach((raw, index) => {
+  text.split(/\r?\n/).forEach((raw, index) => {
     const line = index + 1;
     const from = raw.indexOf("#");
     const content = from === -1 ? raw : raw.slice(0, from);

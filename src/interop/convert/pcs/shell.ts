@@ -23,7 +23,7 @@ const PROMPT = String.raw`(?:\[[^\]\n]{1,200}\] ?[#$]|[\w@.:~/-]{1,200}[#$]|\$)[
 const PCS = String.raw`(?:sudo[ \t]+(?:-\w+[ \t]+)*)?(?:/[\w/]*/)?pcs[ \t]`;
 
 const hasPcsAfter = (prefix: string, text: string): boolean =>
-  new RegExp(String.raw`^\uFEFF?[ \t]*${prefix}${PCS}`, "m").test(text);
+  new RegExp(String.raw`^[ \t]*${prefix}${PCS}`, "m").test(text);
 
 export const containsPcsCommands = (text: string): boolean =>
   hasPcsAfter(`(?:${PROMPT}|# |.*(?:;|&&|\\bdo|\\bthen) )?`, text);
@@ -49,7 +49,7 @@ const KEYWORDS = /^(?:if|for|while|until|case|select|function|eval|source|alias|
  * @throws ShellScriptParseError at unsupported syntax, after yielding the commands before it.
  */
 export function* parseShellCommands(text: string): Generator<ParsedShellCommand> {
-  const scanner = new Scanner(text.replace(/^\uFEFF/, "").replaceAll(/\r\n?/g, "\n"));
+  const scanner = new Scanner(text.replaceAll(/\r\n?/g, "\n"));
   while (!scanner.isEnd) {
     const command = scanner.command();
     if (command.words.length > 0) yield command;

@@ -39,7 +39,7 @@ Deno.test("a pcs script and a terminal transcript of the same commands convert t
   assertEquals(expected.resources[0]?.params, { x: "1 2", y: "3" });
   for (
     const text of [
-      `\uFEFF${SETUP}\r\n${CREATE} \\\r\n  x="1 2" y=3 # it's a comment\r\n`,
+      `${SETUP}\r\n${CREATE} \\\r\n  x="1 2" y=3 # it's a comment\r\n`,
       `#!/bin/sh\nset -e\n${SETUP} && sudo -E /usr/sbin/${CREATE} x=1\\ 2 y=3;\n# pcs resource delete a`,
       `X="1 2"\nexport P="${CREATE}"\n${SETUP} >/dev/null 2>&1\n$P x="\${X}" y=3`,
       `[root@n1 ~]# ${SETUP}\nIt's done (2 nodes)\nroot@n1:~$ sudo ${CREATE} \\\n> x='1 2' y=3`,
