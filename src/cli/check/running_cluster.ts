@@ -15,12 +15,21 @@ export async function checkRunningCluster(
 ): Promise<readonly ConfigProblem[]> {
   if (parsed.config === null) return [];
   // `hb check` also runs before the daemon has started.
-  const status = await fetchDaemonStatus(given, io);
+  const status = await fetchDaemonStatus(withInstanceSocket(given, file, io), io);
   if (!status.ok) return [];
   return [
     ...checkVersions(parsed, file, status.value),
     ...checkTwoNodePeer(parsed, file, status.value),
   ];
+}
+
+/** The daemon of `hb@NAME` names only its file when it runs `hb check`. */
+function withInstanceSocket(given: ParsedArgs, file: string, io: CliIo): ParsedArgs {
+  const name = /^\/etc\/hb\/([^/]+)\.toml$/.exec(file)?.[1];
+  const socket = `/run/hb-${name}/hb.sock`;
+  return name === undefined || io.environment("HB_SOCKET") || !io.hostFacts(file).fileExists(socket)
+    ? given
+    : { ...given, values: new Map([["socket", socket], ...given.values]) };
 }
 
 /** A daemon runs `hb check` before a reload, so this error keeps an old one running. */

@@ -312,3 +312,24 @@ Deno.test("hb check mentions that no alert reports conditions, without a warning
   const verdicts = results.map(({ code, text }) => `${code} ${text.split("\n").at(-1)}`);
   assertEquals(verdicts[1], verdicts[2]);
 });
+
+Deno.test("hb check queries the daemon of the instance that the file belongs to", async () => {
+  const socketsFor = async (file: string, ...more: string[]) => {
+    const sockets = new Set<string>();
+    const io = fakeIo({
+      files: { [file]: '[cluster]\nname = "w"\n[[node]]\nname = "n1"\n' },
+      changes: {
+        hostFacts: (keys) => ({
+          ...fakeIo().hostFacts(keys),
+          fileExists: (path) => path === "/run/hb-w/hb.sock",
+        }),
+        request: (socket, ...rest) => (sockets.add(socket), fakeIo().request(socket, ...rest)),
+      },
+    });
+    await main(["check", file, "--node", "n1", ...more], io);
+    return [...sockets];
+  };
+  assertEquals(await socketsFor("/etc/hb/w.toml"), ["/run/hb-w/hb.sock"]);
+  assertEquals(await socketsFor("/etc/hb/w.toml", "--socket", "/s"), ["/s"]);
+  assertEquals(await socketsFor("/etc/hb/cluster.toml"), ["/run/hb/hb.sock"]);
+});

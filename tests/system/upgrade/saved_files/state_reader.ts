@@ -22,7 +22,7 @@ import { assertWhole } from "./whole.ts";
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
 /** Release 0.1.0 distributed cluster.toml in these. The engine no longer acts on them. */
-const LEGACY_SETTING = /^(given|givenText|verdict|applied)(\/|$)/;
+const LEGACY_SETTING = /^(given|givenText|verdict|applied|exemptionAuthor)(\/|$)/;
 
 type Opened = Extract<Awaited<ReturnType<typeof openStateDirectory>>, { ok: true }>["value"];
 
