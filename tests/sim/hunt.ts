@@ -11,11 +11,13 @@ const load = SCHEDULED_LOADS.find((each) => each === named) ?? "cuts";
 const UNSAFE =
   /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
 /**
- * Matches the violations that count as detecting an injected bug. For the workloads `outages` and
- * `restarts`, these are a needless stop or an outage. For all other workloads, they are safety
- * violations.
+ * Matches the violations that count as detecting an injected bug. For the workloads `outages`,
+ * `restarts` and `disturbances`, these are a needless stop or an outage. For all other workloads,
+ * they are safety violations.
  */
-const expected = load === "outages" || load === "restarts" ? /^(needless|unavailable):/ : UNSAFE;
+const expected = ["outages", "restarts", "disturbances"].includes(load)
+  ? /^(needless|unavailable:)/
+  : UNSAFE;
 
 for (let seed = Number(from); seed < Number(from) + Number(seeds); seed += 1) {
   const { violation } = executeRun(generateRun(load, seed), { short: true });

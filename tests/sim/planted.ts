@@ -241,6 +241,13 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     focus: "outages",
     seed: 13,
   },
+  {
+    bug: "a living process restarts as soon as it refuses a connection",
+    file: "src/engine/executor/monitoring/check_reaction.ts",
+    guards: [["if (!facts.mayReopen) return", "return"]],
+    focus: "disturbances",
+    seed: 4,
+  },
 ];
 
 const HUNTER = "tests/sim/hunt.ts";

@@ -125,12 +125,15 @@ export class AgentRunner {
   ): Promise<RawAgentRunResult> {
     const { attempt, resource: { id } } = operation;
     if (attempt !== undefined) {
-      const checkResult = await workQueue.run(
+      const result = await workQueue.run(
         "monitor",
         () => this.#checks.run(id, attempt, signal),
         signal,
       );
-      if (checkResult === null) return CANCELLED;
+      if (result === null) return CANCELLED;
+      const checkResult = result.verdict === "failed" && this.#services.hasProcess(id)
+        ? { ...result, hasProcess: true } as const
+        : result;
       return await this.#restarts.annotate(operation, { ...DONE, checkResult }, signal);
     }
     this.#lastOperations.set(id, operation);

@@ -26,6 +26,11 @@ export class ServiceExitWatcher {
 
   constructor(private readonly died: (id: ResourceId) => void) {}
 
+  /** False if the service's main process has exited, or is unknown. */
+  hasProcess(id: ResourceId): boolean {
+    return this.#watched.has(id);
+  }
+
   /**
    * Watches the service's main process. Call it after each operation that started the resource or
    * found it running.

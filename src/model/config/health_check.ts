@@ -85,6 +85,8 @@ export type HealthCheckResult =
     readonly isHangUp?: true;
     /** Set if a TCP check has connected, but the server accepts none of its waiting clients. */
     readonly isQueueStalled?: true;
+    /** Set if hb knows the service's main process, and it has not exited. */
+    readonly hasProcess?: true;
   }
   | {
     /** The health check itself could not run properly, so the state of the service is unknown. */

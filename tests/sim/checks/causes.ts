@@ -89,6 +89,7 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
     case "freezeService":
     case "backendDown":
     case "backendSlow":
+    case "portClosed":
     case "rush":
     case "backendFlaky":
     case "checkGlitch":

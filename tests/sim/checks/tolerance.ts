@@ -1,5 +1,10 @@
 /** Defines the strongest reaction that each disturbance justifies. */
-import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
+import {
+  type ClusterConfig,
+  type Millis,
+  type NodeName,
+  statelessResourcesOf,
+} from "../../../src/model/mod.ts";
 import type { Fault } from "../faults/fault.ts";
 
 /**
@@ -27,6 +32,8 @@ export const STANDBY_LOSS = 0.7;
 export const ERROR_RATE = 0.1;
 /** The tolerated length of a backend's failure. */
 export const BACKEND_RESTART: Millis = 2500;
+/** The tolerated time for which a living process closes its port. */
+export const FAILED_RELOAD: Millis = 8000;
 
 export function reactionTo(fault: Fault, config: ClusterConfig, active: NodeName): Reaction {
   const limits = limitsOf(config);
@@ -56,6 +63,11 @@ export function reactionTo(fault: Fault, config: ClusterConfig, active: NodeName
     case "backendDown":
     case "backendSlow":
       return fault.for <= BACKEND_RESTART ? "none" : "failover";
+    case "portClosed":
+      // The address may leave a stateless instance, which keeps running.
+      return fault.for <= FAILED_RELOAD && statelessResourcesOf(config).size === 0
+        ? "none"
+        : "failover";
     default:
       return "failover";
   }

@@ -269,6 +269,7 @@ export function guaranteeRowsOf(
       return ["arbiterLost"];
     case "backendDown":
     case "backendSlow":
+    case "portClosed":
     case "rush":
     case "backendFlaky":
     case "checkGlitch":
@@ -317,6 +318,7 @@ export function describeFault(fault: Fault): string {
   switch (fault.kind) {
     case "backendDown":
     case "backendSlow":
+    case "portClosed":
     case "rush":
     case "backendFlaky":
     case "checkGlitch":

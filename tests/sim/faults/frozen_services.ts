@@ -54,14 +54,16 @@ export function simulateHealthCheck(
   { resource: { id, check }, timeout }: ResourceAgentOperation,
   now: Instant,
 ): readonly [HealthCheckResult, Millis] {
-  const isRefused = !host.running.has(id) || host.isWarmingUp(id, now);
+  const isRefused = !host.running.has(id) || host.isWarmingUp(id, now) ||
+    host.faults.find("portClosed", id) !== undefined;
+  const life = host.running.has(id) && { hasProcess: true } as const;
   const flaky = host.faults.find("backendFlaky", id);
   const lacksBackend = host.faults.find("backendDown", id) !== undefined ||
     (flaky !== undefined && host.random.chance(flaky.rate));
   if (check?.command !== undefined && (isRefused || lacksBackend)) {
-    return [{ verdict: "failed", cause: "exit", detail: "exit status 1" }, 20];
+    return [{ verdict: "failed", cause: "exit", detail: "exit status 1", ...life }, 20];
   }
-  if (isRefused) return [{ verdict: "failed", cause: "refused", detail: "refused" }, 1];
+  if (isRefused) return [{ verdict: "failed", cause: "refused", detail: "refused", ...life }, 1];
   if (lacksBackend) return [{ verdict: "failed", cause: "status", detail: "HTTP status 502" }, 2];
   const rush = host.faults.find("rush", id);
   if (rush !== undefined && host.running.has(rush.address)) {

@@ -21,6 +21,7 @@ export function injectFault(cluster: SimulatedCluster, fault: Fault): void {
   switch (fault.kind) {
     case "backendDown":
     case "backendSlow":
+    case "portClosed":
     case "rush":
     case "backendFlaky":
     case "checkGlitch":

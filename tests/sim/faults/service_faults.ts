@@ -13,6 +13,8 @@ export type ServiceFault =
     | { readonly kind: "backendDown" }
     /** The checked page times out, but the server still responds. */
     | { readonly kind: "backendSlow" }
+    /** The process lives, but refuses connections, as HAProxy does in a reload that it rejects. */
+    | { readonly kind: "portClosed" }
     /** On the node that has `address`, the service is full. It still serves its clients. */
     | { readonly kind: "rush"; readonly address: ResourceId }
     /** Each attempt of the health check gets an error with the probability `rate`. */
@@ -65,6 +67,8 @@ export function describeServiceFault(fault: ServiceFault): string {
       return `the backend of ${where} is down`;
     case "backendSlow":
       return `the backend of ${where} is slow`;
+    case "portClosed":
+      return `${where} closes its port`;
     case "rush":
       return `the clients of ${fault.address} fill ${where}`;
     case "backendFlaky":

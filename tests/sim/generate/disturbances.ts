@@ -14,6 +14,7 @@ import {
 import {
   BACKEND_RESTART,
   ERROR_RATE,
+  FAILED_RELOAD,
   limitsOf,
   LINK_LOSS,
   STANDBY_LOSS,
@@ -148,6 +149,12 @@ const HICCUPS: readonly ((scene: Scene) => Disturbance)[] = [
     nodes,
     resource: APP,
     for: random.between(1500, BACKEND_RESTART),
+  }),
+  ({ random, nodes }) => ({
+    kind: "portClosed",
+    nodes: random.chance(0.5) ? nodes : [random.pick(nodes)],
+    resource: APP,
+    for: random.between(1500, FAILED_RELOAD),
   }),
 ];
 

@@ -2,9 +2,11 @@
  * Without systemd, hb detects the exit of a service immediately by watching the process in its PID
  * file.
  */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
+import type { RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { ServiceExitWatcher } from "../../../src/daemon/agent/service_exit_watcher.ts";
+import { eventually } from "../../support/eventually.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
 
 /** An init script that starts `sleep` as its service. */
@@ -48,6 +50,41 @@ Deno.test(
     await Deno.remove(dir, { recursive: true });
   },
 );
+
+Deno.test("a failed health check shows whether the service's process lives", LASTING, async () => {
+  const dir = await Deno.makeTempDir();
+  const pidFiles = [`${dir}/service.pid`];
+  await Deno.writeTextFile(`${dir}/service`, SCRIPT(pidFiles[0]!), { mode: 0o755 });
+  const died = Promise.withResolvers<void>();
+  let finished = Promise.withResolvers<RawAgentRunResult>();
+  const runner = new AgentRunner(
+    { ...HOST, stateDir: dir, initDir: dir },
+    (_, outcome) => finished.resolve(outcome),
+    () => died.resolve(),
+  );
+  const run = (...args: Parameters<typeof operation>): Promise<RawAgentRunResult> => {
+    finished = Promise.withResolvers();
+    runner.run(operation(...args));
+    return finished.promise;
+  };
+  const hasProcess = async (): Promise<boolean> => {
+    const check = { command: ["false"], timeout: 5000 } as const;
+    const outcome = await run("lsb:service", "monitor", {
+      attempt: { check, virtualIps: new Set() },
+    });
+    assert(outcome.kind === "exited" && outcome.checkResult?.verdict === "failed");
+    return outcome.checkResult.hasProcess === true;
+  };
+  assertEquals(await hasProcess(), false);
+  for (const action of ["start", "monitor"] as const) {
+    await run("lsb:service", action, { pidFiles });
+  }
+  await eventually(hasProcess, "hb watches the process");
+  Deno.kill(Number(await Deno.readTextFile(pidFiles[0]!)), "SIGKILL");
+  await died.promise;
+  assertEquals(await hasProcess(), false);
+  await Deno.remove(dir, { recursive: true });
+});
 
 Deno.test("if a service's process exits right after a successful monitor action, hb reports the exit exactly once", async () => {
   const process = new Deno.Command("true").spawn();

@@ -1,7 +1,6 @@
 /** Runs the resources' recurring health checks, and adds the evidence that needs several attempts. */
 import { parseIp } from "../../../base/mod.ts";
 import type { HealthCheckAttempt } from "../../../engine/executor/mod.ts";
-import { isTryingFiles } from "../../../host/facts/deployment.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import {
   type HealthCheckEndpoint,
@@ -87,11 +86,6 @@ async function runWatched(
 ): Promise<HealthCheckResult> {
   const { tcp, timeout } = attempt.check;
   const result = await runLocalHealthCheck(attempt, signal, (open) => life.keep(open));
-  // HAProxy closes its ports for 2 s before it rejects a reload. A restart would need the rejected
-  // files, so a refusal during a deployment counts as a pause.
-  if (result.cause === "refused" && await isTryingFiles()) {
-    return life.annotate({ ...result, cause: "unreachable" });
-  }
   if (result.verdict !== "passed" || tcp === undefined || queue === null) {
     return life.annotate(result);
   }

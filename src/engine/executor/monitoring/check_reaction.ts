@@ -30,6 +30,8 @@ export interface CheckFacts {
   readonly followsAddress: boolean;
   /** systemd restarts the unit on request, and a stop would cancel that job. */
   readonly isRestarting?: boolean;
+  /** The process lives, and may have closed its port only for a reload, as HAProxy does. */
+  readonly mayReopen: boolean;
   /** How long the service usually takes to start. */
   readonly startTime: Millis;
   /** The node's recent failures before this one. */
@@ -57,7 +59,9 @@ function delaysFor(facts: CheckFacts): Delays {
   const isCovered = isCloned && hasPeer;
   switch (symptom) {
     case "down":
-      return hasPeer && facts.isRestarting ? { move: 0 } : { restart: 0 };
+      if (hasPeer && facts.isRestarting) return { move: 0 };
+      if (!facts.mayReopen) return { restart: 0 };
+      return isCloned ? { move: 0, restart: PAUSE } : { count: 0, restart: wait(PAUSE) };
     case "wrong":
       return { move: hasPeer ? 0 : wait(BRIEF * 2 ** failures) };
     case "flaky":

@@ -139,7 +139,7 @@ export class CheckRecord {
       ? "wrong"
       : best ?? "frozen";
     const better = SIGNS_OF_LIFE.slice(0, best && SIGNS_OF_LIFE.indexOf(best));
-    const began = symptom === "slow" || symptom === "frozen" ? Math.max(from, this.#wrongAt) : from;
+    const began = symptom === "wrong" || symptom === "busy" ? from : Math.max(from, this.#wrongAt);
     return {
       symptom,
       lasted: Math.min(millisBetween(began as Instant, now), ...better.map(ageOf)),

@@ -583,12 +583,15 @@ export class HealthCheckScheduler {
     const facts = recent.factsAfter(result, check, now);
     // A nearly full server leaves some requests unanswered too, and must keep its clients.
     const symptom = !isFlaky ? facts.symptom : errors.isFlaky ? "flaky" : "busy";
+    const isCloned = record.clone !== null && !record.clone.promoted && record.clone.max > 1;
     const reaction = reactionTo({
       isRestarting: now < (record.restart?.until ?? now),
       ...facts,
       symptom,
       isPatient: check.isPatient === true && (result.cause !== "tls" || symptom !== "wrong"),
-      isCloned: record.clone !== null && !record.clone.promoted && record.clone.max > 1,
+      isCloned,
+      // A command does not show why it failed, and a single instance's clients would have to wait.
+      mayReopen: "hasProcess" in result && (isCloned || result.cause === "refused"),
       hasPeer: this.#peersOf(record).compared.size > 0,
       startTime: record.verdict.usualStartTime ?? 0,
     });

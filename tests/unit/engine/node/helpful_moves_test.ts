@@ -21,6 +21,7 @@ const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "
 const SILENT: HealthCheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
 const SLOW: HealthCheckResult = { ...SILENT, sign: "slow" };
 const REFUSED: HealthCheckResult = { verdict: "failed", cause: "refused", detail: "refused" };
+const CLOSED: HealthCheckResult = { ...REFUSED, hasProcess: true };
 const ADDRESS_MOVE = ["stop vip n1", "start vip n2"];
 const FULL_MOVE = ["stop nginx n1", ...ADDRESS_MOVE, "start nginx n2"];
 
@@ -166,6 +167,37 @@ Deno.test("a single instance moves after two attempts if its port refuses, or `f
   assertEquals([...fail(rig, [n1], 3000, SLOW), ...fail(rig, [n1], 500, REFUSED)], []);
   assertEquals(rig.during(800), FULL_MOVE);
   assertEquals(fail(single(", fall = 2"), [n1], 1300), FULL_MOVE);
+});
+
+Deno.test("the address leaves a closed port immediately, but a living process restarts only after 10 s", () => {
+  for (const result of [CLOSED, { ...CLOSED, cause: "exit" }] as const) {
+    const rig = stateless().boot();
+    assertEquals(fail(rig, [n1], 1200, result), ADDRESS_MOVE);
+    assertEquals(rig.during(8500), []);
+    assertEquals(rig.during(1500), ["stop nginx n1", "start nginx n1"]);
+  }
+});
+
+Deno.test("a reload that closes the port on all nodes stops no instance, even after errors", () => {
+  for (const errors of [0, MINUTE]) {
+    const rig = stateless().boot();
+    const actions = [
+      ...fail(rig, rig.names, errors),
+      ...fail(rig, rig.names, 3000, CLOSED),
+      ...fail(rig, [], 15_000),
+    ];
+    assertEquals(actions.filter((action) => action.includes("nginx")), []);
+    assertMatch(rig.nagios(), /^CLUSTER OK/);
+  }
+});
+
+Deno.test("a living single instance rides out a closed port, unless it lasts or `fall` is set", () => {
+  const rig = single();
+  assertEquals([...fail(rig, [n1], 8000, CLOSED), ...fail(rig, [], 5000)], []);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+  assertEquals(fail(rig, [n1], 11_500, CLOSED), FULL_MOVE);
+  assertEquals(fail(single(", fall = 2"), [n1], 1300, CLOSED), FULL_MOVE);
+  assertEquals(fail(single(), [n1], 1300, { ...CLOSED, cause: "exit" }), FULL_MOVE);
 });
 
 Deno.test("a single instance that keeps moving waits longer each time", () => {
