@@ -473,7 +473,7 @@ export const MESSAGES_WITHOUT_CODE: readonly Required<Explanation>[] = [
   [
     ["Draining timed out"],
     "Connections outlasted the `drain` time. Raise it for transfers; set `on_drain` for " +
-    "keep-alive.",
+    "keep-alive, except with HAProxy.",
   ],
   [
     ["Clients not asked to leave"],

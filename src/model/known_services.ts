@@ -41,10 +41,8 @@ export interface KnownProgram {
   readonly gracefulSignal?: string;
   /** The arguments that make the program send that signal itself. */
   readonly reload?: readonly string[];
-  /** That reload replaces its pool of workers. An `elastic` pool also grows with the load. */
+  /** A reload replaces its pool of workers. An `elastic` pool also grows with the load. */
   readonly pool?: "fixed" | "elastic";
-  /** What that reload loses, and the remedy. */
-  readonly reloadLoss?: string;
 }
 
 export interface KnownService {
@@ -160,10 +158,8 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
       fileOptions: ["-f"],
       options: ["-C"],
       files: ["/etc/haproxy"],
-      gracefulSignal: "USR2",
+      // No `gracefulSignal`, because a reload erases runtime state, such as a disabled server.
       pool: "fixed",
-      reloadLoss: "its runtime state, such as a server in maintenance; keep such settings in its " +
-        "configuration file, or remove on_drain",
     }],
   },
   {

@@ -12,7 +12,6 @@ export interface ServerConfiguration {
   readonly perHost: readonly string[];
   readonly reload?: readonly string[];
   readonly gracefulSignal?: string;
-  readonly reloadLoss?: string;
 }
 
 /** Returns the test and the files of a unit's start command, or null for an unknown program. */
@@ -40,7 +39,6 @@ export function serverConfigurationOf(
     paths: own.length > 0 && own.length === files.length ? own : [...known.files, ...own],
     perHost: known.perHost ?? [],
     gracefulSignal: known.gracefulSignal,
-    reloadLoss: known.reloadLoss,
   };
 }
 

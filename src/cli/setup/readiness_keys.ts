@@ -60,9 +60,6 @@ export async function chooseReadinessKeys(
     : first.gracefulSignal === undefined
     ? undefined
     : ["systemctl", "kill", "--kill-who=main", `--signal=${first.gracefulSignal}`, service];
-  if (stateless && isUsable && onDrain && first.reloadLoss !== undefined) {
-    warn(`a move reloads ${service} on the old node, which then loses ${first.reloadLoss}`);
-  }
   return {
     preflight: isUsable ? first.test : [],
     ...compared,

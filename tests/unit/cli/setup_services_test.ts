@@ -161,13 +161,13 @@ Deno.test("hb setup accepts a running server that lacks only the virtual IP, if 
   );
 });
 
-Deno.test("hb setup writes on_drain only for a stateless proxy that has a preflight", async () => {
+Deno.test("hb setup writes on_drain only for a stateless server with a preflight and a harmless reload", async () => {
   const onDrain = async (options: string, replies: ShellReplies) =>
     valueOf("on_drain", await plan(`${options} --check none`, replies));
   const haproxy = unit("/usr/sbin/haproxy -Ws -f /etc/haproxy/haproxy.cfg");
   const signal = "systemctl kill --kill-who=main --signal";
   assertEquals(await onDrain("nginx --stateless", {}), `${signal}=HUP nginx`);
-  assertEquals(await onDrain("haproxy --stateless", haproxy), `${signal}=USR2 haproxy`);
+  assertEquals(await onDrain("haproxy --stateless", haproxy), undefined);
   assertEquals(await onDrain("nginx", {}), undefined);
   assertEquals(await onDrain("nginx --stateless", { "nginx -t": 1 }), undefined);
   assertEquals(await onDrain("caddy --stateless", unit("/usr/bin/caddy run")), undefined);
