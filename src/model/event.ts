@@ -140,8 +140,17 @@ interface Events {
   failures: { resource: ResourceId; count: number; threshold: number };
   renamed: { resource: ResourceId; from: ResourceId };
   failuresForgotten: { resource: ResourceId; why: FailureClearReason };
-  /** The DC has told `node` to run an action on a resource. `drains` marks a stop with draining. */
-  action: { node: NodeName; resource: ResourceId; action: string; because: string; drains?: true };
+  /** The DC has told `node` to run an action on a resource. */
+  action: {
+    node: NodeName;
+    resource: ResourceId;
+    action: string;
+    because: string;
+    /** Marks a stop with draining. */
+    drains?: true;
+    /** Marks a stop or demotion for a failback. */
+    failback?: true;
+  };
   blocked: { unit: UnitName; why: string };
   unblocked: { unit: UnitName };
   severalHolders: { unit: UnitName; holders: readonly NodeName[]; kept: NodeName; rule: string };

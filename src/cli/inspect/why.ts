@@ -4,8 +4,8 @@ import {
   type ClusterEventTimeline,
   type IncidentNarrative,
   joinWithAnd,
-  narrateIncidents,
   narrateLatestIncident,
+  narrateWithFailbacks,
 } from "../../views/status/mod.ts";
 import {
   EVENT_TIMELINE_OPTIONS,
@@ -31,7 +31,7 @@ export const whyCommand: Command = {
   summary: "Show the timeline of the last failure or move",
   details: "Specify TIME to select the incident closest to that time: 2h (two hours ago), 03:12\n" +
     "(within the last 24 hours) or 2026-12-23T03:12. Specify a group or resource to select\n" +
-    "its last failure or move.\n\n" +
+    "its last failure or move. A failback is shown together with the failure before it.\n\n" +
     "hb builds the timeline from the events of all reachable nodes (see hb history), and names\n" +
     "the missing nodes on standard error. If the daemon is not running, root can still see\n" +
     "this node's part of the timeline.",
@@ -48,7 +48,7 @@ export const whyCommand: Command = {
     }
     const { self, sources, events } = timeline.value;
     const nodes = sources.map(({ node }) => node).sort();
-    const narratives = narrateIncidents(events, self);
+    const narratives = narrateWithFailbacks(events, self);
     const [typed] = given.operands;
     const narrative = typed === undefined
       ? narrateLatestIncident(events, self)
@@ -113,7 +113,9 @@ function choose(
   const ofName = narratives.findLast(({ about }) => about.includes(typed));
   const moment = ofName === undefined ? parseTimestampOrAgeArgument(typed, now) : null;
   if (moment === null) return ofName;
-  const distance = ({ from, to }: IncidentNarrative) => Math.max(0, from - moment, moment - to);
+  // Other incidents may lie between a failure and its failback.
+  const distance = ({ steps }: IncidentNarrative): number =>
+    steps.reduce((least, { at }) => Math.min(least, Math.abs(at - moment)), Infinity);
   return narratives.toSorted((one, other) => distance(one) - distance(other))[0];
 }
 
@@ -122,8 +124,9 @@ function narrativeLines(
   nodes: readonly NodeName[],
 ): readonly string[] {
   const { from, steps, coordinator } = narrative;
+  const day = formatEventTime(from).slice(0, 10);
   const lines = steps.map(({ at, text }, index) =>
-    `${String(index + 1).padStart(2)}. ${formatEventTime(at).slice(11)}  ${text}.`
+    `${String(index + 1).padStart(2)}. ${formatEventTime(at).replace(`${day} `, "")}  ${text}.`
   );
   const left = lines.length - MAX_STEPS;
   const half = MAX_STEPS / 2;
@@ -138,7 +141,7 @@ function narrativeLines(
     ? []
     : [`${coordinator} was the DC. Run hb why there to see the reasons and the recovery time.`];
   return [
-    `${formatEventTime(from).slice(0, 10)}, as recorded on ${joinWithAnd(nodes)}:`,
+    `${day}, as recorded on ${joinWithAnd(nodes)}:`,
     ...shown,
     ...more,
   ];

@@ -123,10 +123,7 @@ export async function planAddress(
       await awaitServiceRespondingOnVip(target, [address], hosts, timeout, io);
       io.print([
         `${name} runs on a node on which ${services} ${primaries.length > 1 ? "work" : "works"}.`,
-        // With auto_failback, hb refuses a drill away from the preferred node.
-        config.autoFailback
-          ? "To test a failover, run on each node in turn: hb standby --keep-services && hb online"
-          : `To test a failover, run: hb drill ${name}`,
+        `To test a failover, run: hb drill ${name}`,
       ]);
       ports.warnings.forEach((line) => io.printError(line));
     },

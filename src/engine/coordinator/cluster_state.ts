@@ -12,7 +12,12 @@ import type {
   RuntimeSettingsByKey,
   UnitName,
 } from "../../model/mod.ts";
-import { bansInRuntimeSettings, pendingMoves, runtimeOverridesIn } from "../settings/mod.ts";
+import {
+  bansInRuntimeSettings,
+  lastingMovesIn,
+  pendingMoves,
+  runtimeOverridesIn,
+} from "../settings/mod.ts";
 
 /**
  * A node's state, without the actions that the DC has dispatched to it. `version` changes whenever
@@ -83,6 +88,7 @@ export const buildClusterState = (
   ...hinderedReplicas.length > 0 && { hinderedReplicas },
   ...Object.keys(positions).length > 0 && { positions },
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
+  ...lastingMovesIn(settings).length > 0 && { lastingMoves: lastingMovesIn(settings) },
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
   lastHolders: Object.fromEntries(lastHolders),
   announce: [...announce],

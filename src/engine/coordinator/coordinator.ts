@@ -66,6 +66,8 @@ import {
   type CoordinatorFencingInput,
 } from "./coordinator_fencing.ts";
 import { FailbackDelayTimer } from "./failback_delay.ts";
+import { isFailbackAction } from "./failback_actions.ts";
+import { advanceLastingMoves } from "./lasting_moves.ts";
 import {
   advanceRestartsToStartPhase,
   endImpossibleMoves,
@@ -216,7 +218,7 @@ export class Coordinator {
       now,
     );
     const asked = advanceRestartsToStartPhase(
-      endImpossibleMoves(current, view, nodes),
+      advanceLastingMoves(endImpossibleMoves(current, view, nodes), view, nodes),
       view,
       nodes,
     );
@@ -259,10 +261,10 @@ export class Coordinator {
         ...found,
         ...this.fencing.drain(),
         ...this.#blockedEvents(blocked, view.leaving),
-        ...begun.map(actionEvent),
+        ...begun.map((action) => actionEvent(action, isFailbackAction(action, this.last))),
       ],
       settings: advanceRollingRestarts(
-        updateRequestedMoves(settings, transition, view, nodes),
+        advanceLastingMoves(updateRequestedMoves(settings, transition, view, nodes), view, nodes),
         transition,
         view,
         nodes,
@@ -402,12 +404,16 @@ function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] 
   return isMember(node) ? node.resources : null;
 }
 
-const actionEvent = ({ node, resource, kind, because, meta }: PlannedAction): Event => ({
+const actionEvent = (
+  { node, resource, kind, because, meta }: PlannedAction,
+  failback: boolean,
+): Event => ({
   kind: "action",
   node,
   resource,
   action: kind,
-  because: formatReasonClause(because),
+  because: failback ? "it fails back to a preferred node" : formatReasonClause(because),
+  ...failback && { failback },
   ...DRAIN_MARK in meta && { drains: true },
 });
 

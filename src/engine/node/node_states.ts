@@ -51,7 +51,7 @@ export interface NodeStateParts extends PeerSources {
   readonly manualControl: Pick<ManualControl, "outdatedIn">;
   readonly manualStarts: Pick<ManualStarts, "on">;
   readonly guard: Guard;
-  readonly observations: Pick<ObservationTracker, "flaws" | "disksOf">;
+  readonly observations: Pick<ObservationTracker, "comparisons" | "disksOf">;
   readonly readiness: Pick<ResourceReadinessTracker, "of">;
   readonly rejoining: Pick<RejoiningNodeTracker, "includes">;
   readonly safeguards: Pick<
@@ -71,20 +71,19 @@ export function deriveNodeStates(
   now: Instant,
 ): readonly NodeStateWithoutDcOrders[] {
   const sources = { ...parts, ...view, now };
-  const flaws = parts.guard.run(
+  const comparisons = parts.guard.run(
     "the flaws of the nodes",
-    () => parts.observations.flaws(view.config),
+    () => parts.observations.comparisons(view.config),
   );
   return view.config.nodes.map(({ name }) => {
     const seen = name === parts.self ? ownNodeState(sources) : peerState(name, sources);
     const readiness = parts.readiness.of(name);
     const isDifferent = !seen.sameConfig && seen.departure === undefined;
     const outdated = isDifferent ? parts.transactions.installationOn(name) : null;
-    const differences = flaws?.get(name);
     const disks = parts.observations.disksOf(name);
     return {
       ...seen,
-      ...differences && { differences },
+      ...comparisons?.get(name),
       ...disks && { disks },
       ...readiness && { readiness },
       ...outdated && { outdated },

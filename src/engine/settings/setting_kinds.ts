@@ -167,6 +167,20 @@ const TURN: RuntimeSettingValueCodec<RestartTurn> = {
   },
 };
 
+/** See `coordinator/lasting_moves.ts`. */
+export type MoveStage =
+  | { readonly stage: "requested" }
+  | { readonly stage: "lasting" | "ending"; readonly to: NodeName };
+
+const MOVE_STAGE: RuntimeSettingValueCodec<MoveStage> = {
+  write: (move) => move.stage === "requested" ? move.stage : `${move.stage} ${move.to}`,
+  read: (text) => {
+    const [stage, to] = text.split(" ");
+    if (stage === "requested") return { stage };
+    return (stage === "lasting" || stage === "ending") && to ? { stage, to: to as NodeName } : null;
+  },
+};
+
 /** Formats a setting's key for the log, such as `standby/n2` as `standby of n2`. */
 const describeOverrideKey = (key: string): string => {
   const [kind, node = "the cluster"] = key.split("/");
@@ -188,6 +202,11 @@ export const RUNTIME_SETTING_KINDS = {
       text === null
         ? null
         : `move ${unit} ${text === RUNTIME_SETTING_WILDCARD ? "elsewhere" : `to ${text}`}`,
+  ),
+  lastingMove: new RuntimeSettingDefinition<[UnitName], MoveStage>(
+    "lastingMove/UNIT",
+    MOVE_STAGE,
+    (text, unit) => text === null ? `${unit} follows its configured preferences` : null,
   ),
   ban: new RuntimeSettingDefinition<[string, string], BanScope>(
     "ban/RESOURCE/ID",

@@ -44,6 +44,8 @@ export interface ClusterState {
   readonly hinderedReplicas?: readonly HinderedReplica[];
   readonly positions?: ReplicaPositions;
   readonly moves: Readonly<Record<UnitName, PendingMoveTarget>>;
+  /** Absent if there are none. */
+  readonly lastingMoves?: readonly LastingMove[];
   /**
    * Maps each resource, group or clone that is in split brain to the one node on which it keeps
    * running.
@@ -77,6 +79,19 @@ export const isFailbackAllowed = ({ config, isFailbackDue }: ClusterState): bool
  */
 export interface PendingMoveTarget {
   readonly to: NodeName | null;
+}
+
+/** A finished move that `auto_failback` must not undo. */
+export interface LastingMove {
+  readonly unit: UnitName;
+  readonly to: NodeName;
+}
+
+/** A resource whose compared files are not known to equal those on the node `other`. */
+export interface UnequalFiles {
+  readonly resource: ResourceId;
+  readonly other: NodeName;
+  readonly state: "different" | "unknown";
 }
 
 /** One node, as seen by the node that built the cluster state. */
@@ -116,6 +131,8 @@ export interface ClusterNodeState {
   readonly readiness?: StandbyReadinessReport;
   /** The flaws that a comparison with the other nodes has found. Absent if there are none. */
   readonly differences?: readonly Flaw[];
+  /** Absent if there are none, and without `auto_failback`. */
+  readonly unequalFiles?: readonly UnequalFiles[];
   /** The disks in the node's last report, also after it has left. Absent if they are unknown. */
   readonly disks?: readonly Disk[];
   /**

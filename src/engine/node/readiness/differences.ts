@@ -1,10 +1,12 @@
 /** Derives a node's differences from the observations of all nodes. The result has no digests. */
 import type {
+  ClusterConfig,
   FirewallVerdict,
   Flaw,
   NodeName,
   Observations,
   ResourceId,
+  UnequalFiles,
   WidePrefix,
 } from "../../../model/mod.ts";
 import {
@@ -56,6 +58,35 @@ export function flawsAmong(
       { kind: isPending ? "deploymentPending" : "deploymentMissed", resource, node, better: other }
     )),
   ];
+}
+
+/** The gaps that stand for all files of a resource, or of the node. */
+const FAILED_SCAN = /^(the|ports and) files\b/;
+
+/**
+ * Compares the node's files with those of each other node. A node that cannot read its own files is
+ * no model for the others, because they would wait for ever.
+ */
+export function unequalFilesOf(
+  node: NodeName,
+  all: ReadonlyMap<NodeName, Observations>,
+  { nodes, resources }: ClusterConfig,
+): readonly UnequalFiles[] {
+  const own = all.get(node);
+  return resources.filter(({ compare }) => compare !== undefined).flatMap(({ id: resource }) =>
+    nodes.filter(({ name }) => name !== node).flatMap(({ name: other }): UnequalFiles | [] => {
+      const peer = all.get(other);
+      const [ours, theirs] = [own, peer]
+        .map((one) => one?.files.find((files) => files.resource === resource));
+      if (theirs === undefined && peer?.gaps.some((gap) => FAILED_SCAN.test(gap))) return [];
+      if (ours === undefined || ours.basis !== theirs?.basis) {
+        return { resource, other, state: "unknown" };
+      }
+      const differs = ours.buckets.join() !== theirs.buckets.join() ||
+        compareNamed(resource, own?.namedFiles, peer?.namedFiles) === "different";
+      return differs ? { resource, other, state: "different" } : [];
+    })
+  );
 }
 
 /** @param all the observations of the nodes, in the order of the configuration. */

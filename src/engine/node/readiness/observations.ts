@@ -9,10 +9,10 @@ import { ipAddressesAddedByResource } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   type ClusterKey,
+  type ClusterNodeState,
   companionsOf,
   type Disk,
   type FirewallVerdict,
-  type Flaw,
   type Instant,
   isStartedAndNotStopping,
   type Millis,
@@ -28,7 +28,7 @@ import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import { absentPathsAmong, describeObsolete, findObsoletePaths } from "./absent_paths.ts";
-import { flawsAmong } from "./differences.ts";
+import { flawsAmong, unequalFilesOf } from "./differences.ts";
 import { compareNamed, FileComparison } from "./file_comparison.ts";
 import {
   type ComparedFiles,
@@ -47,6 +47,8 @@ const FORGET_AFTER: Millis = 60_000;
 const NO_OBSERVATIONS: Observations = { ports: [], firewall: [], files: [], gaps: [] };
 
 type Resources = NodeReport["resources"];
+
+type Comparison = Pick<ClusterNodeState, "differences" | "unequalFiles">;
 
 interface Context {
   readonly config: ClusterConfig;
@@ -77,8 +79,11 @@ export class ObservationTracker {
   #config: ClusterConfig | null = null;
   #key: ClusterKey | null = null;
   #hasNews = false;
-  #compared: ReadonlyMap<NodeName, Observations> = new Map();
-  #flaws: ReadonlyMap<NodeName, readonly Flaw[]> = new Map();
+  #compared: {
+    readonly config: ClusterConfig;
+    readonly all: ReadonlyMap<NodeName, Observations>;
+    readonly results: ReadonlyMap<NodeName, Comparison>;
+  } | null = null;
 
   constructor(
     private readonly self: NodeName,
@@ -109,14 +114,22 @@ export class ObservationTracker {
     return this.#peerReport(node)?.observations ?? this.#lasting.get(node);
   }
 
-  /** The nodes that have flaws. Every step asks, so the result lasts until an observation changes. */
-  flaws(config: ClusterConfig): ReadonlyMap<NodeName, readonly Flaw[]> {
+  /** Every step asks, so the result lasts until an observation changes. */
+  comparisons(config: ClusterConfig): ReadonlyMap<NodeName, Comparison> {
     const [all, last] = [this.all(config), this.#compared];
-    if (all.size !== last.size || [...all].some(([name, one]) => one !== last.get(name))) {
-      const flaws = [...all.keys()].flatMap((name) => flawsAmong(name, all));
-      [this.#compared, this.#flaws] = [all, Map.groupBy(flaws, ({ node }) => node)];
-    }
-    return this.#flaws;
+    const isCurrent = last?.config === config && all.size === last.all.size &&
+      [...all].every(([name, one]) => one === last.all.get(name));
+    if (isCurrent) return last.results;
+    const results = new Map(config.nodes.map(({ name }): [NodeName, Comparison] => {
+      const differences = flawsAmong(name, all);
+      const unequalFiles = config.autoFailback ? unequalFilesOf(name, all, config) : [];
+      return [name, {
+        ...differences.length > 0 && { differences },
+        ...unequalFiles.length > 0 && { unequalFiles },
+      }];
+    }));
+    this.#compared = { config, all, results };
+    return results;
   }
 
   /** Returns the result for each online peer that can be compared. */

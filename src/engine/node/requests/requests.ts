@@ -29,6 +29,7 @@ import type {
   ActiveConfigWithRuntimeState,
   ConfigFileChangeRequest,
 } from "../../reconfiguration/mod.ts";
+import { failbackGroupsOf } from "../../scheduler/mod.ts";
 import {
   acknowledgeSplitBrains,
   addFenceRequestToSettings,
@@ -38,6 +39,7 @@ import {
   nodeAttributesOrUtilizationOf,
   recordFenceConfirmation,
   setClusterProperty,
+  setMoveStage,
   setNodeAttributeOrUtilization,
   setNodeStandby,
   setPendingCleanup,
@@ -58,7 +60,6 @@ import { acceptDataLossRequest } from "./accept_data_loss.ts";
 import type { TransientAttributes } from "../settings/attributes.ts";
 import type { NodeEntries } from "../node_entries.ts";
 import type { Executor } from "../../executor/mod.ts";
-import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import { planRestartInPlace } from "./restart_in_place.ts";
 import type { ConfirmationParts } from "./confirmation.ts";
@@ -69,7 +70,6 @@ export interface AdminRequestContext
   readonly attributes: TransientAttributes;
   readonly entries: NodeEntries;
   readonly executor: Executor;
-  readonly readiness: ResourceReadinessTracker;
   readonly reports: PeerReportStore;
   readonly generation: number;
   readonly now: Instant;
@@ -344,7 +344,19 @@ function acceptMove(
     ? nowhereElse(unit, activeNode, view)
     : badTarget(unit, to, activeNode, view);
   if (problem !== null) return refuse(`Cannot move ${unit.name}: ${problem}`);
-  return ok(setPendingMove(view.settings, unit.name, to, view.self, seconds));
+  // The move replaces an earlier one of any unit that moves along.
+  const settings = (failbackGroupsOf(view.config).get(unit.name)?.units ?? []).reduce(
+    (all, { name }) =>
+      setMoveStage(
+        all,
+        name,
+        name === unit.name ? { stage: "requested" } : null,
+        view.self,
+        seconds,
+      ),
+    view.settings,
+  );
+  return ok(setPendingMove(settings, unit.name, to, view.self, seconds));
 }
 
 /**
@@ -381,8 +393,7 @@ function badTarget(
     return `${to} is in maintenance; first run: hb maintenance off ${to}`;
   }
   if (node.standing !== "online") return `${to} is ${node.standing}`;
-  return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view) ??
-    movesBackAtOnce(unit, to, view);
+  return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view);
 }
 
 function whyBanned(
@@ -423,25 +434,6 @@ function failedTooOften(
 
 const count = (times: number): string => times === 1 ? "once" : `${times} times`;
 
-/**
- * Checks whether `auto_failback` would immediately undo a move to the node `to`. Returns the error
- * message if so, or else null.
- */
-function movesBackAtOnce(unit: Unit, to: NodeName, view: AdminRequestContext): string | null {
-  const isSticky = unit.clone === null && unit.members.some((one) => one.stickiness >= INFINITY);
-  if (!view.config.autoFailback || isSticky) return null;
-  const online = (name: NodeName) =>
-    view.snapshot().nodes.some((node) => node.name === name && node.standing === "online");
-  const isUnready = (name: NodeName): boolean =>
-    unit.clone === null && unit.members.some(({ id }) => view.readiness.of(name)?.failed[id]);
-  const preferred = unit.prefer.find((name) =>
-    online(name) && whyBanned(unit, name, view) === null && (name === to || !isUnready(name))
-  );
-  if (preferred === undefined || preferred === to) return null;
-  return "auto_failback = true would immediately move it back to its preferred node, " +
-    `${preferred}; set auto_failback = false, or run: hb standby ${preferred}`;
-}
-
 function nowhereElse(
   unit: Unit,
   activeNode: NodeName | null,
@@ -452,8 +444,7 @@ function nowhereElse(
   );
   if (others.length === 0) return "no other node is online";
   const problems = others.map(({ name }) =>
-    whyBanned(unit, name, view) ?? failedTooOften(unit, name, view) ??
-      movesBackAtOnce(unit, name, view)
+    whyBanned(unit, name, view) ?? failedTooOften(unit, name, view)
   );
   return problems.every((problem) => problem !== null) ? problems[0] ?? null : null;
 }

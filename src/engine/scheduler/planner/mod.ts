@@ -44,3 +44,4 @@ export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input
 export { type SimulatedEvent, withSimulatedEvents } from "./prediction/scenario.ts";
 export { invalidatesPlan, nodeKeyFor } from "./input/changes.ts";
 export { fatalFlawOf, takeoverFlawsOf } from "./rules/takeover.ts";
+export { activeNodeOf, failbackGroupsOf, failbacksOf, preferredOver } from "./rules/failback.ts";

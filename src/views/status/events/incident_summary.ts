@@ -1,5 +1,5 @@
 /** Condenses the events of one incident into its cause, hb's actions and the downtime. */
-import type { Event, Millis, NodeName, WallTime } from "../../../model/mod.ts";
+import type { Event, Millis, NodeName, ResourceId, WallTime } from "../../../model/mod.ts";
 import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime } from "../format.ts";
@@ -13,7 +13,7 @@ export interface IncidentSummary {
    * downtime was measured.
    */
   readonly downtime: readonly string[];
-  /** True if an administrator or a node's start or shutdown caused the incident, and nothing failed. */
+  /** True for a command, a node's start or shutdown, or a failback, if nothing failed. */
   readonly isPlanned: boolean;
   /** The services that became active, oldest first. */
   readonly recoveries: readonly Recovery[];
@@ -89,8 +89,16 @@ export function summarizeIncident(events: readonly DescribedIncidentEvent[]): In
 
 export const isPlannedWork = (events: readonly RecordedEvent[]): boolean =>
   !hasFailure(events) &&
-  (beforeReaction(events).some(isDeliberate) ||
+  (beforeReaction(events).some(isDeliberate) || failbackIn(events) !== undefined ||
     events.some(({ event }) => event.kind === "peerLeft"));
+
+/** The resource that fails back, if that is the incident's first move. */
+export function failbackIn(events: readonly RecordedEvent[]): ResourceId | undefined {
+  const [first] = events.flatMap(({ event }) =>
+    event.kind === "action" && (event.action === "stop" || event.action === "demote") ? event : []
+  );
+  return first?.failback && first.resource;
+}
 
 /** True if a fault or a change preceded hb's first action. */
 export const hasOwnCause = (events: readonly RecordedEvent[]): boolean =>

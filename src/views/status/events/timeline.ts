@@ -20,6 +20,7 @@ import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import {
+  failbackIn,
   hasOwnCause,
   type IncidentSummary,
   isDrained,
@@ -121,12 +122,16 @@ export function narrateIncidents(
   return findIncidents(events, self).map(({ narrative }) => narrative);
 }
 
+/** Like `narrateIncidents`, but each failure is told together with its failback. */
+export const narrateWithFailbacks: typeof narrateIncidents = (events, self) =>
+  withFailbacks(findIncidents(events, self)).map(({ narrative }) => narrative);
+
 /** Returns the last failure or move. If there is none, returns the last join of a node. */
 export function narrateLatestIncident(
   events: readonly EventWithRecordingNode[],
   self: NodeName,
 ): IncidentNarrative | undefined {
-  const incidents = findIncidents(events, self);
+  const incidents = withFailbacks(findIncidents(events, self));
   return (incidents.findLast(({ entries }) => !isPlainJoin(entries)) ?? incidents.at(-1))
     ?.narrative;
 }
@@ -281,6 +286,38 @@ function withRetries(incidents: readonly (readonly Entry[])[]): readonly (readon
   }
   return merged;
 }
+
+/** A failback continues the failure that displaced the resource, which thus becomes the latest. */
+function withFailbacks(incidents: readonly Incident[]): readonly Incident[] {
+  const merged: Incident[] = [];
+  for (const incident of incidents) {
+    const resource = failbackIn(incident.entries);
+    const at = resource === undefined
+      ? -1
+      : merged.findLastIndex(({ entries }) =>
+        entries.some(({ event }) =>
+          (event.kind === "action" || event.kind === "operation") && GAINS.has(event.action) &&
+          event.resource === resource
+        )
+      );
+    const continues = incident.narrative.summary.isPlanned &&
+      merged[at]?.narrative.summary.isPlanned === false;
+    merged.push(continues ? joined(merged.splice(at, 1)[0]!, incident) : incident);
+  }
+  return merged;
+}
+
+/** The summary stays that of the failure. */
+const joined = ({ entries, narrative: failure }: Incident, failback: Incident): Incident => ({
+  entries: [...entries, ...failback.entries],
+  narrative: {
+    ...failure,
+    to: failback.narrative.to,
+    steps: [...failure.steps, ...failback.narrative.steps],
+    gaps: [...failure.gaps, ...failback.narrative.gaps],
+    about: [...new Set([...failure.about, ...failback.narrative.about])],
+  },
+});
 
 const GAINS: ReadonlySet<string> = new Set(["start", "promote"]);
 

@@ -170,15 +170,6 @@ Deno.test("a request with an unknown node or resource is refused with the list o
   assertEquals(move("web", "n2"), "Cannot move web: n2 is offline");
 });
 
-Deno.test("with auto_failback, a move away from the preferred node is refused", () => {
-  const rig = Rig.settled({ nodes: 2, ...WEB, cluster: ["auto_failback = true"] });
-  assertEquals(
-    rig.sendRequest(N1, { kind: "move", unit: asUnitName("web"), to: N2 }),
-    "Cannot move web: auto_failback = true would immediately move it back to its preferred " +
-      "node, n1; set auto_failback = false, or run: hb standby n1",
-  );
-});
-
 Deno.test("with auto_failback and infinite stickiness, hb move still moves a group, and the group does not move back", () => {
   for (const [preference, to] of [["", N2], ["", null], [" prefer n1", N2]] as const) {
     const rig = Rig.settled({

@@ -37,6 +37,7 @@ const NODE: Readonly<Record<keyof Node, Row>> = {
     forecast: ({ readiness: r }) => `${r?.state} ${namesIn(r?.failed)} ${namesIn(r?.inconclusive)}`,
   },
   differences: everything((node) => JSON.stringify(node.differences)),
+  unequalFiles: plans((node) => JSON.stringify(node.unequalFiles)),
   // They follow hb's own starts and stops, and their bans outrank a target.
   disks: plans((node) => JSON.stringify(node.disks)),
   // Agents rewrite attributes all the time, so `targets` and `failback` each select their own.
@@ -96,6 +97,7 @@ const CLUSTER: Readonly<Record<Exclude<keyof ClusterState, "config" | "nodes">, 
   wishes: true,
   bans: true,
   moves: true,
+  lastingMoves: true,
   kept: true,
   coordinator: false,
   hadQuorum: false,

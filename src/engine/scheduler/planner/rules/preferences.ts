@@ -19,6 +19,7 @@ import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { diskConflictOf, disksOn } from "./disks.ts";
+import { failbackPreferences } from "./failback.ts";
 import { membersBannedByConfigMismatch } from "./other_config.ts";
 import { excludedReplicas, isAwaited, prematureStarts } from "./outdated_replicas.ts";
 
@@ -28,6 +29,7 @@ export const preferencesOf = (input: ScheduleInput): readonly Preference[] => [
   ...runtimeBans(input),
   ...restartTurns(input),
   ...diskConflicts(input),
+  ...failbackPreferences(input),
   ...input.units.flatMap((unit) => RULES.flatMap((rule) => rule(unit, input))),
 ];
 
