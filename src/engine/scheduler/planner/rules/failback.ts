@@ -15,11 +15,12 @@ import {
   type ClusterState,
   colocatedUnits,
   INFINITY,
+  isBinding,
   namesOfUnit,
   type NodeName,
   preferredNodeScoresOf,
   type Score,
-  serviceDependenciesOf,
+  servicesBehind,
   type UnequalFiles,
   type Unit,
   unitsOf,
@@ -67,23 +68,23 @@ function findGroups(config: ClusterConfig): ReadonlyMap<string, FailbackGroup> {
       config,
       [unit.name],
       "both",
-      (one) => one.score >= INFINITY && names.has(one.resource) && names.has(one.with),
+      (one) => isBinding(one) && names.has(one.resource) && names.has(one.with),
     );
     const needed = [
-      ...colocatedUnits(config, units.map(({ name }) => name), "primaries", isMandatory),
-      ...units.flatMap(({ name }) => serviceDependenciesOf(name, config).behind),
+      ...colocatedUnits(config, units.map(({ name }) => name), "primaries", isBinding).flatMap((
+        { members },
+      ) => members),
+      ...units.flatMap(({ name }) => servicesBehind(name, config)),
     ];
     const group: FailbackGroup = {
       units,
       rankings: [...new Set(units.flatMap(namesOfUnit))].flatMap((one) => rankings.get(one) ?? []),
-      resources: new Set(needed.flatMap(({ members }) => members.map(({ id }) => id))),
+      resources: new Set(needed.map(({ id }) => id)),
     };
     for (const { name } of units) groups.set(name, group);
   }
   return groups;
 }
-
-const isMandatory = ({ score }: { readonly score: Score }): boolean => score >= INFINITY;
 
 function rankingsOf(config: ClusterConfig): readonly Ranking[] {
   const all = [
