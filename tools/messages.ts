@@ -220,6 +220,10 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "A [listed file](../operate/readiness.md#files) differs between nodes. Run `hb deploy`, " +
     "or add it to `compare_exclude`.",
   ],
+  failback_waiting: [
+    ["Failback waiting"],
+    "A [failback](../operate/constraints.md#failback) waits for equal files. Run `hb deploy` on the node with the correct ones.",
+  ],
   deployment_pending: [["Deployment pending"]],
   failover_suspended: [
     ["Failover suspended"],
@@ -434,6 +438,10 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "The standby has a time limit. End it earlier with `hb online NODE`.",
   ],
   resource_banned: [["Resource banned"]],
+  resource_moved: [
+    ["Resource moved"],
+    "`hb move` postpones a [failback](../operate/constraints.md#failback). End that with `hb clear RESOURCE`.",
+  ],
   resource_disabled: [["Resource disabled"]],
   resource_unmanaged: [["Resource unmanaged"]],
   resource_restarting: [["Resource restarting"]],

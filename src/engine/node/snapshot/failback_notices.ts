@@ -45,7 +45,7 @@ const waitingUnits: typeof failbackNotices = (config, settings, nodes) => {
     const why = state === "different"
       ? `the files of ${resource} differ there. If those on ${other} are correct, run on ` +
         `${other}: hb deploy ${resource}`
-      : `hb has not compared the files of ${resource} there yet`;
+      : `the files of ${resource} are not compared yet`;
     return conditionOf(
       "failback_waiting",
       `Failback waiting: ${name} stays on ${other} instead of ${to}, because ${why}`,

@@ -172,7 +172,7 @@ export function failbackPreferences(facts: FailbackFacts): readonly Preference[]
       const { scores } = withFirst(ranking, to);
       const limit = (home && scores.get(home.name)) ?? 0;
       const moved = [...ranking.scores].map(([node, score]) => (
-        { node, name: `move to ${to} (hb clear)`, score: scores.get(node)! - score }
+        { node, name: `lasting move to ${to}`, score: scores.get(node)! - score }
       ));
       const limited = awaited.map(({ name: node }) => (
         { node, name: "failback waits for files", score: Math.min(0, limit - scores.get(node)!) }
