@@ -15,6 +15,7 @@
 import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import {
+  backingsOf,
   type ClusterDecisionReason,
   type ClusterNodeState,
   type ClusterState,
@@ -59,6 +60,8 @@ interface Service {
   readonly unit: Unit;
   readonly id: ResourceId;
   readonly promoted: boolean;
+  /** The stateless services that now run beside it. An address without them serves no site. */
+  readonly needs?: readonly ResourceId[];
 }
 
 /**
@@ -92,13 +95,20 @@ function servicesIn(
     const inRole = (promoted: boolean): Service[] =>
       ids.map((id) => ({ unit, id, promoted })).filter((one) => providerOf(one, nodes) !== null);
     const promoted = unit.clone?.meta.promotable ? inRole(true) : [];
-    return promoted.length > 0 ? promoted : inRole(false);
+    if (unit.clone !== null) return promoted.length > 0 ? promoted : inRole(false);
+    const bound = backingsOf(unit.name, config).filter(({ role }) => role !== "neighbor");
+    return inRole(false).map((one) => {
+      const { resources } = nodes.find((node) => provides(node, one)) as ClusterNodeState;
+      const needs = bound.map(({ id }) => id).filter((id) => resources?.[id]?.state === "started");
+      return { ...one, needs };
+    });
   });
 }
 
-function provides(node: ClusterNodeState, { id, promoted }: Service): boolean {
+function provides(node: ClusterNodeState, { id, promoted, needs = [] }: Service): boolean {
   const report = node.resources?.[id];
-  return isMember(node) && report?.state === "started" && (report.promoted || !promoted);
+  return isMember(node) && report?.state === "started" && (report.promoted || !promoted) &&
+    needs.every((one) => node.resources?.[one]?.state === "started");
 }
 
 const providerOf = (service: Service, nodes: readonly ClusterNodeState[]): NodeName | null =>
@@ -229,8 +239,16 @@ class Loss {
 
   #isOnlyConstrained(unit: Unit): boolean {
     return this.#standbys(unit).every((node) =>
-      this.#obstacleOn(node, unit) === null && this.#objectionTo(node, unit)?.kind === "constraint"
+      this.#obstacleOn(node, unit) === null &&
+      (this.#objectionTo(node, unit)?.kind === "constraint" || this.#lacksService(node, unit))
     );
+  }
+
+  #lacksService({ name }: ClusterNodeState, unit: Unit): boolean {
+    const { config, nodes } = this.plan.outcome;
+    const resources = nodes.find((one) => one.name === name)?.resources;
+    return unit.clone === null && backingsOf(unit.name, config)
+      .some(({ id, role }) => role !== "neighbor" && resources?.[id]?.state !== "started");
   }
 
   #whyImpossible(unit: Unit): readonly FailoverObstacle[] {

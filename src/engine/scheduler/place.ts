@@ -5,6 +5,7 @@
 import { addScores, type Flaw, INFINITY, isMember, type Score } from "../../model/mod.ts";
 import { Capacity } from "./capacity.ts";
 import { Colocations } from "./colocations.ts";
+import { Levels } from "./levels.ts";
 import { NOTHING, type Outlook, outlooksOf, type Turn } from "./outlook.ts";
 import type { Reason } from "./problem.ts";
 import { decidingFlaw, flawsAgainst, ranksOf } from "./ranks.ts";
@@ -100,21 +101,35 @@ export function* place(cluster: Cluster, limits: Limits): Generator<void, Placem
     copy.banned ?? copy.held?.reason ?? (isSpared(copy) ? null : copy.avoided) ??
       limits.vetoed.get(copy)?.reason ?? null;
 
+  function admitted({ copies }: Service): readonly Copy[] {
+    work += copies.length;
+    return copies.filter((copy) =>
+      stays(copy) || (following(copy) > -INFINITY && !ownExclusion(copy))
+    );
+  }
+  const levels = new Levels(cluster, (service) => placed.get(service) ?? admitted(service));
+
   const turn: Turn = {
     cluster,
     seatOf,
     isPlaced: (service) => placed.has(service),
-    optionsOf({ copies }) {
-      work += copies.length;
-      return copies.filter((copy) =>
-        stays(copy) || (following(copy) > -INFINITY && !ownExclusion(copy))
-      );
+    optionsOf(service) {
+      const options = admitted(service);
+      if (!service.unit.behind?.length) return options;
+      const lagging = levels.laggingAmong(options);
+      return options.filter((copy) => {
+        const id = stays(copy) || isSpared(copy) ? undefined : lagging.get(copy);
+        if (id) records.set(copy, { name: `${id} is not running`, score: -INFINITY });
+        return id === undefined;
+      });
     },
     alone: (copy) => ({
       spared: stays(copy) ? INFINITY : Number(isSpared(copy)),
       targets: Number(problem.targets.size > 0 && problem.targets.has(nameOf(copy))),
       running: 1,
-      flaws: problem.flaws.size === 0 ? NONE : flawsOf(copy, cluster),
+      flaws: problem.flaws.size === 0
+        ? NONE
+        : [...flawsOf(copy, cluster), ...levels.flawsBeside(copy)],
       score: addScores(addScores(copy.score, following(copy)), anchorOf(copy, cluster)),
       preference: stays(copy) ? 0 : sumOf(copy, false),
       stickiness: addScores(sumOf(copy, true), anchorOf(copy, cluster)),

@@ -4,6 +4,7 @@
  */
 import type {
   AgentAction,
+  Backing,
   ClusterConfig,
   ClusterDecisionReason,
   Flaw,
@@ -97,6 +98,8 @@ export interface UnitSpec {
   readonly lastNode?: NodeName;
   /** Neighbors may have cached another node's MAC address for the unit's virtual IPs. */
   readonly needsAnnouncement?: boolean;
+  /** The stateless services whose levels choose the unit's node (`levels.ts`). */
+  readonly behind?: readonly Backing[];
   /** The checks (`ocf:hb:check`) whose results the unit's location rules read. */
   readonly readsChecks?: readonly ResourceId[];
 }
@@ -141,6 +144,8 @@ export interface Member {
   /** No instance depends on another. */
   readonly isStateless?: boolean;
   readonly isVirtualIp?: boolean;
+  /** A virtual IP of any agent. */
+  readonly isAddress?: boolean;
   /** For a virtual IP that may drain: the stateless resources that serve its connections. */
   readonly drainsTo?: readonly ResourceId[];
   /** The resources that wait only for its process (`model/config/backends.ts`). */
@@ -173,7 +178,10 @@ export interface Sighting {
   readonly isRemnant?: boolean;
   /** `migrate_to` has succeeded on that node, and `migrate_from` is due here. */
   readonly arrivesFrom?: NodeName;
-  readonly check?: "passing" | "failing";
+  /** `pending` has no result yet. `starting` has only failed since the start. */
+  readonly check?: "passing" | "failing" | "pending" | "starting";
+  /** The resource has failed here, and the failure has not expired. */
+  readonly hasFailed?: boolean;
   /** The failing check shows that the resource serves no client. */
   readonly isDead?: boolean;
   /** Why a restart may cure the resource. It still serves, so it restarts only if it can start. */

@@ -10,7 +10,7 @@ import {
   statelessOrderId,
 } from "../../model/mod.ts";
 import type { Resolver } from "./names.ts";
-import type { Problem } from "./problem.ts";
+import type { Problem, UnitSpec } from "./problem.ts";
 import { leaders } from "./scores.ts";
 import type { Colocation, Direction, Order, Service } from "./terms.ts";
 
@@ -33,10 +33,14 @@ export function relationsOf(
         : [],
     ];
   });
-  const orders = [
+  const pairs = [
     ...constraints.orders.map((one) => ({ ...one, first: [one.first] })),
     ...constraints.orderSets.flatMap(pairsInOrderSet),
-  ].map((one) => ordersFor(one, resolve));
+  ];
+  const leading = new Set(
+    pairs.flatMap(({ first }) => first).flatMap((name) => resolve(name)[0]?.unit ?? []),
+  );
+  const orders = pairs.map((one) => ordersFor(one, resolve, leading));
   const colocations = colocationsOf(constraints).flatMap((one) => colocationsFor(one, resolve));
   const all = [...inherent, { colocations, orders: [] }, ...orders];
   return {
@@ -67,7 +71,7 @@ function stack(below: Service, above: Service): Relations {
         first: [below],
         then: above,
         strength: "support",
-        needsOnlyProcess: !isRole && isProxyOf(below, above),
+        needsOnlyProcess: !isRole && (isProxyOf(below, above) || areAddressesOfSite(below, above)),
       },
       { ...shared, ...going("down", "down"), first: [above], then: below, strength: "condition" },
     ],
@@ -77,6 +81,22 @@ function stack(below: Service, above: Service): Relations {
 /** True if the unit of `then` has an early backend of `first`. */
 const isProxyOf = ({ member: { earlyBackends = [] } }: Service, { unit }: Service): boolean =>
   earlyBackends.length > 0 && unit.members.some(({ id }) => earlyBackends.includes(id));
+
+/** The check of the first tests the site, and must not keep the second down. */
+const areAddressesOfSite = (first: Service, second: Service): boolean =>
+  Boolean(first.member.isAddress && second.member.isAddress && first.unit.behind?.length);
+
+/**
+ * An error page serves clients better than no address. An address therefore waits only for the
+ * process of its group's server, and not for an application behind it. This must not release what an
+ * administrator has ordered after the group.
+ */
+function forAddress(order: Order): readonly Order[] {
+  const servers = order.then.unit.behind?.filter(({ role }) => role === "server") ?? [];
+  const isAwaited = servers.length === 0 ||
+    servers.some(({ id }) => order.first.some(({ member }) => member.id === id));
+  return isAwaited ? [{ ...order, needsOnlyProcess: true }] : [];
+}
 
 const going = (firstGoes: Direction, thenGoes: Direction) => ({ firstGoes, thenGoes });
 
@@ -147,7 +167,8 @@ const endsOf = (members: readonly Service[], goes: Direction, end: "first" | "la
     ? members.slice(0, 1)
     : members.slice(-1);
 
-function ordersFor(one: OrderPair, resolve: Resolver): Relations {
+/** @param leading the units that some order puts first. */
+function ordersFor(one: OrderPair, resolve: Resolver, leading: ReadonlySet<UnitSpec>): Relations {
   const [from, to] = [MEANING[one.firstAction], MEANING[one.thenAction]];
   const firsts = one.first.map((name) => resolve(name, from.role));
   const thens = resolve(one.then, to.role);
@@ -161,8 +182,8 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
       (one.kind === "optional" && first.member.isStateless));
   const scope = isLocal ? "node" : "cluster";
   // An administrator's own order always waits for the check.
-  const needsOnlyProcess = one.id === statelessOrderId(first.unit.name, then.unit.name) &&
-    isProxyOf(first, then);
+  const isGenerated = one.id === statelessOrderId(first.unit.name, then.unit.name);
+  const needsOnlyProcess = isGenerated && isProxyOf(first, then);
   const link = (
     before: readonly (readonly Service[])[],
     firstGoes: Direction,
@@ -205,7 +226,12 @@ function ordersFor(one: OrderPair, resolve: Resolver): Relations {
     return { colocations: [], orders };
   }
   const orders = [
-    ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum),
+    ...link(firsts, from.goes, thens, to.goes, isMandatory, quorum)
+      .flatMap((order) =>
+        isGenerated && !leading.has(then.unit) && order.then.member.isAddress
+          ? forAddress(order)
+          : order
+      ),
     ...!one.symmetrical ? [] : firsts.flatMap((members) =>
       link(
         [thens],

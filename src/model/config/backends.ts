@@ -67,8 +67,14 @@ export function earlyBackendsOf(
 }
 
 /** True if the check requests a page from a virtual IP, as clients do. */
-export function isCheckedAsSite(resource: ResourceConfig, { resources }: ClusterConfig): boolean {
-  const host = resource.check?.http === undefined ? undefined : checkedHost(resource);
+export const isCheckedAsSite = (resource: ResourceConfig, config: ClusterConfig): boolean =>
+  resource.check?.http !== undefined && isCheckedOnAddress(resource, config);
+
+export function isCheckedOnAddress(
+  resource: ResourceConfig,
+  { resources }: ClusterConfig,
+): boolean {
+  const host = checkedHost(resource);
   return host !== undefined &&
     resources.some(({ agent, params: { address, ip } }) =>
       isIpAddressAgent(agent) && (address ?? ip)?.split(/[\s/]/).includes(host)

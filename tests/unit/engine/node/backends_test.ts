@@ -93,13 +93,12 @@ const LAYOUTS: readonly Layout[] = [
   { ...UNKNOWN_PROXY, members: "vip shop nginx", checksShop: false },
 ];
 
-Deno.test("in any order of stateless members, the address waits for the application's check", () => {
+Deno.test("in any order of stateless members, the address starts with its server", () => {
   for (const layout of LAYOUTS) {
     const site = new Site(layout).boot();
-    const waited = site.until(() => site.nodesRunning("vip").length > 0, WARM_UP);
-    // Only its own check shows when the application listens. Otherwise, the proxy's 502 suffices.
-    const isChecked = layout.checksShop ?? true;
-    assert(waited !== null && site.serves() === isChecked, JSON.stringify(layout));
+    site.until(() => site.runsOn(n1).includes("nginx"), WARM_UP);
+    site.during(500);
+    assertEquals(site.nodesRunning("vip"), [n1], JSON.stringify(layout));
     site.during(WARM_UP);
     assert(site.serves());
     assertEquals(site.failures(), 0);
@@ -232,14 +231,14 @@ Deno.test("the first start avoids the preferred node if only that node lacks the
   assertEquals(site.nodesRunning("vip"), [n2]);
 });
 
-Deno.test("any HTTP response brings the address up, but leaves the nodes unready", () => {
+Deno.test("a server that fails its first check gets the address, but leaves the nodes unready", () => {
   const wrongText: HealthCheckResult = { ...BAD_GATEWAY, cause: "body" };
   for (const layout of [{ members: "vip nginx" }, { checksShop: false }]) {
     for (const answer of [MAINTENANCE, BAD_GATEWAY, wrongText, REFUSED]) {
       const site = new Site(layout);
       site.check = () => answer;
       site.boot().during(4000);
-      assertEquals(site.nodesRunning("vip"), answer === REFUSED ? [] : [n1], answer.detail);
+      assertEquals(site.nodesRunning("vip"), [n1], answer.detail);
       assertMatch(site.nagios(), answer === REFUSED ? /^CLUSTER CRIT/ : /still starting on n2/);
     }
   }

@@ -5,9 +5,11 @@
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
   allowsReaction,
+  backingsOf,
   type ClusterNodeState,
   type ClusterState,
   colocationClosureOf,
+  isIpAddressAgent,
   mayDrain,
   type ResourceConfig,
   type ResourceId,
@@ -80,7 +82,7 @@ export function needsRestartForCheck(
   all: Cluster,
 ): boolean {
   const { nodes } = all;
-  if (!mayBeCured(id, node.resources?.[id], nodes)) return false;
+  if (!mayBeCured(id, node.resources?.[id], nodes) || checksItsSite(id, all)) return false;
   if (resourceStatusOn(node, { id }).changing || !mayShareFailure(id, node, nodes)) return true;
   const rivals = rivalsOf(id, node, nodes);
   const areAllFailing = rivals.every((other) =>
@@ -104,6 +106,11 @@ export function needsRestartForCheck(
   const first = ready.find((one) => mayBeCured(id, one.resources?.[id], nodes) && takesTurn(one));
   return areAllFailing && first === node;
 }
+
+/** The check of such an address tests the services behind it, which its restart cannot cure. */
+const checksItsSite = (id: ResourceId, { config }: Cluster): boolean =>
+  backingsOf(id, config).length > 0 &&
+  config.resources.some((one) => one.id === id && isIpAddressAgent(one.agent));
 
 const hasHealthyPrimary = (id: ResourceId, nodes: Nodes): boolean =>
   nodes.some((node) => resourceStatusOn(node, { id }).promoted && checkOn(node, id) === "passing");

@@ -6,6 +6,7 @@ import {
   isWitness,
   type LocationConstraint,
   preferredNodeScoresOf,
+  rankingColocationsOf,
 } from "../../../../model/mod.ts";
 import type { Host, Problem } from "../../problem.ts";
 import { finished } from "../../solve.ts";
@@ -59,6 +60,11 @@ export function* problemInStages(
       discovery: "always",
     }
   ));
+  // Any positive score gives the service its turn first. The levels then decide (`levels.ts`).
+  const ranking = rankingColocationsOf(config);
+  const colocations = config.colocations.map((one) =>
+    ranking.has(one) ? { ...one, score: 1 } : one
+  );
   return {
     now: input.now,
     quorum: input.quorum,
@@ -75,7 +81,7 @@ export function* problemInStages(
     },
     hosts,
     units: [...unitSpecsOf(input, hosts.length), ...removedUnits(hosts, context)],
-    constraints: { ...config, locations: [...prefer, ...config.locations] },
+    constraints: { ...config, colocations, locations: [...prefer, ...config.locations] },
     preferences: preferencesOf(input),
     obstacles: obstaclesOf(input),
     flaws,

@@ -1,11 +1,13 @@
 /** Turns the units of cluster.toml, with the runtime settings applied, into the scheduler's. */
 import { isCheckAgent, nodeAttributeForCheckResult } from "../../../executor/mod.ts";
 import {
+  backingsOf,
   colocationClosureOf,
   earlyBackendsOf,
   effectiveMetaAttributes,
   INFINITY,
   isFailbackAllowed,
+  isIpAddressAgent,
   isUniqueClone,
   isVirtualIp,
   mayDrain,
@@ -69,6 +71,7 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
       overlaps: overlapping.has(id),
       isStateless: resource.stateless,
       isVirtualIp: isVirtualIp(resource.agent),
+      isAddress: isIpAddressAgent(resource.agent),
       drainsTo: mayDrain(resource) ? servicesBehind(id, config).map(({ id }) => id) : undefined,
       earlyBackends: earlyBackendsOf(resource, config),
     };
@@ -88,6 +91,7 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
       },
       clone: cloneSpecOf(unit, input, hosts),
       members: members.map((resource) => memberOf(resource, unit)),
+      behind: clone === null ? backingsOf(name, config) : undefined,
       keeper: kept[name],
       lastNode: lastActiveNodesOfUnit(unit, input)[0],
       needsAnnouncement: input.announce.includes(name),

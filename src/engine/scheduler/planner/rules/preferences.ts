@@ -6,17 +6,13 @@ import {
   formatClearBanCommand,
   INFINITY,
   type NodeName,
-  type ResourceId,
   type Score,
-  serviceDependenciesOf,
   statelessResourcesIn,
   stripInstanceSuffix,
   type Unit,
-  virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
 import type { Obstacle, Preference } from "../../problem.ts";
-import { lastActiveNodesOfUnit } from "../input/last_active.ts";
-import { nodesWithActiveUnitMember, resourceStatusOn } from "../input/resource_status.ts";
+import { nodesWithActiveUnitMember } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { diskConflictOf, disksOn } from "./disks.ts";
 import { failbackPreferences } from "./failback.ts";
@@ -155,85 +151,6 @@ const missingPings: Rule = (unit, { nodes }) => {
     .map(({ name }) => ban(unit.name, name, why, { kind: "soft" }));
 };
 
-/**
- * An address follows the stateless services behind it. A colocation alone accepts a node whose
- * instance has yet to start. While another node can serve, the address leaves an instance that has
- * failed, and does not move to one that is still starting. A first start goes to the preferred node.
- */
-const missingInstances: Rule = (unit, input) => {
-  const { config, nodes } = input;
-  if (unit.clone !== null) return [];
-  const { behind, followed } = serviceDependenciesOf(unit.name, config);
-  if (behind.length === 0) return [];
-  const [ids, followedIds] = [memberIdsOf(behind), memberIdsOf(followed)];
-  const missingOn = (node: ClusterNodeState): readonly ResourceId[] =>
-    ids.filter((id) => !isRunning(id, node) || isStillStarting(id, node));
-  const online = connectedNodes(unit, input);
-  if (online.every((node) => missingOn(node).length > 0)) return [];
-  const active = nodesWithActiveUnitMember(unit, nodes);
-  const last = active.length > 0 ? [] : lastActiveNodesOfUnit(unit, input);
-  // The checks of all nodes can restart together, and one of them fails first.
-  const isAnyProven = online.some((node) =>
-    missingOn(node).length === 0 &&
-    ids.every((id) => node.resources?.[id]?.check?.state !== "pending")
-  );
-  return online.flatMap((node) => {
-    const wouldMoveHere = active.length > 0 && !active.includes(node.name);
-    const wouldFailOverHere = last.length > 0 && !last.includes(node.name);
-    const isUnfit = (id: ResourceId): boolean =>
-      wouldFailOverHere || isRecovering(id, node) || (isAnyProven && isStillStarting(id, node));
-    return missingOn(node)
-      .filter((id) => wouldMoveHere || (followedIds.includes(id) && isUnfit(id)))
-      .map((id) => ban(unit.name, node.name, `${id} is not running`, { kind: "soft" }));
-  });
-};
-
-/** The online nodes, but none without a carrier if another has one, because it serves no client. */
-function connectedNodes({ members }: Unit, { nodes }: ScheduleInput): readonly ClusterNodeState[] {
-  const online = nodes.filter(({ standing }) => standing === "online");
-  const connected = online.filter(({ attributes }) =>
-    members.every(({ id }) => virtualIpConnectivityOf(id, attributes) !== "none")
-  );
-  return connected.length > 0 ? connected : online;
-}
-
-const memberIdsOf = (units: readonly Unit[]): readonly ResourceId[] =>
-  units.flatMap(({ members }) => members.map(({ id }) => id));
-
-function isRunning(id: ResourceId, node: ClusterNodeState): boolean {
-  const { state, changing } = resourceStatusOn(node, { id });
-  return state === "on" && !changing;
-}
-
-const isStillStarting = (id: ResourceId, { resources }: ClusterNodeState): boolean =>
-  resources?.[id]?.check?.isStarting === true;
-
-function isRecovering(id: ResourceId, node: ClusterNodeState): boolean {
-  const { state } = resourceStatusOn(node, { id });
-  return state !== "on" && state !== "unknown" && (node.resources?.[id]?.failcount ?? 0) > 0;
-}
-
-/** An address that serves an error page stays, unless another node's instances have started. */
-const errorPages: Rule = (unit, input) => {
-  const { config, nodes } = input;
-  if (unit.clone !== null) return [];
-  const ids = memberIdsOf(serviceDependenciesOf(unit.name, config).behind);
-  const runs = (node: ClusterNodeState): boolean => ids.every((id) => isRunning(id, node));
-  const isStarting = (node: ClusterNodeState): boolean =>
-    ids.some((id) => isStillStarting(id, node));
-  if (!nodes.some(isStarting)) return [];
-  const online = connectedNodes(unit, input);
-  const active = nodesWithActiveUnitMember(unit, nodes);
-  if (!online.some((node) => active.includes(node.name) && runs(node) && isStarting(node))) {
-    return [];
-  }
-  const isRequested = ({ name }: ClusterNodeState): boolean => input.moves[unit.name]?.to === name;
-  return online.filter((node) =>
-    !active.includes(node.name) && (!runs(node) || (isStarting(node) && !isRequested(node)))
-  )
-    .map(({ name }) => ban(unit.name, name, `${name} is still starting`, { kind: "soft" }));
-};
-
 const RULES: readonly Rule[] = [
   moves,
   promotionBackoffs,
@@ -243,8 +160,6 @@ const RULES: readonly Rule[] = [
   otherConfigs,
   missingUnfencing,
   missingPings,
-  missingInstances,
-  errorPages,
 ];
 
 export const obstaclesOf = (input: ScheduleInput): readonly Obstacle[] => [

@@ -8,6 +8,7 @@
  */
 import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
+  backingsOf,
   type ClusterNodeState,
   type ClusterState,
   colocatedUnits,
@@ -16,7 +17,6 @@ import {
   FLAWS,
   INFINITY,
   type ResourceConfig,
-  serviceDependenciesOf,
   type Unit,
 } from "../../../../model/mod.ts";
 import { flawsOf } from "./flaws.ts";
@@ -31,10 +31,16 @@ export function takeoverFlawsOf(
   return [
     ...ownFlawsOf(unit, node, state),
     ...beside.filter(({ kind }) => FLAWS[kind].refuses),
-    ...primariesOf(unit, state).flatMap(({ members }) => members)
-      .flatMap((member) => startingFlawOf(member, node) ?? []),
+    ...[...primariesOf(unit, state), ...neighborsOf(unit, node, state)]
+      .flatMap(({ members }) => members).flatMap((member) => startingFlawOf(member, node) ?? []),
   ];
 }
+
+/** The unit does not need its neighbors, but waits for one that is starting and has not failed. */
+const neighborsOf = (unit: Unit, node: ClusterNodeState, state: ClusterState): readonly Unit[] =>
+  (unit.clone === null ? backingsOf(unit.name, state.config) : [])
+    .filter(({ id, role }) => role === "neighbor" && !node.resources?.[id]?.retry)
+    .map((one) => one.unit);
 
 /** A prediction assumes that every start succeeds, but a stateless instance can show it first. */
 function startingFlawOf({ id, stateless }: ResourceConfig, node: ClusterNodeState): Flaw | null {
@@ -78,11 +84,12 @@ function unrankedFlawOf(
 
 const PRIMARIES = new WeakMap<Unit, readonly Unit[]>();
 
-/** The units beside which this one runs, and the stateless services behind it. */
+/** The units beside which this one runs. */
 const primariesOf = (unit: Unit, { config }: ClusterState): readonly Unit[] =>
-  getOrInsertComputed(PRIMARIES, unit, () => {
-    const colocated = colocatedUnits(config, [unit.name], "primaries", ({ score }) => score > 0);
-    const services = unit.clone === null ? serviceDependenciesOf(unit.name, config).behind : [];
-    const byName = new Map([...colocated, ...services].map((one) => [one.name, one]));
-    return [...byName.values()].filter(({ name }) => name !== unit.name);
-  });
+  getOrInsertComputed(
+    PRIMARIES,
+    unit,
+    () =>
+      colocatedUnits(config, [unit.name], "primaries", ({ score }) => score > 0)
+        .filter(({ name }) => name !== unit.name),
+  );

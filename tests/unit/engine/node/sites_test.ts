@@ -1,0 +1,54 @@
+/** Tests that a site's stateless services rank the nodes for its address, and ban none. */
+import "../../../support/pure.ts";
+import { assertEquals, assertMatch } from "@std/assert";
+import { hb } from "../../cli/simulated_cluster.ts";
+import { n1, n2 } from "./service_rig.ts";
+import { SitesRig, USES_NGINX } from "./sites_rig.ts";
+
+const addressActions = (actions: readonly string[]) => actions.filter((one) => / vip/.test(one));
+
+for (const id of ["shop", "blogger"] as const) {
+  Deno.test(`both addresses stay up while ${id} is dead on every node, and the status is critical`, () => {
+    const rig = new SitesRig().settled().make(id, "dead");
+    rig.during(15_000);
+    assertMatch(rig.holders, id === "shop" ? /^n\d n1$/ : /^n1 n\d$/);
+    assertEquals(addressActions(rig.during(70_000)), []);
+    assertMatch(rig.nagios(), /^CLUSTER CRIT/);
+    rig.cutPower(n1, "the test");
+    rig.during(5000);
+    assertEquals([rig.holders, rig.nodesRunning("vip6")], ["n2 n2", [n2]]);
+  });
+}
+
+Deno.test("an application's fault moves only its own site, and the other node is no longer ready", async () => {
+  const rig = new SitesRig().settled().make("shop", "dead", n1);
+  rig.during(5000);
+  assertEquals(rig.holders, "n2 n1");
+  assertMatch(rig.nagios(), /Failover not possible.*web/);
+  assertMatch(await hb(rig, n1, "move web n1"), /^\[1\]/);
+  assertMatch(await hb(rig, n1, "move blog n2"), /^\[0\]/);
+  assertMatch(await hb(rig, n1, "move blog n1"), /^\[0\]/);
+  assertEquals(rig.holders, "n2 n1");
+});
+
+for (const health of ["dead", "wrong"] as const) {
+  Deno.test(`an address leaves a ${health} server for a node that lacks an application`, () => {
+    const rig = new SitesRig().settled().make("shop", "dead", n2);
+    rig.during(5000);
+    rig.make("nginx", health, n1).during(20_000);
+    assertEquals(rig.holders, "n2 n2");
+  });
+}
+
+Deno.test("a colocation that the administrator wrote still removes the address", () => {
+  const more = [...USES_NGINX, '[[colocation]]\nresource = "blog"\nwith = "shop"'];
+  const rig = new SitesRig({ more }).settled().make("shop", "dead");
+  rig.during(15_000);
+  assertMatch(rig.holders, /^n\d none$/);
+});
+
+Deno.test("hb stop of a site leaves the server that it only uses", async () => {
+  const rig = new SitesRig().settled();
+  assertMatch(await hb(rig, n1, "stop blog"), /^\[0\]/);
+  assertEquals(rig.runsOn(n1).toSorted(), ["nginx", "shop", "vip"]);
+});
