@@ -9,7 +9,6 @@ import type { FfiByteBuffer } from "../system/libc.ts";
 const MIB = 1024 * 1024;
 const STDIN = "/dev/stdin";
 const CHUNK = 64 * 1024;
-const NOT_UTF8 = "it is not UTF-8 text";
 
 /**
  * Reads a UTF-8 file of at most `maxMib` MiB. On failure, returns the reason. The path must be a
@@ -29,15 +28,14 @@ export async function readTextOrBzip2(path: string, maxMib = 4): Promise<Result<
 /**
  * Like `readTextOrBzip2`, for files in legacy encodings. Invalid UTF-8, which mostly occurs in
  * comments, becomes U+FFFD. Callers must not accept that character in a name or value. A byte order
- * mark is dropped. A NUL is refused, because no such file has one unless it is UTF-16 or binary.
+ * mark is dropped.
  */
 export async function readTextFileWithLossyDecoding(
   path: string,
   maxMib = 4,
 ): Promise<Result<string, string>> {
   const bytes = await readUnpacked(path, maxMib);
-  if (!bytes.ok) return bytes;
-  return bytes.value.includes(0) ? refuse(NOT_UTF8) : ok(new TextDecoder().decode(bytes.value));
+  return bytes.ok ? ok(new TextDecoder().decode(bytes.value)) : bytes;
 }
 
 async function readUnpacked(path: string, maxMib: number): Promise<Result<FfiByteBuffer, string>> {
@@ -107,7 +105,7 @@ function decode(bytes: Uint8Array): Result<string, string> {
   try {
     return ok(new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes));
   } catch {
-    return refuse(NOT_UTF8);
+    return refuse("it is not UTF-8 text");
   }
 }
 

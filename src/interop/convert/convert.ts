@@ -54,11 +54,12 @@ export const convertibleFileNames = (names: readonly string[]): readonly string[
 
 /** @param host facts about the local host, or null if they are unavailable. */
 export function convertConfigFiles(
-  files: readonly ConverterInputFile[],
+  given: readonly ConverterInputFile[],
   randomBytes: ConfigConversionContext["randomBytes"],
   host: ConverterHostFacts | null,
   agents: PcsAgentsByName = new Map(),
 ): ConfigConversionResult {
+  const files = given.filter(({ text }) => !text.includes("\0"));
   const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   const scripts = files.filter(isPcsScript);
@@ -86,7 +87,10 @@ export function convertConfigFiles(
   for (const statement of account.unhandled) {
     account.left(statement, "hb convert does not recognize this setting");
   }
-  const unreadProblems = unread(files, account);
+  const unreadProblems = [
+    ...given.filter((file) => !files.includes(file)).map(explainNul),
+    ...unread(files, account),
+  ];
   if (account.statements.length === 0 && unreadProblems.length > 0) {
     return { config: "", keys, attachments: [], remarks: [], notes: [], open: unreadProblems };
   }
@@ -128,6 +132,13 @@ function inOrder(
     place(one) - place(other) || one.statement.line - other.statement.line ||
     one.statement.column - other.statement.column
   );
+}
+
+/** Such a file is in UTF-16, or binary. */
+function explainNul({ name, text }: ConverterInputFile): string {
+  const lines = text.slice(0, text.indexOf("\0") + 1).split("\n");
+  return `Cannot convert ${name}:${lines.length}:${lines.at(-1)?.length}: it is not UTF-8 text, ` +
+    "because it contains a NUL character";
 }
 
 /** Returns an error message for each non-empty file that no converter recognized. */

@@ -61,7 +61,7 @@ Deno.test("a bzip2 file is decompressed, unless it is corrupt or exceeds the siz
   }
 });
 
-Deno.test("readTextFileWithLossyDecoding replaces invalid UTF-8 without losing line breaks, drops a byte order mark, and refuses UTF-16", async () => {
+Deno.test("readTextFileWithLossyDecoding replaces invalid UTF-8 without losing line breaks, drops a byte order mark, and keeps a NUL", async () => {
   const file = await Deno.makeTempFile();
   const read = async (...bytes: number[]) => {
     await Deno.writeFile(file, new Uint8Array(bytes));
@@ -74,9 +74,7 @@ Deno.test("readTextFileWithLossyDecoding replaces invalid UTF-8 without losing l
       await read(0x61, 0x23, 0xbc, 0xaf, 0xc8, 0xba, 0x0a, 0x62),
       "a#\ufffd\ufffd\u023a\nb",
     );
-    for (const utf16 of [[0xff, 0xfe, 0x61, 0], [0xfe, 0xff, 0, 0x61], [0x61, 0], [0, 0x61]]) {
-      assertEquals(await read(...utf16), "it is not UTF-8 text");
-    }
+    assertEquals(await read(0x61, 0, 0x62), "a\0b");
     assertEquals(await read(0xef, 0xbb, 0xbf, 0x61), "a");
     assertEquals(await read(0xc3, 0xbc), "ü");
   } finally {
