@@ -2,10 +2,10 @@
  * hb is never worse than no manager. Under random faults of two sites' services and nodes, each
  * address is somewhere while any node runs the server, and it ends on a node that serves its site.
  */
-import "../support/pure.ts";
+import "../../support/pure.ts";
 import { assert } from "@std/assert";
-import { Random } from "../../src/base/mod.ts";
-import { SITES, SitesRig } from "../unit/engine/node/sites_rig.ts";
+import { Random } from "../../../src/base/mod.ts";
+import { SITES, SitesRig } from "../../unit/engine/node/sites_rig.ts";
 
 const SEEDS = Deno.args.filter((one) => /^\d+$/.test(one)).map(Number);
 /** The time of a failover, and the time in which hb must have found the best node. */
