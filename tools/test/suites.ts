@@ -111,7 +111,7 @@ export const SUITES: readonly Suite[] = [
       "unit/daemon/condition_watcher",
       "unit/daemon/scanner",
       "unit/views/status/nagios_plugin",
-      ...below("unit/cli", "deploy node_membership partition"),
+      ...below("unit/cli", "deploy node_membership partition sites"),
     ],
     cores: "spare",
     batch: 12,

@@ -2,8 +2,8 @@
  * `hb service add` for a virtual IP that the cluster already has: the service joins that address's
  * group as a backend (`model/config/backends.ts`).
  *
- * The address must run beside every member, so a backend that cannot start would take it from the
- * clients. The command therefore starts and tests the backend before it changes the configuration.
+ * A backend that cannot start would move the address, or take it from the clients if it is a single
+ * instance. The command therefore starts and tests the backend before it changes the configuration.
  */
 import { shellCommand } from "../../base/mod.ts";
 import { addResourcesToGroup } from "../../config/mod.ts";
@@ -31,7 +31,6 @@ import {
 } from "../ssh/failure.ts";
 import { sendFinalRequest } from "./final_request.ts";
 import { diskNamesOf, generateResourceTable, resourceNameOf } from "./first_config.ts";
-import { followersOf, tieFollower, unitsToFollow } from "./followers.ts";
 import { Handover, undoHandovers } from "./handover.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import {
@@ -86,7 +85,7 @@ export async function planBackend(
   const id = resourceNameOf(options);
   const grouped = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
   const disks = diskNamesOf(options);
-  const { text: joined, notes: protection } = protect(
+  const { text, notes: protection } = protect(
     {
       text: disks.length === 0
         ? grouped
@@ -99,14 +98,9 @@ export async function planBackend(
     given,
     io,
   );
-  const config = parseConfigOrAbort(joined);
-  const backend = config.resources.find((one) => one.id === id)!;
-  const followers = followersOf(cluster.config, group.name).map(({ name }) => name);
-  const primaries = unitsToFollow(config, group.name);
-  const text = followers.reduce((all, name) => tieFollower(all, config, name, primaries), joined);
+  const backend = parseConfigOrAbort(text).resources.find((one) => one.id === id)!;
   printTables(table, [...notes, ...protection], given, io);
-  const what = `add ${id} to the group ${group.name}` +
-    (followers.length === 0 ? "" : `, and tie ${followers.join(", ")} to it`);
+  const what = `add ${id} to the group ${group.name}`;
   const commit = prepareConfigCommitStep(what, cluster, text, given, io, { isShown: true });
   await validateOnAllNodes(cluster, text, given, io);
 

@@ -25,13 +25,10 @@ export async function findWeakCheck(
     : null;
 }
 
-const BACK_NETWORK = "If a TCP proxy's backends are in a second network, add a [[ping]] for it";
-
 export const adviceBeforeSetup = (weakness: string): string =>
   `Warning: weak health check: ${weakness}. To check the site, name a page that hb can ` +
-  "request with --url https://NAME/PATH. Add --insecure to accept any certificate. " + BACK_NETWORK;
+  "request with --url https://NAME/PATH. Add --insecure to accept any certificate";
 
 export const adviceAfterSetup = (weakness: string): string =>
   `Warning: weak health check: ${weakness}. To check the site, run hb config edit and give the ` +
-  'check a page that hb can request. An https:// URL needs host = "NAME" or insecure = true. ' +
-  BACK_NETWORK;
+  'check a page that hb can request. An https:// URL needs host = "NAME" or insecure = true';

@@ -4,10 +4,13 @@
  * A failed request has two meanings. The server may reject hb as a client, because it wants a host
  * name, a certificate or another protocol; a weaker check is then the best one. Or the site is
  * faulty, and a weaker check would hide that. So a fault ends the search.
+ *
+ * The bare address often leads to a packaged default page, which passes while the site fails. So a
+ * name from the server's configuration is preferred, if it gets another page.
  */
 import { shellCommand } from "../../base/mod.ts";
 import { PAGE_ERRORS } from "../../views/status/mod.ts";
-import { acceptedAfter, statusesWith } from "../check/http_statuses.ts";
+import { acceptedAfter, statusesWith, UNAUTHORIZED } from "../check/http_statuses.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import { urlOfCheck } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -35,7 +38,8 @@ export interface TrialSite {
  */
 type Outcome = "served" | "redirected" | "rejected" | "unanswered" | "faulty";
 
-export interface Trial {
+/** `page` and `status` describe the response of the node with the lowest status. */
+export interface Trial extends Pick<HttpProbeResult, "page" | "status"> {
   readonly check: RequestedCheck;
   readonly outcome: Outcome;
   /** The request and its result, for the plan. */
@@ -45,47 +49,75 @@ export interface Trial {
 }
 
 const MAX_PORTS = 4;
-const MAX_NAMES = 3;
+const MAX_NAMES = 8;
 /** The check's own timeout. */
 const PROMPT_SECONDS = 0.75;
 const PROMPT_ATTEMPTS = 3;
 
-/** Tries the home page until it is `served` or `faulty`. */
+/** Tries the server's names and the bare address. */
 export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
-  const trials: Trial[] = [];
-  for await (const check of candidates(site)) {
-    const trial = await tryCheck(site, check);
-    trials.push(trial);
-    if (trial.outcome === "served" || trial.outcome === "faulty") break;
+  const bare = await tryName(site, undefined, () => true);
+  const usual = bare.at(-1);
+  const [host] = site.hosts;
+  if (host === undefined || usual?.outcome === "faulty") return bare;
+  // A name from an unused file gets the default page, and a retired site gets an error.
+  const isSite = ({ page, status = 0 }: Trial): boolean =>
+    usual?.outcome !== "served" || (page !== usual.page && !isMissing(status));
+  const named: Trial[] = [];
+  for (const name of await readServerNames(host, site.files)) {
+    named.push(...await tryName(site, name, isSite));
+    if (named.some((one) => rankOf(one) === 0)) break;
   }
-  return trials;
+  return [...named, ...bare];
+}
+
+const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
+
+/** A page is stronger than a redirect to another name, and that is stronger than a missing page. */
+function rankOf({ outcome, status = 0, check }: Trial): number {
+  if (outcome !== "served") return outcome === "redirected" ? 4 : outcome === "rejected" ? 5 : NaN;
+  if (check.page?.host === undefined) return 2;
+  return isMissing(status) ? 3 : status >= 300 && status < 400 ? 1 : 0;
 }
 
 export const strongestOf = (trials: readonly Trial[]): Trial | undefined =>
-  (["served", "redirected", "rejected"] as const)
-    .flatMap((wanted) => trials.filter(({ outcome }) => outcome === wanted))[0];
+  trials.filter((one) => rankOf(one) >= 0).sort((one, other) =>
+    rankOf(one) - rankOf(other) || Number(!other.check.page?.host) - Number(!one.check.page?.host)
+  )[0];
 
-async function* candidates(site: TrialSite): AsyncIterable<RequestedCheck> {
-  const schemesOf = (port: number): readonly string[] =>
-    port === 80 ? ["http"] : isUsualTlsPort(port) ? ["https"] : ["http", "https"];
-  const checksOf = (host?: string): readonly RequestedCheck[] =>
-    site.ports.slice(0, MAX_PORTS).flatMap((port) =>
-      schemesOf(port).map((scheme): RequestedCheck => ({
+/** Tries the home page on each port until it is `served` or `faulty`. Omits another site's page. */
+async function tryName(
+  site: TrialSite,
+  host: string | undefined,
+  isSite: (served: Trial) => boolean,
+): Promise<readonly Trial[]> {
+  const trials: Trial[] = [];
+  for (const port of site.ports.slice(0, MAX_PORTS)) {
+    const schemes = port === 80 ? ["http"] : isUsualTlsPort(port) ? ["https"] : ["http", "https"];
+    for (const scheme of schemes) {
+      const trial = await tryCheck(site, {
         kind: "http",
         port,
         page: { scheme, path: "/", host },
         ...scheme === "https" && { insecure: true },
-      }))
-    );
-  yield* checksOf();
-  for (const name of await readServerNames(site)) yield* checksOf(name);
+      });
+      if (trial.outcome === "served" && !isSite(trial)) continue;
+      trials.push(trial);
+      if (trial.outcome === "served" || trial.outcome === "faulty") return trials;
+    }
+  }
+  return trials;
 }
 
-/** A name from an unused file does no harm, because each name is tried. */
-async function readServerNames({ hosts: [host], files }: TrialSite): Promise<readonly string[]> {
-  if (host === undefined || files.length === 0) return [];
-  const lines = await host.run(
-    `timeout 20 grep -RhsIi -D skip -E 'server_?name' ${shellCommand(files)} || true`,
+/** The names may include those of unused files, so a caller must try them. */
+export async function readServerNames(
+  host: RootShellHost,
+  files: readonly string[],
+): Promise<readonly string[]> {
+  if (files.length === 0) return [];
+  const { stdout: lines } = await host.shell.run(
+    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name' " +
+      shellCommand(files),
   );
   const names = [...lines.replaceAll(/#.*/g, "").matchAll(/\bserver_?name[ \t]+([^;\n]+)/gi)]
     .flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/))
@@ -116,7 +148,9 @@ async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> 
     response?.status === undefined ? [] : { host, status: response.status }
   );
   const { doubt, ...expected } = await expectationFrom(seen, site.files);
-  return { check: { ...check, ...expected }, outcome, text, doubt };
+  const { page, status } =
+    responses.toSorted((one, other) => (one.status ?? 0) - (other.status ?? 0))[0] ?? {};
+  return { check: { ...check, ...expected }, outcome, text, doubt, page, status };
 }
 
 function outcomeOf({ passed, redirectsToHttps, isLate, status }: HttpProbeResult): Outcome {

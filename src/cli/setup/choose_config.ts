@@ -12,6 +12,7 @@ import {
 } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
+import { describeMissingLink, findBackNetworks } from "./back_networks.ts";
 import { resolveCheck } from "./client_check.ts";
 import { chooseDataLayout, type DataDoubt } from "./data_layout.ts";
 import { isServiceHealthy, readEarlierAttempt } from "./earlier_attempt.ts";
@@ -133,7 +134,7 @@ async function correctedConfig(
   const [text, earlier] = [texts[0], attempts[0]];
   if (text === undefined || !earlier) return null;
   if (!attempts.every((one) => one && hasSameNodes(one.members, all, witness))) return null;
-  const { members, pingNode, readiness, request: before } = earlier;
+  const { members, pingNode, readiness, backNetworks, request: before } = earlier;
   // The earlier attempt may have stopped the service, so the hosts no longer show where it ran.
   const repeated = {
     ...request,
@@ -151,6 +152,7 @@ async function correctedConfig(
         members,
         pingNode,
         readiness,
+        backNetworks,
       ),
       request,
     );
@@ -236,11 +238,22 @@ async function discoverConfig(
   if (!pingNode.ok) {
     io.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
   }
+  const found = await findBackNetworks(
+    options,
+    readiness,
+    all.filter(({ host }) => host !== witness),
+    (text) => io.printError(`Warning: ${text}`),
+  );
+  // Ping nodes affect quorum only in a pair.
+  const isPair = all.length === 2;
+  found.filter(({ ends }) => isPair && ends.length === 0)
+    .forEach((one) => io.printError(describeMissingLink(one)));
   const text = generateInitialConfig(
     options,
     members,
     pingNode.ok ? pingNode.value : null,
     readiness,
+    isPair ? found : found.map((one) => ({ ...one, ends: [] })),
   );
   return { text, origin: "new", notes, doubts };
 }

@@ -10,6 +10,7 @@ import {
 } from "../../model/mod.ts";
 import { acceptsMissingPage, withoutSuccesses } from "../check/http_statuses.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
+import type { BackNetwork } from "./back_networks.ts";
 import {
   generateInitialConfig,
   HTTP_COMMENT,
@@ -29,6 +30,7 @@ export interface EarlierAttempt {
   readonly members: readonly InitialConfigNode[];
   readonly pingNode: string | null;
   readonly readiness: ReadinessKeys;
+  readonly backNetworks: readonly BackNetwork[];
 }
 
 /** Returns null unless `text` is exactly what `hb setup` writes, so that no edit is ever lost. */
@@ -66,6 +68,15 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
     prefix: Number(prefix),
   }));
   const pingNode = /^\[\[ping\]\]\naddress = "(.*)"$/m.exec(text)?.[1] ?? null;
+  const backNetworks = config.pings.slice(pingNode === null ? 0 : 1).map(({ addresses }, at) => {
+    const back = config.links[at + 1];
+    const ends = back?.kind !== "ucast" ? [] : config.nodes.map(({ name }) => ({
+      name,
+      interface: linkInterfaceOnNode(back, name),
+      address: back.addresses[name] ?? "",
+    }));
+    return { targets: addresses, ends };
+  });
   const readiness: ReadinessKeys = {
     preflight: service?.preflight ?? [],
     compare: service?.compare ?? [],
@@ -75,10 +86,10 @@ export function readEarlierAttempt(text: string): EarlierAttempt | null {
   // Release 0.5.0 wrote another comment, and 0.8.0 wrote one for a login prompt.
   const current = text.replace(/^# hb moves the service after no response .*$/m, HTTP_COMMENT)
     .replace(new RegExp(`^${REJECTION_COMMENT}\\n(?=status = .* 401]$)`, "m"), "");
-  const generated = generateInitialConfig(request, members, pingNode, readiness);
+  const generated = generateInitialConfig(request, members, pingNode, readiness, backNetworks);
   const isValid = parseConfig(generated, DEFAULT_CONFIG_PATH).config !== null;
   return isValid && withProtection(generated, request) === current
-    ? { request, members, pingNode, readiness }
+    ? { request, members, pingNode, readiness, backNetworks }
     : null;
 }
 

@@ -175,7 +175,7 @@ async function chooseCheck(
   io.print([`Trying health checks for ${service}`, ...trials.map(({ text }) => `  ${text}`)]);
   const best = strongestOf(trials);
   const fault = trials.find(({ outcome }) => outcome === "faulty");
-  if (fault && best?.outcome !== "redirected") {
+  if (fault && best?.outcome !== "redirected" && best?.outcome !== "served") {
     abortProcedure(
       `${service} would fail its health check: ${fault.text}. Fix the service, name another page ` +
         "with --url, or use --check tcp",
@@ -186,11 +186,14 @@ async function chooseCheck(
   io.print(`The health check will use ${name}`);
   const isImplied = check.kind === implied?.kind && check.port === implied.port &&
     !check.insecure && check.page?.host === undefined;
-  const cause = (fault ?? best ?? trials[0])?.text;
+  const cause = (fault ?? best ?? trials.find(({ check }) => !check.page?.host))?.text;
+  const testsSite = fault
+    ? best?.outcome === "served" && check.page?.host !== undefined
+    : best?.outcome === "served" || best?.outcome === "redirected";
   return {
     check: isImplied ? { ...check, page: implied.page } : check,
     weakness: best?.doubt,
-    ...best?.outcome !== "served" && (best?.outcome !== "redirected" || fault) && {
+    ...!testsSite && {
       weakness: `${cause ?? "hb cannot send a request to the virtual IP yet"}. The check of ` +
         `${name} passes even if ${best ? "the site fails" : `${service} responds with errors`}`,
     },

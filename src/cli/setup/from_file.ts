@@ -117,7 +117,7 @@ export async function planSetupFromClusterToml(
     adoption,
     installation,
     validation,
-    planLinkTrial(all),
+    planLinkTrial(all, io),
     ...takeover,
   ];
   const rollback = new Rollback(all, provisions, config);

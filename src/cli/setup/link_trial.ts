@@ -4,7 +4,7 @@
  */
 import { shellCommand } from "../../base/mod.ts";
 import { parseConfig } from "../../config/mod.ts";
-import { asNodeName, type Millis } from "../../model/mod.ts";
+import { asNodeName, type LinkConfig, type Millis } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
@@ -15,8 +15,15 @@ import type { HostInspectionResult } from "./inventory.ts";
 /** It covers the different times that the hosts need to start hb. */
 const LIMIT: Millis = 15_000;
 
-/** A running daemon has the links' ports, so its host takes no part. */
-export function planLinkTrial(all: readonly HostInspectionResult[]): readonly ProcedureStep[] {
+/**
+ * A running daemon has the links' ports, so its host takes no part.
+ * @param optional the links that hb has added by itself. Their failure only warns.
+ */
+export function planLinkTrial(
+  all: readonly HostInspectionResult[],
+  io: CliIo,
+  optional: readonly LinkConfig[] = [],
+): readonly ProcedureStep[] {
   const hosts = all.filter(({ isRunning }) => !isRunning).map(({ host }) => host);
   const command = shellCommand(["hb", "setup", "--test-links", ...hosts.map(({ name }) => name)]);
   return hosts.length < 2 ? [] : [{
@@ -24,7 +31,11 @@ export function planLinkTrial(all: readonly HostInspectionResult[]): readonly Pr
     what: "test each link in both directions",
     run: async () => {
       const lost = (await runAllOrAbort(hosts, (host) => host.run(command))).join("").trim();
-      if (lost !== "") abortProcedure(lost);
+      const lines = lost.match(/.+/g) ?? [];
+      const isOptional = (line: string): boolean =>
+        optional.some(({ name }) => line.includes(` on ${name}: `));
+      if (!lines.every(isOptional)) abortProcedure(lost);
+      lines.forEach((line) => io.printError(`Warning: ${line}`));
     },
   }];
 }

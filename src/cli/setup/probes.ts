@@ -36,6 +36,8 @@ type HttpRequest = Pick<HealthCheck, "http" | "host" | "headers" | "status">;
 
 export interface HttpProbeResult {
   readonly status?: number;
+  /** Distinguishes the pages of two sites, as far as their headers do. */
+  readonly page?: string;
   /** No response arrived in time. */
   readonly isLate: boolean;
   readonly passed: boolean;
@@ -117,6 +119,7 @@ function resultOf(response: string, check: HttpRequest, seconds: number): HttpPr
   }
   return {
     status,
+    page: [status, ...response.match(/^(etag|content-length|last-modified):.*/gim) ?? []].join(),
     isLate: false,
     passed: status === TOO_MANY_REQUESTS || (check.status?.includes(status) ?? status < 400),
     result: `status ${status}`,

@@ -12,6 +12,7 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
 import { asFurtherAddress, planAddress, resourceOfService } from "./address_add.ts";
+import { describeMissingLink, findBackNetworks, pingLines } from "./back_networks.ts";
 import { findBackend, planBackend } from "./backend_add.ts";
 import { discoverService, requestedResources } from "./choose_config.ts";
 import { withoutOwnedDisks } from "./disk_owners.ts";
@@ -65,8 +66,9 @@ export const serviceAddCommand: Command = {
     "With a virtual IP that the cluster already has, the service joins that address's group, as\n" +
     "an application behind a proxy does. hb then tests it first, checks it on loopback, and opens\n" +
     "no port.\n\n" +
-    "With a stateless service that the cluster already has, the command adds a further address,\n" +
-    "which follows that service and the other services of its group.\n\n" +
+    "With a stateless service that the cluster already has, the command adds a site: a group with\n" +
+    "its own address, which moves independently. --url gives the site its own check. If --name is\n" +
+    "an existing group, the address joins it.\n\n" +
     "hb connects to the nodes by their names. Otherwise, list every node except witnesses as\n" +
     "[USER@]HOST or an SSH alias, as in hb setup.",
   examples: [
@@ -75,8 +77,12 @@ export const serviceAddCommand: Command = {
       purpose: "Add the application behind the proxy on 192.168.1.100",
     },
     {
-      args: "--vip 2001:db8::100 --service nginx --stateless --name web6",
-      purpose: "Give the cluster's nginx a second address",
+      args: "--vip 10.0.0.8 --service nginx --stateless --name blog --url http://blog/",
+      purpose: "Add a second site to the cluster's nginx",
+    },
+    {
+      args: "--vip 2001:db8::100 --name web",
+      purpose: "Give the site web an IPv6 address",
     },
     {
       args: "--vip 192.168.1.101 --service haproxy --port 8080 --stateless",
@@ -89,7 +95,7 @@ export const serviceAddCommand: Command = {
   ],
   options: [
     ...SERVICE_OPTIONS,
-    { name: "name", value: "NAME", help: "The group's name (default: UNIT-group)" },
+    { name: "name", value: "NAME", help: "A new or existing group (default: UNIT-group)" },
     ...PROCEDURE_OPTIONS,
   ],
   run: (given, io) => {
@@ -115,9 +121,9 @@ async function planAddition(
   io: CliIo,
 ): Promise<ProcedurePlan> {
   const cluster = await fetchClusterStatusConfigAndKeys(given, io);
-  const further = asFurtherAddress(typed, cluster.config);
+  const further = asFurtherAddress(typed, cluster, given);
   if (further !== null) {
-    if (further.existing === undefined) requireRoom([typed.name, typed.vipName ?? ""], cluster);
+    if (!further.exists) requireRoom(further.site ? [] : [further.name, further.vipName], cluster);
     return await planAddress(further, cluster, await inspectNodes(cluster, connect), given, io);
   }
   const isAdded = (some: SetupRequest): boolean =>
@@ -237,7 +243,7 @@ function requireNewService({ service }: SetupRequest, config: ClusterConfig): vo
     `The resource ${manager.id} already manages ${service}. To give it another address, ` +
       (manager.stateless
         ? "specify an unused one and --stateless"
-        : "use hb resource add with --group"),
+        : "specify an unused one, and its group with --name"),
   );
 }
 
@@ -286,7 +292,21 @@ async function appendService(
   await runAllOrAbort(nodes, (node) => requireAddressInSubnet(node, vip));
   await abortIfVirtualIpsInUse([vip], first.host);
   const { prefix } = requireAddressInSubnet(first, vip);
-  const tables = generateServiceTables(options, { name: first.host.name, prefix }, readiness);
+  const pinged = config.pings.flatMap(({ addresses }) => addresses);
+  const networks =
+    (await findBackNetworks(options, readiness, nodes, (text) => io.printError(`Warning: ${text}`)))
+      .filter(({ targets }) => !targets.some((one) => pinged.includes(one)));
+  const linked = config.links.flatMap((one) =>
+    one.kind === "ucast" ? Object.values(one.addresses) : []
+  );
+  networks.filter(({ ends }) =>
+    config.nodes.length === 2 && !ends.some(({ address }) => linked.includes(address))
+  )
+    .forEach((one) => io.printError(describeMissingLink(one)));
+  const tables = [
+    ...networks.flatMap(pingLines),
+    generateServiceTables(options, { name: first.host.name, prefix }, readiness),
+  ].join("\n");
   const existing = config.resources.map(({ id }) => id);
   const draft = { text: text.replace(/\n?$/, "\n") + tables, doubts, existing };
   const added = protect(draft, options, given, io);

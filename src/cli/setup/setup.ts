@@ -194,7 +194,7 @@ async function planSetup(
   const [installation = [], ...takeover] = groupStepsIntoPhases(provisions);
   const steps = [
     installation,
-    planLinkTrial(all),
+    planLinkTrial(all, io, readEarlierAttempt(text) === null ? [] : config.links.slice(1)),
     ...takeover,
     origin === "live" ? [planCheckCorrection(hosts[0] as RootShellHost, text)] : [],
   ];

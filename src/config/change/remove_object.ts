@@ -3,6 +3,7 @@ import { ok, refuse } from "../../base/mod.ts";
 import { arrayItemsOf, isTable, isTomlArray } from "../toml/document.ts";
 import { composeTomlEdits, removeTomlItems, setTomlValue, unsetTomlValue } from "../toml/edits.ts";
 import type { TomlValue } from "../toml/toml_text.ts";
+import { handOver } from "./address_successor.ts";
 import type { ConfigTextTransform } from "./config_edit.ts";
 import {
   type ConfigObject,
@@ -41,7 +42,11 @@ export const removeConfigObject =
         child,
       ) => names.add(child));
     }
-    return removeNames(objects, names)(text);
+    const { edit, unneeded } = handOver(objects, names);
+    return composeTomlEdits([
+      edit,
+      (rest) => removeNames(listConfigObjects(rest), names.union(unneeded))(rest),
+    ])(text);
   };
 
 /**

@@ -1,4 +1,5 @@
 /** A lab of systemd containers, with a client on their network. */
+import type { VethLink } from "../../../src/cli/demo/lab/veth_link.ts";
 import { type LabCommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { AddressMonitor } from "./address_monitor.ts";
 import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
@@ -51,6 +52,11 @@ export class BootedLab {
     const probe = new LabHttpPoller(this.client, this.hb, address, 80, interval);
     this.#parts.push(probe);
     return probe;
+  }
+
+  /** Adds a host that only answers pings, and returns its link to each network. */
+  async addPingNode(name: string, octet: number): Promise<readonly VethLink[]> {
+    return (await this.site.add({ name, octet })).vethLinks;
   }
 
   /** Runs a shell command in the client's network namespace. */

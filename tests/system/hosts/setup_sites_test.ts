@@ -1,6 +1,8 @@
 /** The README's command on different web servers, which share one pair of hosts. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
+import { setTimeout as delay } from "node:timers/promises";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import type { VethLink } from "../../../src/cli/demo/lab/veth_link.ts";
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { Pair } from "../services/pair.ts";
 import { NGINX } from "../services/web.ts";
@@ -9,12 +11,15 @@ import { bareHostScenario } from "./host_scenario.ts";
 import {
   APPLICATION,
   INIT_SCRIPT_SITE,
+  NAMED_SITE,
+  NO_NAMED_SITE,
   PEM,
   PLAIN,
   REDIRECT,
   type Site,
   SITE_NAME,
   SITES,
+  tcpProxy,
 } from "./sites.ts";
 
 const DRY_RUN = `${NGINX.options} --dry-run`;
@@ -87,7 +92,50 @@ async function refuseOtherManagers(pair: Pair): Promise<void> {
   }
 }
 
-async function clusterSite(pair: Pair, site: Site): Promise<void> {
+async function preferNamedSite(pair: Pair): Promise<void> {
+  await serve(pair, NO_NAMED_SITE);
+  await expectExit(pair.setup(DRY_RUN), 0, /will use http:\/\/[\d.]+\//, /weak .*old.* status 502/);
+  await clusterSite(pair, NAMED_SITE, async () => {
+    const [n1] = pair.nodes;
+    await n1.shell("hb set resource.nginx.check.host --unset");
+    const [, command = ""] = /default page.*run: (.*)/.exec(await n1.shell("hb check")) ?? [];
+    assertEquals(command, `hb set resource.nginx.check.host ${SITE_NAME}`);
+    assertNotMatch(await n1.shell(`${command} && hb check`), /default page/);
+  });
+}
+
+async function protectBackNetwork(pair: Pair): Promise<void> {
+  const [front, back] = await pair.lab.addPingNode("backend", 90) as [VethLink, VethLink];
+  await serve(pair, tcpProxy(front.address));
+  const near = pair.setup("--service haproxy --stateless --dry-run");
+  await expectExit(near, 0, /^(?!.*proxy's backends)/s);
+  const plan = [`addresses = ["${back.address}"]`, 'interface = "eth1"'];
+  await clusterSite(pair, { ...tcpProxy(back.address), plan }, async () => {
+    const { active, standby } = pair;
+    const statusesAre = (pattern: RegExp) =>
+      pair.awaitStatuses(`${pattern}`, (all) => all.every(({ output }) => pattern.test(output)));
+    for (
+      const [link, warning] of [[back, /ping/i], [standby.vethLinks[0]!, /Link down/]] as const
+    ) {
+      await link.unplug();
+      await statusesAre(warning);
+      // A change of the pings takes effect after deadtime.
+      await delay(6000);
+      assertEquals(pair.active.name, active.name);
+      await link.plug();
+      await statusesAre(/^CLUSTER OK/);
+    }
+    await active.vethLinks[1]!.disconnectSilently();
+    await pair.awaitStatuses(
+      "the address has moved",
+      () => pair.addresses.nodesWith(SERVICE_ADDRESS).join() === standby.name,
+    );
+    await active.vethLinks[1]!.reconnectSilently();
+  });
+}
+
+/** @param more runs on the finished cluster. */
+async function clusterSite(pair: Pair, site: Site, more?: () => Promise<void>): Promise<void> {
   const options = `--service ${site.unit} --stateless`;
   await serve(pair, site);
   const { code, output } = await pair.setup(options);
@@ -106,23 +154,33 @@ async function clusterSite(pair: Pair, site: Site): Promise<void> {
     `curl -qksS --noproxy '*' --connect-to ::${SERVICE_ADDRESS}: ${site.request}`,
   );
   assertEquals(page.output, `${standby.name}\n`);
+  await more?.();
   await pair.shell(
     `systemctl stop hb; systemctl stop ${site.unit}; rm -rf /etc/hb /var/lib/hb/* /run/hb
     for scope in "" --permanent; do firewall-cmd $scope --remove-port=80/tcp --remove-port=443/tcp; done`,
   );
 }
 
-bareHostScenario("hb setup fits the server that runs on the hosts", async (lab, context) => {
-  const packages = ["apache2", "libnginx-mod-stream", "haproxy"];
-  const pair = new Pair(lab, { ...NGINX, packages, start: prepareHosts });
-  const step = async (name: string, run: () => Promise<void>): Promise<void> =>
-    assert(await context.step(name, run), "the later steps did not run");
-  await pair.prepare();
-  await step("a broken site gets no weaker check unasked", () => refuseBrokenSite(pair));
-  await step("another manager claims the address", () => refuseOtherManagers(pair));
-  for (const [name, site] of Object.entries(SITES)) await step(name, () => clusterSite(pair, site));
-  await step("a stopped server with an init script", async () => {
-    const { output } = await pair.setup(DRY_RUN);
-    for (const part of INIT_SCRIPT_SITE.plan) assertStringIncludes(output, part);
-  });
-});
+bareHostScenario(
+  "hb setup fits the server that runs on the hosts",
+  async (lab, context) => {
+    const packages = ["apache2", "libnginx-mod-stream", "haproxy"];
+    const pair = new Pair(lab, { ...NGINX, packages, start: prepareHosts });
+    const step = async (name: string, run: () => Promise<void>): Promise<void> =>
+      assert(await context.step(name, run), "the later steps did not run");
+    await pair.prepare();
+    await step("a broken site gets no weaker check unasked", () => refuseBrokenSite(pair));
+    await step("another manager claims the address", () => refuseOtherManagers(pair));
+    await step("a named site beside the default page", () => preferNamedSite(pair));
+    await step("a TCP proxy with a back network", () => protectBackNetwork(pair));
+    for (const [name, site] of Object.entries(SITES)) {
+      await step(name, () => clusterSite(pair, site));
+    }
+    await step("a stopped server with an init script", async () => {
+      const { output } = await pair.setup(DRY_RUN);
+      for (const part of INIT_SCRIPT_SITE.plan) assertStringIncludes(output, part);
+    });
+  },
+  2,
+  2,
+);

@@ -1,7 +1,8 @@
 /** The README's set-up, its growth and a failover, on booted hosts with sshd and firewalld. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
+import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, RELAXED, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { expectExit } from "./expect_exit.ts";
 import { bareHostScenario, replaceSite, serveHostName } from "./host_scenario.ts";
@@ -11,6 +12,43 @@ const WEB = `--vip ${SERVICE_ADDRESS} --service nginx`;
 /** Debian's package does that. RHEL's has no init script. */
 const ENABLE_INIT_SCRIPT =
   "[ ! -e /etc/init.d/nginx ] || { update-rc.d -f nginx remove; update-rc.d nginx defaults; }";
+
+/** Leaves the group web with SERVICE_ADDRESS on n1. */
+async function addAndRetireAddresses(lab: BootedLab): Promise<void> {
+  const [n1] = lab.hosts as [BootedHost];
+  const [first, successor, spare] = [labAddress(102), labAddress(103), labAddress(104)];
+  const page = async (address: string, name: string = address): Promise<string> =>
+    (await lab.runOnClient(`curl -fs --noproxy '*' -m 2 -H Host:${name} http://${address}/`))
+      .output;
+  const blog = (address: string): Promise<string> => page(address, "blog.test");
+  await Promise.all(
+    lab.hosts.map((host) =>
+      host.shell(`mkdir /srv/blog; uname -n >/srv/blog/index.html
+      echo 'server { listen 80; server_name blog.test; root /srv/blog; }' >/etc/nginx/conf.d/z.conf
+      sed -i 's/listen 80;/listen 80 default_server;/' $(grep -rl keepalive_timeout.0 /etc/nginx)
+      systemctl reload nginx`)
+    ),
+  );
+
+  console.log("a site's fault moves both of its addresses, and no other");
+  await n1.shell(`hb service add --vip ${first} --service nginx --stateless --name blog \
+    --url http://blog.test/ --yes && hb service add --vip ${successor} --name blog --yes`);
+  await n1.shell("hb move blog n1 && hb clear blog && mv /srv/blog /srv/gone");
+  await until(
+    "another node serves the site",
+    EVENTUAL_TIMEOUT_MS,
+    async () => /^(n[23]\n)\1$/.test(await blog(first) + await blog(successor)),
+  );
+  assertEquals(await page(SERVICE_ADDRESS), "n1\n");
+  await n1.shell("mv /srv/gone /srv/blog; hb cleanup blog");
+
+  console.log("the first address of each site is removed beside its successor");
+  await n1.shell(`hb service add --vip ${spare} --name web --yes`);
+  assertNotMatch(await n1.shell("hb resource remove vip blog-vip 2>&1"), /vip2: |nginx\S*: |stale/);
+  assertEquals([await page(SERVICE_ADDRESS), await page(spare)], ["", "n1\n"]);
+  assertMatch(await blog(successor), /^n[23]\n$/);
+  await n1.shell(`hb service add --vip ${SERVICE_ADDRESS} --name web --yes`);
+}
 
 bareHostScenario(
   "hb setup --stateless and hb node add adopt a running nginx, and a move does not stop it",
@@ -57,6 +95,7 @@ bareHostScenario(
     );
     const served = await lab.runOnClient(`curl -s --noproxy '*' -m 10 http://${second}:9100/name`);
     assertEquals(served.output, "n2\n");
+    await addAndRetireAddresses(lab);
     await expectExit(hb("alert add ops /usr/bin/true"), 0);
     await expectExit(hb("alert test ops"), 0, /n1: the command.*n2: .*n3: the command/s);
     assertEquals(await pids(), before);

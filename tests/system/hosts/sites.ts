@@ -78,6 +78,46 @@ export const INIT_SCRIPT_SITE: Site = {
   ],
 };
 
+const DEFAULT_PAGE = "listen 80 default_server; return 200 default;";
+const RETIRED = "server_name old.example.org; listen 80; return 502;";
+
+/** The other names come first, and none of them is a site. */
+const withOtherNames = (...servers: readonly string[]): Pick<Site, "unit" | "files"> => ({
+  unit: "nginx",
+  files: {
+    "/etc/nginx/nginx.conf": nginxFile(
+      "http",
+      `${DEFAULT_PAGE} server_name any.example.org;`,
+      RETIRED,
+      "server_name empty.example.org; listen 80; root /nowhere;",
+      ...servers,
+    ),
+  },
+});
+
+export const NO_NAMED_SITE: Site = { ...PLAIN, ...withOtherNames() };
+
+export const NAMED_SITE: Site = {
+  ...PLAIN,
+  ...withOtherNames(`server_name ${SITE_NAME}; listen 80; ${FORWARD}`),
+  plan: [HTTP_CHECK, `host = "${SITE_NAME}"`],
+};
+
+export const tcpProxy = (backend: string): Site => ({
+  ...PLAIN,
+  unit: "haproxy",
+  files: {
+    "/etc/haproxy/haproxy.cfg": `listen wiki
+  bind *:80
+  server local ${APPLICATION}
+listen database
+  bind *:5432
+  mode tcp
+  server far ${backend}:5432
+`,
+  },
+});
+
 export const SITES: Readonly<Record<string, Site>> = {
   "plain HTTP": PLAIN,
   "a redirect to HTTPS": REDIRECT,

@@ -36,6 +36,7 @@ const bareHost = (number: string): ShellReplies => ({
   "for compared in": "",
   "find -L": "",
   "server_?name": "",
+  "proxy_pass": "",
   "ip_local_port_range": "",
   "systemctl show": "LoadState=loaded\nActiveState=inactive\n",
   "is-active firewalld": 3,

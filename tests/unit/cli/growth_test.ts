@@ -1,40 +1,20 @@
 /** `hb link`, `hb alert` and `hb service add` on a simulated cluster. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { ok } from "../../../src/base/mod.ts";
-import { asNodeName, statelessClonesOf } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { fakeShell, firewalld, listening, type ShellReplies } from "./fake_shell.ts";
+import { firewalld, listening, type ShellReplies } from "./fake_shell.ts";
+import { runWithHosts as run } from "./run_with_hosts.ts";
 import { hb } from "./simulated_cluster.ts";
 import { joinGroup } from "../../../src/cli/setup/backend_add.ts";
-import { followersOf, tieFollower, unitsToFollow } from "../../../src/cli/setup/followers.ts";
 import { parseConfigOrAbort } from "../../../src/cli/ssh/failure.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const n1 = asNodeName("n1");
-const KEYS = "the keys";
 
 const addresses = (...ends: readonly string[]): ShellReplies => ({
   "ip -o address": ends.map((end) => `2: ${end.replace(" ", "    inet ")}/24 scope global \n`)
     .join(""),
 });
-
-async function run(
-  rig: Rig,
-  line: string,
-  hosts: Readonly<Record<string, ShellReplies>> = {},
-): Promise<string> {
-  const output = await hb(rig, n1, line, {
-    randomBytes: (count) => new TextEncoder().encode(String(rig.now).padEnd(count)),
-    readFile: () => Promise.resolve(ok(KEYS)),
-    openRootShell: (destination) => {
-      const name = destination ?? n1;
-      const replies = { "uname -n": name, "cat /etc/hb/keys": KEYS, ...hosts[name] };
-      return Promise.resolve(ok(fakeShell(name.slice(1), { "uname -s": "", ...replies })));
-    },
-  });
-  rig.run(500);
-  return output;
-}
 
 Deno.test("hb link add finds the subnet under any name, and omits a node that lacks it", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
@@ -172,92 +152,6 @@ Deno.test("hb service add puts a service on a managed disk into the disk's group
   assertMatch(plan, /^\[0\].*add app to the group web/s);
   assert(!/srv\.mount|app-disk/.test(plan), plan);
   assertMatch(await run(rig, `${line} --shared-data`, on("other")), /^\[0\].*systemd:other.mount/s);
-});
-
-const STATELESS_SITE = {
-  nodes: 2,
-  groups: ["web: vip nginx shop"],
-  resource: {
-    vip: ['agent = "hb:vip"', 'params = { address = "192.168.1.100/24", drain = "90s" }'],
-    nginx: ['agent = "systemd:nginx"', "stateless = true", 'check = { http = "http://[vip]/" }'],
-    shop: ['agent = "systemd:shop"', "stateless = true"],
-  },
-} as const;
-
-Deno.test("hb service add plans a second address for a stateless service that listens on it", async () => {
-  const rig = Rig.settled(STATELESS_SITE);
-  const add = (options: string, bound = "0.0.0.0", prefix = "") => {
-    const host = {
-      "-- nginx": "LoadState=loaded\nActiveState=active\nUnitFileState=disabled",
-      "ss -Hln": `LISTEN 0 511 ${bound}:80 0.0.0.0:*`,
-    };
-    const line = `service add --vip 192.168.1.101${prefix} --service nginx ${options} --dry-run`;
-    return run(rig, line, { n1: host, n2: host });
-  };
-  const plan = await add("--stateless --name blog");
-  assertMatch(plan, /^\[0\].*members = \["blog-vip"\].*drain = "90s".*tcp = "\[blog-vip\]:80"/s);
-  assertEquals(plan.split("Plan:\n")[1]?.match(/(?<=^ {2})\w+: .*/gm), [
-    "cluster: add blog with the virtual IP 192.168.1.101, tied to nginx, shop",
-  ]);
-  assertMatch(await add("--stateless", "192.168.1.100"), /^\[1\].*would not accept connections/s);
-  assertMatch(await add("--stateless", "0.0.0.0", "/16"), /address = "192.168.1.101\/24"/);
-  assertMatch(await add("--stateless --name web"), /^\[1\].*group web already exists/s);
-  assertMatch(await add("--stateless --check http"), /^\[1\].*keeps its health check/s);
-  assertMatch(await add("--name blog"), /^\[1\].*already manages nginx.*--stateless/s);
-});
-
-Deno.test("an application for a second address joins that address's group", async () => {
-  const rig = Rig.settled({
-    ...STATELESS_SITE,
-    groups: [...STATELESS_SITE.groups, "blog: second"],
-    resource: {
-      ...STATELESS_SITE.resource,
-      second: ['agent = "hb:vip"', 'params = { address = "192.168.1.101/24" }'],
-    },
-    more: ['[[colocation]]\nresource = "blog"\nwith = "nginx"'],
-  });
-  const host = { "-- wiki": "LoadState=loaded\nActiveState=active\nUnitFileState=disabled" };
-  const line = "service add --vip 192.168.1.101 --service wiki --stateless --check none --dry-run";
-  assertMatch(await run(rig, line, { n1: host, n2: host }), /add wiki to the group blog$/m);
-});
-
-Deno.test("a second address is tied once to each stateless member, and to a single instance", () => {
-  const tie = (text: string): string => {
-    const config = parseConfigOrAbort(text);
-    return tieFollower(text, config, "blog", unitsToFollow(config, "web"));
-  };
-  const tiesWith = (appIsStateless: boolean): readonly string[] => {
-    const text = tie(`[cluster]
-name = "web"
-${TWO_NODES}
-[[group]]
-name = "web"
-members = ["vip", "nginx", "app"]
-[[resource]]
-name = "vip"
-agent = "hb:vip"
-params = { address = "192.168.1.100/24" }
-[[resource]]
-name = "blog"
-agent = "hb:vip"
-params = { address = "2001:db8::100/64" }
-[[resource]]
-name = "nginx"
-agent = "systemd:nginx"
-stateless = true
-[[resource]]
-name = "app"
-agent = "systemd:app"
-stateless = ${appIsStateless}
-`);
-    assertEquals(tie(text), text);
-    const config = parseConfigOrAbort(text);
-    assertEquals(followersOf(config, "web").map(({ name }) => `${name}`), ["blog"]);
-    assertEquals(statelessClonesOf(config, "blog"), [], "hb stop blog would stop the services");
-    return config.colocations.filter(({ resource }) => resource === "blog").map((one) => one.with);
-  };
-  assertEquals(tiesWith(true), ["nginx-clone", "app-clone"]);
-  assertEquals(tiesWith(false), ["nginx-clone", "web"]);
 });
 
 Deno.test("hb service add puts an application first only if it would wait for its proxy", () => {

@@ -10,6 +10,8 @@ import {
   generateInitialConfig,
   type InitialConfigNode,
 } from "../../../src/cli/setup/first_config.ts";
+import { backendsIn } from "../../../src/cli/setup/back_networks.ts";
+import { readEarlierAttempt } from "../../../src/cli/setup/earlier_attempt.ts";
 import { NO_READINESS_KEYS } from "../../../src/cli/setup/readiness_keys.ts";
 import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
@@ -99,7 +101,6 @@ Deno.test("hb setup generates resources, health checks and interface names that 
       'http = "https://[vip]/up?a=1"\n  host = "shop.example"',
     ],
     [`${WEB} --port 443`, "passes even if nginx responds with errors"],
-    [`${WEB} --port 443`, "in a second network, add a "],
     [WEB, "port 80 only redirects to HTTPS", {
       ...RUNNING,
       "/dev/tcp": "HTTP/1.1 301 Moved\r\nLocation: https://shop.example/\r\n",
@@ -152,6 +153,7 @@ Deno.test("the timers that hb setup writes for nginx detect a fault within 3 s, 
         nodes,
         "192.168.1.254",
         NO_READINESS_KEYS,
+        [],
       );
       const written = assess(text);
       const builtIn = assess(text.replaceAll(/^(keepalive|deadtime) = .*/gm, ""));
@@ -385,6 +387,44 @@ Deno.test("hb setup chooses the check from the responses of the running service"
     assertStringIncludes(output, text);
     assertEquals(status, expected, output);
   }
+});
+
+Deno.test("hb setup protects a TCP proxy against the loss of its back network", async () => {
+  const host = (number: number, route: string, more: ShellReplies): ShellReplies => ({
+    ...more,
+    "proxy_pass": "stream {\n  proxy_pass 10.9.0.9:5432;",
+    "ip -o address": `2: eth0    inet 192.168.1.${number}/24 scope global \n` +
+      `3: eth9    inet 10.9.0.${number}/24 scope global \n`,
+    "route get": `10.9.0.9 ${route.replace("#", `${number}`)} uid 0`,
+    "ping -n -c 1 -w 2 10.9.0.254": 0,
+  });
+  const plan = async (route: string, more: ShellReplies = { "-w 2 10.9.0.9": 0 }) =>
+    (await hb(
+      `${WEB} --port 5432 --check tcp --dry-run`,
+      host(2, route, more),
+      host(1, route, more),
+    )).output;
+  const text = await plan("dev eth9 src 10.9.0.#");
+  assertMatch(text, /ping]]\s+addresses = \["10.9.0.9"].*link]].*"eth9"/s);
+  const file = /^ {2}# Change this.*interval = "1s"\n/ms.exec(text)![0].replaceAll(/^ {2}/gm, "");
+  assertEquals(readEarlierAttempt(file)?.backNetworks.length, 1);
+  assertMatch(await plan("via 10.9.0.254 dev eth9 src 10.9.0.#", {}), /= \["10.9.0.254"]/);
+  assertMatch(await plan("dev eth9 src 10.9.0.#", {}), /unprotected back network/);
+  for (const route of ["dev eth0 src 192.168.1.#", "dev docker0 src 10.9.0.1"]) {
+    assertEquals((await plan(route)).match(/ping]]|back network/), null);
+  }
+});
+
+Deno.test("hb setup finds the backends of HAProxy and nginx", () => {
+  const text = `  server a 10.0.0.1:5432 check
+  server b db.example
+  server c ipv6@[fd00::3]:1
+  server d unix@/run/d
+  default-server inter 1s
+  server { listen 1; proxy_pass 10.0.0.4:1; }
+  server 10.0.0.5:1 backup;
+  proxy_pass http://pool/;`;
+  assertEquals(backendsIn(text), ["10.0.0.4", "10.0.0.5", "10.0.0.1", "db.example", "fd00::3"]);
 });
 
 function settledSnapshot() {

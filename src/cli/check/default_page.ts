@@ -1,0 +1,60 @@
+/** Notes a check of a web server's default page, if the server has a named site that no check tests. */
+import { shellCommand } from "../../base/mod.ts";
+import { configuredVipAddresses } from "../../config/mod.ts";
+import { type ClusterConfig, type NodeName, serviceKindOf } from "../../model/mod.ts";
+import type { CliIo } from "../io.ts";
+import { readServerNames } from "../setup/check_trial.ts";
+import { probeHttp, probeHttps } from "../setup/probes.ts";
+import { healthCheckEndpointOnVirtualIp } from "../setup/services.ts";
+import { RootShellHost } from "../ssh/host.ts";
+
+/** A daemon runs `hb check` before a reload, which a frozen server must not delay. */
+const SECONDS = 1;
+
+/** These lines are no warnings, because the default server may be the site. */
+export async function adviseOnDefaultPages(
+  config: ClusterConfig,
+  node: NodeName,
+  io: Pick<CliIo, "runTool">,
+): Promise<readonly string[]> {
+  const host = localHost(node, io);
+  const vips = [...configuredVipAddresses(config)];
+  const tested = config.resources.map(({ check }) => check?.host);
+  const lines: string[] = [];
+  for (const resource of config.resources) {
+    const { id, agent, check, compare = [] } = resource;
+    const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
+    if (!check?.http || check.host || check.headers || check.body || endpoint === null) continue;
+    const { protocol, pathname, search } = new URL(check.http);
+    if (serviceKindOf(agent.type) !== "web" || pathname + search !== "/") continue;
+    // Only the daemon could tell whether it would accept the certificate for another name.
+    if (protocol === "https:" && !check.insecure) continue;
+    const server = { ...endpoint, host: endpoint.host.includes(":") ? "::1" : "127.0.0.1" };
+    const probe = protocol === "https:" ? probeHttps : probeHttp;
+    const request = (name?: string) => probe(host, server, { ...check, host: name }, SECONDS);
+    const names = (await readServerNames(host, compare)).filter((one) => !tested.includes(one));
+    const usual = names.length === 0 ? null : await request();
+    for (const name of usual?.page === undefined ? [] : names) {
+      const response = await request(name);
+      if (!response?.passed || response.redirectsToHttps || response.page === usual?.page) continue;
+      lines.push(
+        `The check of ${id} requests the default page, so it passes if ${name} fails. If that is ` +
+          `the site on ${endpoint.host}, run: ` +
+          shellCommand(["hb", "set", `resource.${id}.check.host`, name]),
+      );
+      break;
+    }
+  }
+  return lines;
+}
+
+/** It needs no root. The input appears in the process list, so a request must have no secrets. */
+const localHost = (node: NodeName, { runTool }: Pick<CliIo, "runTool">): RootShellHost =>
+  new RootShellHost(node, {
+    run: async (script, input = "") => {
+      const argv = ["sh", "-c", 'printf %s "$1" | sh -c "$0"', script, String(input)] as const;
+      const { status, output } = await runTool(argv, 65_536);
+      return { status: status, stdout: output, stderr: "" };
+    },
+    close: () => Promise.resolve(),
+  });
