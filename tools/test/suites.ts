@@ -5,6 +5,7 @@
  * Jobs start in the order of the suites and their entries, so slow ones are listed first.
  */
 import { REGRESSIONS } from "../../tests/sim/regressions/all.ts";
+import { SERVER_NAMES } from "../../tests/system/no_worse/turns.ts";
 import { GATE_SHAPES, SHAPES, titleOf } from "../../tests/system/web_year/shapes.ts";
 import type { Variant } from "./variants.ts";
 
@@ -85,7 +86,7 @@ export const SUITES: readonly Suite[] = [
       "contracts",
       "support",
       ...below("system/upgrade", "behaviour/differences saved_files/readers"),
-      "system/web_year/sequence",
+      ...below("system", "no_worse/turns web_year/sequence"),
       ...below("unit/engine/node", "failover guard maintenance_failures replica_election"),
     ],
     cores: 1,
@@ -180,6 +181,13 @@ export const SUITES: readonly Suite[] = [
     tier: "release",
     files: ["system/web_year/year"],
     parts: GATE_SHAPES.map(titleOf),
+    ...WEB_YEAR,
+  },
+  {
+    name: "no-worse",
+    tier: "release",
+    files: ["system/no_worse"],
+    parts: SERVER_NAMES,
     ...WEB_YEAR,
   },
   { name: "database-year", tier: "release", files: ["system/databases/year"], ...DATABASES },
@@ -391,6 +399,15 @@ export const SUITES: readonly Suite[] = [
     tier: "soak",
     files: ["system/web_year/random"],
     parts: SHAPES.map(titleOf),
+    ...WEB_YEAR,
+  },
+  {
+    name: "all-no-worse",
+    tier: "soak",
+    repeats: ["no-worse"],
+    files: ["system/no_worse/no_worse"],
+    parts: SERVER_NAMES,
+    args: ["each", "8"],
     ...WEB_YEAR,
   },
   {

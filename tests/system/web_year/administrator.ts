@@ -4,7 +4,10 @@ import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
 import type { Condition } from "../../../src/model/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { runOnTerminal } from "../hosts/ssh_access.ts";
-import type { Cluster } from "./cluster.ts";
+
+interface Cluster {
+  readonly nodes: readonly BootedHost[];
+}
 
 const POLL_MS = 500;
 /** A result must last this long, because the status lags behind an event. */
@@ -86,7 +89,9 @@ export async function followRemedies(
       if (done.has(line)) continue;
       done.add(line);
       console.log(`  ${line}`);
-      const { code, output } = await runOnTerminal(cluster.named(name), command, "y");
+      const node = cluster.nodes.find((one) => one.name === name);
+      assert(node, `The remedy names an unknown node:\n${text}`);
+      const { code, output } = await runOnTerminal(node, command, "y");
       return assertEquals(code, 0, `The remedy fails:\n${text}\n${line}\n${output}`);
     }
   }, remedyDue);

@@ -65,6 +65,15 @@ export const drawableOn = (shape: Shape): readonly Turn[] => Object.values(kinds
 /** The turns that CI plays. */
 export const WEEK: readonly string[] = ["renew:active", "restart-hb:active", "closed-port:standby"];
 
+/** The turns that only the soak plays. */
+export const SOAK_ONLY: readonly string[] = [
+  // tests/system/no_worse judges the same damage by its clients, and follows the same remedies.
+  ...ROLES.flatMap((role) => [`server-crash:${role}`, `server-freeze:${role}`]),
+  ...["add-backend", "typo", "missing-key", "masked-unit"].map((name) => `${name}:active`),
+  // Each takes five minutes. The other role leaves the same difference between the nodes.
+  ...["stray-edit:active", "undeployed-edit:standby", "undeployed-renewal:standby"],
+];
+
 /** Gives each other turn to one of the shapes, so that all end at about the same time. */
 export function divide(shapes: readonly Shape[], random: Random): Map<Shape, readonly string[]> {
   const hands = shapes.map((shape) => ({
@@ -73,7 +82,7 @@ export function divide(shapes: readonly Shape[], random: Random): Map<Shape, rea
     turns: [] as Turn[],
   }));
   const all = new Map(hands.flatMap(({ possible }) => possible).map((turn) => [turn.name, turn]));
-  for (const name of WEEK) all.delete(name);
+  for (const name of [...WEEK, ...SOAK_ONLY]) all.delete(name);
   const lengthOf = (turns: readonly Turn[]): number =>
     turns.reduce((sum, { seconds }) => sum + seconds, 0);
   for (const turn of [...all.values()].toSorted((a, b) => b.seconds - a.seconds)) {

@@ -29,14 +29,13 @@ export const SHAPES: readonly Shape[] = ONE_ADDRESS.map((shape) =>
   titleOf(shape) === "apache stateless 2" ? TWO_ADDRESSES : shape
 );
 
-/** The release gate's clusters. Each server has both modes and both sizes. */
+/** The release gate's clusters. Each mode has both sizes. */
 export const GATE_SHAPES: readonly Shape[] = [
   { server: "nginx", mode: "stateless", nodes: 2 },
   { server: "nginx", mode: "single", nodes: 3 },
   { server: "haproxy", mode: "stateless", nodes: 3 },
   { server: "haproxy", mode: "single", nodes: 2 },
   TWO_ADDRESSES,
-  { server: "apache", mode: "single", nodes: 3 },
 ];
 
 /** The README's cluster keeps the timers of `hb setup`. The others get a longer deadtime. */

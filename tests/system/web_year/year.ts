@@ -1,17 +1,15 @@
 /** Registers a test that takes one shape of cluster through a list of steps. */
 import { assert } from "@std/assert";
-import { fileURLToPath } from "node:url";
 import { labNow } from "../../../src/cli/demo/lab/until.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
+import { saveJournals } from "../../support/lab/journals.ts";
 import { HB } from "../e2e/scenario.ts";
 import { awaitOk } from "./administrator.ts";
 import { Cluster } from "./cluster.ts";
 import { checkSites, FalseAlarm } from "./judge.ts";
 import { expand, type Turn } from "./sequence.ts";
 import { type Shape, titleOf } from "./shapes.ts";
-
-const JOURNALS = fileURLToPath(new URL("../../../.cache/web-year", import.meta.url));
 
 const problem = await bootProblem();
 
@@ -55,18 +53,9 @@ async function playUntilBroken(cluster: Cluster, left: Turn[]): Promise<readonly
     } catch (cause) {
       console.log(`FAILED ${name}, which began at ${new Date(began).toISOString()}: ${cause}`);
       failures.push(command);
-      await saveJournals(cluster, name);
+      await saveJournals(cluster.nodes, "web-year", `${titleOf(cluster.shape)} ${name}`);
       if (!(cause instanceof FalseAlarm)) break;
     }
   }
   return failures;
-}
-
-async function saveJournals({ nodes, shape }: Cluster, turn: string): Promise<void> {
-  const directory = `${JOURNALS}/${`${titleOf(shape)} ${turn}`.replaceAll(/\W/g, "-")}`;
-  await Deno.mkdir(directory, { recursive: true });
-  for (const node of nodes) {
-    await Deno.writeTextFile(`${directory}/${node.name}.log`, await node.journal());
-  }
-  console.log(`The journals are in ${directory}`);
 }

@@ -1,8 +1,8 @@
 /**
  * `deno task test web-year -- [SERVER] [stateless|single] [2|3] [two-addresses] [--hb EXECUTABLE] STEP…`
  *
- * The default shape is `nginx stateless 2`. Without steps, it divides those that CI omits among
- * the release gate's clusters, as far as they have the given server, mode and size.
+ * The default shape is `nginx stateless 2`. Without steps, it divides the release gate's steps among
+ * its clusters, as far as they have the given server, mode and size.
  */
 import { parseArgs } from "@std/cli";
 import { resolve } from "node:path";
