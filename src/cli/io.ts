@@ -38,6 +38,8 @@ import type {
  * `withControlCharsEscapedInOutput`.
  */
 export interface CliIo extends UnescapedCliIo {
+  /** The command runs in place of a Pacemaker or Heartbeat tool. */
+  readonly isImitating?: true;
   readonly print: (lines: TextLines) => void;
   readonly printError: (lines: TextLines) => void;
   /**

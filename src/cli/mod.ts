@@ -99,7 +99,7 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
   },
   "Operate: control": {
     standby: async () => (await import("./control/standby.ts")).standbyCommand,
-    online: async () => (await import("./control/standby.ts")).onlineCommand,
+    online: async () => (await import("./control/online.ts")).onlineCommand,
     start: async () => (await import("./control/start_stop.ts")).startCommand,
     stop: async () => (await import("./control/start_stop.ts")).stopCommand,
     restart: async () => (await import("./control/start_stop.ts")).restartCommand,

@@ -97,7 +97,7 @@ async function runInstead(
   { run }: CommandRegistry,
 ): Promise<number> {
   const commands = "hb" in outcome ? outcome.hb : outcome.afterwards ?? [];
-  const steps = commands.map((words) => () => run(words, io));
+  const steps = commands.map((words) => () => run(words, { ...io, isImitating: true }));
   if ("edit" in outcome) {
     const { editConfigOnAllNodes } = await import("./config/change_config.ts");
     const forceChecks = given.operands.some((word) => word === "--force" || word === "-F");

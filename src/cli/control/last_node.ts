@@ -11,6 +11,12 @@ export const isLastNode = (node: NodeName, { snapshot }: StatusDocument): boolea
     name === node || witness || standby || (standing !== "online" && standing !== "pending")
   );
 
+/** True if another node is down without a standby, so that no site shutdown is under way. */
+export const hasOfflinePeer = (node: NodeName, { snapshot }: StatusDocument): boolean =>
+  snapshot.nodes.some(({ name, witness, standby, standing }) =>
+    name !== node && !witness && !standby && (standing === "offline" || standing === "unclean")
+  );
+
 export async function confirmsLastStandby(
   node: NodeName,
   services: readonly string[],

@@ -146,6 +146,8 @@ export type AdminOrAgentRequest =
     readonly node: NodeName;
     readonly on: boolean;
     readonly keepServices?: boolean;
+    /** Refuses to stop a service that an offline node could take over later. */
+    readonly keepLastCopy?: boolean;
   }
     & Expiring
     & Forced

@@ -61,24 +61,33 @@ Deno.test("hb standby defaults to the local node and waits until its resources h
   assertEquals(requests, [{ kind: "standby", node: n1, on: true }]);
 });
 
+const strandedBeside = (peer: Partial<NodeView>) =>
+  statusDocumentOf({
+    nodes: [localNodeView(set), peerView(peer)],
+    units: [
+      unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), {
+        holder: null,
+        blocked: "no node may run it",
+      }),
+    ],
+  });
+
 Deno.test("hb standby reports the resources that can no longer run on any node", async () => {
-  const documents = [
-    onN1,
-    statusDocumentOf({
-      nodes: [localNodeView(set), peerView({ standing: "offline", because: "silent" })],
-      units: [
-        unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), {
-          holder: null,
-          blocked: "no node may run it",
-        }),
-      ],
-    }),
-  ];
-  const { code, printed } = await order("standby n1", { documents });
+  const { code, printed } = await order("standby n1", { documents: [onN1, strandedBeside(set)] });
   assertEquals(code, 0);
   assertEquals(printed, [
     "n1 is in standby after 0 ms; web is not running: no node may run it; " +
     "SERVICE DOWN: no node takes over web. To undo that, run: hb online n1",
+  ]);
+});
+
+Deno.test("hb standby fails and ends the standby if the successor is lost meanwhile", async () => {
+  const documents = [onN1, strandedBeside({ standing: "offline", because: "silent" }), onN1];
+  const { code, requests } = await order("standby n1", { documents });
+  assertEquals(code, 1);
+  assertEquals(requests, [
+    { kind: "standby", node: n1, on: true },
+    { kind: "standby", node: n1, on: false },
   ]);
 });
 

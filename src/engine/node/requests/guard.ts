@@ -8,7 +8,8 @@
  * - postponed, if the service would run once the other nodes have joined, started and caught up.
  *   The daemon stores nothing and the client repeats the command, so an interrupted client leaves
  *   nothing behind;
- * - accepted with a warning, if a standby or ban takes the last node from an ordinary service;
+ * - accepted with a warning, if a standby or ban takes the last node from an ordinary service.
+ *   With `keepLastCopy`, the administrator must have ruled out each offline node too;
  * - refused otherwise. A primary is never ordinary: its replicas cannot catch up without it.
  *
  * The guard also refuses to move a service to a node that is unfit for it
@@ -165,6 +166,11 @@ export function* judge(
     const reason = successors.obstacleFor(service, from, schedule) ??
       (mustRun ? successors.explain(service, from) : null);
     if (reason !== null) return { problem: refusal(reason, stranded, "Fix the cause") };
+    const absent = request.kind === "standby" && request.keepLastCopy &&
+      successors.offlineFor(service, from);
+    if (!absent) continue;
+    const remedy = `Wait until it is online. For a site shutdown, first run hb standby ${absent}`;
+    return { problem: refusal(`${absent} is not online`, stranded, remedy) };
   }
 
   // The prediction skips the time that a start takes. An instance that is starting anyway must be

@@ -10,6 +10,7 @@ import {
   FLAWS,
   formatReasonClause,
   formatScore,
+  isMember,
   isWitness,
   needsRepair,
   type NodeName,
@@ -28,6 +29,7 @@ import {
   type Schedule,
   takeoverFlawsOf,
 } from "../../scheduler/mod.ts";
+import { isNodeInStandby } from "../../settings/mod.ts";
 import { nodeAttributesIfHealthy, resourcesExcludedFromNode } from "../readiness/exclusions.ts";
 import { isUp, type Service } from "./outcome.ts";
 
@@ -99,15 +101,9 @@ export class Successors {
    * @param schedule the placement after the command.
    */
   obstacleFor({ unit, id }: Service, from: NodeName, schedule: Schedule): string | null {
-    const { view, cluster } = this;
-    const member = resourceIdWithoutInstanceNumber(id);
+    const { cluster } = this;
     const excludes = (name: NodeName, like: NodeName | null): boolean =>
-      getOrInsertComputed(this.#excluded, `${name}/${like}`, () => {
-        const attributes = like === null
-          ? this.#node(name).attributes
-          : nodeAttributesIfHealthy(name, like, { view, cluster });
-        return resourcesExcludedFromNode({ name, attributes }, view, cluster.now);
-      }).has(member);
+      this.#excludes(name, like, id);
     const unknown = cluster.nodes.find(({ standing }) => ["silent", "unclean"].includes(standing));
     for (const { name, standing, sameConfig, outdated, unfencing } of this.#others(from)) {
       if (standing !== "online" || excludes(name, from)) continue;
@@ -127,6 +123,14 @@ export class Successors {
     )
       .flatMap((copy) => schedule.verdictOf(copy).against ?? []).find((one) => !isIntended(one));
     return reason === undefined ? null : formatReasonClause(reason);
+  }
+
+  /** A node that is meant to take over from the node `from`, and is only offline. */
+  offlineFor({ id }: Service, from: NodeName): NodeName | undefined {
+    return this.#others(from).find((node) =>
+      !isMember(node) && !isNodeInStandby(this.view.settings, node.name) &&
+      !this.#excludes(node.name, from, id)
+    )?.name;
   }
 
   /** Describes the best of the other nodes, if none has an obstacle. */
@@ -153,6 +157,17 @@ export class Successors {
     }
     const cleanup = ` (to clear that, run: hb cleanup ${resource} --node ${node})`;
     return describeFlaw(flaw).reason + (kind === "failedOut" ? cleanup : "");
+  }
+
+  /** @param like the node whose attributes this one would have if it were healthy. */
+  #excludes(name: NodeName, like: NodeName | null, id: ResourceId): boolean {
+    const { view, cluster } = this;
+    return getOrInsertComputed(this.#excluded, `${name}/${like}`, () => {
+      const attributes = like === null
+        ? this.#node(name).attributes
+        : nodeAttributesIfHealthy(name, like, { view, cluster });
+      return resourcesExcludedFromNode({ name, attributes }, view, cluster.now);
+    }).has(resourceIdWithoutInstanceNumber(id));
   }
 
   #others(from: NodeName): readonly ClusterNodeState[] {

@@ -190,7 +190,7 @@ Deno.test("a standby is not ready until its instances have started, but sends no
   assertMatch(site.nagios(), /^CLUSTER OK/);
 });
 
-Deno.test("hb online waits for the instances, and succeeds even if it cannot confirm them", async () => {
+Deno.test("hb online waits for the instances, and only warns if no node works", async () => {
   const site = new Site({}).settle();
   await hb(site, n2, "standby n2");
   assertMatch(await hb(site, n2, "online n2"), /^\[0\] n2 is online[^\n]* after 1\d[.\d]* s\s*$/);

@@ -1,0 +1,68 @@
+/** `hb online`: ends a standby, and fails if the node then cannot serve. */
+import type { NodeName } from "../../model/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { describeMissingQuorum } from "../../views/status/mod.ts";
+import type { Command } from "../command.ts";
+import {
+  AWAIT_REQUEST_CLI_OPTIONS,
+  type ControlRequestProgress,
+  statusDependentCommand,
+  WAITING_FOR_REQUEST_PROPAGATION,
+} from "./await_effect.ts";
+import { findServingFault, statelessUnitsOf } from "./serving_fault.ts";
+import { isAdministrator, nodeOf } from "./standby.ts";
+
+export const onlineCommand: Command = {
+  name: "online",
+  operands: "[NODE]",
+  summary: "Take a node out of standby so that it can run resources",
+  details:
+    "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
+    "enabled.\n\n" +
+    "The command waits until the node's stateless services have started and passed their health\n" +
+    "checks. It exits with 1 if one does not, or if a server's configuration test fails there.\n" +
+    "It only warns if the other nodes have the same fault, or are in standby.",
+  examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
+  options: AWAIT_REQUEST_CLI_OPTIONS,
+  run: statusDependentCommand((given, before, io) => {
+    const node = nodeOf(given, before);
+    return {
+      what: `set ${node} online`,
+      path: "/control/online",
+      body: { node },
+      isLocal: node === before.madeBy,
+      asked: `end of standby requested for ${node}`,
+      affects: statelessUnitsOf(before).map(({ name }) => name),
+      judge: (document) => judgeOnline(node, isAdministrator(io), document),
+    };
+  }),
+};
+
+function judgeOnline(
+  node: NodeName,
+  mayFail: boolean,
+  document: StatusDocument,
+): ControlRequestProgress {
+  const { snapshot } = document;
+  const view = snapshot.nodes.find(({ name }) => name === node);
+  if (view === undefined || view.standby || view.standing === "standby") {
+    return WAITING_FOR_REQUEST_PROPAGATION;
+  }
+  const ended = `${node} is no longer in standby`;
+  if (describeMissingQuorum(snapshot) !== null || view.standing === "unclean") {
+    return { kind: "done", text: ended };
+  }
+  if (view.standing === "offline") {
+    return { kind: "done", text: ended, more: ["the node is still OFFLINE"] };
+  }
+  const fault = findServingFault(view, document);
+  return {
+    kind: "done",
+    text: `${node} is online and may run resources again`,
+    unconfirmed: fault?.text,
+    ...mayFail && fault?.isFatal && {
+      failure: `Node cannot serve: ${ended}, but ${fault.text}. Repair it before you put another ` +
+        "node in standby. For details, run: hb status",
+    },
+  };
+}
