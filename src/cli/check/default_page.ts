@@ -34,6 +34,8 @@ export async function adviseOnDefaultPages(
     const request = (name?: string) => probe(host, server, { ...check, host: name }, SECONDS);
     const names = (await readServerNames(host, compare)).filter((one) => !tested.includes(one));
     const usual = names.length === 0 ? null : await request();
+    // A packaged page is a file. Beside any other page, a name may belong to another address.
+    if (vips.length > 1 && !/last-modified/i.test(usual?.page ?? "")) continue;
     for (const name of usual?.page === undefined ? [] : names) {
       const response = await request(name);
       if (!response?.passed || response.redirectsToHttps || response.page === usual?.page) continue;
