@@ -115,6 +115,10 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "A [split brain](../operate/split-brain.md#after-a-split-brain) has ended. Check your " +
     "data, then run `hb acknowledge`.",
   ],
+  service_failed: [
+    ["Service failed"],
+    "A stateless service has failed on every online node. Fix the cause, then run `hb cleanup RESOURCE`.",
+  ],
   not_running: [
     ["is not fully running on any node"],
     "The resource is moving, or " +

@@ -69,6 +69,7 @@ export const CONDITIONS = {
   split_brain_occurred: warning("partition", "Check the data, then run: hb acknowledge"),
   disk_mounted_twice: critical("partition", "Unmount the disk on both nodes, and check it"),
   disk_unmanaged: warning("partition", "Add the mount to the group of its service"),
+  service_failed: critical("partition", "Fix the cause, then run: hb cleanup RESOURCE"),
   not_running: critical("partition", "Find the cause with: hb explain RESOURCE"),
   stopped_by_reboot: warning("partition", "End the maintenance with: hb maintenance off"),
   not_probed: warning("partition", "Wait for the probes"),

@@ -13,6 +13,8 @@
  */
 import {
   type AlertConfig,
+  type ClusterConfig,
+  companionsOf,
   type Event,
   type Instant,
   type Millis,
@@ -24,6 +26,7 @@ import {
   type Alert,
   alertForIncident,
   type ClusterEventTimeline,
+  failedServicesOf,
   type IncidentNarrative,
   isAnyResourceBusy,
   narrateIncidents,
@@ -52,6 +55,7 @@ export interface IncidentWatcherHost {
   readonly now: () => Instant;
   readonly wall: () => WallTime;
   readonly snapshot: () => ClusterStatusSnapshot;
+  readonly config: () => ClusterConfig;
   readonly timeline: () => Promise<ClusterEventTimeline>;
   readonly alerts: () => readonly AlertConfig[];
   readonly send: (alert: Alert, targets: readonly AlertConfig[]) => Promise<void>;
@@ -108,10 +112,16 @@ export class IncidentWatcher {
     const timeline = await this.host.timeline();
     const now = this.host.wall();
     const incidents = walls.flatMap((since) => incidentsSince(since, timeline, now));
+    // An address that has moved has not recovered while a service behind it works on no node.
+    const failed = failedServicesOf(snapshot, now).map(({ id }) => id);
+    const affected = companionsOf(this.host.config(), failed);
     for (const { from, summary, line } of incidents) {
       if (this.#reported.has(line)) continue;
       this.#reported.add(line);
-      void this.host.send(alertForIncident(summary, from, snapshot), this.host.alerts());
+      const recoveries = summary.recoveries.filter(({ name }) => !affected.has(name));
+      if (recoveries.length === 0) continue;
+      const alert = alertForIncident({ ...summary, recoveries }, from, snapshot);
+      void this.host.send(alert, this.host.alerts());
     }
     this.#reported = new Set([...this.#reported].slice(-REMEMBERED));
     this.host.outbox.unexaminedSince = this.#starts?.walls[0] ?? null;

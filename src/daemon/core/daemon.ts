@@ -235,6 +235,7 @@ export class Daemon {
       now: bootNow,
       wall: wallNow,
       snapshot: () => this.#driver.snapshot(),
+      config: () => this.#config,
       timeline: () => this.#clusterHistory.recent(),
       alerts: () => this.#config.alerts,
       send: (alert, targets) => this.#services.sendAlert(alert, targets),

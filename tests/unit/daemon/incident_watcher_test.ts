@@ -5,12 +5,13 @@ import {
   IncidentWatcher,
   type IncidentWatcherHost,
 } from "../../../src/daemon/alert/incident_watcher.ts";
-import type { Event, NodeName } from "../../../src/model/mod.ts";
+import { asResourceId, type Event, type NodeName } from "../../../src/model/mod.ts";
 import {
   buildClusterEventTimeline,
   isNodeUp,
   narrateIncidents,
 } from "../../../src/views/status/mod.ts";
+import type { ClusterShape } from "../../support/cluster_config.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { n1, n2 } from "../engine/node/service_rig.ts";
 import { alert } from "./alerts_rig.ts";
@@ -24,8 +25,8 @@ class Watched {
   readonly #hosts = new Map<NodeName, IncidentWatcherHost>();
   readonly #watchers = new Map<NodeName, IncidentWatcher>();
 
-  constructor(nodes: number, groups: readonly string[]) {
-    const rig = this.rig = Rig.settled({ nodes, groups, defaults: ['monitor = "1s"'] });
+  constructor(nodes: number, groups: readonly string[], resource: ClusterShape["resource"] = {}) {
+    const rig = this.rig = Rig.settled({ nodes, groups, resource, defaults: ['monitor = "1s"'] });
     const tailOf = (name: NodeName) => ({ lines: this.#histories.get(name)!, truncated: false });
     for (const name of rig.names) {
       const snapshot = () => rig.daemons.get(name)!.node.snapshot(rig.now);
@@ -41,6 +42,7 @@ class Watched {
         now: () => rig.now,
         wall: () => this.#wall(name),
         snapshot,
+        config: () => rig.config,
         timeline: () => buildClusterEventTimeline(name, tailOf(name), peers, fetch),
         alerts: () => [alert("/bin/true", { on: ["incident"] })],
         send: ({ text }) => Promise.resolve(void this.#texts.push(text)),
@@ -190,4 +192,27 @@ Deno.test("an incident is reported once if the clock steps while its alert waits
     }
     assertEquals(counts, [1, 1, 1], JSON.stringify({ names, step }));
   }
+});
+
+Deno.test("no recovery is reported for an address whose application works on no node", async () => {
+  const shop = ['agent = "ocf:sim:shop"', "stateless = true"];
+  const cluster = new Watched(2, ["web: vip shop prefer n1", "db: sql prefer n1"], { shop });
+  const kill = (node: NodeName): void => {
+    const host = cluster.rig.host(node);
+    const perform = host.perform.bind(host);
+    host.running.delete(asResourceId("shop"));
+    host.perform = (operation, now) =>
+      operation.resource.id === "shop" && operation.action === "start"
+        ? { kind: "exited", status: 1, output: "", notes: [] }
+        : perform(operation, now);
+  };
+  kill(n1);
+  assertEquals([await cluster.run(2), cluster.rig.runsOn(n2).includes("vip")], [[], true]);
+  kill(n2);
+  assertEquals(await cluster.run(30), []);
+  cluster.rig.crash(n1);
+  assertMatch(
+    (await cluster.run(15)).join("\n"),
+    /^[^\n]*Incident: db recovered on n2\. Cause[^\n]*$/,
+  );
 });

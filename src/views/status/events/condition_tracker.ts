@@ -177,8 +177,9 @@ export class ConditionTracker {
         return false;
       }
       // A cause that flaps is never announced, and must not hide its consequence for ever.
+      // Those of a failed service change with each retry, and are no news.
       return announced(rootKey)
-        ? named.has(rootKey + key)
+        ? named.has(rootKey + key) || root.code === "service_failed"
         : millisBetween(this.#presentSince.get(key) ?? now, now) < 2 * (deadtime + DELAY);
     };
     return foldConditions(conditions, document, mayFold).map((one) => ({

@@ -242,7 +242,8 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
     const recovery = event.kind === "peerDead" ? incidents.at(-1)?.findLast(isRecovery) : undefined;
     const end = recovery?.wall ??
       Math.max(rejoinEnd, restartEnd, ...ends.values(), ...ordered.values());
-    const isNewFault = event.kind === "peerDead" && isPlannedWork(incidents.at(-1) ?? []);
+    const isNewFault = event.kind === "peerDead" &&
+      [isPlannedWork, isRetry].some((test) => test(incidents.at(-1) ?? []));
     const pause = beginOf(one) - end;
     if (isNewFault || (pause > 0 && pause > maxDelayOf(event, incidents.at(-1) ?? []))) {
       incidents.push([]);
@@ -259,6 +260,10 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
   }
   return incidents;
 }
+
+const isRetry = (incident: readonly Entry[]): boolean =>
+  !hasOwnCause(incident) && incident.some(({ event }) => event.kind === "action") &&
+  incident.every(({ event }) => event.kind !== "serves" && event.kind !== "peerDead");
 
 /** A retry has no cause of its own, so it continues the incident in which the start failed. */
 function withRetries(incidents: readonly (readonly Entry[])[]): readonly (readonly Entry[])[] {

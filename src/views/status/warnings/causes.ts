@@ -48,6 +48,19 @@ const obstructs: Relation = (cause, effect, { failover }) =>
     obstacles.some(({ node }) => (node ?? cause.node) === cause.node)
   ) ?? false;
 
+/** The effect concerns the service's clone, or a group that the service is a member of. */
+const sameGroup: Relation = (cause, effect, { snapshot: { units } }) => {
+  const [own, other] = [cause, effect].map(({ resource }) =>
+    units.find(({ name, resources }) =>
+      name === resource || resources.some(({ id }) => id === resource)
+    )?.name
+  );
+  return own === other || units.some(({ name, statelessClones = [] }) => {
+    const group: readonly unknown[] = [name, ...statelessClones];
+    return group.includes(own) && group.includes(other);
+  });
+};
+
 const NETWORK_LOSS = {
   node_isolated: sameNode,
   vip_unreachable: sameNode,
@@ -89,6 +102,14 @@ export const CONSEQUENCES: {
   },
   node_unclean: NODE_LOSS,
   node_unreachable: NODE_LOSS,
+  service_failed: {
+    not_running: sameGroup,
+    resource_blocked: sameGroup,
+    instance_recovering: sameGroup,
+    check_failing: sameGroup,
+    check_failing_everywhere: sameGroup,
+    external_check_failed: sameGroup,
+  },
   commits_waiting: { database_full: sameNode, database_agent_failing: sameNode },
   node_never_seen: { failover_impossible: obstructs },
   node_not_ready: { failover_impossible: obstructs },

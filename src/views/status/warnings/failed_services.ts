@@ -1,0 +1,58 @@
+/**
+ * Finds the stateless services that have failed on every node. Other conditions show only the
+ * effects, such as the failed check of a proxy, and come and go with each retry.
+ */
+import { type Condition, conditionOf, type Millis, type WallTime } from "../../../model/mod.ts";
+import type {
+  ClusterStatusSnapshot,
+  ResourceStatusOnNode,
+  ResourceView,
+} from "../../../engine/node/mod.ts";
+import type { StatusDocument } from "../document.ts";
+import { joinWithAnd } from "../format.ts";
+import { isTargetRoleStopped } from "../queries.ts";
+
+/** After repeated failures, a start proves nothing for this long, because the program may exit. */
+const CRASH_LOOP: Millis = 10_000;
+
+function hasFailed(
+  { state, failcount, lastFailure, history }: ResourceStatusOnNode,
+  now: WallTime,
+): boolean {
+  if (lastFailure === null) return false;
+  const hasRestarted = history.some(({ action, status, wall }) =>
+    action === "start" && status === 0 && wall > lastFailure.wall
+  );
+  if (state !== "started" && !hasRestarted) return true;
+  return hasRestarted && failcount > 1 && now - lastFailure.wall < CRASH_LOOP;
+}
+
+/** Each result lists only the online nodes. */
+export function failedServicesOf(
+  { units, nodes }: ClusterStatusSnapshot,
+  now: WallTime,
+): readonly ResourceView[] {
+  const online = nodes.filter(({ standing }) => standing === "online").map(({ name }) => name);
+  return units.filter(({ lacks }) => lacks === null).flatMap(({ resources }) => resources)
+    .filter((one) => one.stateless && !isTargetRoleStopped(one) && !one.maintenance)
+    .flatMap((resource) => {
+      const on = resource.on.filter(({ node }) => online.includes(node));
+      const runsElsewhere = resource.on.some(({ node, state }) =>
+        state === "started" && nodes.some((one) => one.name === node && one.maintenance)
+      );
+      const isDown = on.length > 0 && on.every((here) => hasFailed(here, now)) && !runsElsewhere;
+      return isDown ? { ...resource, on } : [];
+    });
+}
+
+export const warnOfFailedServices = ({ snapshot, madeAt }: StatusDocument): readonly Condition[] =>
+  failedServicesOf(snapshot, madeAt).map(({ id, on }) => {
+    const reasons = on.map(({ lastFailure }) => lastFailure?.reason || lastFailure?.meaning);
+    return conditionOf(
+      "service_failed",
+      `Service failed: ${id} works on no node. It has failed on ` +
+        `${joinWithAnd(on.map(({ node }) => node))}: ${[...new Set(reasons)].join("; ")}. ` +
+        `Fix the cause, then run: hb cleanup ${id}`,
+      { resource: id },
+    );
+  });
