@@ -48,6 +48,12 @@ export const EVENTS: Readonly<Record<string, Event>> = {
   "release-crashes": { ...release("shop", "CRASH=1"), breaks: "shop" },
   "release-errs": { ...release("shop", "STATUS=500"), breaks: "shop" },
   "release-warms-up": { ...release("shop", "WARM_UP=8"), breaks: "shop" },
+  "release-lacks-page": {
+    apply: "mv /srv/blog /srv/old",
+    repair: "mv /srv/old /srv/blog",
+    breaks: "blog",
+    servers: ["httpd"],
+  },
   "stop-app": { apply: "systemctl stop shop", repair: start("shop"), breaks: "shop", servers: WEB },
 
   "stop-server": { apply: "systemctl stop $unit", repair: start("$unit"), breaks: "blog" },

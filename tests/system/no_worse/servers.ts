@@ -93,9 +93,9 @@ const addBlog = (unit: string, options = ""): string =>
 
 function webServer(
   unit: string,
-  { packages, file, text, listener, install = "" }:
+  { packages, file, text, listener, install = "", blogOptions }:
     & Pick<Server, "packages" | "file" | "listener">
-    & { text: string; install?: string },
+    & { text: string; install?: string; blogOptions?: string },
 ): Server {
   return {
     unit,
@@ -115,7 +115,7 @@ function webServer(
       systemctl enable --now shop ${unit}; ${awaitPort(8000)}`,
     setUp: `${setUp(unit, `--url ${URLS.shop}`)}
       hb service add --vip ${SITES.shop} --service shop --stateless --yes
-      ${addBlog(unit)}`,
+      ${addBlog(unit, blogOptions)}`,
     visit: (requests) =>
       "curl -q --parallel --parallel-immediate --no-progress-meter " +
       requests.map(({ site, address }, at) =>
@@ -152,6 +152,8 @@ http {
   httpd: webServer("apache2", {
     packages: ["apache2"],
     install: "a2enmod mpm_event authz_core dir mime proxy_http",
+    // The other servers' blogs keep the default check.
+    blogOptions: `--url ${URLS.blog}`,
     file: "/etc/apache2/sites-enabled/sites.conf",
     text: `ServerName localhost
 StartServers 1
