@@ -57,11 +57,32 @@ export class Levels {
     return lagging;
   }
 
-  /** The flaws of the instances beside the copy. An absent one is judged by its level alone. */
+  /** The flaws of the instances that rank the copy's node. */
   flawsBeside(option: Copy): readonly Flaw[] {
     return (option.service.unit.behind ?? NONE).filter(({ isRanking }) => isRanking)
-      .flatMap(({ id }) => this.#instanceOn(option, id) ?? [])
-      .filter((instance) => this.#levelOf(instance) > ABSENT).flatMap(({ flaws }) => flaws);
+      .flatMap((one) => this.#flawsOf(option, one));
+  }
+
+  /** An absent instance is judged by its level alone. */
+  #flawsOf(option: Copy, { id, role, isShared }: Backing): readonly Flaw[] {
+    const instance = this.#instanceOn(option, id);
+    if (instance === undefined || this.#levelOf(instance) === ABSENT) return NONE;
+    return role === "server" && isShared && this.#failsForOtherSite(instance, option)
+      ? instance.flaws.filter(({ kind }) => !kind.startsWith("checkFailing"))
+      : instance.flaws;
+  }
+
+  /** A shared server's check requests the first site's page, which may be all that is broken. */
+  #failsForOtherSite(server: Copy, option: Copy): boolean {
+    if (!server.seen.isAlive) return false;
+    const { service: { unit: { behind = NONE, members } }, host } = option;
+    const works = (one: Copy): boolean =>
+      this.#levelOf(one) === SERVING && one.seen.check !== "failing";
+    const failsOnlyHere = (one: Copy): boolean => !works(one) && one.service.copies.some(works);
+    return members.some(({ id, checksPage }) =>
+      checksPage && host.sightings.get(id)?.check === "passing"
+    ) || behind.filter(({ role }) => role === "neighbor")
+      .flatMap(({ id }) => this.#instanceOn(option, id) ?? []).some(failsOnlyHere);
   }
 
   /** A node that could not serve anyway does not make the others lag. */
@@ -75,9 +96,9 @@ export class Levels {
     return narrow(
       usable.filter(({ servers }) => servers === most),
       (option) =>
-        (option.service.unit.behind ?? NONE).every(({ id, role }) =>
-          role !== "server" ||
-          !this.#instanceOn(option, id)?.flaws.some(({ kind }) => kind === "checkFailing")
+        (option.service.unit.behind ?? NONE).every((one) =>
+          one.role !== "server" ||
+          !this.#flawsOf(option, one).some(({ kind }) => kind === "checkFailing")
         ),
     );
   }

@@ -146,6 +146,8 @@ export interface Member {
   readonly isVirtualIp?: boolean;
   /** A virtual IP of any agent. */
   readonly isAddress?: boolean;
+  /** Its health check requests a page. */
+  readonly checksPage?: boolean;
   /** For a virtual IP that may drain: the stateless resources that serve its connections. */
   readonly drainsTo?: readonly ResourceId[];
   /** The resources that wait only for its process (`model/config/backends.ts`). */
@@ -180,6 +182,8 @@ export interface Sighting {
   readonly arrivesFrom?: NodeName;
   /** `pending` has no result yet. `starting` has only failed since the start. */
   readonly check?: "passing" | "failing" | "pending" | "starting";
+  /** The check fails, but the service is neither down nor frozen. */
+  readonly isAlive?: boolean;
   /** The resource has failed here, and the failure has not expired. */
   readonly hasFailed?: boolean;
   /** The failing check shows that the resource serves no client. */

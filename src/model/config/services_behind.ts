@@ -35,6 +35,8 @@ export interface Backing {
   readonly role: "server" | "application" | "neighbor";
   /** The unit has a ranking colocation with it. */
   readonly isRanking: boolean;
+  /** The unit ranks by it, but it is a member of another group. */
+  readonly isShared: boolean;
   /**
    * Its failure moves the unit without waiting for its restart. That is cheap only for addresses, so
    * other resources follow only their own group's members.
@@ -116,6 +118,7 @@ function lookupFor(config: ClusterConfig): (name: string) => readonly Backing[] 
           ? "application"
           : "neighbor",
         isRanking: ranked.includes(unit),
+        isShared: ranked.includes(unit) && !groups.get(own.name)?.includes(unit),
         isFollowed: followed.includes(unit),
       }))
     );

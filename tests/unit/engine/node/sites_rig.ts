@@ -11,7 +11,11 @@ export type Service = "nginx" | "shop" | "blogger";
 /** A dead service exits at each start. A wrong one responds with 500. */
 export type Health = "well" | "dead" | "wrong";
 
-const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "status 500" };
+export const ERROR: HealthCheckResult = {
+  verdict: "failed",
+  cause: "status",
+  detail: "status 500",
+};
 const REFUSED: HealthCheckResult = { verdict: "failed", cause: "refused", detail: "refused" };
 
 const checkOn = (host: string) => `check = { http = "http://${host}/", interval = "1s" }`;
@@ -32,14 +36,14 @@ export const USES_NGINX = [
 export class SitesRig extends ServiceRig {
   readonly #health = new Map<string, Health>();
 
-  constructor({ nodes = 2, cluster = [] as string[], more = USES_NGINX } = {}) {
+  constructor({ nodes = 2, cluster = [] as string[], more = USES_NGINX, checksBlog = true } = {}) {
     super({
       nodes,
       cluster,
       groups: ["web: vip nginx shop prefer n1", "blog: vip2 vip6 blogger prefer n1"],
       resource: {
         vip: address(100),
-        vip2: [...address(101), checkOn("[vip2]")],
+        vip2: [...address(101), ...checksBlog ? [checkOn("[vip2]")] : []],
         vip6: address(102),
         nginx: service("nginx", "[vip]"),
         shop: service("Dummy", "127.0.0.1:8000"),

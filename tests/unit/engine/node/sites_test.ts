@@ -1,10 +1,12 @@
 /** Tests that a site's stateless services rank the nodes for its address, and ban none. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
+import type { NodeName } from "../../../../src/model/mod.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { n1, n2 } from "./service_rig.ts";
-import { SitesRig, USES_NGINX } from "./sites_rig.ts";
+import { ERROR, SitesRig, USES_NGINX } from "./sites_rig.ts";
 
+const badGateway = (rig: SitesRig, node: NodeName) => rig.works(node, "shop") ? null : ERROR;
 const addressActions = (actions: readonly string[]) => actions.filter((one) => / vip/.test(one));
 
 for (const id of ["shop", "blogger"] as const) {
@@ -31,9 +33,19 @@ Deno.test("an application's fault moves only its own site, and the other node is
   assertEquals(rig.holders, "n2 n1");
 });
 
+for (const [health, checksBlog] of [["dead", false], ["wrong", true]] as const) {
+  Deno.test(`a ${health} application that fails the server's check moves only its own site`, () => {
+    const rig = new SitesRig({ checksBlog }).settled();
+    const usual = rig.check;
+    rig.check = (node, id) => usual(node, id) ?? (id === "nginx" ? badGateway(rig, node) : null);
+    rig.make("shop", health, n1).during(20_000);
+    assertEquals(rig.holders, "n2 n1");
+  });
+}
+
 for (const health of ["dead", "wrong"] as const) {
   Deno.test(`an address leaves a ${health} server for a node that lacks an application`, () => {
-    const rig = new SitesRig().settled().make("shop", "dead", n2);
+    const rig = new SitesRig({ checksBlog: false }).settled().make("shop", "dead", n2);
     rig.during(5000);
     rig.make("nginx", health, n1).during(20_000);
     assertEquals(rig.holders, "n2 n2");

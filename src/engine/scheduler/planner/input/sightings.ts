@@ -119,6 +119,7 @@ function sightingOf(
     ban: config && banOf(id, config, node, input, context),
     change: change === "same" ? undefined : change,
     check: report?.check?.isStarting ? "starting" : check === "unknown" ? undefined : check,
+    isAlive: check === "failing" && !["down", "frozen"].includes(report?.check?.symptom ?? "down"),
     hasFailed: Boolean(report?.failcount || report?.lastFailure),
     ailment: needsRestartForCheck(id, node, input) ? failedOn(id, node) : undefined,
     isDead: check === "failing" && allowsReaction(report?.check, "restart"),

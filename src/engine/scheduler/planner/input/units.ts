@@ -72,6 +72,7 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
       isStateless: resource.stateless,
       isVirtualIp: isVirtualIp(resource.agent),
       isAddress: isIpAddressAgent(resource.agent),
+      checksPage: resource.check?.http !== undefined,
       drainsTo: mayDrain(resource) ? servicesBehind(id, config).map(({ id }) => id) : undefined,
       earlyBackends: earlyBackendsOf(resource, config),
     };
