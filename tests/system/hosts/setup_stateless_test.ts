@@ -44,7 +44,10 @@ async function addAndRetireAddresses(lab: BootedLab): Promise<void> {
 
   console.log("the first address of each site is removed beside its successor");
   await n1.shell(`hb service add --vip ${spare} --name web --yes`);
-  assertNotMatch(await n1.shell("hb resource remove vip blog-vip 2>&1"), /^ +(\S+vip2|nginx\S*): |stale/m);
+  assertNotMatch(
+    await n1.shell("hb resource remove vip blog-vip 2>&1"),
+    /^ +(\S+vip2|nginx\S*): |stale/m,
+  );
   assertEquals([await page(SERVICE_ADDRESS), await page(spare)], ["", "n1\n"]);
   assertMatch(await blog(successor), /^n[23]\n$/);
   await n1.shell(`hb service add --vip ${SERVICE_ADDRESS} --name web --yes`);

@@ -1,9 +1,7 @@
 /** `hb ban`, `hb clear` and their crm_resource equivalents, on a simulated cluster. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
-import { validateAndApplyBanRequest } from "../../../src/engine/node/requests/accept_ban.ts";
 import { bansInRuntimeSettings } from "../../../src/engine/settings/mod.ts";
-import { warnOfBans } from "../../../src/views/status/warnings/bans.ts";
 import { nodes } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { activeOn, engineOf, hb, submitRequest } from "./simulated_cluster.ts";
@@ -123,27 +121,6 @@ Deno.test("a ban with a custom ID stays in effect after hb clear, and is removed
     submitRequest(rig, N2, FENCE_PEER) ?? "",
     /has not saved it.*n2: disk full; n3: disk full/,
   );
-});
-
-Deno.test("if a node runs an hb version that does not support bans, hb refuses new bans and warns about existing bans", () => {
-  const rig = database();
-  submitRequest(rig, N1, FENCE_PEER);
-  const current = engineOf(rig, N1).snapshot(rig.now);
-  const mixed = {
-    ...current,
-    nodes: current.nodes.map((node) =>
-      node.name === N3 ? { ...node, hb: { ...node.hb!, featureSet: 0 } } : node
-    ),
-  };
-  const result = validateAndApplyBanRequest(FENCE_PEER, {
-    self: N1,
-    config: rig.config,
-    settings: {},
-    snapshot: () => mixed,
-  }, 0);
-  assert(result?.ok === false);
-  assertMatch(result.problem, /needs all nodes upgraded.*n3/);
-  assertMatch(warnOfBans(mixed)[0]?.text ?? "", /n3 runs an older hb/);
 });
 
 Deno.test("hb ban and crm_resource reject invalid arguments and create no ban", async () => {

@@ -40,8 +40,6 @@ class Cluster {
   unreachable = "";
   /** The node whose hb ends abruptly in the reload. */
   killed = "";
-  /** The node with hb 0.5.0. The copy of hb that it receives is not a program. */
-  old = "";
   stopped: readonly string[] = [];
   /** The check fails while the service has loaded the word "bad". */
   hasCheck = false;
@@ -99,8 +97,7 @@ class Cluster {
     const [, call] = /^setsid -w hb (.*)/.exec(script) ?? [];
     if (call !== undefined) {
       const io = this.#ioOf(node, input);
-      const words = node === this.old ? call.replace("--here", "--unknown") : call;
-      const status = await main(words.split(" "), io);
+      const status = await main(call.split(" "), io);
       return { status, stdout: io.printed.join("\n"), stderr: io.complaints.join("\n") };
     }
     const stdout =
@@ -211,22 +208,6 @@ test("restores a node whose preflight or reload fails, and stops", async (c) => 
   const { code, calls, output } = await c.deploy("nginx", "--yes", "--delete");
   assertEquals([code, calls, await c.files("n3")], [1, start, old], output);
   assertMatch(output, /n2: new files\n +n3: old files\n +n1: new files, not reloaded$/);
-});
-
-test("deploys to an old node that cannot run this hb, and restores it", async (c) => {
-  c.old = "n2";
-  await c.on("n1", `${EDIT}; install /dev/null ../hb`);
-  const old = await c.files("n2");
-  for (const step of ["preflight", "reload"]) {
-    await c.on("n2", `echo new >${step}`);
-    const { code, calls, output } = await c.deploy("nginx", "--yes");
-    assertEquals([code, calls.endsWith(`${step} n2`), await c.files("n2")], [1, true, old], output);
-    await c.on("n2", `rm ${step}`);
-  }
-  const { code, output } = await c.deploy("nginx", "--yes");
-  assertEquals([code, await c.files("n2")], [0, await c.files("n1")], output);
-  assertMatch(output, /Warning: no health check on n2/);
-  assertEquals(await c.on("n2", "cat loaded; echo ../hb*"), "new\n../hb\n");
 });
 
 test("changes nothing if this node's preflight fails, or another node is unfit", async (c) => {

@@ -9,12 +9,10 @@ import { fakeIo } from "./fake_io.ts";
 const UNIT = "/etc/systemd/system/hb.service";
 const PAGE = "/usr/local/share/man/man8/hb.8";
 
-Deno.test("an upgrade backs up a unit but no man page, and removes a man page's old backup", async () => {
-  const removed: string[] = [];
+Deno.test("an upgrade backs up a unit but no man page", async () => {
   const io = fakeIo({
-    files: { [UNIT]: "0.4.0", [PAGE]: "0.4.0", [`${PAGE}.old`]: "0.3.0" },
+    files: { [UNIT]: "0.9.0", [PAGE]: "0.9.0" },
     changes: {
-      removeFile: (path) => Promise.resolve((removed.push(path), null)),
       runTool: () => Promise.resolve({ status: 0, output: "" }),
     },
   });
@@ -26,5 +24,5 @@ Deno.test("an upgrade backs up a unit but no man page, and removes a man page's 
     hasChanges: false,
   }, { all: allCommands, run: () => Promise.resolve(0) });
   assertEquals([...io.written.keys()].filter((path) => path.endsWith(".old")), [`${UNIT}.old`]);
-  assertEquals([io.written.has(PAGE), removed], [true, [`${PAGE}.old`]]);
+  assertEquals(io.written.has(PAGE), true);
 });

@@ -31,13 +31,15 @@ const converted = (files: readonly ConverterInputFile[]): ConfigConversionResult
  */
 function lost(
   files: readonly ConverterInputFile[],
-  { config, remarks }: ConfigConversionResult,
+  { config, remarks, open }: ConfigConversionResult,
 ): readonly string[] {
   const cited = new Set([
     ...[...config.matchAll(/\b(ha\.cf|haresources|authkeys):\d+/g)].map(([place]) => place),
     ...remarks.map(({ statement: { file, line } }) => `${file}:${line}`),
   ]);
-  return files.flatMap(({ name, text }) =>
+  const isRefused = ({ name }: ConverterInputFile) =>
+    open.some((one) => one.startsWith(`Cannot convert ${name}:`) && one.includes("NUL"));
+  return files.filter((file) => !isRefused(file)).flatMap(({ name, text }) =>
     text.split("\n").flatMap((line, index) => {
       const place = `${name}:${index + 1}`;
       return /^\s*[^\s#\\]/.test(line) && !cited.has(place) ? [place] : [];
