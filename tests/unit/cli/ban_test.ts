@@ -1,5 +1,5 @@
 /** `hb ban`, `hb clear` and their crm_resource equivalents, on a simulated cluster. */
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { bansInRuntimeSettings } from "../../../src/engine/settings/mod.ts";
 import { nodes } from "../../support/cluster_config.ts";
