@@ -64,6 +64,8 @@ export class CheckRecord {
   #heldAt = LONG_AGO;
   /** The check has passed for a while since then, so only a further wave of a rush is held. */
   #hasRecovered = false;
+  /** The fault that followed was an overload, and no mere error response. */
+  #wasRush = false;
 
   /** @param isLate true if a peer's failure may be older than the first attempt. */
   constructor(public isLate: boolean) {}
@@ -91,6 +93,7 @@ export class CheckRecord {
     const isSameRush = millisBetween(this.#heldAt, now) < 4 * holdTime(this.#holds);
     this.#holds = isSameRush ? this.#holds + 1 : 1;
     [this.#tookOverAt, this.#heldAt, this.#hasRecovered] = [null, now, false];
+    this.#wasRush = sign === "busy" || !isWrongResponse(result);
   }
 
   get refusals(): number {
@@ -146,7 +149,7 @@ export class CheckRecord {
       servesClients: millisBetween(servedAt ?? LONG_AGO, now) < LIFE_MEMORY,
       mayRespond: millisBetween(respondedAt ?? LONG_AGO, now) < LIFE_MEMORY,
       failures,
-      followsAddress: (!this.#hasRecovered || symptom === "busy") &&
+      followsAddress: (!this.#hasRecovered || (symptom === "busy" && this.#wasRush)) &&
         millisBetween(this.#heldAt, now) < holdTime(this.#holds),
     };
   }

@@ -143,6 +143,16 @@ Deno.test("after a rush, a real failure moves the address immediately, but anoth
   }
 });
 
+Deno.test("after errors that followed the address have ended, a first rush moves it", () => {
+  const rig = site("60s");
+  rig.check = (node) => rig.runsOn(node).includes("vip") ? ERROR : null;
+  assertEquals(rig.during(18_000), AWAY);
+  rig.check = () => null;
+  rig.during(10_000);
+  rig.check = (node) => node === n2 ? BUSY : null;
+  assertEquals(rig.during(3000), BACK);
+});
+
 Deno.test("with fall, a stalled queue moves a frozen server, but not a full one", () => {
   for (const [fault, actions] of [[FROZEN, AWAY], [BUSY, []]] as const) {
     const rig = site("off", true, 2, ", fall = 2");
