@@ -21,6 +21,7 @@ import {
   statusWarningsOf,
 } from "../../../../src/views/status/mod.ts";
 import {
+  FAILED_MONITOR,
   localNodeView,
   n1,
   n2,
@@ -85,6 +86,16 @@ const CASES: Readonly<Record<CriticalCode, StatusDocument>> = {
     ],
   }),
   not_running: withVip(STOPPED),
+  service_failed: onDc({
+    units: [unitViewOf([{
+      ...resourceViewOf(
+        "shop",
+        "systemd:shop",
+        STOPPED.map((one) => ({ ...one, lastFailure: FAILED_MONITOR })),
+      ),
+      stateless: true,
+    }])],
+  }),
   resource_blocked: withVip(STOPPED, { blocked: "no node is allowed to run it" }),
   stop_failed: withVip([reportOnNode(n1, "stopFailed")]),
   check_failing_everywhere: withVip([
