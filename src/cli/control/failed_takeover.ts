@@ -12,7 +12,11 @@ import {
   upNodeNames,
 } from "../../views/status/mod.ts";
 import { describeFirstHealthCheckInState } from "./check_outcome.ts";
-import { type ControlRequestToAwait, WAITING_FOR_REQUEST_PROPAGATION } from "./await_effect.ts";
+import {
+  type ControlRequestProgress,
+  type ControlRequestToAwait,
+  WAITING_FOR_REQUEST_PROPAGATION,
+} from "./await_effect.ts";
 
 export interface Handover {
   readonly node: NodeName;
@@ -36,7 +40,7 @@ const reportsOf = (units: readonly UnitView[]): readonly ResourceStatusOnNode[] 
 export function findFailedTakeover(
   { node, services, before, keepServices }: Handover,
   document: StatusDocument,
-): string | undefined {
+): ControlRequestProgress & { readonly kind: "failed" } | undefined {
   const { snapshot } = document;
   if (describeMissingQuorum(snapshot) !== null) return undefined;
   const isPeerLost = [...upNodeNames(before.snapshot).difference(upNodeNames(snapshot))]
@@ -53,13 +57,15 @@ export function findFailedTakeover(
       const isLost = unit.blocked === null
         ? hasFailed && reports.every(({ busy }) => busy === null || busy === "monitor")
         : hasFailed || keepServices || isPeerLost;
-      return isLost ? `${unit.name} is not running: ${unit.blocked ?? "its successor failed"}` : [];
+      const text = `${unit.name} is not running: ${unit.blocked ?? "its successor failed"}`;
+      return isLost ? { kind: "failed" as const, text } : [];
     }
     const isBroken = unit.clone === null && !earlier.some(({ check }) =>
       check?.state === "failing"
     ) &&
       reports.some(({ check }) => check?.state === "failing" && allowsReaction(check, "move"));
-    return isBroken ? describeFirstHealthCheckInState("failing", [unit.name], document) ?? [] : [];
+    const text = isBroken && describeFirstHealthCheckInState("failing", [unit.name], document);
+    return text ? { kind: "failed" as const, text, mayRecover: true } : [];
   })[0];
 }
 
@@ -81,7 +87,7 @@ export const undoStandby = (handover: Handover): ControlRequestToAwait => {
         [unit.name, firstActiveNodeOf(unit, snapshot)] as const
       );
       const [late] = placed.find(([, holder]) => holder === null) ?? [];
-      const what = late ? `${late} is not running` : findFailedTakeover(handover, document);
+      const what = late ? `${late} is not running` : findFailedTakeover(handover, document)?.text;
       return what !== undefined ? { kind: "waiting", what } : {
         kind: "done",
         text: `The standby of ${node} has ended`,

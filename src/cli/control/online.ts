@@ -63,6 +63,7 @@ function judgeOnline(
     ...mayFail && fault?.isFatal && {
       failure: `Node cannot serve: ${ended}, but ${fault.text}. Repair it before you put another ` +
         "node in standby. For details, run: hb status",
+      mayRecover: fault.mayRecover,
     },
   };
 }

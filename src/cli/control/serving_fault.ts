@@ -13,6 +13,8 @@ import { isLeftAlone } from "./standby.ts";
 export interface ServingFault {
   readonly text: string;
   readonly isFatal: boolean;
+  /** The instance runs, and only its check has not passed. */
+  readonly mayRecover: boolean;
 }
 
 export const statelessUnitsOf = ({ snapshot }: StatusDocument): readonly UnitView[] =>
@@ -42,7 +44,9 @@ export function findServingFault(
       const isBetter = (peer: NodeView): boolean =>
         !peer.standby && faultOf(resource, peer) === null;
       const isFatal = isNeeded && (peers.length === 0 || peers.some(isBetter));
-      return text === null ? [] : [{ text, isFatal }];
+      const mayRecover = stateless.includes(unit) &&
+        resource.on.some((one) => one.node === node.name && one.state === "started");
+      return text === null ? [] : [{ text, isFatal, mayRecover }];
     });
   });
   return faults.find(({ isFatal }) => isFatal) ?? faults[0];

@@ -1,6 +1,6 @@
 /** Tests that `hb standby` and `hb online` fail if a patch script must not continue. */
 import "../../../support/pure.ts";
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { HealthCheckResult, NodeName } from "../../../../src/model/mod.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
@@ -93,7 +93,10 @@ Deno.test("a standby fails and ends if the successor cannot start", async () => 
 Deno.test("a standby fails and ends if the successor's check does not pass", async () => {
   const rig = site();
   rig.check = (node) => node === n2 ? ERROR : null;
-  assertMatch(await hb(rig, n1, "standby"), /^\[1\][^]*health check of nginx fails on n2/);
+  assertMatch(
+    await hb(rig, n1, "standby --timeout 10s"),
+    /^\[1\][^]*health check of nginx fails on n2/,
+  );
   assertEquals([isInStandby(rig, n1), rig.nodesRunning("nginx")], [false, [n1]]);
 });
 
@@ -133,7 +136,7 @@ Deno.test("hb online fails if a stateless service works only on the other node",
   assertMatch(await hb(rig, n2, "tool pcs node unstandby n2"), /^\[0\][^]*not confirmed/);
   const wrong = await resting();
   wrong.check = (node) => node === n2 ? ERROR : null;
-  assertMatch(await hb(wrong, n2, "online"), RegExp(`${CANNOT_SERVE}.*nginx.*502`));
+  assertMatch(await hb(wrong, n2, "online --timeout 10s"), RegExp(`${CANNOT_SERVE}.*nginx.*502`));
 });
 
 Deno.test("hb online fails if only its node rejects a server's configuration", async () => {
@@ -185,4 +188,36 @@ Deno.test("hb online succeeds for a node that is not meant to serve now", async 
   const rig = site({ ...STATELESS, more: ['[[node]]\nname = "n3"\nwitness = true'] });
   await hb(rig, n1, "standby n3");
   assertMatch(await hb(rig, n1, "online n3"), /^\[0\] n3 is online[^\n]*\s*$/);
+});
+
+/** Makes the check on n2 fail for 25 s, which outlasts the start's own wait. */
+function warmUp(rig: ServiceRig, result: HealthCheckResult): ServiceRig {
+  const end = rig.now + 25_000;
+  rig.check = (node) => node === n2 && rig.now < end ? result : null;
+  return rig;
+}
+
+const UNAVAILABLE: HealthCheckResult = { ...ERROR, detail: "HTTP status 503", isTemporary: true };
+
+Deno.test("hb online gives a running service the whole timeout to pass its check", async () => {
+  for (const result of [ERROR, UNAVAILABLE]) {
+    const rig = warmUp(await resting(), result);
+    assertMatch(await hb(rig, n2, "online --timeout 2m"), /^\[0\] n2 is online[^\n]*\s*$/);
+  }
+});
+
+Deno.test("hb standby gives a running successor the whole timeout to pass its check", async () => {
+  for (const result of [ERROR, UNAVAILABLE]) {
+    const rig = warmUp(site(), result);
+    assertMatch(await hb(rig, n1, "standby --timeout 2m"), /^\[0\].* after 2[5-9].*runs on n2/);
+    assertEquals([isInStandby(rig, n1), rig.nodesRunning("nginx")], [true, [n2]]);
+  }
+});
+
+Deno.test("a failed start does not wait for the timeout", async () => {
+  for (const [rig, line] of [[site(), "standby n1"], [await resting(), "online n2"]] as const) {
+    const start = breakOn(rig, [n2]).now;
+    assertMatch(await hb(rig, n1, `${line} --timeout 2m`), /^\[1\]/);
+    assertLess(rig.now - start, 20_000);
+  }
 });
