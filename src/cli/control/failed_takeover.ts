@@ -12,11 +12,7 @@ import {
   upNodeNames,
 } from "../../views/status/mod.ts";
 import { describeFirstHealthCheckInState } from "./check_outcome.ts";
-import {
-  type ControlRequestProgress,
-  type ControlRequestToAwait,
-  WAITING_FOR_REQUEST_PROPAGATION,
-} from "./await_effect.ts";
+import { type ControlRequestToAwait, WAITING_FOR_REQUEST_PROPAGATION } from "./await_effect.ts";
 
 export interface Handover {
   readonly node: NodeName;
@@ -25,6 +21,13 @@ export interface Handover {
   readonly before: StatusDocument;
   /** No service may stop, even if the configuration allows it on no other node. */
   readonly keepServices: boolean;
+}
+
+export interface FailedTakeover {
+  readonly kind: "failed";
+  readonly unit: UnitName;
+  readonly text: string;
+  readonly mayRecover?: true;
 }
 
 const unitsIn = ({ snapshot }: StatusDocument, names: readonly UnitName[]): readonly UnitView[] =>
@@ -36,16 +39,18 @@ const reportsOf = (units: readonly UnitView[]): readonly ResourceStatusOnNode[] 
 /**
  * Describes a service that has left the node, and works on no other although it should. Call it
  * when the wait has ended, because the DC may try a further node until then.
+ * @param previous the last result. A failed check counts until it passes, even across a restart.
  */
 export function findFailedTakeover(
   { node, services, before, keepServices }: Handover,
   document: StatusDocument,
-): ControlRequestProgress & { readonly kind: "failed" } | undefined {
+  previous?: FailedTakeover,
+): FailedTakeover | undefined {
   const { snapshot } = document;
   if (describeMissingQuorum(snapshot) !== null) return undefined;
   const isPeerLost = [...upNodeNames(before.snapshot).difference(upNodeNames(snapshot))]
     .some((name) => name !== node);
-  return unitsIn(document, services).flatMap((unit) => {
+  return unitsIn(document, services).flatMap((unit): FailedTakeover | [] => {
     if (nodesWithAnyResourceActive(unit, snapshot).includes(node)) return [];
     const [earlier, reports] = [reportsOf(unitsIn(before, [unit.name])), reportsOf([unit])];
     const holder = firstActiveNodeOf(unit, snapshot);
@@ -58,14 +63,17 @@ export function findFailedTakeover(
         ? hasFailed && reports.every(({ busy }) => busy === null || busy === "monitor")
         : hasFailed || keepServices || isPeerLost;
       const text = `${unit.name} is not running: ${unit.blocked ?? "its successor failed"}`;
-      return isLost ? { kind: "failed" as const, text } : [];
+      return isLost ? { kind: "failed", unit: unit.name, text } : [];
     }
+    const isUnproven = previous?.mayRecover && previous.unit === unit.name &&
+      reports.some(({ check }) => check?.state === "failing" || check?.state === "pending");
+    if (isUnproven) return previous;
     const isBroken = unit.clone === null && !earlier.some(({ check }) =>
       check?.state === "failing"
     ) &&
       reports.some(({ check }) => check?.state === "failing" && allowsReaction(check, "move"));
     const text = isBroken && describeFirstHealthCheckInState("failing", [unit.name], document);
-    return text ? { kind: "failed" as const, text, mayRecover: true } : [];
+    return text ? { kind: "failed", unit: unit.name, text, mayRecover: true } : [];
   })[0];
 }
 

@@ -221,3 +221,16 @@ Deno.test("a failed start does not wait for the timeout", async () => {
     assertLess(rig.now - start, 20_000);
   }
 });
+
+Deno.test("only a passing check clears a successor whose check has failed", async () => {
+  const rig = site();
+  const end = rig.now + 6000;
+  // The process lives, so this symptom does not allow a move yet.
+  const refused: HealthCheckResult = { ...ERROR, cause: "refused", hasProcess: true };
+  rig.check = (node) => node !== n2 ? null : rig.now < end ? ERROR : refused;
+  assertMatch(
+    await hb(rig, n1, "standby --timeout 15s"),
+    /^\[1\][^]*health check of nginx fails on n2/,
+  );
+  assertEquals(isInStandby(rig, n1), false);
+});
