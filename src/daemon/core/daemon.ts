@@ -367,6 +367,7 @@ export class Daemon {
       pingVirtualIps: (resources) => this.#services.virtualIpPings.ask(resources),
       verifyReadiness: (resources, isRequested) =>
         void this.#services.readiness.verify(resources, isRequested),
+      scanFiles: (request) => this.#services.readiness.scanFiles(request),
       transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),

@@ -96,6 +96,7 @@ export interface EngineEffectHandlers {
   ping(): void;
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
   verifyReadiness(resources: readonly ResourceConfig[], isRequested: boolean): void;
+  scanFiles(request: number): void;
   transferReceived(from: NodeName, message: EventHistoryMessage): void;
   /** Self-fences this host. Returns only if that fails. */
   panic(why: string): void;
@@ -342,6 +343,8 @@ export class Driver {
         return this.handlers.pingVirtualIps(effect.resources);
       case "verifyReadiness":
         return this.handlers.verifyReadiness(effect.resources, effect.isRequested);
+      case "scanFiles":
+        return this.handlers.scanFiles(effect.request);
       case "transferReceived":
         return this.handlers.transferReceived(effect.from, effect.message);
       case "panic":

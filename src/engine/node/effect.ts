@@ -59,6 +59,8 @@ export type Effect =
     /** A command or a failed start needs a new result, so no preflight may be omitted. */
     readonly isRequested: boolean;
   }
+  /** Hashes the compared files again. A later `hostObserved` input repeats the request's number. */
+  | { readonly kind: "scanFiles"; readonly request: number }
   /** Self-fences this host immediately, as configured by `panic` in [fencing]. */
   | { readonly kind: "panic"; readonly why: string }
   /**

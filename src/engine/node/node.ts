@@ -321,7 +321,10 @@ export class Node {
     const { change, guard, observations, readiness } = this.#parts;
     const excluded = () => this.#excludedHere(now);
     const context = { config: this.#activeConfig.config, key: change.keys[0], excluded };
-    const found = guard.run("the comparison of the nodes", () => observations.settle(context, now));
+    const found = guard.run("the comparison of the nodes", () => {
+      this.#out.push(...observations.noteJoins(context.config));
+      return observations.settle(context, now);
+    });
     const occupied = found === undefined ? observations.withdraw() : found;
     if (occupied !== null) this.#emit(...readiness.noteOccupied(occupied, excluded));
   }
@@ -388,10 +391,10 @@ export class Node {
   #beginGeneration(succeeds: number | null, now: Instant): void {
     const generation = this.#generation += 1 + Math.floor(now * 1000) % 1000;
     this.#succeeds = succeeds;
-    const { codec, membership, attributes, leadership, readiness } = this.#parts;
+    const { codec, membership, attributes, leadership, observations, readiness } = this.#parts;
     if (succeeds === null) codec.begin(generation);
     else codec.continueAs(generation);
-    for (const part of [membership, attributes, leadership, readiness]) {
+    for (const part of [membership, attributes, leadership, observations, readiness]) {
       part.begin(generation);
     }
   }

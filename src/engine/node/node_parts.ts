@@ -116,7 +116,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     manualStarts: new ManualStarts(self, membership, reports, executor, runtimeSettings),
     membership,
     removed: new RemovedResources(config),
-    observations: new ObservationTracker(self, membership, reports, executor),
+    observations: new ObservationTracker(self, generation, membership, reports, executor),
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),
     persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),

@@ -3,12 +3,14 @@
  * ports, its firewall, its files and its disks. The planner reads only the disks.
  */
 import * as v from "valibot";
-import type { ResourceId } from "../names.ts";
+import type { NodeName, ResourceId } from "../names.ts";
 import {
   brandedNameSchema,
+  GENERATION_SCHEMA,
   type Infer,
   LENGTH_LIMITED_NAME_SCHEMA,
   LENGTH_LIMITED_TEXT_SCHEMA,
+  nameKeyedRecordSchema,
   WHOLE_NUMBER_SCHEMA,
   wholeNumberSchemaUpTo,
 } from "../schema.ts";
@@ -90,6 +92,11 @@ export const OBSERVATIONS_SCHEMA = v.object({
   files: v.array(FILE_DIGESTS),
   /** The files outside `compare` that a server's configuration names. Absent if empty. */
   namedFiles: v.optional(v.array(FILE_DIGESTS)),
+  /**
+   * The generation of each peer that had joined when the file scan began. Absent if no failback
+   * compares files, and up to 0.9.0.
+   */
+  scannedAfter: v.optional(nameKeyedRecordSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
   /** Describes each file or program that a key needs and the host lacks. Absent if empty. */
   missing: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
   /** The paths in `compare` that the host lacks. Absent if empty, and up to 0.8.0. */

@@ -385,6 +385,9 @@ export class SimulatedCluster {
         return this.external.execute(name, daemon, effect);
       case "verifyReadiness":
         return this.readiness.verify(name, daemon, effect.resources);
+      case "scanFiles":
+        // Simulated hosts have no files.
+        return;
       case "panic":
         return this.#panic(name, effect.why);
       case "persist":

@@ -64,6 +64,7 @@ class DriverFixture {
       progress: () => void this.progressAt.push(this.time),
       transferReceived: () => void this.log.push("transferReceived"),
       verifyReadiness: () => void this.log.push("verifyReadiness"),
+      scanFiles: () => void this.log.push("scanFiles"),
       pingVirtualIps: () => void this.log.push("ping virtual IPs"),
       ping: () => void this.log.push("ping"),
       panic: (why) => void this.log.push(`panic ${why}`),

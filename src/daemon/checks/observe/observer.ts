@@ -61,6 +61,7 @@ export class HostObserver {
   #hashing: Promise<Millis> | null = null;
   /** The earliest time of an extra pass over the files. Infinity during a pass. */
   #restedAt = Infinity;
+  #scanRequest = 0;
   #isClosed = false;
   readonly #firewall = new FirewallWatch(
     { runTool: runSlowly, readFile: readText },
@@ -79,7 +80,8 @@ export class HostObserver {
   readonly #fileTask = new PeriodicTask(
     (isCancelled) => this.#hashing = this.#hashFiles(isCancelled),
     "the file scan",
-    () => this.#update({ files: [], fileGaps: [`the files: ${BUG}`] }),
+    () =>
+      this.#update({ files: [], fileGaps: [`the files: ${BUG}`], scanRequest: this.#scanRequest }),
   );
   readonly #requirementTask = new PeriodicTask(
     (isCancelled) => this.#testRequirements(isCancelled),
@@ -101,6 +103,12 @@ export class HostObserver {
     guard.run("the check of prefixes", () => this.#comparePrefixes());
     const scan = this.#listeners && this.#scanListeners(true);
     await awaitWithTimeout(REFRESH_LIMIT, Promise.all([scan, this.#refreshFiles()]));
+  }
+
+  /** A pass in progress ends first. Otherwise a peer that keeps rejoining would cancel them all. */
+  scanFiles(request: number): void {
+    this.#scanRequest = request;
+    this.#fileTask.runAfter(0);
   }
 
   noteDisks(disks: readonly Disk[]): void {
@@ -206,15 +214,16 @@ export class HostObserver {
   async #hashFiles(isCancelled: () => boolean): Promise<Millis> {
     this.#restedAt = Infinity;
     if (await isTryingFiles()) return RECHECK;
-    const resources = this.#resources;
+    const [resources, scanRequest] = [this.#resources, this.#scanRequest];
     const isComparing = resources.some(({ compare }) => compare !== undefined);
     const mounts = isComparing ? await clusterMounts(resources, runSlowly) : [];
     const { cost, ...hashed } = await hashComparedFiles(resources, mounts, fileScanner);
     // A deployment may have begun during the pass.
     if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;
-    this.#update(hashed);
+    this.#update({ ...hashed, scanRequest });
     if (!isComparing) return Infinity;
+    if (scanRequest !== this.#scanRequest) return 0;
     const pause = FILE_BACKOFF * cost;
     this.#restedAt = bootNow() + pause;
     return Math.min(MAX_FILE_PAUSE, Math.max(FILE_INTERVAL, pause));

@@ -111,6 +111,10 @@ export class StartPrerequisiteVerifier {
     return [...disks, ...programs, ...this.#interfaceFindings];
   }
 
+  scanFiles(request: number): void {
+    this.#observer.scanFiles(request);
+  }
+
   noteDisks(disks: readonly Disk[]): void {
     this.#observer.noteDisks(disks);
   }

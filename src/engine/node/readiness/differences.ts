@@ -65,10 +65,12 @@ const FAILED_SCAN = /^(the|ports and) files\b/;
 
 /**
  * Compares the node's files with those of each other node. A node that cannot read its own files is
- * no model for the others, because they would wait for ever.
+ * no model for the others, because they would wait for ever. Hashes from before the node joined
+ * prove no equality.
  */
 export function unequalFilesOf(
   node: NodeName,
+  generation: number | undefined,
   all: ReadonlyMap<NodeName, Observations>,
   { nodes, resources }: ClusterConfig,
 ): readonly UnequalFiles[] {
@@ -78,13 +80,15 @@ export function unequalFilesOf(
       const peer = all.get(other);
       const [ours, theirs] = [own, peer]
         .map((one) => one?.files.find((files) => files.resource === resource));
-      if (theirs === undefined && peer?.gaps.some((gap) => FAILED_SCAN.test(gap))) return [];
+      const isStale = peer?.scannedAfter !== undefined && peer.scannedAfter[node] !== generation;
+      const ifStale: UnequalFiles | [] = isStale ? { resource, other, state: "unknown" } : [];
+      if (theirs === undefined && peer?.gaps.some((gap) => FAILED_SCAN.test(gap))) return ifStale;
       if (ours === undefined || ours.basis !== theirs?.basis) {
         return { resource, other, state: "unknown" };
       }
       const differs = ours.buckets.join() !== theirs.buckets.join() ||
         compareNamed(resource, own?.namedFiles, peer?.namedFiles) === "different";
-      return differs ? { resource, other, state: "different" } : [];
+      return differs ? { resource, other, state: "different" } : ifStale;
     })
   );
 }

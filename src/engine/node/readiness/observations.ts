@@ -27,6 +27,7 @@ import {
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
+import type { Effect } from "../effect.ts";
 import { absentPathsAmong, describeObsolete, findObsoletePaths } from "./absent_paths.ts";
 import { flawsAmong, unequalFilesOf } from "./differences.ts";
 import { compareNamed, FileComparison } from "./file_comparison.ts";
@@ -36,6 +37,7 @@ import {
   NOTHING_OBSERVED,
   type ObservedHost,
 } from "./host_facts.ts";
+import { type Generations, JoinScans } from "./join_scans.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
 
 const MAX_PORTS = 64;
@@ -72,6 +74,7 @@ export class ObservationTracker {
   readonly #served = new Set<ResourceId>();
   readonly #files = new FileComparison();
   readonly #namedFiles = new FileComparison();
+  readonly #joinScans = new JoinScans();
   readonly #virtualIps = new Map<ResourceId, readonly VirtualIp[]>();
   readonly #seen = new Map<NodeName, Observations | undefined>();
   /** The part of each peer's observations that outlives its report. */
@@ -81,16 +84,22 @@ export class ObservationTracker {
   #hasNews = false;
   #compared: {
     readonly config: ClusterConfig;
+    readonly generations: string;
     readonly all: ReadonlyMap<NodeName, Observations>;
     readonly results: ReadonlyMap<NodeName, Comparison>;
   } | null = null;
 
   constructor(
     private readonly self: NodeName,
+    private generation: number,
     private readonly membership: Membership,
     private readonly reports: PeerReportStore,
     private readonly executor: Executor,
   ) {}
+
+  begin(generation: number): void {
+    this.generation = generation;
+  }
 
   /** Undefined until the node has observations. The object changes only with its content. */
   get report(): Observations | undefined {
@@ -117,18 +126,23 @@ export class ObservationTracker {
   /** Every step asks, so the result lasts until an observation changes. */
   comparisons(config: ClusterConfig): ReadonlyMap<NodeName, Comparison> {
     const [all, last] = [this.all(config), this.#compared];
-    const isCurrent = last?.config === config && all.size === last.all.size &&
+    const online = new Map([...this.#onlinePeers(), [this.self, this.generation]]);
+    const generations = [...online].join();
+    const isCurrent = last?.config === config && last.generations === generations &&
+      all.size === last.all.size &&
       [...all].every(([name, one]) => one === last.all.get(name));
     if (isCurrent) return last.results;
     const results = new Map(config.nodes.map(({ name }): [NodeName, Comparison] => {
       const differences = flawsAmong(name, all);
-      const unequalFiles = config.autoFailback ? unequalFilesOf(name, all, config) : [];
+      const unequalFiles = config.autoFailback
+        ? unequalFilesOf(name, online.get(name), all, config)
+        : [];
       return [name, {
         ...differences.length > 0 && { differences },
         ...unequalFiles.length > 0 && { unequalFiles },
       }];
     }));
-    this.#compared = { config, all, results };
+    this.#compared = { config, generations, all, results };
     return results;
   }
 
@@ -156,6 +170,15 @@ export class ObservationTracker {
     const disks = report.observations?.disks;
     if (firewall) this.#lasting.set(report.node, { ...NO_OBSERVATIONS, firewall, disks });
     this.#hasNews = true;
+  }
+
+  /** Requests a file scan if a peer has joined. It must precede `settle`. */
+  noteJoins(config: ClusterConfig): readonly Effect[] {
+    const last = this.#joinScans.request;
+    const peers = failbackComparesFiles(config) ? this.#onlinePeers() : new Map();
+    if (this.#joinScans.update(peers)) this.#hasNews = true;
+    const { request } = this.#joinScans;
+    return request === last ? [] : [{ kind: "scanFiles", request }];
   }
 
   /**
@@ -213,6 +236,8 @@ export class ObservationTracker {
       firewall: firewall.slice(0, MAX_PORTS),
       files: compared.files,
       ...namedFiles.length > 0 && { namedFiles },
+      ...failbackComparesFiles(config) &&
+        { scannedAfter: this.#joinScans.before(this.#host.scanRequest ?? 0) },
       ...widePrefixes.length > 0 && { widePrefixes: widePrefixes.slice(0, MAX_GAPS) },
       ...absentPaths.length > 0 && { absentPaths },
       ...disks && { disks },
@@ -243,6 +268,15 @@ export class ObservationTracker {
     const gaps = ["ports and files: an internal error occurred"];
     this.#publish({ ...NO_OBSERVATIONS, ...disks && { disks }, gaps });
     return this.#occupied = new Map();
+  }
+
+  #onlinePeers(): Generations {
+    return new Map(
+      this.membership.names.filter((node) => node !== this.self).flatMap((node) => {
+        const peer = this.membership.peer(node);
+        return peer.kind === "alive" ? [[node, peer.generation] as const] : [];
+      }),
+    );
   }
 
   #peerReport(node: NodeName): NodeReport | null {
@@ -328,6 +362,9 @@ export class ObservationTracker {
     if (!isSame) this.#report = next;
   }
 }
+
+const failbackComparesFiles = ({ autoFailback, resources }: ClusterConfig): boolean =>
+  autoFailback && resources.some(({ compare }) => compare !== undefined);
 
 const shortened = (texts: readonly string[]): readonly string[] => [
   ...texts.slice(0, MAX_GAPS).map((text) => truncateWithEllipsis(text, MAX_GAP_LENGTH)),

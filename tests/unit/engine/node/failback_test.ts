@@ -16,6 +16,8 @@ const COMPARE = ['compare = ["/etc/nginx"]'];
 
 class Site extends ServiceRig {
   readonly history: EventWithRecordingNode[] = [];
+  readonly #facts = new Map<NodeName, Partial<ObservedHost>>();
+  readonly #requests = new Map<NodeName, number>();
 
   constructor(nginx: readonly string[] = [], nodes = 2, more: readonly string[] = []) {
     super({
@@ -33,6 +35,7 @@ class Site extends ServiceRig {
   protected override noteStep(step: RecordedStep): void {
     super.noteStep(step);
     for (const effect of step.effects) {
+      if (effect.kind === "scanFiles") this.#requests.set(step.name, effect.request);
       if (effect.kind !== "report") continue;
       const recorded = { wall: step.now, level: "info", text: "", line: "" } as const;
       this.history.push({ ...recorded, node: step.name, event: effect.event });
@@ -40,8 +43,15 @@ class Site extends ServiceRig {
   }
 
   observe(node: NodeName, facts: Partial<ObservedHost>): this {
-    this.sendInput(node, { kind: "hostObserved", facts: { ...NOTHING_OBSERVED, ...facts } });
+    this.#facts.set(node, facts);
+    this.#scan(node);
     return this.wait();
+  }
+
+  #scan(node: NodeName): void {
+    const scanRequest = this.#requests.get(node) ?? 0;
+    const facts = { ...NOTHING_OBSERVED, scanRequest, ...this.#facts.get(node) };
+    this.sendInput(node, { kind: "hostObserved", facts });
   }
 
   store(node: NodeName, hash: string, fileGaps: readonly string[] = []): this {
@@ -55,7 +65,15 @@ class Site extends ServiceRig {
     return this;
   }
 
+  /** The other nodes find their files unchanged. */
   reboot(node: NodeName): this {
+    this.rejoin(node);
+    for (const other of this.#facts.keys()) if (other !== node) this.#scan(other);
+    return this.wait();
+  }
+
+  /** No other node finishes a scan. */
+  rejoin(node: NodeName): this {
     this.crash(node);
     this.wait().start(node);
     return this.wait();
@@ -85,6 +103,14 @@ Deno.test("a failback waits until the files are known to be equal, and the statu
   assertEquals(site.store(n1, "b").wait(MINUTE).holder, n2);
   assertMatch(site.notices, /nginx differ there\. .* run on n2: hb deploy nginx$/);
   assertEquals([site.store(n1, "a").holder, site.notices], [n1, ""]);
+});
+
+Deno.test("a failback does not trust the active node's hashes from before the return", () => {
+  const site = new Site(COMPARE).store(n2, "a").rejoin(n1).store(n1, "a");
+  assertEquals(site.holder, n2);
+  assertMatch(site.notices, /^Failback waiting: .* not compared/);
+  assertEquals(site.store(n2, "b").holder, n2);
+  assertEquals(site.store(n1, "b").holder, n1);
 });
 
 Deno.test("a failover and a move use a node with different files", async () => {
