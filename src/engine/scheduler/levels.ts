@@ -79,10 +79,13 @@ export class Levels {
     const works = (one: Copy): boolean =>
       this.#levelOf(one) === SERVING && one.seen.check !== "failing";
     const failsOnlyHere = (one: Copy): boolean => !works(one) && one.service.copies.some(works);
-    return members.some(({ id, checksPage }) =>
+    const hasPage = members.some(({ id, checksPage }) =>
       checksPage && host.sightings.get(id)?.check === "passing"
-    ) || behind.filter(({ role }) => role === "neighbor")
-      .flatMap(({ id }) => this.#instanceOn(option, id) ?? []).some(failsOnlyHere);
+    );
+    // An address without a page or an application of its own may belong to the first site.
+    return hasPage || behind.some(({ role }) => role === "application") &&
+        behind.filter(({ role }) => role === "neighbor")
+          .flatMap(({ id }) => this.#instanceOn(option, id) ?? []).some(failsOnlyHere);
   }
 
   /** A node that could not serve anyway does not make the others lag. */

@@ -104,10 +104,12 @@ const going = (firstGoes: Direction, thenGoes: Direction) => ({ firstGoes, thenG
 function colocationsFor(one: ColocationConstraint, resolve: Resolver): readonly Colocation[] {
   const primaries = resolveOrPlain(resolve, one.with, one.withRole);
   const primary = one.score >= INFINITY ? primaries.at(-1) : primaries[0];
-  if (primary === undefined || one.score === 0) return [];
+  if (primary === undefined) return [];
   const [promoted = null] = resolve(primary.member.id, "promoted");
   return leaders(resolveOrPlain(resolve, one.resource, one.resourceRole))
-    .filter((dependent) => dependent !== primary)
+    .filter((dependent) =>
+      dependent !== primary && (one.score !== 0 || ranksBy(dependent, primary))
+    )
     .map((dependent) => ({
       name: one.id.startsWith("colocation-") ? one.id : `colocation ${one.id}`,
       dependent,
@@ -119,6 +121,10 @@ function colocationsFor(one: ColocationConstraint, resolve: Resolver): readonly 
       influence: one.influence ?? dependent.member.meta.critical ?? true,
     }));
 }
+
+/** Such a primary needs its turn first, and its probe, although it adds no score. */
+const ranksBy = ({ unit }: Service, { member }: Service): boolean =>
+  unit.behind?.some(({ id, isRanking }) => isRanking && id === member.id) ?? false;
 
 /** A resource that cannot be promoted stands for its own promoted role. */
 const resolveOrPlain = (resolve: Resolver, ...[name, role]: Parameters<Resolver>) =>

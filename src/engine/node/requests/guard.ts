@@ -19,6 +19,7 @@
  * are then meant to stop, so it only gets the warning. With `keepServices`, no service may stop.
  */
 import {
+  backingsOf,
   type ClusterConfig,
   type ClusterNodeState,
   type ClusterState,
@@ -110,7 +111,10 @@ export function* judge(
   const outcome = yield* outcomeOf(after);
   const successors = new Successors(view, after);
   const workers = (service: Service, state: ClusterState): readonly NodeName[] =>
-    providersOf(service, state).filter((node) => successors.canServe(service.unit, node));
+    providersOf(service, state).filter((node) =>
+      successors.canServe(service.unit, node) &&
+      (request.kind !== "ban" || hasItsServices(service.unit, node, state))
+    );
   const services = servicesIn(units, without).filter((one) => workers(one, without).length > 0);
   const lost = services.filter((one) => workers(one, outcome).length === 0);
 
@@ -223,6 +227,14 @@ function* judgeArrival(
   if (lag === undefined && service.promoted && isUp(service, next)) return null;
   const waitsFor = lag ?? successors.delayOf(service, next.name);
   return { problem: `${waitsFor}. Nothing was changed`, waitsFor };
+}
+
+/** An address may run on a node that lacks a service which works elsewhere, but serves no site. */
+function hasItsServices(unit: Unit, name: NodeName, { config, nodes }: ClusterState): boolean {
+  return unit.clone !== null || backingsOf(unit.name, config).every(({ id, isRanking }) => {
+    const running = nodes.filter(({ resources }) => resources?.[id]?.state === "started");
+    return !isRanking || running.length === 0 || running.some((node) => node.name === name);
+  });
 }
 
 const MAX_NAMES = 5;

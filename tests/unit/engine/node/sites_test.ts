@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
-import { n1, n2 } from "./service_rig.ts";
+import { n1, n2, ServiceRig } from "./service_rig.ts";
 import { ERROR, SitesRig, USES_NGINX } from "./sites_rig.ts";
 
 const badGateway = (rig: SitesRig, node: NodeName) => rig.works(node, "shop") ? null : ERROR;
@@ -63,4 +63,35 @@ Deno.test("hb stop of a site leaves the server that it only uses", async () => {
   const rig = new SitesRig().settled();
   assertMatch(await hb(rig, n1, "stop blog"), /^\[0\]/);
   assertEquals(rig.runsOn(n1).toSorted(), ["nginx", "shop", "vip"]);
+});
+
+Deno.test("hb ban warns if the address would go to a node without its server", async () => {
+  const rig = new SitesRig().settled().make("nginx", "dead", n2);
+  rig.during(5000);
+  assertMatch(await hb(rig, n1, "ban web n1"), /web will stop|web would stop/);
+});
+
+Deno.test("a single instance needs its group's stateless members, but the address does not", async () => {
+  const pool = ['agent = "ocf:heartbeat:Dummy"', "stateless = true"];
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip pool app prefer n1"],
+    resource: { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'], pool },
+  });
+  await hb(rig.boot(), n1, "stop pool");
+  assertEquals([rig.nodesRunning("vip"), rig.nodesRunning("app")], [[n1], []]);
+});
+
+Deno.test("an address without a page or an application follows its server's check", () => {
+  const more = [
+    ...USES_NGINX,
+    '[[resource]]\nname = "web6"\nagent = "hb:vip"\nparams = { address = "10.0.0.106/24" }',
+    'prefer = ["n1"]',
+    '[[colocation]]\nname = "web6-uses-stateless-nginx"\nresource = "web6"\nwith = "nginx"',
+  ];
+  const rig = new SitesRig({ more }).settled();
+  const usual = rig.check;
+  rig.check = (node, id) => usual(node, id) ?? (id === "nginx" ? badGateway(rig, node) : null);
+  rig.make("shop", "dead", n1).during(20_000);
+  assertEquals([rig.holders, rig.nodesRunning("web6")], ["n2 n1", [n2]]);
 });

@@ -1,8 +1,10 @@
 /** States the scheduler's problem for a running cluster. */
 import {
   type ClusterNodeState,
+  type ColocationConstraint,
   isFailbackAllowed,
   isFencingEnabled,
+  isIpAddressAgent,
   isWitness,
   type LocationConstraint,
   preferredNodeScoresOf,
@@ -60,11 +62,6 @@ export function* problemInStages(
       discovery: "always",
     }
   ));
-  // Any positive score gives the service its turn first. The levels then decide (`levels.ts`).
-  const ranking = rankingColocationsOf(config);
-  const colocations = config.colocations.map((one) =>
-    ranking.has(one) ? { ...one, score: 1 } : one
-  );
   return {
     now: input.now,
     quorum: input.quorum,
@@ -81,7 +78,11 @@ export function* problemInStages(
     },
     hosts,
     units: [...unitSpecsOf(input, hosts.length), ...removedUnits(hosts, context)],
-    constraints: { ...config, colocations, locations: [...prefer, ...config.locations] },
+    constraints: {
+      ...config,
+      colocations: colocationsToEnforce(input),
+      locations: [...prefer, ...config.locations],
+    },
     preferences: preferencesOf(input),
     obstacles: obstaclesOf(input),
     flaws,
@@ -90,6 +91,20 @@ export function* problemInStages(
     isSimulation: false,
     notifiesFencing: true,
   };
+}
+
+/**
+ * A ranking colocation has no score, because the levels decide (`levels.ts`). It remains mandatory
+ * for a single instance in the group, which may need the service.
+ */
+function colocationsToEnforce({ config, units }: ScheduleInput): readonly ColocationConstraint[] {
+  const ranking = rankingColocationsOf(config);
+  return config.colocations.flatMap((one) => {
+    if (!ranking.has(one)) return one;
+    const single = units.find(({ name }) => name === one.resource)?.members
+      .find(({ agent }) => !isIpAddressAgent(agent));
+    return [{ ...one, score: 0 }, ...single ? [{ ...one, resource: single.id }] : []];
+  });
 }
 
 function hostOf(node: ClusterNodeState, input: ScheduleInput, context: ReactionContext): Host {
