@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { ROOT } from "../../../tools/checkout.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 
 const SOURCE = new URL("../../../src/", import.meta.url);
@@ -43,7 +44,7 @@ namespaceTest(
   async () => {
     await using spaces = await TestNamespaces.open(["host"], SETUP);
     const output = await spaces.sh([
-      `ip netns exec host ${Deno.execPath()} run -A --no-check - <<'END'`,
+      `ip netns exec host ${Deno.execPath()} run -A --no-check --config '${ROOT}/deno.json' - <<'END'`,
       SCRIPT,
       "END",
     ]);
