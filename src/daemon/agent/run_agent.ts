@@ -46,6 +46,7 @@ import type { Drainer } from "../vip/drainer.ts";
 import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
+import { isTryingFiles } from "../../host/facts/deployment.ts";
 
 /** Runs the agent. A wrapper can end it before or after its timeout. */
 export type RunAgent = (limits?: Limits) => Promise<RawAgentRunResult>;
@@ -131,7 +132,9 @@ export class AgentRunner {
         signal,
       );
       if (result === null) return CANCELLED;
-      const checkResult = result.verdict === "failed" && this.#services.hasProcess(id)
+      // Without a known process, a restart during a deployment would load the rejected files.
+      const checkResult = result.verdict === "failed" &&
+          (this.#services.hasProcess(id) || (result.cause === "refused" && await isTryingFiles()))
         ? { ...result, hasProcess: true } as const
         : result;
       return await this.#restarts.annotate(operation, { ...DONE, checkResult }, signal);

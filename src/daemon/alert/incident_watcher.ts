@@ -14,11 +14,14 @@
 import {
   type AlertConfig,
   type ClusterConfig,
-  companionsOf,
+  colocatedUnits,
   type Event,
   type Instant,
+  isBinding,
   type Millis,
   millisBetween,
+  namesOfUnit,
+  statelessClonesOf,
   type WallTime,
 } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
@@ -39,6 +42,8 @@ import type { Outbox } from "./outbox.ts";
 const QUIET: Millis = 3000;
 /** A resource that restarts in a loop, or starts slowly, delays the alert at most this long. */
 const MAX_WAIT: Millis = 120_000;
+/** A failed service that recovers within this time may have had no alert for its condition. */
+const BRIEF_FAILURE: Millis = 30_000;
 const INTERVAL: Millis = 1000;
 /** The error of a peer's timestamp after its conversion to this node's clock. */
 const CLOCK_ERROR: Millis = 1000;
@@ -49,6 +54,15 @@ const STARTS: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]
 
 const isStart = (event: Event): boolean =>
   event.kind === "operation" && event.good && STARTS.has(event.action);
+
+/** The names of the services, of the units that need them, and of those groups' other members. */
+const affectedBy = (services: readonly string[], config: ClusterConfig): ReadonlySet<string> =>
+  new Set(
+    colocatedUnits(config, services, "dependents", isBinding).flatMap((unit) => [
+      ...namesOfUnit(unit),
+      ...statelessClonesOf(config, unit.name).flatMap(({ name, of }) => [name, of]),
+    ]),
+  );
 
 export interface IncidentWatcherHost {
   readonly outbox: Pick<Outbox, "unexaminedSince">;
@@ -114,11 +128,15 @@ export class IncidentWatcher {
     const incidents = walls.flatMap((since) => incidentsSince(since, timeline, now));
     // An address that has moved has not recovered while a service behind it works on no node.
     const failed = failedServicesOf(snapshot, now).map(({ id }) => id);
-    const affected = companionsOf(this.host.config(), failed);
+    const affected = affectedBy(failed, this.host.config());
     for (const { from, summary, line } of incidents) {
       if (this.#reported.has(line)) continue;
-      this.#reported.add(line);
       const recoveries = summary.recoveries.filter(({ name }) => !affected.has(name));
+      if (recoveries.length === 0 && now - from < BRIEF_FAILURE) {
+        walls.forEach((wall) => this.#noteStart(wall));
+        continue;
+      }
+      this.#reported.add(line);
       if (recoveries.length === 0) continue;
       const alert = alertForIncident({ ...summary, recoveries }, from, snapshot);
       void this.host.send(alert, this.host.alerts());

@@ -12,9 +12,9 @@ import { lastHeartbeatOfAlivePeer, type Membership } from "../../membership/mod.
 import type { ActiveConfig } from "../../reconfiguration/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
-  awaitsProofOfStop,
   type ClusterConfig,
   digestListsOverlap,
+  hasCurrentFeatures,
   type ResourceId,
   resourcesNeedingProof,
   safetyPolicyOf,
@@ -57,7 +57,7 @@ export function resourcesThatPeerAwaits(
   const { allowsSurvivor, distrustsUnheard, fences } = safetyPolicyOf(config);
   const waits = allowsSurvivor && distrustsUnheard && !fences && membership.names.every((name) => {
     const heartbeat = lastHeartbeatOfAlivePeer(membership.peer(name));
-    return heartbeat !== null && awaitsProofOfStop(heartbeat.release) &&
+    return heartbeat !== null && hasCurrentFeatures(heartbeat.release) &&
       digestListsOverlap(heartbeat.configDigest, configDigest);
   });
   const awaited = waits ? resourcesNeedingProof(config) : new Set<ResourceId>();

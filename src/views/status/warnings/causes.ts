@@ -48,18 +48,21 @@ const obstructs: Relation = (cause, effect, { failover }) =>
     obstacles.some(({ node }) => (node ?? cause.node) === cause.node)
   ) ?? false;
 
+const unitNameOf = ({ resource }: Condition, { snapshot }: StatusDocument): string | undefined =>
+  snapshot.units.find(({ name, resources }) =>
+    name === resource || resources.some(({ id }) => id === resource)
+  )?.name;
+
+const sameUnit: Relation = (cause, effect, document) =>
+  unitNameOf(cause, document) === unitNameOf(effect, document);
+
 /** The effect concerns the service's clone, or a group that the service is a member of. */
-const sameGroup: Relation = (cause, effect, { snapshot: { units } }) => {
-  const [own, other] = [cause, effect].map(({ resource }) =>
-    units.find(({ name, resources }) =>
-      name === resource || resources.some(({ id }) => id === resource)
-    )?.name
-  );
-  return own === other || units.some(({ name, statelessClones = [] }) => {
+const sameGroup: Relation = (cause, effect, document) =>
+  sameUnit(cause, effect, document) ||
+  document.snapshot.units.some(({ name, statelessClones = [] }) => {
     const group: readonly unknown[] = [name, ...statelessClones];
-    return group.includes(own) && group.includes(other);
+    return [cause, effect].every((one) => group.includes(unitNameOf(one, document)));
   });
-};
 
 const NETWORK_LOSS = {
   node_isolated: sameNode,
@@ -103,8 +106,9 @@ export const CONSEQUENCES: {
   node_unclean: NODE_LOSS,
   node_unreachable: NODE_LOSS,
   service_failed: {
-    not_running: sameGroup,
-    resource_blocked: sameGroup,
+    // The address runs without the service, so its loss is news.
+    not_running: sameUnit,
+    resource_blocked: sameUnit,
     instance_recovering: sameGroup,
     check_failing: sameGroup,
     check_failing_everywhere: sameGroup,

@@ -12,7 +12,7 @@ import type { StatusDocument } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 import { isTargetRoleStopped } from "../queries.ts";
 
-/** After repeated failures, a start proves nothing for this long, because the program may exit. */
+/** From the third failure on, a start proves nothing for this long, because the program may exit. */
 const CRASH_LOOP: Millis = 10_000;
 
 function hasFailed(
@@ -23,11 +23,10 @@ function hasFailed(
   const hasRestarted = history.some(({ action, status, wall }) =>
     action === "start" && status === 0 && wall > lastFailure.wall
   );
-  if (state !== "started" && !hasRestarted) return true;
-  return hasRestarted && failcount > 1 && now - lastFailure.wall < CRASH_LOOP;
+  return hasRestarted ? failcount > 2 && now - lastFailure.wall < CRASH_LOOP : state !== "started";
 }
 
-/** Each result lists only the online nodes. */
+/** Each result lists only the online nodes on which it has failed. */
 export function failedServicesOf(
   { units, nodes }: ClusterStatusSnapshot,
   now: WallTime,
@@ -36,7 +35,10 @@ export function failedServicesOf(
   return units.filter(({ lacks }) => lacks === null).flatMap(({ resources }) => resources)
     .filter((one) => one.stateless && !isTargetRoleStopped(one) && !one.maintenance)
     .flatMap((resource) => {
-      const on = resource.on.filter(({ node }) => online.includes(node));
+      // A ban or a constraint may keep the service off a node.
+      const on = resource.on.filter(({ node, state, busy, lastFailure }) =>
+        online.includes(node) && (state !== "stopped" || busy || lastFailure !== null)
+      );
       const runsElsewhere = resource.on.some(({ node, state }) =>
         state === "started" && nodes.some((one) => one.name === node && one.maintenance)
       );

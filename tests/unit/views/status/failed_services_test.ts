@@ -19,6 +19,7 @@ class Site extends ServiceRig {
       nodes: 2,
       groups: ["web: vip nginx shop prefer n1"],
       resource: {
+        vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
         nginx: [...stateless, 'check = { http = "http://127.0.0.1/" }'],
         shop: stateless,
       },
@@ -76,4 +77,26 @@ Deno.test("an application that works on one node, or that was stopped, has not f
   site.watch(5);
   site.sendRequest(n1, { kind: "target", name: "shop", role: "stopped" });
   assertNotMatch(site.watch(2).warnings.join(), /Service failed/);
+});
+
+Deno.test("the loss of the address is a further alert", () => {
+  const site = new Site(true);
+  site.broken = [n1, n2];
+  site.watch(20);
+  const usual = site.agent;
+  site.agent = (node, operation) =>
+    operation.resource.id === "vip" && operation.action !== "stop"
+      ? { kind: "exited", status: operation.action === "start" ? 1 : 7, output: "", notes: [] }
+      : usual(node, operation);
+  assertMatch(site.watch(45).alerts.join(), /began (resource_blocked|not_running)/);
+});
+
+Deno.test("a service that recovers from separate crashes has not failed", () => {
+  const site = new Site(false);
+  site.sendRequest(n1, { kind: "standby", node: n2, on: true, force: true });
+  for (let crashes = 0; crashes < 2; crashes++) {
+    site.watch(20);
+    site.host(n1).running.delete(SHOP);
+    assertNotMatch(site.watch(8).warnings.slice(2).join(), /Service failed/);
+  }
 });
