@@ -2,10 +2,14 @@
  * A *back network* leads to a TCP proxy's backends through another interface than the clients'. The
  * proxy accepts connections without it, so its check misses the loss of that network. A `[[ping]]`
  * of the backends ranks the nodes instead, and moves nothing if the backends fail for all of them.
+ *
+ * In a pair, a node that reaches any ping node keeps quorum. So that ping needs a working heartbeat
+ * link in the same network, or both nodes would run everything when a front cable fails.
  */
 import { shellCommand } from "../../base/mod.ts";
 import { formatTomlValue, parseIpNetwork } from "../../config/mod.ts";
-import { isCheapToRestart } from "../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { type ClusterConfig, isCheapToRestart } from "../../model/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import { sh } from "../ssh/host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
@@ -119,8 +123,21 @@ export const pingLines = ({ targets }: BackNetwork): readonly string[] => [
   `addresses = ${formatTomlValue(targets)}`,
 ];
 
-/** In a pair, a node that reaches any ping node takes over from a silent peer. */
-export const describeMissingLink = ({ targets, ends: [end] }: BackNetwork): string =>
-  `Warning: split brain possible: a node that loses its heartbeat links still reaches ${
-    targets.join(", ")
-  }, so it takes over. Add a witness${end ? `, or run: hb link add ${end.interface}` : ""}`;
+/** True if the peer's heartbeats arrive on a link between the network's ends. */
+export function hasWorkingLink(
+  { ends }: BackNetwork,
+  { links }: ClusterConfig,
+  { node, nodes }: ClusterStatusSnapshot,
+): boolean {
+  const paths = nodes.flatMap((peer) => peer.name === node ? [] : peer.links);
+  return ends.length > 0 &&
+    links.some((one) =>
+      one.kind === "ucast" && paths.some(({ link, up }) => link === one.name && up) &&
+      ends.every(({ address }) => Object.values(one.addresses).includes(address))
+    );
+}
+
+export const adviseOnMissingLink = ({ targets, ends: [end] }: BackNetwork): string =>
+  "Warning: unprotected back network: the virtual IP stays on a node that loses its backends. " +
+  `First get a working [[link]] in that network${end ? ` (hb link add ${end.interface})` : ""} ` +
+  `or a witness, then add a [[ping]] for ${targets.join(", ")}`;

@@ -12,7 +12,7 @@ import {
 } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
-import { describeMissingLink, findBackNetworks } from "./back_networks.ts";
+import { adviseOnMissingLink, findBackNetworks } from "./back_networks.ts";
 import { resolveCheck } from "./client_check.ts";
 import { chooseDataLayout, type DataDoubt } from "./data_layout.ts";
 import { isServiceHealthy, readEarlierAttempt } from "./earlier_attempt.ts";
@@ -247,13 +247,15 @@ async function discoverConfig(
   // Ping nodes affect quorum only in a pair.
   const isPair = all.length === 2;
   found.filter(({ ends }) => isPair && ends.length === 0)
-    .forEach((one) => io.printError(describeMissingLink(one)));
+    .forEach((one) => io.printError(adviseOnMissingLink(one)));
   const text = generateInitialConfig(
     options,
     members,
     pingNode.ok ? pingNode.value : null,
     readiness,
-    isPair ? found : found.map((one) => ({ ...one, ends: [] })),
+    isPair
+      ? found.filter(({ ends }) => ends.length > 0)
+      : found.map((one) => ({ ...one, ends: [] })),
   );
   return { text, origin: "new", notes, doubts };
 }

@@ -4,28 +4,35 @@
  */
 import { shellCommand } from "../../base/mod.ts";
 import { parseConfig } from "../../config/mod.ts";
-import { asNodeName, type LinkConfig, type Millis } from "../../model/mod.ts";
+import { asNodeName, type Millis } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
+import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
+import { adviseOnMissingLink } from "./back_networks.ts";
+import { readEarlierAttempt } from "./earlier_attempt.ts";
+import { generateInitialConfig } from "./first_config.ts";
 import type { HostInspectionResult } from "./inventory.ts";
+import { withProtection } from "./protection.ts";
 
 /** It covers the different times that the hosts need to start hb. */
 const LIMIT: Millis = 15_000;
 
 /**
  * A running daemon has the links' ports, so its host takes no part.
- * @param optional the links that hb has added by itself. Their failure only warns.
+ * @param text the cluster.toml. If hb has generated it, a back network's link may fail.
  */
 export function planLinkTrial(
   all: readonly HostInspectionResult[],
   io: CliIo,
-  optional: readonly LinkConfig[] = [],
+  text = "",
 ): readonly ProcedureStep[] {
   const hosts = all.filter(({ isRunning }) => !isRunning).map(({ host }) => host);
   const command = shellCommand(["hb", "setup", "--test-links", ...hosts.map(({ name }) => name)]);
+  const attempt = readEarlierAttempt(text);
+  const optional = attempt === null ? [] : parseConfigOrAbort(text).links.slice(1);
+  const isUnused = all.every(({ isRunning, hasState }) => !isRunning && !hasState);
   return hosts.length < 2 ? [] : [{
     where: "cluster",
     what: "test each link in both directions",
@@ -36,6 +43,17 @@ export function planLinkTrial(
         optional.some(({ name }) => line.includes(` on ${name}: `));
       if (!lines.every(isOptional)) abortProcedure(lost);
       lines.forEach((line) => io.printError(`Warning: ${line}`));
+      if (attempt === null || !isUnused || lines.length === 0) return;
+      // A back network's ping must not stay without its link.
+      const { request, members, pingNode, readiness, backNetworks } = attempt;
+      const failed = backNetworks.filter((_, at) => lost.includes(` on ${optional[at]?.name}: `));
+      const kept = backNetworks.filter((one) => !failed.includes(one));
+      const reduced = withProtection(
+        generateInitialConfig(request, members, pingNode, readiness, kept),
+        request,
+      );
+      await runAllOrAbort(hosts, (host) => host.write(DEFAULT_CONFIG_PATH, reduced, "600"));
+      failed.forEach((one) => io.printError(adviseOnMissingLink(one)));
     },
   }];
 }

@@ -4,6 +4,7 @@ import {
   type ClusterConfig,
   formatMillis,
   isStorageAgent,
+  isTwoNodeCluster,
   isWitness,
   type ResourceConfig,
 } from "../../model/mod.ts";
@@ -12,7 +13,13 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
 import { asFurtherAddress, planAddress, resourceOfService } from "./address_add.ts";
-import { describeMissingLink, findBackNetworks, pingLines } from "./back_networks.ts";
+import {
+  adviseOnMissingLink,
+  type BackNetwork,
+  findBackNetworks,
+  hasWorkingLink,
+  pingLines,
+} from "./back_networks.ts";
 import { findBackend, planBackend } from "./backend_add.ts";
 import { discoverService, requestedResources } from "./choose_config.ts";
 import { withoutOwnedDisks } from "./disk_owners.ts";
@@ -279,7 +286,7 @@ async function inspectNodes(cluster: ClusterStatusConfigAndKeys, connect: Connec
 
 async function appendService(
   request: SetupRequest,
-  { text, config }: ClusterStatusConfigAndKeys,
+  { text, config, snapshot }: ClusterStatusConfigAndKeys,
   nodes: Nodes,
   given: ParsedArgs,
   io: CliIo,
@@ -296,15 +303,11 @@ async function appendService(
   const networks =
     (await findBackNetworks(options, readiness, nodes, (text) => io.printError(`Warning: ${text}`)))
       .filter(({ targets }) => !targets.some((one) => pinged.includes(one)));
-  const linked = config.links.flatMap((one) =>
-    one.kind === "ucast" ? Object.values(one.addresses) : []
-  );
-  networks.filter(({ ends }) =>
-    config.nodes.length === 2 && !ends.some(({ address }) => linked.includes(address))
-  )
-    .forEach((one) => io.printError(describeMissingLink(one)));
+  const isSafe = (one: BackNetwork): boolean =>
+    !isTwoNodeCluster(config) || hasWorkingLink(one, config, snapshot);
+  networks.filter((one) => !isSafe(one)).forEach((one) => io.printError(adviseOnMissingLink(one)));
   const tables = [
-    ...networks.flatMap(pingLines),
+    ...networks.filter(isSafe).flatMap(pingLines),
     generateServiceTables(options, { name: first.host.name, prefix }, readiness),
   ].join("\n");
   const existing = config.resources.map(({ id }) => id);

@@ -194,7 +194,7 @@ async function planSetup(
   const [installation = [], ...takeover] = groupStepsIntoPhases(provisions);
   const steps = [
     installation,
-    planLinkTrial(all, io, readEarlierAttempt(text) === null ? [] : config.links.slice(1)),
+    planLinkTrial(all, io, text),
     ...takeover,
     origin === "live" ? [planCheckCorrection(hosts[0] as RootShellHost, text)] : [],
   ];

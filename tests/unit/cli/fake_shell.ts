@@ -111,6 +111,15 @@ export const listening = (unit: string, ...ports: readonly number[]): ShellRepli
   "socket:*": `socket:[1]\t70\t/system.slice/${unit}.service\t${unit}`,
 });
 
+/** A TCP proxy that reaches its backend through eth9. `#` in `route` is the host's number. */
+export const backNetwork = (number: number, route = "dev eth9 src 10.9.0.#"): ShellReplies => ({
+  "proxy_pass": "stream {\n  proxy_pass 10.9.0.9:5432;",
+  "ip -o address": `2: eth0    inet 192.168.1.${number}/24 scope global \n` +
+    `3: eth9    inet 10.9.0.${number}/24 scope global \n`,
+  "route get": `10.9.0.9 ${route.replace("#", `${number}`)} uid 0`,
+  "-w 2 10.9.0.9": 0,
+});
+
 /** The replies of a host whose nginx.conf names one certificate. */
 export const naming = (key: string, hash: string): ShellReplies => ({
   "\nexpand /etc/nginx/nginx.conf": "/etc/nginx/nginx.conf\0/etc/nginx/nginx.conf\0\0\0",

@@ -2,9 +2,10 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { asNodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { firewalld, listening, type ShellReplies } from "./fake_shell.ts";
+import { backNetwork, firewalld, listening, type ShellReplies } from "./fake_shell.ts";
 import { runWithHosts as run } from "./run_with_hosts.ts";
 import { hb } from "./simulated_cluster.ts";
+import { hasWorkingLink } from "../../../src/cli/setup/back_networks.ts";
 import { joinGroup } from "../../../src/cli/setup/backend_add.ts";
 import { parseConfigOrAbort } from "../../../src/cli/ssh/failure.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
@@ -198,4 +199,32 @@ Deno.test("hb alert add tests the alert that it has added, and succeeds without 
 Deno.test("hb link add refuses an overlong interface name without repeating it", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertMatch(await run(rig, `link add ${"x".repeat(1000)}`), /^\[1\].{1,400}$/s);
+});
+
+Deno.test("in a pair, hb service add pings a back network only beside a link that works", async () => {
+  const add = (rig: Rig) =>
+    run(rig, "service add --vip 192.168.1.101 --service nginx --port 5432 --check tcp --dry-run", {
+      n1: backNetwork(1),
+      n2: backNetwork(2),
+      n3: backNetwork(3),
+    });
+  const PING = /^ *\[\[ping]]/m;
+  const rig = Rig.settled({ nodes: 2 });
+  const advice = await add(rig);
+  assertMatch(advice, /^\[0\].*hb link add eth9.*then.*10\.9\.0\.9/s);
+  assertEquals(advice.match(PING), null);
+  assertMatch(await add(Rig.settled({ nodes: 3 })), PING);
+  const hosts = { n1: backNetwork(1), n2: backNetwork(2) };
+  await run(rig, "link add eth9 --yes --timeout 1s", hosts);
+  rig.run(5000);
+  assertEquals((await add(rig)).match(PING), null, "the simulator carries nothing on a new link");
+  const config = rig.host(n1).file!;
+  const snapshot = rig.daemons.get(n1)!.node.snapshot(rig.now);
+  const nodes = snapshot.nodes.map((node) => ({
+    ...node,
+    links: node.links.map((link) => ({ ...link, up: true })),
+  }));
+  const ends = [1, 2].map((at) => ({ name: `n${at}`, interface: "eth9", address: `10.9.0.${at}` }));
+  assert(hasWorkingLink({ targets: [], ends }, config, { ...snapshot, nodes }));
+  assert(!hasWorkingLink({ targets: [], ends: [] }, config, { ...snapshot, nodes }));
 });

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import { fakeIo } from "./fake_io.ts";
-import { fakeShell, firewalld, listening, type ShellReplies } from "./fake_shell.ts";
+import { backNetwork, fakeShell, firewalld, listening, type ShellReplies } from "./fake_shell.ts";
 
 const WORKING: ShellReplies = {
   "is-enabled": "enabled\n",
@@ -93,4 +93,29 @@ Deno.test("a failed set-up enables a stateless service again, also beside hb", a
 Deno.test("a set-up that cannot restore the service prints the command", async () => {
   const { output } = await fail("--stateless", { "enable -- app": new Error("lost") });
   assertMatch(output, /Service not restored: node1\S*: lost\. Run there: systemctl enable -- app/);
+});
+
+Deno.test("a back network whose link fails its trial gets no ping", async () => {
+  for (const lost of ["", "node2 receives nothing from node1 on ucast:eth9: check it\n"]) {
+    const files = new Map<string, string>();
+    const open = (number: string) =>
+      fakeShell(number, {
+        "part=/etc/hb/cluster.toml": (text) => void files.set(number, text),
+        "--test-links": lost,
+        ...backNetwork(Number(number)),
+        ...WORKING,
+        ...NO_START,
+      });
+    const io = fakeIo({
+      changes: { openRootShell: (name) => Promise.resolve(ok(open(name?.at(-1) ?? ""))) },
+    });
+    const line = "setup node1 node2 --vip 192.168.1.100 --service nginx --port 5432 --check tcp";
+    await main([...line.split(" "), "--yes"], io);
+    const output = io.complaints.join("\n");
+    assertEquals(/unprotected back network/.test(output), lost !== "", output);
+    assertEquals(
+      [...files.values()].map((text) => text.match(/^\[\[(ping|link)/gm)?.length),
+      lost ? [1, 1] : [3, 3],
+    );
+  }
 });

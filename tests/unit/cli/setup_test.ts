@@ -16,7 +16,14 @@ import { NO_READINESS_KEYS } from "../../../src/cli/setup/readiness_keys.ts";
 import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
-import { fakeShell, firewalld, listening, naming, type ShellReplies } from "./fake_shell.ts";
+import {
+  backNetwork,
+  fakeShell,
+  firewalld,
+  listening,
+  naming,
+  type ShellReplies,
+} from "./fake_shell.ts";
 import { fakeIo } from "./fake_io.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -391,25 +398,26 @@ Deno.test("hb setup chooses the check from the responses of the running service"
 
 Deno.test("hb setup protects a TCP proxy against the loss of its back network", async () => {
   const host = (number: number, route: string, more: ShellReplies): ShellReplies => ({
+    ...backNetwork(number, route),
     ...more,
-    "proxy_pass": "stream {\n  proxy_pass 10.9.0.9:5432;",
-    "ip -o address": `2: eth0    inet 192.168.1.${number}/24 scope global \n` +
-      `3: eth9    inet 10.9.0.${number}/24 scope global \n`,
-    "route get": `10.9.0.9 ${route.replace("#", `${number}`)} uid 0`,
     "ping -n -c 1 -w 2 10.9.0.254": 0,
   });
-  const plan = async (route: string, more: ShellReplies = { "-w 2 10.9.0.9": 0 }) =>
+  const plan = async (route: string, more: ShellReplies = {}) =>
     (await hb(
       `${WEB} --port 5432 --check tcp --dry-run`,
       host(2, route, more),
       host(1, route, more),
     )).output;
+  const silent = { "-w 2 10.9.0.9": 1 };
   const text = await plan("dev eth9 src 10.9.0.#");
   assertMatch(text, /ping]]\s+addresses = \["10.9.0.9"].*link]].*"eth9"/s);
   const file = /^ {2}# Change this.*interval = "1s"\n/ms.exec(text)![0].replaceAll(/^ {2}/gm, "");
   assertEquals(readEarlierAttempt(file)?.backNetworks.length, 1);
-  assertMatch(await plan("via 10.9.0.254 dev eth9 src 10.9.0.#", {}), /= \["10.9.0.254"]/);
-  assertMatch(await plan("dev eth9 src 10.9.0.#", {}), /unprotected back network/);
+  assertMatch(await plan("via 10.9.0.254 dev eth9 src 10.9.0.#", silent), /= \["10.9.0.254"]/);
+  assertMatch(await plan("dev eth9 src 10.9.0.#", silent), /unprotected back network/);
+  const routed = await plan("via 10.9.0.254 dev eth9 src 10.8.#.1");
+  assertMatch(routed, /unprotected back network.*\[\[link]].*then.*10\.9\.0\.9/);
+  assertEquals(routed.match(/^ *\[\[ping]]/m), null);
   for (const route of ["dev eth0 src 192.168.1.#", "dev docker0 src 10.9.0.1"]) {
     assertEquals((await plan(route)).match(/ping]]|back network/), null);
   }
