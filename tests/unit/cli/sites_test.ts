@@ -6,7 +6,9 @@ import { parseConfigOrAbort, unwrapOrAbort } from "../../../src/cli/ssh/failure.
 import { parseConfig, removeConfigObjects } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { Rig } from "../engine/node/rig.ts";
+import { n1, ServiceRig } from "../engine/node/service_rig.ts";
 import { runWithHosts } from "./run_with_hosts.ts";
+import { hb } from "./simulated_cluster.ts";
 
 const WEB = {
   nodes: 2,
@@ -153,6 +155,69 @@ Deno.test("the first address can be removed beside its successor, and only then"
     assertEquals(without(text, "new").config?.resources[1]?.check?.http, "http://192.168.1.100/");
   }
   for (const more of ["", SECOND]) assertEquals(without(fileWith([], more), "vip").config, null);
+});
+
+/** A group with one nginx, and the addresses that `hb service add --name web` has appended. */
+const singleWith = (...checks: readonly string[]): string =>
+  fileWith(
+    checks.map((_, at) => `web-vip${at + 2}`),
+    checks.map((check, at) => `${vip(`web-vip${at + 2}`, 101 + at)}check = { ${check} }\n`).join(
+      "",
+    ),
+  ).replace("stateless = true\n", "");
+
+Deno.test("the successors of an address start before its single instance", () => {
+  const text = singleWith('tcp = "[web-vip2]:80"', 'tcp = "192.168.1.1:53"');
+  for (const file of [text, text.replace('check = { http = "http://[vip]/" }', "")]) {
+    const { groups, resources } = without(file, "vip").config!;
+    assertEquals(groups[0]!.members.join(" "), "web-vip2 web-vip3 nginx");
+    assertEquals(resources.slice(2).map(({ check }) => check?.tcp), [undefined, "192.168.1.1:53"]);
+  }
+  const members = (file: string, name: string): string =>
+    without(file, name).config!.groups[0]!.members.join(" ");
+  assertEquals(members(text, "web-vip2"), "vip nginx web-vip3");
+  const written = text.replaceAll("web-vip", "public");
+  assertEquals(members(written, "vip"), "public2 public3 nginx");
+  assertEquals(members(written.replace("[vip]", "localhost"), "vip"), "nginx public2 public3");
+  const refused = removeConfigObjects(["vip"])(singleWith('http = "http://[web-vip2]/up"'));
+  assertMatch(refused.ok ? "" : refused.problem, /web-vip2 must start before nginx.*check/);
+});
+
+Deno.test("a successor takes its position without a restart of the single instance", async () => {
+  const address = (last: number) =>
+    ['agent = "hb:vip"', `params = { address = "192.168.1.${last}/24" }`] as const;
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip nginx web-vip2 prefer n1"],
+    resource: {
+      vip: address(100),
+      nginx: ['agent = "ocf:heartbeat:nginx"'],
+      "web-vip2": address(101),
+    },
+  }).boot();
+  rig.actions.length = 0;
+  assertMatch(await hb(rig, n1, "resource remove vip"), /^\[0\]/);
+  rig.run(10_000);
+  assertEquals(rig.actions, ["stop vip n1"]);
+  rig.actions.length = 0;
+  await hb(rig, n1, "move web n2");
+  rig.run(10_000);
+  assertEquals(rig.actions.slice(-2), ["start web-vip2 n2", "start nginx n2"]);
+});
+
+Deno.test("a site keeps its page check when the address that has it is removed", () => {
+  const checksAfter = (check: string) =>
+    without(
+      fileWith(
+        ["old", "new"],
+        `${vip("old", 101)}check = { http = "http://[old]/up", host = "blog.test" }\n` +
+          `${vip("new", 102)}[resource.check]\n${check}\n`,
+      ),
+      "old",
+    ).config!.resources.flatMap(({ check }) => check ? [[check.http, check.host]] : []).slice(1);
+  assertEquals(checksAfter('tcp = "[new]:80"'), [["http://192.168.1.102/up", "blog.test"]]);
+  assertEquals(checksAfter('http = "http://[new]/"'), [["http://192.168.1.102/", undefined]]);
+  assertEquals(checksAfter('tcp = "[new]:25"'), [[undefined, undefined]]);
 });
 
 Deno.test("hb check ends a generated tie to another site's application, and no other", () => {
