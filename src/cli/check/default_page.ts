@@ -3,7 +3,7 @@ import { shellCommand } from "../../base/mod.ts";
 import { configuredVipAddresses } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, serviceKindOf } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
-import { readServerNames } from "../setup/check_trial.ts";
+import { MAX_NAMES, readServerNames } from "../setup/check_trial.ts";
 import { probeHttp, probeHttps } from "../setup/probes.ts";
 import { healthCheckEndpointOnVirtualIp } from "../setup/services.ts";
 import { RootShellHost } from "../ssh/host.ts";
@@ -32,20 +32,24 @@ export async function adviseOnDefaultPages(
     const server = { ...endpoint, host: endpoint.host.includes(":") ? "::1" : "127.0.0.1" };
     const probe = protocol === "https:" ? probeHttps : probeHttp;
     const request = (name?: string) => probe(host, server, { ...check, host: name }, SECONDS);
-    const names = (await readServerNames(host, compare)).filter((one) => !tested.includes(one));
-    const usual = names.length === 0 ? null : await request();
+    const names = await readServerNames(host, compare);
+    if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
+    const usual = (await request())?.page;
+    if (usual === undefined) continue;
     // A packaged page is a file. Beside any other page, a name may belong to another address.
-    if (vips.length > 1 && !/last-modified/i.test(usual?.page ?? "")) continue;
-    for (const name of usual?.page === undefined ? [] : names) {
-      const response = await request(name);
-      if (!response?.passed || response.redirectsToHttps || response.page === usual?.page) continue;
-      lines.push(
-        `The check of ${id} requests the default page, so it passes if ${name} fails. If that is ` +
-          `the site on ${endpoint.host}, run: ` +
-          shellCommand(["hb", "set", `resource.${id}.check.host`, name]),
-      );
-      break;
-    }
+    if (vips.length > 1 && !/last-modified/i.test(usual)) continue;
+    const responses = await Promise.all(names.map((name) => request(name)));
+    // The default server is then one of the user's sites.
+    if (responses.some((one) => one?.page === usual)) continue;
+    const name = names.find((one, at) =>
+      !tested.includes(one) && responses[at]?.passed && !responses[at].redirectsToHttps
+    );
+    if (name === undefined) continue;
+    lines.push(
+      `The check of ${id} requests the default page, so it passes if ${name} fails. If that is ` +
+        `the site on ${endpoint.host}, run: ` +
+        shellCommand(["hb", "set", `resource.${id}.check.host`, name]),
+    );
   }
   return lines;
 }

@@ -6,7 +6,8 @@
  * faulty, and a weaker check would hide that. So a fault ends the search.
  *
  * The bare address often leads to a packaged default page, which passes while the site fails. So a
- * name from the server's configuration is preferred, if it gets another page.
+ * name from the server's configuration is preferred, unless any name gets the bare address's
+ * page: the default server is then one of the user's sites.
  */
 import { shellCommand } from "../../base/mod.ts";
 import { PAGE_ERRORS } from "../../views/status/mod.ts";
@@ -49,7 +50,7 @@ export interface Trial extends Pick<HttpProbeResult, "page" | "status"> {
 }
 
 const MAX_PORTS = 4;
-const MAX_NAMES = 8;
+export const MAX_NAMES = 8;
 /** The check's own timeout. */
 const PROMPT_SECONDS = 0.75;
 const PROMPT_ATTEMPTS = 3;
@@ -60,13 +61,20 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   const usual = bare.at(-1);
   const [host] = site.hosts;
   if (host === undefined || usual?.outcome === "faulty") return bare;
-  // A name from an unused file gets the default page, and a retired site gets an error.
+  const names = await readServerNames(host, site.files);
+  const isServed = usual?.outcome === "served";
+  // A name that hb does not try may be the default server's.
+  if (isServed && names.length > MAX_NAMES) return bare;
+  // A retired site gets an error.
   const isSite = ({ page, status = 0 }: Trial): boolean =>
-    usual?.outcome !== "served" || (page !== usual.page && !isMissing(status));
+    !isServed || page === usual.page || !isMissing(status);
   const named: Trial[] = [];
-  for (const name of await readServerNames(host, site.files)) {
+  for (const name of names.slice(0, MAX_NAMES)) {
     named.push(...await tryName(site, name, isSite));
-    if (named.some((one) => rankOf(one) === 0)) break;
+    if (!isServed && named.some((one) => rankOf(one) === 0)) break;
+    if (isServed && named.some((one) => one.outcome === "served" && one.page === usual.page)) {
+      return bare;
+    }
   }
   return [...named, ...bare];
 }
@@ -85,7 +93,7 @@ export const strongestOf = (trials: readonly Trial[]): Trial | undefined =>
     rankOf(one) - rankOf(other) || Number(!other.check.page?.host) - Number(!one.check.page?.host)
   )[0];
 
-/** Tries the home page on each port until it is `served` or `faulty`. Omits another site's page. */
+/** Tries the home page on each port until it is `served` or `faulty`. Omits a retired site's page. */
 async function tryName(
   site: TrialSite,
   host: string | undefined,
@@ -122,7 +130,7 @@ export async function readServerNames(
   const names = [...lines.replaceAll(/#.*/g, "").matchAll(/\bserver_?name[ \t]+([^;\n]+)/gi)]
     .flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/))
     .filter((name) => /^([a-z\d-]+\.)+[a-z]+$/.test(name) && URL.canParse(`http://${name}`));
-  return [...new Set(names)].slice(0, MAX_NAMES);
+  return [...new Set(names)];
 }
 
 async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> {

@@ -87,7 +87,7 @@ const withOtherNames = (...servers: readonly string[]): Pick<Site, "unit" | "fil
   files: {
     "/etc/nginx/nginx.conf": nginxFile(
       "http",
-      `${DEFAULT_PAGE} server_name any.example.org;`,
+      DEFAULT_PAGE,
       RETIRED,
       "server_name empty.example.org; listen 80; root /nowhere;",
       ...servers,

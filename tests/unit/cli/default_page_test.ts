@@ -1,0 +1,62 @@
+/** The choice between a web server's bare address and its named sites. */
+import { assertEquals } from "@std/assert";
+import { adviseOnDefaultPages } from "../../../src/cli/check/default_page.ts";
+import { strongestOf, tryChecks } from "../../../src/cli/setup/check_trial.ts";
+import { parseConfigOrAbort } from "../../../src/cli/ssh/failure.ts";
+import { RootShellHost } from "../../../src/cli/ssh/host.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+
+const n1 = asNodeName("n1");
+const MANY = [..."abcdefgh"].map((one) => `${one}.test`).join(" ");
+
+/** The server's names, and the one to check. Its default server is shop.test. */
+const CASES = [
+  ["blog.test", "blog.test"],
+  ["shop.test blog.test", undefined],
+  ["blog.test shop.test", undefined],
+  [`${MANY} shop.test`, undefined],
+] as const;
+
+function reply(names: string, command: string): string {
+  if (command.includes("server_?name")) return `server_name ${names};`;
+  const isOther = /Host: (?!shop)\w+\.test/.test(command);
+  return command.includes("/dev/tcp") ? `HTTP/1.1 200\nContent-Length: ${isOther ? 1 : 2}` : "";
+}
+
+Deno.test("the set-up leaves the bare address only if the default server is no named site", async () => {
+  for (const [names, expected] of CASES) {
+    const host = new RootShellHost(n1, {
+      run: (script, input) =>
+        Promise.resolve({ status: 0, stdout: reply(names, script + input), stderr: "" }),
+      close: () => Promise.resolve(),
+    });
+    const site = { hosts: [host], vip: "192.168.1.100", ports: [80], files: ["/etc/nginx"] };
+    assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, expected, names);
+  }
+});
+
+Deno.test("hb check offers a name only if the default server is no named site", async () => {
+  const config = parseConfigOrAbort(`[cluster]
+name = "web"
+${TWO_NODES}
+[[group]]
+name = "web"
+members = ["vip", "nginx"]
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "192.168.1.100/24" }
+[[resource]]
+name = "nginx"
+agent = "systemd:nginx"
+compare = ["/etc/nginx"]
+check = { http = "http://[vip]/" }
+`);
+  for (const [names, expected] of CASES) {
+    const [line] = await adviseOnDefaultPages(config, n1, {
+      runTool: (argv) => Promise.resolve({ status: 0, output: reply(names, argv.join(" ")) }),
+    });
+    assertEquals(line?.split("check.host ")[1], expected, names);
+  }
+});
