@@ -5,7 +5,7 @@ export const PLANNER_REGRESSIONS: readonly Regression[] = [
   {
     bug: "an anti-colocated clone moved between nodes forever",
     file: "src/engine/scheduler/relations.ts",
-    guards: [["one.score === 0", "one.score <= 0"]],
+    guards: [["one.score !== 0", "one.score > 0"]],
     test: ["tests/unit/engine/scheduler/clones_test.ts", "applies to every instance"],
   },
   {
