@@ -343,7 +343,10 @@ Deno.test("the last node of an ordinary service enters standby with a warning", 
       if (absence === null) rig.crash(n2);
       else await assertUnhindered(rig, absence);
       rig.during(10_000);
-      assertMatch(await hb(rig, n1, "standby"), /^\[0\].*Warning: web.* will stop/s);
+      // A peer that is merely offline does not show that the service is meant to stop.
+      if (absence === null) assertMatch(await hb(rig, n1, "standby"), /^\[1\].*n2 is not online/s);
+      const command = absence === null ? "standby --force" : "standby";
+      assertMatch(await hb(rig, n1, command), /^\[0\].*Warning: web.* will stop/s);
       assertEquals(rig.runsOn(n1), []);
     }
   }
