@@ -57,6 +57,8 @@ export class CheckRecord {
   #firstAt: Instant | null = null;
   #run: Run | null = null;
   #outdidAt = LONG_AGO;
+  /** The outdone peer may have been overloaded: it neither refused nor returned errors. */
+  #outdidRush = false;
   /** When a virtual IP came from a failing peer. Null once its fault has followed. */
   #tookOverAt: Instant | null = null;
   /** The number of consecutive takeovers that the fault has followed. */
@@ -88,7 +90,8 @@ export class CheckRecord {
     if (result.isWaiting) run.waitedAt = now;
     run.refusals = isRefusal(result) ? run.refusals + 1 : 0;
     if (isHealthy || this.#tookOverAt === null) return;
-    if (millisBetween(this.#tookOverAt, run.from) > (sign === "busy" ? FILL_TIME : BRIEF)) return;
+    const arrival = sign === "busy" && this.#outdidRush ? FILL_TIME : BRIEF;
+    if (millisBetween(this.#tookOverAt, run.from) > arrival) return;
     // In one rush, the address returns after this node's hold and the peer's longer one.
     const isSameRush = millisBetween(this.#heldAt, now) < 4 * holdTime(this.#holds);
     this.#holds = isSameRush ? this.#holds + 1 : 1;
@@ -177,7 +180,10 @@ export class CheckRecord {
       command === undefined &&
       (symptom === "down" || (symptom === "frozen" && since(this.#unansweredAt) >= recovery));
     const outdone = [...rivals].filter(([, symptom]) => isSteady || isDead(symptom));
-    if (outdone.length > 0) this.#outdidAt = now;
+    if (outdone.length > 0) {
+      this.#outdidAt = now;
+      this.#outdidRush = outdone.some(([, symptom]) => symptom !== "wrong" && symptom !== "down");
+    }
     return outdone.map(([name]) => name);
   }
 }

@@ -153,6 +153,26 @@ Deno.test("after errors that followed the address have ended, a first rush moves
   assertEquals(rig.during(3000), BACK);
 });
 
+Deno.test("a rush soon after a failover for errors is a new fault, and moves the address", () => {
+  const rig = site("60s");
+  rig.check = (node) => node === n1 ? ERROR : null;
+  assertEquals(rig.during(3000), AWAY);
+  rig.check = () => null;
+  rig.during(15_000);
+  rig.check = (node) => node === n2 ? BUSY : null;
+  assertEquals(rig.during(3000), BACK);
+});
+
+Deno.test("a rush that fills the new node slowly has followed the address", () => {
+  const rig = site("60s");
+  rig.check = (node) => node === n1 ? BUSY : null;
+  assertEquals(rig.during(3000), AWAY);
+  rig.check = () => null;
+  rig.during(15_000);
+  rig.check = (node) => node === n2 ? BUSY : null;
+  assertEquals(rig.during(3000), []);
+});
+
 Deno.test("with fall, a stalled queue moves a frozen server, but not a full one", () => {
   for (const [fault, actions] of [[FROZEN, AWAY], [BUSY, []]] as const) {
     const rig = site("off", true, 2, ", fall = 2");
