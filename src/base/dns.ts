@@ -1,17 +1,37 @@
+/** The DNS queries of health checks (RFC 1035, 4.1). */
+
+export interface DnsQuestion {
+  readonly name: string;
+  readonly type: number;
+  readonly class: number;
+  readonly isRecursive?: true;
+}
+
+const [A, TXT, IN, CH] = [1, 16, 1, 3];
+
 /**
- * The DNS query of health checks (RFC 1035, 4.1). It asks for version.bind in the class CH, which a
- * server answers or refuses by itself. It thus needs no zone, and no other server.
+ * A server answers or refuses one of these by itself, so they need no zone and no other server. BIND
+ * answers only three queries a second in the class CH, and dnsmasq may forward one in the class IN.
  */
+export const LOCAL_QUESTIONS: readonly [DnsQuestion, DnsQuestion] = [
+  { name: "localhost", type: A, class: IN },
+  { name: "version.bind", type: TXT, class: CH },
+];
 
-const ascii = (text: string): readonly number[] => [...text].map((one) => one.charCodeAt(0));
+/** A client's question for the address of `name`. */
+export const lookupOf = (name: string): DnsQuestion => ({
+  name,
+  type: A,
+  class: IN,
+  isRecursive: true,
+});
 
-/** No flags, one question, and no records. */
-const HEADER: readonly number[] = [0, 0, 0, 1, 0, 0, 0, 0, 0, 0];
-/** The type TXT is 16, and the class CH is 3. */
-const QUESTION: readonly number[] = [7, ...ascii("version"), 4, ...ascii("bind"), 0, 0, 16, 0, 3];
-
-export const dnsQuery = (id: number): Uint8Array<ArrayBuffer> =>
-  Uint8Array.of(id >> 8, id & 0xff, ...HEADER, ...QUESTION);
+export function dnsQuery(id: number, question: DnsQuestion): Uint8Array<ArrayBuffer> {
+  const header = [id >> 8, id & 0xff, question.isRecursive ? 1 : 0, 0, 0, 1, 0, 0, 0, 0, 0, 0];
+  const labels = question.name.split(".")
+    .flatMap((label) => [label.length, ...new TextEncoder().encode(label)]);
+  return Uint8Array.of(...header, ...labels, 0, 0, question.type, 0, question.class);
+}
 
 const CODES = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"] as const;
 

@@ -69,6 +69,11 @@ export interface KnownService {
   readonly hint?: string;
 }
 
+/** RHEL's unit starts BIND only if this option of named-checkconf loads every primary zone. */
+export const LOAD_ZONES = "-z";
+/** Succeeds if the administrator has disabled that test. */
+export const SKIPS_ZONES = `grep -Eqs "^DISABLE_ZONE_CHECKING=.?yes" /etc/sysconfig/named`;
+
 const MYSQL = `admin=mysqladmin; command -v mariadb-admin >/dev/null && admin=mariadb-admin
 option() { my_print_defaults mysqld server mariadb mariadbd | sed -n "s/^--$1=//p" | tail -n 1; }
 `;
@@ -170,7 +175,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
     bindsEachAddress: true,
     programs: [{
       path: "/named",
-      test: [],
+      test: [LOAD_ZONES],
       tester: "named-checkconf",
       fileOptions: ["-c"],
       options: ["-t"],

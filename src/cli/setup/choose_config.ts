@@ -70,6 +70,7 @@ function isRequestedCheck(check: RequestedCheck, vip: string, actual?: HealthChe
   if (actual === undefined) return false;
   const port = healthCheckEndpoint(actual)?.port ?? check.port;
   return port === check.port && (check.isDefault || actual[check.kind] !== undefined) &&
+    (check.lookup === undefined || actual.lookup === check.lookup) &&
     (check.page === undefined ||
       (actual.http === urlOfCheck(vip, check) && actual.host === check.page.host &&
         actual.insecure === check.insecure));

@@ -114,6 +114,7 @@ export function requestedCheckOf(
     ...check.http === undefined
       ? { kind: checkKindOf(check), port: endpoint.port }
       : checkOfUrl(new URL(check.http), check.host, check.insecure ?? false),
+    ...check.lookup !== undefined && { lookup: check.lookup },
     // Earlier releases wrote the address instead of the resource's name.
     ...!text.includes("[vip]") && { address: endpoint.host },
     ...check.http !== undefined && !acceptsMissingPage(check) && { accepted },

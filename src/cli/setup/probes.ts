@@ -1,5 +1,5 @@
 /** Connects to a service from a host. bash is the client, because the host may lack hb and curl. */
-import { dnsQuery, dnsResponseCode, shellCommand } from "../../base/mod.ts";
+import { dnsQuery, dnsResponseCode, LOCAL_QUESTIONS, shellCommand } from "../../base/mod.ts";
 import type { HealthCheck, HealthCheckEndpoint } from "../../model/mod.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 
@@ -17,11 +17,16 @@ export async function probeDns(
   client: RootShellHost,
   { host, port }: HealthCheckEndpoint,
 ): Promise<string | null> {
-  const query = [...dnsQuery(DNS_ID)].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`);
   const exchange = 'exec 3<>"/dev/udp/$0/$1" && printf "$2" >&3 && ' +
     "timeout 2 dd bs=512 count=1 status=none <&3 | od -An -v -tu1";
-  const bytes = await client.run(sh`bash -c ${exchange} ${host} ${port} ${query.join("")} || true`);
-  return dnsResponseCode(bytes.trim().split(/\s+/).map(Number), DNS_ID);
+  for (const question of LOCAL_QUESTIONS) {
+    const query = [...dnsQuery(DNS_ID, question)]
+      .map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");
+    const bytes = await client.run(sh`bash -c ${exchange} ${host} ${port} ${query} || true`);
+    const code = dnsResponseCode(bytes.trim().split(/\s+/).map(Number), DNS_ID);
+    if (code !== null) return code;
+  }
+  return null;
 }
 
 export function probeSmtp(

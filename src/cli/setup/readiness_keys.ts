@@ -1,7 +1,12 @@
 /** Chooses `preflight` and `compare` for a known service, from its unit and files on the nodes. */
 import { shellCommand } from "../../base/mod.ts";
 import { hasPreflightTimedOut, preflightShellCode, wasPreflightRefused } from "../../daemon/mod.ts";
-import { knownProgramsOf, serverConfigurationOf } from "../../model/mod.ts";
+import {
+  knownProgramsOf,
+  LOAD_ZONES,
+  serverConfigurationOf,
+  SKIPS_ZONES,
+} from "../../model/mod.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -49,7 +54,10 @@ export async function chooseReadinessKeys(
     warn(`no preflight and no compare for ${service}, because its unit ${why}`);
     return NO_READINESS_KEYS;
   }
-  const isUsable = await tryPreflight(hosts, service, stateless, first.test, warn);
+  const skipsZones = first.test.includes(LOAD_ZONES) &&
+    (await runAllOrAbort(hosts, (host) => host.succeeds(SKIPS_ZONES))).includes(true);
+  const test = first.test.filter((word) => !skipsZones || word !== LOAD_ZONES);
+  const isUsable = await tryPreflight(hosts, service, stateless, test, warn);
   const hasScript = commands.some(({ source }) => source !== "unit");
   const isOpaque = hasScript && !isUsable;
   const compared = await chooseComparedPaths(hosts, { ...first, isOpaque }, warn);
@@ -61,7 +69,7 @@ export async function chooseReadinessKeys(
     ? undefined
     : ["systemctl", "kill", "--kill-who=main", `--signal=${first.gracefulSignal}`, service];
   return {
-    preflight: isUsable ? first.test : [],
+    preflight: isUsable ? test : [],
     ...compared,
     ...stateless && isUsable && { onDrain },
   };

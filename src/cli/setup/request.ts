@@ -84,6 +84,8 @@ export interface RequestedCheck {
   /** The details of an HTTP check that `--url` specifies. The path includes the query. */
   readonly page?: { readonly scheme: string; readonly path: string; readonly host?: string };
   readonly insecure?: true;
+  /** The name that a DNS server must resolve. */
+  readonly lookup?: string;
 }
 
 export const checkOfUrl = (
@@ -145,7 +147,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
     name: "url",
     value: "URL",
     many: true,
-    help: "The HTTP or HTTPS page to check; hb requests it from the virtual IP",
+    help: "The HTTP or HTTPS page to request from the virtual IP, or dns:NAME",
   },
   { name: "insecure", help: "Check HTTPS, and accept any certificate (default port: 443)" },
 ];
@@ -278,7 +280,9 @@ const portsOfCheck = (
   check: RequestedCheck | null,
   typed: readonly ServicePort[],
 ): readonly ServicePort[] =>
-  check?.isDefault && typed.length === 0 ? [{ port: check.port, protocol: "tcp" }] : [];
+  (check?.isDefault || check?.lookup) && typed.length === 0
+    ? [{ port: check.port, protocol: "tcp" }]
+    : [];
 
 function readPorts(typed: readonly string[]): Result<readonly ServicePort[], string> {
   const ports = typed.flatMap((list) => list.toLowerCase().split(",")).map((text): ServicePort => ({
@@ -291,9 +295,14 @@ function readPorts(typed: readonly string[]): Result<readonly ServicePort[], str
 }
 
 function readUrl(typed: string, vip: string, insecure: boolean): Result<RequestedCheck, string> {
+  const lookup = /^dns:([a-z\d-]+(?:\.[a-z\d-]+)*)\.?$/i.exec(typed)?.[1];
+  if (lookup !== undefined && !insecure) return ok({ kind: "dns", port: 53, lookup });
   const url = URL.parse(typed);
   if (url === null || !/^https?:$/.test(url.protocol) || url.port === "0") {
-    return refuse("--url must be an HTTP or HTTPS URL, as in --url https://www.example.org/health");
+    return refuse(
+      "--url must be an HTTP or HTTPS URL, as in --url https://www.example.org/health, or a name " +
+        "to resolve, as in --url dns:www.example.org",
+    );
   }
   if (url.username !== "" || url.password !== "") {
     return refuse("--url must not contain a user or password; add a header with hb config edit");

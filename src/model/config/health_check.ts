@@ -18,6 +18,8 @@ export const HEALTH_CHECK_SCHEMA = v.object({
   /** HOST:PORT, with an IPv6 address in brackets. */
   tcp: v.optional(v.string()),
   dns: v.optional(v.string()),
+  /** A name that the DNS server must resolve. */
+  lookup: v.optional(v.string()),
   smtp: v.optional(v.string()),
   command: v.optional(v.pipe(v.array(v.string()), v.readonly())),
   user: v.optional(v.string()),

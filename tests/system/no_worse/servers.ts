@@ -231,7 +231,7 @@ ${zone("shop")}`,
       rndc-confgen -a -u bind
       systemctl start db; ${awaitPort(9000)}
       systemctl enable --now named`,
-    setUp: `${setUp("named")}\n${addBlog("named")}`,
+    setUp: `${setUp("named", "--url dns:shop.test")}\n${addBlog("named")}`,
     visit: (requests) =>
       requests.map(({ site, address }, at) =>
         `dig -r +short +tries=1 +time=${PATIENCE_SECONDS} @${address} ${site}.test |

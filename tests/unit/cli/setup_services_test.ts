@@ -86,6 +86,7 @@ const valueOf = (key: string, output: string): string | undefined =>
   JSON.parse(new RegExp(`^ +${key} = (\\[.*\\]) #`, "m").exec(output)?.[1] ?? "null")?.join(" ");
 
 Deno.test("the preflight of a known service tests the files that its unit names", async () => {
+  const named = unit("/usr/sbin/named -u named -c /etc/n.conf");
   const cases: readonly (readonly [string, ShellReplies, string | undefined])[] = [
     ["nginx", {}, "nginx -t"],
     ["nginx", unit("/opt/sbin/nginx -c /opt/a.conf"), "/opt/sbin/nginx -t -c /opt/a.conf"],
@@ -109,7 +110,8 @@ Deno.test("the preflight of a known service tests the files that its unit names"
     ["apache2@b", unit("/usr/sbin/apachectl start"), undefined],
     ["lighttpd", unit("/usr/sbin/lighttpd -D -f /etc/l.conf"), "lighttpd -tt -f /etc/l.conf"],
     ["caddy", unit("/usr/bin/caddy run --environ --config /C"), "caddy adapt --config /C"],
-    ["named", unit("/usr/sbin/named -u named -c /etc/n.conf"), "named-checkconf /etc/n.conf"],
+    ["named", { ...named, DISABLE_ZONE_CHECKING: 1 }, "named-checkconf -z /etc/n.conf"],
+    ["named", { ...named, DISABLE_ZONE_CHECKING: 0 }, "named-checkconf /etc/n.conf"],
     ["unbound", unit("/usr/sbin/unbound -d -p"), "unbound-checkconf"],
     ["dnsmasq", unit("/usr/sbin/dnsmasq -k --conf-file=/d"), "dnsmasq --test --conf-file=/d"],
     ["app --local-data", unit("/usr/sbin/nginx"), undefined],
@@ -392,6 +394,7 @@ Deno.test("hb setup checks a known service in its own protocol", async () => {
   const broken = { "client ping": 1, ...running("mariadb") };
   const cases = [
     ["named", {}, 'dns = "[vip]:53"'],
+    ["named --url dns:www.example.org.", {}, 'dns = "[vip]:53"\n  lookup = "www.example.org"'],
     ["dnsmasq --port 67/udp,53/UDP", {}, 'dns = "[vip]:53"'],
     ["named --port 853", {}, 'tcp = "[vip]:853"'],
     ["pdns --check dns --port 5353/udp", {}, 'dns = "[vip]:5353"'],

@@ -74,6 +74,7 @@ Deno.test("an invalid health check is rejected with its source position, and the
     ['{ http = "https://a/", insecure = true, ca_file = "/ca" }', /both ca_file and insecure/],
     ['{ tcp = "a:1", insecure = true }', /insecure applies only to http/],
     ['{ tcp = "a:65536" }', /HOST:PORT/],
+    ['{ tcp = "a:1", lookup = "a.test" }', /lookup applies only to dns/],
     ['{ tcp = "a:1", user = "me" }', /user applies only to command/],
     ['{ tcp = "a:1", role = "promoted" }', /not in a promotable clone/],
     ["{ command = [] }", /empty/],

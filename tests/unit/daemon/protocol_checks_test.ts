@@ -13,13 +13,14 @@ const udp = (hostname: string, port = 0) => {
   };
 };
 
+const textOf = (query: Uint8Array) => new TextDecoder().decode(query.subarray(12));
 const response = (query: Uint8Array, code: number) => query.with(2, 0x80).with(3, code);
 
 Deno.test("a DNS check passes on any response to its own query", async () => {
   using server = udp("127.0.0.1");
   const result = runHealthCheckOnce({ dns: `127.0.0.1:${server.port}`, timeout });
   const [query, client] = await server.socket.receive();
-  assertEquals(new TextDecoder().decode(query.subarray(12)), "\x07version\x04bind\0\0\x10\0\x03");
+  assertEquals(textOf(query), "\x09localhost\0\0\x01\0\x01");
   const foreign = response(query, 2).with(0, query[0]! ^ 1);
   for (const packet of [query, foreign, query.subarray(0, 3), response(query, 5)]) {
     await server.socket.send(packet, client);
@@ -57,7 +58,28 @@ Deno.test("a frozen server fails DNS and SMTP checks, and a DNS check repeats it
       (await runHealthCheckOnce({ ...check, timeout: 150 })).cause === "timeout"
     );
   }
-  assertEquals((await server.socket.receive())[0], (await server.socket.receive())[0]);
+  const question = async () => /[a-z]{7,}/.exec(textOf((await server.socket.receive())[0]))?.[0];
+  assertEquals([await question(), await question()], ["localhost", "version"]);
+});
+
+Deno.test("a name that a living DNS server cannot resolve is a wrong response", async () => {
+  for (
+    const [code, cause] of [[0, null], [2, "status"], [3, "status"], [null, "status"]] as const
+  ) {
+    using server = udp("127.0.0.1");
+    const dns = `127.0.0.1:${server.port}`;
+    const result = runHealthCheckOnce({
+      dns,
+      lookup: "a.test",
+      timeout: code === null ? 1500 : timeout,
+    });
+    const [local, client] = await server.socket.receive();
+    await server.socket.send(response(local, 5), client);
+    const [query, second] = await server.socket.receive();
+    assertEquals([query[2], textOf(query)], [1, "\x01a\x04test\0\0\x01\0\x01"]);
+    if (code !== null) await server.socket.send(response(query, code), second);
+    assertEquals((await result).cause, cause);
+  }
 });
 
 Deno.test("an SMTP check waits for the whole greeting, and then quits", async () => {

@@ -1,12 +1,20 @@
 /**
- * The DNS health check. Any response passes, because a server may hide its version. But a resolver
- * discards a response from another address than it queried, so the check does too.
+ * The DNS health check. Any response to a local question shows that the server works. Only then does
+ * it get the `lookup`, so a lost forwarder is a wrong response, and no reason for a restart.
  */
-import { dnsQuery, dnsResponseCode } from "../../../base/mod.ts";
+import {
+  dnsQuery,
+  type DnsQuestion,
+  dnsResponseCode,
+  LOCAL_QUESTIONS,
+  lookupOf,
+} from "../../../base/mod.ts";
 import {
   formatMillis,
   type HealthCheckEndpoint,
   type HealthCheckResult,
+  type Millis,
+  millisBetween,
   type SingleHealthCheckRunSettings,
 } from "../../../model/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
@@ -14,46 +22,86 @@ import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { EXHAUSTION, stallSince, type TcpOrHttpCheckOptions } from "./network_check.ts";
 import { resolveHostnameToAddresses } from "./resolve.ts";
 
-/** The queries of one attempt, so that a lost datagram does not fail it. */
-const QUERIES = 3;
+/** A lost datagram must not fail the attempt. */
+const thrice = (first: DnsQuestion, second: DnsQuestion = first): readonly DnsQuestion[] => [
+  first,
+  second,
+  second,
+];
+
+const passed = (detail: string): HealthCheckResult => ({ verdict: "passed", cause: null, detail });
+const wrong = (detail: string): HealthCheckResult => ({
+  verdict: "failed",
+  cause: "status",
+  detail,
+});
 
 export async function runDnsCheck(
-  { timeout }: SingleHealthCheckRunSettings,
+  { timeout, lookup }: SingleHealthCheckRunSettings,
   { host, port }: HealthCheckEndpoint,
-  { signal, redirect = (address) => address }: TcpOrHttpCheckOptions,
+  options: TcpOrHttpCheckOptions,
 ): Promise<HealthCheckResult> {
-  const lookup = resolveHostnameToAddresses(host).catch(() => null);
-  const [address] = await awaitWithTimeout(timeout, lookup, signal) ?? [];
+  const addresses = resolveHostnameToAddresses(host).catch(() => null);
+  const [address] = await awaitWithTimeout(timeout, addresses, options.signal) ?? [];
   if (address === undefined) {
     return { verdict: "unknown", cause: "dns", detail: "cannot resolve the host name" };
   }
-  const servers = new Set<string>();
-  const [id, start] = [Math.floor(Math.random() * 0x10000), bootNow()];
-  let socket: Deno.DatagramConn | undefined;
+  const [server, start] = [{ host: address, port }, bootNow()];
+  const silence = `no DNS response within ${formatMillis(timeout)}`;
   try {
-    const any = address.includes(":") ? "::" : "0.0.0.0";
-    socket = Deno.listenDatagram({ transport: "udp", hostname: any, port: 0 });
-    const response = receive(socket, id, servers);
-    // Closing the socket rejects it.
-    response.catch(() => {});
-    for (let sent = 0; sent < QUERIES && !signal?.aborted; sent++) {
-      // If a virtual IP has left since the last query, its new node would answer.
-      const hostname = redirect(address);
-      servers.add(hostname);
-      await socket.send(dnsQuery(id), { transport: "udp", hostname, port });
-      const result = await awaitWithTimeout(timeout / QUERIES, response, signal);
-      if (result !== null) return result;
+    const local = await exchange(server, thrice(...LOCAL_QUESTIONS), timeout, options);
+    if (local === null) {
+      return stallSince(start, timeout) ?? { verdict: "failed", cause: "timeout", detail: silence };
     }
-    const detail = `no DNS response within ${formatMillis(timeout)}`;
-    return stallSince(start, timeout) ?? { verdict: "failed", cause: "timeout", detail };
+    if (local.stranger !== undefined) {
+      return wrong(`the DNS response came from ${local.stranger}, so clients discard it`);
+    }
+    if (lookup === undefined) return passed(`DNS response ${local.code}`);
+    const left = Math.max(0, timeout - millisBetween(start, bootNow()));
+    const found = await exchange(server, thrice(lookupOf(lookup)), left, options);
+    if (found === null) return stallSince(start, timeout) ?? wrong(`${silence} for ${lookup}`);
+    return (found.code === "NOERROR" ? passed : wrong)(`DNS response ${found.code} for ${lookup}`);
   } catch (error) {
     const { message } = error as Error;
     const detail = message.replace(/ \(os error \d+\)/, "");
     return EXHAUSTION.test(message)
       ? { verdict: "unknown", cause: "exhausted", detail }
       : { verdict: "failed", cause: "unreachable", detail: `cannot send the query: ${detail}` };
+  }
+}
+
+interface DnsResponse {
+  readonly code: string;
+  /** Its source, if that is another address than the queried one. */
+  readonly stranger?: string;
+}
+
+/** Sends the questions in turn, until one gets a response. */
+async function exchange(
+  { host, port }: HealthCheckEndpoint,
+  questions: readonly DnsQuestion[],
+  timeout: Millis,
+  { signal, redirect = (address) => address }: TcpOrHttpCheckOptions,
+): Promise<DnsResponse | null> {
+  const [id, servers] = [Math.floor(Math.random() * 0x10000), new Set<string>()];
+  const any = host.includes(":") ? "::" : "0.0.0.0";
+  const socket = Deno.listenDatagram({ transport: "udp", hostname: any, port: 0 });
+  try {
+    const response = receive(socket, id, servers);
+    // Closing the socket rejects it.
+    response.catch(() => {});
+    for (const question of questions) {
+      if (signal?.aborted) break;
+      // If a virtual IP has left since the last query, its new node would answer.
+      const hostname = redirect(host);
+      servers.add(hostname);
+      await socket.send(dnsQuery(id, question), { transport: "udp", hostname, port });
+      const result = await awaitWithTimeout(timeout / questions.length, response, signal);
+      if (result !== null) return result;
+    }
+    return null;
   } finally {
-    socket?.close();
+    socket.close();
   }
 }
 
@@ -61,18 +109,12 @@ async function receive(
   socket: Deno.DatagramConn,
   id: number,
   servers: ReadonlySet<string>,
-): Promise<HealthCheckResult> {
+): Promise<DnsResponse> {
   for (const buffer = new Uint8Array(512);;) {
     const [packet, from] = await socket.receive(buffer);
     const code = dnsResponseCode(packet, id);
     if (code === null) continue;
     const { hostname } = from as Deno.NetAddr;
-    return servers.has(hostname)
-      ? { verdict: "passed", cause: null, detail: `DNS response ${code}` }
-      : {
-        verdict: "failed",
-        cause: "status",
-        detail: `the DNS response came from ${hostname}, so clients discard it`,
-      };
+    return servers.has(hostname) ? { code } : { code, stranger: hostname };
   }
 }
