@@ -9,7 +9,7 @@
  * Invariant: the levels never exclude every option.
  */
 import type { Backing, Flaw, ResourceId } from "../../model/mod.ts";
-import { type Cluster, type Copy, NONE, type Service } from "./terms.ts";
+import { type Cluster, type Copy, isMoveTarget, NONE, type Service } from "./terms.ts";
 
 /**
  * - Absent: the plan does not run the instance, or it has failed and is not running again.
@@ -151,8 +151,6 @@ export class Levels {
 
 const isServerAt = (behind: readonly Backing[], at: number): boolean =>
   behind[at]?.role === "server";
-
-const isMoveTarget = ({ parts }: Copy): boolean => parts.some(({ kind }) => kind === "move");
 
 const compare = (one: Standing, other: Standing): number =>
   one.servers - other.servers || one.others - other.others;

@@ -4,7 +4,15 @@
  * its own best choice. A dependent in a bundle (`turns.ts`) also brings its other primaries along.
  */
 import { addScores, type Flaw, INFINITY, rankOfFlaws, type Score } from "../../model/mod.ts";
-import { type Cluster, type Colocation, type Copy, NONE, placeOf, type Service } from "./terms.ts";
+import {
+  type Cluster,
+  type Colocation,
+  type Copy,
+  isMoveTarget,
+  NONE,
+  placeOf,
+  type Service,
+} from "./terms.ts";
 import { bundles, type Seat } from "./turns.ts";
 
 export interface Outlook {
@@ -186,7 +194,7 @@ function pullsOf(
     const wish = { score: Math.round((here?.score ?? 0) * score / INFINITY) };
     if (score > -INFINITY) return { ...NOTHING, ...wish };
     // An administrator's move may evict the dependent.
-    const evicts = copy.parts.some(({ kind }) => kind === "move");
+    const evicts = isMoveTarget(copy);
     const { spared, targets, running } = best.entries()
       .filter(([other]) => evicts || other !== place)
       .reduce<Outlook | undefined>((found, [, one]) => better(found, one), undefined) ?? NOTHING;

@@ -237,6 +237,8 @@ export const nameOf = ({ service, id, host }: Copy): string =>
 export const isAnonymous = ({ unit: { clone } }: Service): boolean =>
   clone !== null && !clone.isUnique;
 
+export const isMoveTarget = ({ parts }: Copy): boolean => parts.some(({ kind }) => kind === "move");
+
 /** True if the copy is up and wants to stay. Without stickiness, it moves to even out the load. */
 export const isSticky = ({ isUp, service, parts }: Copy): boolean =>
   isUp && (service.roleOf !== null || parts.some(({ kind }) => kind === "stay"));

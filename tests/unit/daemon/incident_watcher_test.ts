@@ -5,7 +5,7 @@ import {
   IncidentWatcher,
   type IncidentWatcherHost,
 } from "../../../src/daemon/alert/incident_watcher.ts";
-import { asResourceId, type Event, type NodeName } from "../../../src/model/mod.ts";
+import { asResourceId, type Event, type NodeName, statelessUseId } from "../../../src/model/mod.ts";
 import {
   buildClusterEventTimeline,
   isNodeUp,
@@ -25,8 +25,19 @@ class Watched {
   readonly #hosts = new Map<NodeName, IncidentWatcherHost>();
   readonly #watchers = new Map<NodeName, IncidentWatcher>();
 
-  constructor(nodes: number, groups: readonly string[], resource: ClusterShape["resource"] = {}) {
-    const rig = this.rig = Rig.settled({ nodes, groups, resource, defaults: ['monitor = "1s"'] });
+  constructor(
+    nodes: number,
+    groups: readonly string[],
+    resource: ClusterShape["resource"] = {},
+    more: string[] = [],
+  ) {
+    const rig = this.rig = Rig.settled({
+      nodes,
+      groups,
+      resource,
+      more,
+      defaults: ['monitor = "1s"'],
+    });
     const tailOf = (name: NodeName) => ({ lines: this.#histories.get(name)!, truncated: false });
     for (const name of rig.names) {
       const snapshot = () => rig.daemons.get(name)!.node.snapshot(rig.now);
@@ -70,6 +81,18 @@ class Watched {
   failService(name: NodeName): void {
     const { running } = this.rig.host(name);
     running.delete([...running].at(-1)!);
+  }
+
+  /** Returns the repair. */
+  breakShop(name: NodeName): () => void {
+    const host = this.rig.host(name);
+    const perform = host.perform.bind(host);
+    host.running.delete(asResourceId("shop"));
+    host.perform = (operation, now) =>
+      operation.resource.id === "shop" && operation.action === "start"
+        ? { kind: "exited", status: 1, output: "", notes: [] }
+        : perform(operation, now);
+    return () => host.perform = perform;
   }
 
   restartWatcher(name: NodeName): void {
@@ -194,25 +217,40 @@ Deno.test("an incident is reported once if the clock steps while its alert waits
   }
 });
 
+const shop = ['agent = "ocf:sim:shop"', "stateless = true"];
+
 Deno.test("no recovery is reported for an address whose application works on no node", async () => {
-  const shop = ['agent = "ocf:sim:shop"', "stateless = true"];
   const cluster = new Watched(2, ["web: vip shop prefer n1", "db: sql prefer n1"], { shop });
-  const kill = (node: NodeName): void => {
-    const host = cluster.rig.host(node);
-    const perform = host.perform.bind(host);
-    host.running.delete(asResourceId("shop"));
-    host.perform = (operation, now) =>
-      operation.resource.id === "shop" && operation.action === "start"
-        ? { kind: "exited", status: 1, output: "", notes: [] }
-        : perform(operation, now);
-  };
-  kill(n1);
+  cluster.breakShop(n1);
   assertEquals([await cluster.run(2), cluster.rig.runsOn(n2).includes("vip")], [[], true]);
-  kill(n2);
+  cluster.breakShop(n2);
   assertEquals(await cluster.run(30), []);
   cluster.rig.crash(n1);
   assertMatch(
     (await cluster.run(15)).join("\n"),
     /^[^\n]*Incident: db recovered on n2\. Cause[^\n]*$/,
   );
+});
+
+Deno.test("a brief failure of an application on every node is reported after its recovery", async () => {
+  const cluster = new Watched(2, ["web: vip shop prefer n1"], { shop });
+  const repairs = [cluster.breakShop(n1)];
+  await cluster.run(2);
+  repairs.push(cluster.breakShop(n2));
+  assertEquals(await cluster.run(6), []);
+  repairs.forEach((repair) => repair());
+  assertMatch((await cluster.run(40)).join("\n"), /Incident: web recovered on n2/);
+});
+
+Deno.test("a site's incident is reported while another site's application is dead", async () => {
+  const nginx = ['agent = "ocf:sim:nginx"', "stateless = true"];
+  const groups = ["web: vip nginx prefer n1", "store: vip2 shop prefer n1"];
+  const cluster = new Watched(2, groups, { shop, nginx }, [
+    `[[colocation]]\nname = "${statelessUseId("store", "nginx")}"`,
+    'resource = "store"\nwith = "nginx"\ninfluence = false',
+  ]);
+  [n1, n2].forEach((node) => cluster.breakShop(node));
+  await cluster.run(40);
+  cluster.rig.crash(n1);
+  assertMatch((await cluster.run(15)).join("\n"), /Incident: web recovered on n2\. Cause/);
 });
