@@ -9,6 +9,7 @@ import {
   type ConstraintResourceSet,
   type GroupConfig,
   INFINITY,
+  isIpAddressAgent,
   type OrderConstraint,
   type ResourceId,
   statelessClonesOf,
@@ -40,6 +41,9 @@ function expand(config: ClusterConfig, id: ResourceId): ClusterConfig {
 function leaveGroup(config: ClusterConfig, group: GroupConfig, id: ResourceId): ClusterConfig {
   const name = statelessCloneName(id);
   const rest = { ...group, members: group.members.filter((member) => member !== id) };
+  const earlier = group.members.slice(0, group.members.indexOf(id)).filter((member) =>
+    config.resources.some((one) => one.id === member && !isIpAddressAgent(one.agent))
+  );
   const previous = statelessClonesOf(config, group.name).slice(-1);
   return {
     ...config,
@@ -53,6 +57,7 @@ function leaveGroup(config: ClusterConfig, group: GroupConfig, id: ResourceId): 
       score: INFINITY,
       nodeAttribute: "#uname",
       influence: false,
+      ...earlier.length > 0 && { earlierMembers: earlier },
     }],
     orders: [
       ...config.orders,

@@ -82,6 +82,19 @@ Deno.test("a single instance needs its group's stateless members, but the addres
   assertEquals([rig.nodesRunning("vip"), rig.nodesRunning("app")], [[n1], []]);
 });
 
+Deno.test("a single instance keeps running without a stateless member that follows it", async () => {
+  const shop = ['agent = "ocf:heartbeat:Dummy"', "stateless = true"];
+  for (const members of ["vip nginx shop", "nginx vip shop", "vip nginx shop cron"]) {
+    const rig = new ServiceRig({
+      nodes: 2,
+      groups: [`web: ${members} prefer n1`],
+      resource: { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'], shop },
+    });
+    await hb(rig.boot(), n1, "stop shop");
+    assertEquals(rig.runsOn(n1).toSorted(), ["nginx", "vip"], members);
+  }
+});
+
 Deno.test("an address without a page or an application follows its server's check", () => {
   const more = [
     ...USES_NGINX,

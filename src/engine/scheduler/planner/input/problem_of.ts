@@ -95,14 +95,14 @@ export function* problemInStages(
 
 /**
  * A ranking colocation has no score, because the levels decide (`levels.ts`). It remains mandatory
- * for a single instance in the group, which may need the service.
+ * for a single instance that follows the service in its group, and so may need it.
  */
 function colocationsToEnforce({ config, units }: ScheduleInput): readonly ColocationConstraint[] {
   const ranking = rankingColocationsOf(config);
   return config.colocations.flatMap((one) => {
     if (!ranking.has(one)) return one;
     const single = units.find(({ name }) => name === one.resource)?.members
-      .find(({ agent }) => !isIpAddressAgent(agent));
+      .find(({ id, agent }) => !isIpAddressAgent(agent) && !one.earlierMembers?.includes(id));
     return [{ ...one, score: 0 }, ...single ? [{ ...one, resource: single.id }] : []];
   });
 }
