@@ -3,7 +3,7 @@ import { shellCommand } from "../../base/mod.ts";
 import { configuredVipAddresses } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, serviceKindOf } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
-import { MAX_NAMES, readServerNames } from "../setup/check_trial.ts";
+import { isFilePage, MAX_NAMES, readServerNames } from "../setup/check_trial.ts";
 import { probeHttp, probeHttps } from "../setup/probes.ts";
 import { healthCheckEndpointOnVirtualIp } from "../setup/services.ts";
 import { RootShellHost } from "../ssh/host.ts";
@@ -36,8 +36,8 @@ export async function adviseOnDefaultPages(
     if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
     const usual = (await request())?.page;
     if (usual === undefined) continue;
-    // A packaged page is a file. Beside any other page, a name may belong to another address.
-    if (vips.length > 1 && !/last-modified/i.test(usual)) continue;
+    // Beside the user's own page, a name may belong to another address.
+    if (vips.length > 1 && !isFilePage(usual)) continue;
     const responses = await Promise.all(names.map((name) => request(name)));
     // The default server is then one of the user's sites.
     if (responses.some((one) => one?.page === usual)) continue;

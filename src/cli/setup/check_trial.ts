@@ -68,16 +68,27 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   // A retired site gets an error.
   const isSite = ({ page, status = 0 }: Trial): boolean =>
     !isServed || page === usual.page || !isMissing(status);
+  const isUsual = ({ outcome, page }: Trial): boolean =>
+    isServed && outcome === "served" && page === usual.page;
+  // A site that has only HTTPS gets the packaged page on the HTTP port.
+  const otherPorts = site.ports.filter((port) =>
+    isFilePage(usual?.page) && port !== usual?.check.port
+  );
   const named: Trial[] = [];
   for (const name of names.slice(0, MAX_NAMES)) {
-    named.push(...await tryName(site, name, isSite));
-    if (!isServed && named.some((one) => rankOf(one) === 0)) break;
-    if (isServed && named.some((one) => one.outcome === "served" && one.page === usual.page)) {
-      return bare;
+    let trials = await tryName(site, name, isSite);
+    if (trials.some(isUsual)) {
+      trials = await tryName({ ...site, ports: otherPorts }, name, isSite);
+      if (!trials.some((one) => one.outcome === "served" && !isUsual(one))) return bare;
     }
+    named.push(...trials);
+    if (!isServed && named.some((one) => rankOf(one) === 0)) break;
   }
   return [...named, ...bare];
 }
+
+/** A packaged default page is a file. */
+export const isFilePage = (page: string = ""): boolean => /last-modified/i.test(page);
 
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 

@@ -36,6 +36,24 @@ Deno.test("the set-up leaves the bare address only if the default server is no n
   }
 });
 
+Deno.test("the set-up finds a site that has only HTTPS behind the packaged page", async () => {
+  for (
+    const [header, expected] of [["Last-Modified: 1", 443], ["Content-Length: 2", 80]] as const
+  ) {
+    const pageOf = (script: string) =>
+      script.includes("curl") ? "HTTP/1.1 200\nContent-Length: 1" : `HTTP/1.1 200\n${header}`;
+    const host = new RootShellHost(n1, {
+      run: (script) => {
+        const stdout = script.includes("server_?name") ? "server_name shop.test;" : pageOf(script);
+        return Promise.resolve({ status: 0, stdout, stderr: "" });
+      },
+      close: () => Promise.resolve(),
+    });
+    const site = { hosts: [host], vip: "192.168.1.100", ports: [80, 443], files: ["/etc/nginx"] };
+    assertEquals(strongestOf(await tryChecks(site))!.check.port, expected);
+  }
+});
+
 Deno.test("hb check offers a name only if the default server is no named site", async () => {
   const config = parseConfigOrAbort(`[cluster]
 name = "web"
