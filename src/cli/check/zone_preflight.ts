@@ -1,7 +1,7 @@
 /** Names the preflight that `hb setup` wrote for BIND up to release 0.9.0, which loads no zone. */
 import { shellCommand } from "../../base/mod.ts";
 import { type ConfigParseResult, type ConfigProblem, formatTomlValue } from "../../config/mod.ts";
-import { LOAD_ZONES, SKIPS_ZONES } from "../../model/mod.ts";
+import { LOAD_ZONES, toleratesBadZone } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
 
 export async function adviseOnZones(
@@ -9,16 +9,17 @@ export async function adviseOnZones(
   file: string,
   { runTool }: Pick<CliIo, "runTool">,
 ): Promise<readonly ConfigProblem[]> {
-  const found = (config?.resources ?? []).flatMap(({ id, preflight }, index): ConfigProblem[] => {
+  const found: ConfigProblem[] = [];
+  for (const [index, { id, agent, preflight }] of config?.resources.entries() ?? []) {
     const [program, ...words] = preflight ?? [];
-    if (program !== "named-checkconf" || words.some((word) => /^-\w*z/.test(word))) return [];
-    const test = formatTomlValue([program, LOAD_ZONES, ...words]);
-    const message =
-      `Zones not tested: the preflight of ${id} passes with a zone that BIND cannot ` +
-      "load at its next start. Run: " +
-      shellCommand(["hb", "set", `resource.${id}.preflight`, test]);
+    if (program !== "named-checkconf" || words.some((word) => /^-\w*z/.test(word))) continue;
+    const test = [program, LOAD_ZONES, ...words];
+    if ((await runTool(["sh", "-c", toleratesBadZone(agent.type, test)])).status === 0) continue;
+    const command = shellCommand(["hb", "set", `resource.${id}.preflight`, formatTomlValue(test)]);
+    const message = `Zones not tested: the preflight of ${id} passes with a zone that BIND ` +
+      `cannot load at its next start. Run: ${command}`;
     const position = locate(["resource", index, "preflight"]);
-    return [{ severity: "warning", file, ...position, message, isAdvice: true }];
-  });
-  return found.length > 0 && (await runTool(["sh", "-c", SKIPS_ZONES])).status !== 0 ? found : [];
+    found.push({ severity: "warning", file, ...position, message, isAdvice: true });
+  }
+  return found;
 }

@@ -5,7 +5,7 @@ import {
   knownProgramsOf,
   LOAD_ZONES,
   serverConfigurationOf,
-  SKIPS_ZONES,
+  toleratesBadZone,
 } from "../../model/mod.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
@@ -54,9 +54,7 @@ export async function chooseReadinessKeys(
     warn(`no preflight and no compare for ${service}, because its unit ${why}`);
     return NO_READINESS_KEYS;
   }
-  const skipsZones = first.test.includes(LOAD_ZONES) &&
-    (await runAllOrAbort(hosts, (host) => host.succeeds(SKIPS_ZONES))).includes(true);
-  const test = first.test.filter((word) => !skipsZones || word !== LOAD_ZONES);
+  const test = await withoutBadZones(hosts, service, first.test, warn);
   const isUsable = await tryPreflight(hosts, service, stateless, test, warn);
   const hasScript = commands.some(({ source }) => source !== "unit");
   const isOpaque = hasScript && !isUsable;
@@ -73,6 +71,27 @@ export async function chooseReadinessKeys(
     ...compared,
     ...stateless && isUsable && { onDrain },
   };
+}
+
+/** A zone that BIND already lacks must not block every move and deployment. */
+async function withoutBadZones(
+  hosts: readonly RootShellHost[],
+  service: string,
+  test: readonly string[],
+  warn: Warn,
+): Promise<readonly string[]> {
+  if (!test.includes(LOAD_ZONES)) return test;
+  const found = await runAllOrAbort(
+    hosts,
+    (host) => host.succeeds(toleratesBadZone(service, test)),
+  );
+  const [bad] = hosts.filter((_, at) => found[at]);
+  if (bad === undefined) return test;
+  warn(
+    `the preflight loads no zones, because ${shellCommand(test)} fails on ${bad.name}. Correct ` +
+      "the zone, and then run: hb check",
+  );
+  return test.filter((word) => word !== LOAD_ZONES);
 }
 
 /**

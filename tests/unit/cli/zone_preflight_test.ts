@@ -4,14 +4,14 @@ import { adviseOnZones } from "../../../src/cli/check/zone_preflight.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
-async function advise(preflight: string, isDisabled = false) {
+async function advise(preflight: string, hasBadZone = false) {
   const parsed = parseConfig(
     `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "dns"\nagent = "systemd:named"\n` +
       `stateless = true\npreflight = ${JSON.stringify(preflight.split(" "))}\n`,
     "c.toml",
   );
   assertEquals(parsed.config?.resources.length, 1);
-  const runTool = () => Promise.resolve({ status: isDisabled ? 0 : 2, output: "" });
+  const runTool = () => Promise.resolve({ status: hasBadZone ? 0 : 2, output: "" });
   const found = await adviseOnZones(parsed, "c.toml", { runTool });
   return found.map(({ message }) => message.split("Run: ")[1]);
 }
@@ -22,7 +22,7 @@ Deno.test("hb check prints the command that makes BIND's preflight load the zone
   ]);
 });
 
-Deno.test("hb check accepts another preflight, and a site that has disabled the test", async () => {
+Deno.test("hb check accepts another preflight, and a site that runs with a bad zone", async () => {
   assertEquals(await advise("named-checkconf -jz"), []);
   assertEquals(await advise("/usr/local/bin/test-zones"), []);
   assertEquals(await advise("named-checkconf", true), []);

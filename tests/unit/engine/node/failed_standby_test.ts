@@ -209,7 +209,10 @@ Deno.test("hb online gives a running service the whole timeout to pass its check
 Deno.test("hb standby gives a running successor the whole timeout to pass its check", async () => {
   for (const result of [ERROR, UNAVAILABLE]) {
     const rig = warmUp(site(), result);
-    assertMatch(await hb(rig, n1, "standby --timeout 2m"), /^\[0\].* after 2[5-9].*runs on n2/);
+    assertMatch(
+      await hb(rig, n1, "standby --timeout 2m"),
+      /^\[0\](?=[^]*Waiting up to 120)[^]* after 2[5-9].*runs on n2/,
+    );
     assertEquals([isInStandby(rig, n1), rig.nodesRunning("nginx")], [true, [n2]]);
   }
 });
