@@ -46,8 +46,12 @@ const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[alert]]": [{}, { command: "/usr/local/bin/alert" }, { webhook: "https://example.org/x7" }],
   "[[resource.operation]]": [{ name: "monitor", interval: "11s" }],
   "[[template.operation]]": [{ name: "monitor", interval: "11s" }],
-  "[resource.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }],
-  "[template.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }],
+  "[resource.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }, {
+    dns: "127.0.0.1:53",
+  }],
+  "[template.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }, {
+    dns: "127.0.0.1:53",
+  }],
   "[[tag]]": [{ name: "front" }],
   "[[location]]": [
     { node: "node1", score: 100 },
