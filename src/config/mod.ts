@@ -75,7 +75,6 @@ export {
   hashOfConfigText,
   MAX_DISTRIBUTED_CONFIG_CHARS,
 } from "./change/sealed_text.ts";
-export { explainExposedSecretFile } from "./host/path_trust.ts";
 export { equivalentConfigKeyHint, tomlKeyForForeignKeyword } from "./schema/foreign_names.ts";
 export {
   formatClusterKeyLine,
@@ -136,9 +135,7 @@ export {
 } from "./schema/vip_params.ts";
 export { parseVipRoutes, type VipRoute } from "./schema/vip_routes.ts";
 export { tomlKeyOfField } from "./schema/model_names.ts";
-export type { PathPermissions } from "./host/path_trust.ts";
 export { type ConfigProblem, formatConfigProblem, type LineAndColumn } from "./toml/problem.ts";
-export { explainUntrustedPath } from "./host/path_trust.ts";
 export { parseRule } from "./rule/rule_text.ts";
 export { explainAgentNeedsCorosync } from "./check/corosync_agents.ts";
 export { HEARTBEAT_TIMER_LIMITS, LOG_FACILITIES } from "./schema/cluster_schema.ts";

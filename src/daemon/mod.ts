@@ -78,11 +78,7 @@ export {
   hasPreflightTimedOut,
   PREFLIGHT_TIMED_OUT,
   preflightShellCode,
-  TRUST_FUNCTIONS,
-  trustShellCode,
   unassignedAddresses,
   wasPreflightRefused,
 } from "./checks/probe/preflight_unit.ts";
-export { readStartCommand } from "./checks/observe/start_command.ts";
 export { adviseOnPerl } from "./agent/perl.ts";
-export { type FileList, isExcluded, pathsIn, readFileList } from "./checks/scan/file_list.ts";

@@ -18,10 +18,11 @@ export {
   hostname,
   type TerminalCapabilities,
 } from "./facts/host.ts";
+export { readPathComponentPermissions } from "./facts/path.ts";
+export { readStartCommand, type Shell } from "./facts/start_command.ts";
 export { isUpgradePending } from "./facts/pending_upgrade.ts";
 export { type FileToWrite, writeFileDurably, writeFilesAtomically } from "./file/durable_file.ts";
-export { hashFiles, listSelectedFiles } from "./file/file_hashes.ts";
-export { batchesOf, exclusionTests, type FileSelection, MAX_FILES } from "./file/file_listing.ts";
+export { matchesGlob } from "./file/glob.ts";
 export {
   compareWithFileOnDisk,
   type FileOnDiskComparison,
@@ -48,6 +49,7 @@ export type {
 } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export { ignoreHangup, keepHangupIgnored } from "./system/hangup.ts";
+export { runForParsing, type RunUtility } from "./system/utility.ts";
 export {
   closedLinkPorts,
   findProcessTreeLazily,

@@ -9,7 +9,7 @@ import { type ImportedName, readSources, type SourceFile } from "./sources.ts";
 const WITH_IO = /^src\/(host|daemon|cli\/demo)\/|^main\.ts$/;
 /** Files whose code is pure and synchronous. */
 const PURE =
-  /^src\/(base|model|config|engine|views\/(crm_mon|simulation)|interop\/(cib|convert|heartbeat3))\//;
+  /^src\/(base|model|files\/paths|config|engine|views\/(crm_mon|simulation)|interop\/(cib|convert|heartbeat3))\//;
 const AMBIENT = /\b(Date\.now|new Date\(\)|Math\.random|performance\.now|set(Timeout|Interval)\()/;
 
 /**
@@ -160,7 +160,16 @@ Deno.test("no file contains a marker for unfinished work", () => {
 });
 
 Deno.test("hb run initially imports only the modules that it needs to send its first heartbeat", () => {
-  const early = ["base", "base/std", "model", "engine/wire", "cli", "host", "daemon"];
+  const early = [
+    "base",
+    "base/std",
+    "model",
+    "files/paths",
+    "engine/wire",
+    "cli",
+    "host",
+    "daemon",
+  ];
   const now = reach(["main.ts", "src/cli/run.ts"], ({ eagerImports }) => eagerImports);
   const heavy = [...now].filter((path) =>
     path.startsWith("src/") && !early.includes(moduleOf(path))
@@ -169,8 +178,7 @@ Deno.test("hb run initially imports only the modules that it needs to send its f
 });
 
 Deno.test("the daemon imports nothing that reads, lists, matches or hashes a server's files", () => {
-  const scanning =
-    /^src\/(daemon\/checks\/scan\/|host\/file\/(file_hashes|file_listing|path_resolver|user_links|glob)\.ts$)/;
+  const scanning = /^src\/(daemon\/checks\/scan\/|files\/(?!paths\/)|host\/file\/glob\.ts$)/;
   const within = (start: string): readonly string[] =>
     [...reach([start])].filter((path) => scanning.test(path));
   assertEquals(within("src/daemon/core/run_daemon.ts"), []);

@@ -8,12 +8,11 @@
  */
 import { basename } from "node:path";
 import { shellCommand } from "../../base/mod.ts";
-import { exclusionTests } from "../../host/mod.ts";
+import { exclusionTests, NUMBERED_FILES, numberOf } from "../../files/mod.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { type Change, isSame } from "./changes.ts";
 import { type KnownContents, withContents } from "./contents.ts";
 import { type Entries, readEntries, withParents } from "./file_tree.ts";
-import { NUMBERED_FILES, numberOf } from "./numbered.ts";
 import { forEachPath, readFields } from "./script.ts";
 
 /** Each file takes about 10 ms to copy or delete, which must not delay a renewal for long. */

@@ -13,10 +13,16 @@
 import { dirname, resolve } from "node:path";
 import * as v from "valibot";
 import { shellCommand } from "../../base/mod.ts";
-import { exclusionTests, type FileSelection, listSelectedFiles } from "../../host/mod.ts";
+import {
+  exclusionTests,
+  type FileSelection,
+  isNumbered,
+  listSelectedFiles,
+  mayHoldNumbered,
+  NUMBERED_FILES,
+} from "../../files/mod.ts";
 import { type Infer, isHostFile } from "../../model/mod.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { isNumbered, mayHoldNumbered, NUMBERED_FILES } from "./numbered.ts";
 import { readFields } from "./script.ts";
 
 export const ENTRY_SCHEMA = v.object({

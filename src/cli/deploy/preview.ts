@@ -9,7 +9,7 @@ import { formatHunks } from "../config/unified_diff.ts";
 import type { Change } from "./changes.ts";
 import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
 import type { NodePlan } from "./draft.ts";
-import { certbotDirectoryOf } from "./shared.ts";
+import { certbotDirectoryOf } from "../../files/mod.ts";
 import type { Exception } from "./verdict.ts";
 
 /** The time of a comparison grows with the square of the size. */

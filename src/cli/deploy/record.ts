@@ -16,7 +16,7 @@ import {
 } from "../../model/mod.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import { ENTRY_SCHEMA, prefixesOf } from "./file_tree.ts";
-import { isNumbered } from "./numbered.ts";
+import { isNumbered } from "../../files/mod.ts";
 
 export const KEPT_REVISIONS = 5;
 /** Older revisions are dropped beyond this size, because every deployment transfers the record. */

@@ -2,9 +2,8 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { isWithin } from "../../base/mod.ts";
-import { isExcluded } from "../../daemon/mod.ts";
+import { CERTBOT_BOOKKEEPING, certbotDirectoryOf, isExcluded } from "../../files/mod.ts";
 import {
-  CERTBOT_BOOKKEEPING,
   DIFFERED,
   type NodeName,
   parseJson,
@@ -30,9 +29,6 @@ export interface Shared {
 export const wasCompared = ({ selection: [roots, exclude] }: Shared, path: string): boolean =>
   roots.some((root) => isWithin(path, root)) && !isExcluded(path, exclude) &&
   !CERTBOT_BOOKKEEPING.includes(certbotDirectoryOf(path));
-
-export const certbotDirectoryOf = (path: string): string =>
-  /\/letsencrypt\/(\w+)\//.exec(path)?.[1] ?? "";
 
 /** False for a mark, and for a large file, of which the daemon saves only the size. */
 export const isDigest = (hash: string): boolean => /^[\da-f]{64}$/.test(hash);

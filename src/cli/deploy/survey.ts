@@ -1,8 +1,8 @@
 /** Reads the files and the records of the nodes, without changing them. */
 import { configuredVipAddresses } from "../../config/mod.ts";
 import { dirname } from "node:path";
-import { clusterMountsLazily, type FileList, pathsIn, readFileList } from "../../daemon/mod.ts";
-import { batchesOf, type FileSelection, findUnloaded, hashFiles } from "../../host/mod.ts";
+import { clusterMountsLazily } from "../../daemon/mod.ts";
+import { findUnloaded } from "../../host/mod.ts";
 import type { ClusterConfig, ResourceConfig } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
@@ -21,7 +21,15 @@ import {
   readEntries,
   readFileTree,
 } from "./file_tree.ts";
-import { isNumbered } from "./numbered.ts";
+import {
+  batchesOf,
+  type FileList,
+  type FileSelection,
+  hashFiles,
+  isNumbered,
+  pathsIn,
+  readFileList,
+} from "../../files/mod.ts";
 import { type DeploymentRecord, readAttempts, readRecord } from "./record.ts";
 import { readShared } from "./shared.ts";
 import { indexPairs, type Peer, type Source } from "./verdict.ts";

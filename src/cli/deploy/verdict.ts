@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { getOrInsertComputed } from "../../base/mod.ts";
-import { CERTBOT_BOOKKEEPING, DIFFERED, isAheadOf } from "../../model/mod.ts";
+import { DIFFERED, isAheadOf } from "../../model/mod.ts";
 import type { ArchiveDifference } from "./archive.ts";
 import { areForDifferentHosts } from "./certificate_names.ts";
 import { isSame } from "./changes.ts";
@@ -19,7 +19,7 @@ import {
 } from "./edits.ts";
 import type { Entry } from "./file_tree.ts";
 import { isGenerated, mayBeGenerated } from "./generated.ts";
-import { certbotDirectoryOf } from "./shared.ts";
+import { CERTBOT_BOOKKEEPING, certbotDirectoryOf } from "../../files/mod.ts";
 
 type Pair = readonly [key: string, certificate: string];
 /** The pairs to which each path belongs. */

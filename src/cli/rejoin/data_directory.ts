@@ -12,7 +12,7 @@ import {
   shellCommand,
   shellProgram,
 } from "../../base/mod.ts";
-import { TRUST_FUNCTIONS } from "../../daemon/mod.ts";
+import { TRUST_FUNCTIONS } from "../../files/paths/mod.ts";
 import type { RootShell } from "../../host/mod.ts";
 import {
   lockFileOf,

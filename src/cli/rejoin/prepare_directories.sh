@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Gives the database's owner the directories that an erased node or a new disk lacks. Runs as root.
-# shellcheck source-path=SCRIPTDIR/../../daemon/checks/probe
+# shellcheck source-path=SCRIPTDIR/../../files/paths
 . ./trust.sh
 set -e
 owner=$1 data=${2%/} tmpdir=$3

@@ -1,7 +1,13 @@
 /** Compares a service's files between the hosts of a set-up, with the daemon's list and limits. */
 import { ok, refuse, type Result, shellCommand } from "../../base/mod.ts";
-import { type FileList, pathsIn, readFileList } from "../../daemon/mod.ts";
-import { batchesOf, type FileSelection, hashFiles } from "../../host/mod.ts";
+import {
+  batchesOf,
+  type FileList,
+  type FileSelection,
+  hashFiles,
+  pathsIn,
+  readFileList,
+} from "../../files/mod.ts";
 import type { ResourceConfig } from "../../model/mod.ts";
 import { isGenerated, mayBeGenerated } from "../deploy/generated.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";

@@ -1,5 +1,5 @@
 /** Finds another cluster manager that would add one of hb's virtual IPs, now or at the next boot. */
-import { readStartCommand } from "../../daemon/mod.ts";
+import { readStartCommand } from "../../host/mod.ts";
 import { optionsAmong } from "../../model/mod.ts";
 import { dirname, resolve } from "node:path";
 import { parseIpv6 } from "../../base/mod.ts";

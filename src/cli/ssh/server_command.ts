@@ -1,7 +1,8 @@
 /** Finds the command line of a known server, also behind an init script. */
 import { basename, resolve } from "node:path";
 import { shellCommand, shellProgram } from "../../base/mod.ts";
-import { readStartCommand, trustShellCode } from "../../daemon/mod.ts";
+import { readStartCommand } from "../../host/mod.ts";
+import { trustShellCode } from "../../files/paths/mod.ts";
 import {
   type KnownProgram,
   knownProgramsOf,

@@ -15,7 +15,7 @@ import { ipAddressesAddedByResource } from "../check/addresses.ts";
 import { explainMissingAgent } from "./agent_files.ts";
 import { type AgentMetadataByName, checkAgainstAgentMetaData } from "./agents.ts";
 import { checkArbiterTls, type TlsFileReader } from "./arbiter_tls.ts";
-import { explainExposedSecretFile } from "./path_trust.ts";
+import { explainExposedSecretFile } from "../../files/paths/mod.ts";
 import { checkSecretFiles, type HostFilePermissionLookup } from "./host_safety.ts";
 import { findInsecureFilePermissions } from "./host_trust.ts";
 import { missingRequirements, requirementsOf } from "./requirements.ts";

@@ -6,7 +6,7 @@ import {
   type HbProcessUidAndGid,
   isReadableByOthers,
   type PathPermissions,
-} from "./path_trust.ts";
+} from "../../files/paths/mod.ts";
 import { arbiterFiles } from "./requirements.ts";
 import type { TomlPath } from "../toml/tree.ts";
 

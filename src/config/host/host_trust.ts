@@ -14,7 +14,7 @@ import {
   type HostPrerequisiteProblem,
   hostPrerequisiteWarning,
 } from "./host_safety.ts";
-import { explainUntrustedPath, isReadableByOthers } from "./path_trust.ts";
+import { explainUntrustedPath, isReadableByOthers } from "../../files/paths/mod.ts";
 import { arbiterFiles, fenceAgentNames, resolveProgramPath } from "./requirements.ts";
 import type { TomlPath } from "../toml/tree.ts";
 

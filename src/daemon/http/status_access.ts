@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash, timingSafeEqual } from "node:crypto";
-import { explainExposedSecretFile } from "../../config/mod.ts";
+import { explainExposedSecretFile } from "../../files/paths/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { HttpStatusEndpointConfig } from "../../model/mod.ts";
 import { isHealthEndpoint } from "../../views/status/mod.ts";

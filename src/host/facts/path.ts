@@ -3,7 +3,7 @@
  * can replace the file.
  */
 import { dirname, resolve } from "node:path";
-import type { PathPermissions } from "../../config/mod.ts";
+import type { PathPermissions } from "../../files/paths/mod.ts";
 
 /** The kernel's limit on nested symbolic links (path_resolution(7)). */
 const MAX_LINKS = 40;

@@ -89,6 +89,3 @@ export const DEPLOYMENT_REPORT_SCHEMA = v.object({
 });
 /** The result of a deployment on one node. */
 export interface DeploymentReport extends Infer<typeof DEPLOYMENT_REPORT_SCHEMA> {}
-
-/** The directories that certbot prunes or rewrites by itself. A server reads only `live`. */
-export const CERTBOT_BOOKKEEPING: readonly string[] = ["archive", "csr", "keys", "renewal"];

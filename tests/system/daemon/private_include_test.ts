@@ -1,6 +1,6 @@
 /** Follows the includes of a configuration as root, as `hb deploy` and `hb setup` do. */
 import { assert, assertEquals } from "@std/assert";
-import { findNamedFiles } from "../../../src/daemon/checks/scan/named_files.ts";
+import { findNamedFiles } from "../../../src/files/names/named_files.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { openRootShell } from "../../../src/host/process/root_shell.ts";
 import { asNodeName } from "../../../src/model/mod.ts";

@@ -1,6 +1,6 @@
 /** Tests which files the comparison reaches through the links of root and of other users. */
 import { assert, assertEquals } from "@std/assert";
-import { hashFiles } from "../../../src/host/file/file_hashes.ts";
+import { hashFiles } from "../../../src/files/mod.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
 

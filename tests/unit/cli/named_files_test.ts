@@ -1,7 +1,7 @@
 /** Reads the configurations of web servers from a temporary directory, with a real shell. */
 import { assertEquals } from "@std/assert";
 import { dirname } from "node:path";
-import { readFileList } from "../../../src/daemon/checks/scan/file_list.ts";
+import { readFileList } from "../../../src/files/mod.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
 

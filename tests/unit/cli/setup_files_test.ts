@@ -4,7 +4,7 @@ import { surveyServices } from "../../../src/cli/setup/compared_paths.ts";
 import { findDifferences } from "../../../src/cli/setup/file_survey.ts";
 import { ProcedureAbortedError } from "../../../src/cli/ssh/failure.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
-import { MAX_FILES } from "../../../src/host/mod.ts";
+import { MAX_FILES } from "../../../src/files/mod.ts";
 import { asNodeName, type ResourceConfig } from "../../../src/model/mod.ts";
 import { fakeShell } from "./fake_shell.ts";
 import { choose, type Files, hostWith, LINK, SITE, TLS } from "./site_hosts.ts";

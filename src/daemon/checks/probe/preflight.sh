@@ -12,6 +12,7 @@
 #
 # Lists have one item per line, and are split on purpose.
 # shellcheck disable=SC2086,SC2046
+# shellcheck source-path=SCRIPTDIR/../../../files/paths
 . ./trust.sh
 
 kind=$1 seconds=$2

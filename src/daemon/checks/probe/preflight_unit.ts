@@ -7,6 +7,7 @@
  * removed from under the running instance.
  */
 import { shellCommand, shellProgram } from "../../../base/mod.ts";
+import { TRUST_FUNCTIONS } from "../../../files/paths/mod.ts";
 import {
   type AgentRef,
   fullSystemdUnitName,
@@ -14,7 +15,6 @@ import {
   type Millis,
 } from "../../../model/mod.ts";
 import PREFLIGHT from "./preflight.sh" with { type: "text" };
-import TRUST from "./trust.sh" with { type: "text" };
 
 export const PREFLIGHT_UNIT_PREFIX = "hb-preflight-";
 
@@ -25,7 +25,7 @@ export const PREFLIGHT_TIMEOUT: Millis = (2 * SECONDS + 5) * 1000;
 export const PREFLIGHT_TIMED_OUT = `timed out after ${SECONDS} s`;
 const NOT_RUN = "hb-preflight: systemd refused";
 
-const SCRIPT = shellProgram(TRUST, PREFLIGHT);
+const SCRIPT = shellProgram(TRUST_FUNCTIONS, PREFLIGHT);
 
 interface PreflightInvocation {
   readonly command: readonly string[];
@@ -82,10 +82,6 @@ export const wasPreflightRefused = (output: string): boolean => output.includes(
 export const hasPreflightTimedOut = (output: string): boolean =>
   /hb-preflight: timed out|^timeout: .*\bTERM\b/m.test(output);
 
-/** Shell code that succeeds if only root can change the file. */
-export const trustShellCode = (path: string): string =>
-  shellProgram(TRUST) + shellCommand(["is_trusted", path]);
-
 /**
  * Extracts the IP addresses from a "Cannot assign requested address" error. `nginx -t` binds its
  * listen addresses, so it fails with this error if one of them is not on this host.
@@ -94,6 +90,3 @@ export const unassignedAddresses = (detail: string): readonly string[] =>
   /Cannot assign requested address/i.test(detail)
     ? detail.match(/\d+(\.\d+){3}|(?<=\[)[\da-f:]+(?=\])/g) ?? []
     : [];
-
-/** Defines the shell function `is_trusted`. */
-export const TRUST_FUNCTIONS: string = TRUST;

@@ -13,7 +13,7 @@ import {
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
-import { readStartCommand, type Shell } from "../observe/start_command.ts";
+import { readStartCommand, type Shell } from "../../../host/facts/start_command.ts";
 
 type Problem = StandbyReadinessProblem | null;
 

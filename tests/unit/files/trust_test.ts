@@ -4,7 +4,7 @@ import {
   explainUntrustedPath,
   isReadableByOthers,
   type PathPermissions,
-} from "../../../src/config/host/path_trust.ts";
+} from "../../../src/files/paths/mod.ts";
 
 const ROOT = { uid: 0, gid: 0 };
 

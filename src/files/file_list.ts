@@ -3,11 +3,16 @@
  * `compare`, and those that the server's configuration *names* outside of it.
  */
 import { basename } from "node:path";
-import { isWithin } from "../../../base/mod.ts";
-import { matchesGlob } from "../../../host/file/glob.ts";
-import { isHostFile, type ResourceConfig } from "../../../model/mod.ts";
-import type { FailingShell } from "./include_reader.ts";
-import { findNamedFiles, isKnownServer, type NamedFile, type NamedFiles } from "./named_files.ts";
+import { isWithin } from "../base/mod.ts";
+import { matchesGlob } from "../host/mod.ts";
+import { isHostFile, type ResourceConfig } from "../model/mod.ts";
+import type { FailingShell } from "./names/include_reader.ts";
+import {
+  findNamedFiles,
+  isKnownServer,
+  type NamedFile,
+  type NamedFiles,
+} from "./names/named_files.ts";
 
 /** Where a file that the configuration names stands in the list. Only the first two are in it. */
 export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";

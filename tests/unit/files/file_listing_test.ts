@@ -1,7 +1,7 @@
 /** Lists and hashes long lists of files through a root shell, as the commands do. */
 import { assert, assertEquals } from "@std/assert";
 import { shellCommand } from "../../../src/base/mod.ts";
-import { hashFiles, listSelectedFiles, MAX_FILES } from "../../../src/host/mod.ts";
+import { hashFiles, listSelectedFiles, MAX_FILES } from "../../../src/files/mod.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
 

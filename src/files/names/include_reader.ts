@@ -1,7 +1,7 @@
 /** Reads the files that includes match, with a few processes for many includes. */
-import { shellCommand, shellProgram } from "../../../base/mod.ts";
-import { batchesOf, MAX_FILES } from "../../../host/file/file_listing.ts";
-import type { Shell } from "../observe/start_command.ts";
+import { shellCommand, shellProgram } from "../../base/mod.ts";
+import { batchesOf, MAX_FILES } from "../file_listing.ts";
+import type { Shell } from "../../host/mod.ts";
 import NAMED_FILES from "./named_files.sh" with { type: "text" };
 
 export interface FailingShell extends Shell {

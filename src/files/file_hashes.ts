@@ -1,6 +1,6 @@
 /** Hashes the files that a resource's `compare` key lists, with the utilities of their host. */
-import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { RunUtility } from "../system/utility.ts";
+import { ok, refuse, type Result } from "../base/mod.ts";
+import type { RunUtility } from "../host/mod.ts";
 import {
   batchesOf,
   type Entry,

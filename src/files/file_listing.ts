@@ -6,8 +6,9 @@
  */
 import { Buffer } from "node:buffer";
 import { dirname } from "node:path";
-import { ok, quoteShellArgument, refuse, type Result, shellCommand } from "../../base/mod.ts";
-import { runForParsing, type RunUtility } from "../system/utility.ts";
+import { ok, quoteShellArgument, refuse, type Result, shellCommand } from "../base/mod.ts";
+import { runForParsing, type RunUtility } from "../host/mod.ts";
+import { CERTBOT_HISTORY } from "./certbot.ts";
 
 export interface FileSelection {
   readonly paths: readonly string[];
@@ -33,8 +34,7 @@ export interface Entry {
 export const MAX_FILES = 50_000;
 const MAX_LISTED = 10 * MAX_FILES;
 export const MAX_DEPTH = 8;
-const HISTORY = "/letsencrypt/(archive|csr|keys)/";
-const IN_HISTORY = new RegExp(HISTORY);
+const IN_HISTORY = new RegExp(CERTBOT_HISTORY);
 
 export const MAX_OUTPUT = 128 * 2 ** 20;
 /** A remote command is one argument of ssh, and Linux limits an argument to 128 KiB. */
@@ -43,7 +43,7 @@ const MAX_BATCH_BYTES = 96 * 1024;
 /** Each entry is one line. The listing ends with the first entry beyond a limit. */
 const listUpTo = (files: number, listed: number): string =>
   `export LC_ALL=C; find -L "$@" 2>&1 | ` +
-  `awk '{ print } $0 !~ "${HISTORY}" && ++n > ${files} || NR > ${listed} { exit }'`;
+  `awk '{ print } $0 !~ "${CERTBOT_HISTORY}" && ++n > ${files} || NR > ${listed} { exit }'`;
 const FORMAT = ["(", "-xtype", "l", "-printf", "@", "-o", "-true", ")"]
   .concat("-printf", "%y %d %s %U %m %p\\n");
 const LINE = /^(@?)(.) (\d+) (\d+) (\d+) (\d+) (\/.*)$/s;

@@ -1,7 +1,7 @@
 /** Resolves many paths as the kernel does, with a few runs of find on their host. */
 import { dirname, join } from "node:path";
-import { ok, refuse, type Result } from "../../base/mod.ts";
-import { runForParsing, type RunUtility } from "../system/utility.ts";
+import { ok, refuse, type Result } from "../base/mod.ts";
+import { runForParsing, type RunUtility } from "../host/mod.ts";
 import { batchesOf, MAX_OUTPUT } from "./file_listing.ts";
 
 /** A file, directory or link, under a path that passes through no link. */

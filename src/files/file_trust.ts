@@ -2,10 +2,10 @@
  * Decides whether only root can change a file. `trust.sh` has the rule, but runs a process for each
  * component of a path. The owners and modes, read for many files together, decide the usual cases.
  */
-import { shellCommand } from "../../../base/mod.ts";
-import { type Component, PathResolver, type Resolution } from "../../../host/file/path_resolver.ts";
-import { trustShellCode } from "../probe/preflight_unit.ts";
-import type { FailingShell } from "./include_reader.ts";
+import { shellCommand } from "../base/mod.ts";
+import { type Component, PathResolver, type Resolution } from "./path_resolver.ts";
+import { trustShellCode } from "./paths/mod.ts";
+import type { FailingShell } from "./names/include_reader.ts";
 
 const STICKY = 0o1000;
 const WRITABLE_BY_OTHERS = 0o022;

@@ -1,6 +1,6 @@
 /** Reads the command with which systemd starts a unit, whether or not the unit runs. */
-import { shellCommand } from "../../../base/mod.ts";
-import { trustShellCode } from "../probe/preflight_unit.ts";
+import { shellCommand } from "../../base/mod.ts";
+import { trustShellCode } from "../../files/paths/mod.ts";
 
 /** This host, or one that a command reaches by SSH. */
 export interface Shell {

@@ -6,8 +6,8 @@
  * read, or one that the selection also reaches without such a link.
  */
 import { basename, dirname, join } from "node:path";
-import { ok, type Result } from "../../base/mod.ts";
-import type { RunUtility } from "../system/utility.ts";
+import { ok, type Result } from "../base/mod.ts";
+import type { RunUtility } from "../host/mod.ts";
 import type { Entry } from "./file_listing.ts";
 import { PathResolver, type Resolution } from "./path_resolver.ts";
 

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # A path is trusted if only root can change it and the way to it. This is the rule of
-# config/host/path_trust.ts, for scripts that also run on a host without hb.
+# trust.ts, for scripts that also run on a host without hb.
 
 # is_trusted PATH: tests each component of an absolute path, and the target of each link. A missing
 # path is trusted if only root can create it.

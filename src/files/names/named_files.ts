@@ -1,10 +1,10 @@
 /** Derives the files that a server's configuration names: includes, certificates and keys. */
 import { basename, dirname, resolve } from "node:path";
-import { MAX_FILES } from "../../../host/file/file_listing.ts";
-import { optionsAmong } from "../../../model/mod.ts";
+import { MAX_FILES } from "../file_listing.ts";
+import { optionsAmong } from "../../model/mod.ts";
 import type { Bases, Dialect, Reference } from "./dialect.ts";
 import { DIALECTS, parseCertificateList } from "./directives.ts";
-import { FileTrust } from "./file_trust.ts";
+import { FileTrust } from "../file_trust.ts";
 import { type FailingShell, IncludeReader, TOO_MANY_NAMES } from "./include_reader.ts";
 
 export interface NamedFile {

@@ -1,19 +1,17 @@
 /** Finds the *user includes*: those through which a user other than root can add directives. */
 import { join } from "node:path";
-import { explainUntrustedPath } from "../../../config/mod.ts";
-import { hasSystemd } from "../../../host/facts/host.ts";
-import { readPathComponentPermissions } from "../../../host/facts/path.ts";
-import { matchesGlob } from "../../../host/file/glob.ts";
-import { runHostUtility } from "../../../host/process/run_tool.ts";
-import type { RunUtility } from "../../../host/system/utility.ts";
-import type { AgentRef, Millis } from "../../../model/mod.ts";
-import { accountQueryOf, isStartedBySystemd, trustShellCode } from "../probe/preflight_unit.ts";
+import {
+  listDirectoryNames,
+  matchesGlob,
+  readPathComponentPermissions,
+  type RunUtility,
+} from "../host/mod.ts";
+import { explainUntrustedPath, trustShellCode } from "./paths/mod.ts";
 
 const ROOT = { uid: 0, gid: 0 };
 const WILDCARD = /[*?[]/;
 const SHARED_WRITE = 0o022;
 const STICKY = 0o1000;
-const QUERY_TIMEOUT: Millis = 10_000;
 
 /** @param includes as in `NamedFiles`, on this host. */
 export async function findUserIncludes(
@@ -23,12 +21,6 @@ export async function findUserIncludes(
   const found: string[] = [];
   for (const pattern of includes) found.push(...await exposedParts(run, "/", pattern.split("/")));
   return [...new Set(found)];
-}
-
-/** True unless the unit is known to have a user, as which its syntax test runs. */
-export async function testsAsRoot(agent: AgentRef): Promise<boolean> {
-  return !isStartedBySystemd(agent, hasSystemd()) ||
-    (await runHostUtility(accountQueryOf(agent), QUERY_TIMEOUT)).status !== 0;
 }
 
 /**
@@ -46,7 +38,8 @@ async function exposedParts(
   if (!await isTrusted(run, path)) return [join(base.replace(/[*[\\]/g, "?"), ...names)];
   const [wildcard = "*", ...rest] = at < 0 ? [] : names.slice(at);
   const parts: string[] = [];
-  for (const { name } of await Array.fromAsync(Deno.readDir(path)).catch(() => [])) {
+  const listed = await listDirectoryNames(path);
+  for (const name of listed.ok ? listed.value : []) {
     if (!matchesGlob(wildcard, name, true)) continue;
     parts.push(...await exposedParts(run, join(path, name), rest));
   }
