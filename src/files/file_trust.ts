@@ -1,41 +1,30 @@
-/**
- * Decides whether only root can change a file. `trust.sh` has the rule, but runs a process for each
- * component of a path. The owners and modes, read for many files together, decide the usual cases.
- */
+/** Applies the trust rule to many files of any host. */
 import { shellCommand } from "../base/mod.ts";
-import { type Component, PathResolver, type Resolution } from "./path_resolver.ts";
-import { trustShellCode } from "./paths/mod.ts";
 import type { FailingShell } from "./names/include_reader.ts";
-
-const STICKY = 0o1000;
-const WRITABLE_BY_OTHERS = 0o022;
+import { type OwnedComponent, PathResolver, permissionsBy } from "./path_resolver.ts";
+import { isTrusted } from "./paths/mod.ts";
 
 export class FileTrust {
-  readonly #resolver: PathResolver;
-  readonly #resolved = new Map<string, Resolution>();
+  readonly #resolver: PathResolver<OwnedComponent>;
+  readonly #isTrusted = new Map<string, boolean>();
 
   constructor(private readonly host: FailingShell) {
-    this.#resolver = new PathResolver(async (argv) => ({
-      status: 0,
-      output: await host.run(shellCommand(argv)),
-    }));
+    this.#resolver = new PathResolver(
+      permissionsBy(async (argv) => ({ status: 0, output: await host.run(shellCommand(argv)) })),
+    );
   }
 
   async readAhead(paths: readonly string[]): Promise<void> {
-    const found = await this.#resolver.resolve(paths.filter((one) => !this.#resolved.has(one)));
+    const found = await this.#resolver.resolve(paths.filter((one) => !this.#isTrusted.has(one)));
     if (!found.ok) this.host.fail(found.problem);
-    for (const [path, resolution] of found.value) this.#resolved.set(path, resolution);
+    // A listing that failed has not even the root directory.
+    for (const [path, one] of found.value) {
+      this.#isTrusted.set(path, one.way.length > 0 && isTrusted(one));
+    }
   }
 
   async test(path: string): Promise<boolean> {
     await this.readAhead([path]);
-    const { way = [], real = null } = this.#resolved.get(path) ?? {};
-    if (way.some(({ uid }) => uid !== 0)) return false;
-    return real !== null && way.every(isProtected) ||
-      await this.host.succeeds(trustShellCode(path));
+    return this.#isTrusted.get(path) === true;
   }
 }
-
-/** In a sticky directory, users can add files but cannot replace root's. */
-const isProtected = ({ type, mode }: Component): boolean =>
-  type === "l" || (mode & WRITABLE_BY_OTHERS) === 0 || (type === "d" && (mode & STICKY) !== 0);

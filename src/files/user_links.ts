@@ -1,21 +1,26 @@
 /**
- * Applies the link rule of `hb deploy` to a listing: a link that does not belong to root brings only
- * its owner's files. Otherwise that user could have the status name the files of any directory.
+ * The *link rule*: a link that does not belong to root brings only its owner's files. Otherwise that
+ * user could have the status name, and `hb deploy` overwrite, the files of any directory.
  *
- * A file that is no secret stays listed, so that its difference still warns: one that all users can
+ * In a comparison, a file that is no secret stays listed, so that its difference still warns: one that all users can
  * read, or one that the selection also reaches without such a link.
  */
 import { basename, dirname, join } from "node:path";
 import { ok, type Result } from "../base/mod.ts";
 import type { RunUtility } from "../host/mod.ts";
 import type { Entry } from "./file_listing.ts";
-import { PathResolver, type Resolution } from "./path_resolver.ts";
+import { type OwnedComponent, PathResolver, permissionsBy } from "./path_resolver.ts";
+import type { Walk } from "./paths/mod.ts";
 
 export interface Followed {
   readonly entries: readonly Entry[];
   /** A listed path whose link has left a regular file out, or null. */
   readonly refusedLink: string | null;
 }
+
+/** @param linkedBy the owner of the previous link on the way, or root if there is none. */
+export const brings = <User>(linkedBy: User, owner: User, root: User): boolean =>
+  linkedBy === root || linkedBy === owner;
 
 const ROOT = 0;
 /** The links on the way belong to different users. */
@@ -39,7 +44,9 @@ export async function applyLinkRule(
   run: RunUtility,
 ): Promise<Result<Followed, string>> {
   const starts = entries.filter(({ isLink, depth }) => isLink || depth === 0);
-  const resolved = await new PathResolver(run).resolve(starts.map(({ path }) => path));
+  const resolved = await new PathResolver(permissionsBy(run)).resolve(
+    starts.map(({ path }) => path),
+  );
   if (!resolved.ok) return resolved;
   const directories = new Map<string, Reached>();
   const all = entries.map((entry) => {
@@ -67,10 +74,13 @@ export async function applyLinkRule(
 
 const keyOf = (directory: string): string => join(directory, ".");
 
-const isOwned = ({ linkedBy, entry }: Reached): boolean =>
-  linkedBy === ROOT || linkedBy === entry.uid;
+const isOwned = ({ linkedBy, entry }: Reached): boolean => brings(linkedBy, entry.uid, ROOT);
 
-function reach(entry: Entry, parent: Reached | undefined, found: Resolution | undefined): Reached {
+function reach(
+  entry: Entry,
+  parent: Reached | undefined,
+  found: Walk<OwnedComponent> | undefined,
+): Reached {
   if (found === undefined) {
     return {
       ...{ entry, parent, linkedBy: parent?.linkedBy ?? NO_USER },
@@ -78,13 +88,13 @@ function reach(entry: Entry, parent: Reached | undefined, found: Resolution | un
       isOpen: parent !== undefined && parent.isOpen && (parent.entry.mode & OTHERS_SEARCH) !== 0,
     };
   }
-  const { way, real } = found;
-  const owners = way.filter(({ type }) => type === "l").map(({ uid }) => uid);
+  const { way, links, end } = found;
+  const [real, owners] = [end?.path ?? null, links.map(([{ uid }]) => uid)];
   // The user may have replaced a link since the listing.
   const isReplaced = entry.isLink && owners.length === 0 || (parent?.linkedBy ?? ROOT) !== ROOT &&
       !owners.includes(parent?.linkedBy ?? ROOT);
   const linkedBy = owners.reduce(
-    (user, uid) => user === ROOT || user === uid ? uid : NO_USER,
+    (user, uid) => brings(user, uid, ROOT) ? uid : NO_USER,
     ROOT,
   );
   const above = way.filter(({ path }) => real?.startsWith(`${path}/`));

@@ -18,7 +18,7 @@ export {
   hostname,
   type TerminalCapabilities,
 } from "./facts/host.ts";
-export { readPathComponentPermissions } from "./facts/path.ts";
+export { walkLocally } from "./facts/path.ts";
 export { readStartCommand, type Shell } from "./facts/start_command.ts";
 export { isUpgradePending } from "./facts/pending_upgrade.ts";
 export { type FileToWrite, writeFileDurably, writeFilesAtomically } from "./file/durable_file.ts";

@@ -8,13 +8,13 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { dirname } from "node:path";
+import { isTrusted, type PathPermissions } from "../../files/paths/mod.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
 import { FILE_FUNCTIONS, forEachPath, readFields, readOutput } from "./script.ts";
 
 /** A request has each file twice in base64, and must fit into one string of 512 MiB. */
 const MAX_MIB = 160;
-const [WRITABLE_BY_OTHERS, STICKY] = [0o022, 0o1000];
 
 /** The contents that have been read from any node, by their SHA-256. */
 export type KnownContents = Map<string, string>;
@@ -54,14 +54,15 @@ function changed(host: RootShellHost, { path }: Entry): never {
   return host.fail(`${path} changed while hb read it`);
 }
 
-/** The group's bits include the rights that an ACL grants. */
+/** An entry does not show whether it has an ACL, so each may. */
 export function isProtected(path: string, entries: Entries): boolean {
-  const way = prefixesOf(path).map((prefix) => entries.get(prefix));
-  const isRoots = (entry?: Entry): entry is Entry => entry?.owner.startsWith("root:") === true;
-  return way.slice(0, -1).every((parent, at) =>
-    isRoots(parent) && parent.type === "d" &&
-    ((parent.mode & WRITABLE_BY_OTHERS) === 0 || (parent.mode & STICKY && isRoots(way[at + 1])))
-  );
+  const way = prefixesOf(path).map((prefix): PathPermissions => {
+    const { type, owner = "", mode = 0 } = entries.get(prefix) ?? {};
+    const uid = owner.startsWith("root:") && (type === "d" || prefix === path) ? 0 : 1;
+    return { path: prefix, uid, gid: null, hasAcl: true, mode: prefix === path ? 0 : mode };
+  });
+  // The file's owner matters only in a sticky directory, and its mode never.
+  return [way.slice(0, -1), way].some((one) => isTrusted({ way: one, links: [] }));
 }
 
 async function readInBulk(

@@ -5,22 +5,24 @@
  * links instead, and bring along their targets, such as certbot's archive/ for live/. A tree
  * therefore holds the links and their targets, under paths that pass through no link.
  *
- * A link that does not belong to root brings only its owner's files. Otherwise that user could have
- * root overwrite any file of the other nodes.
+ * A user's link brings only that user's files (`files/user_links.ts`).
  *
  * A tree has one of certbot's numbered files only if a link or the selection names it (archive.ts).
  */
 import { dirname, resolve } from "node:path";
 import * as v from "valibot";
-import { shellCommand } from "../../base/mod.ts";
+import { ok, shellCommand } from "../../base/mod.ts";
 import {
+  brings,
   exclusionTests,
   type FileSelection,
   isNumbered,
   listSelectedFiles,
   mayHoldNumbered,
   NUMBERED_FILES,
+  PathResolver,
 } from "../../files/mod.ts";
+import type { Walk } from "../../files/paths/mod.ts";
 import { type Infer, isHostFile } from "../../model/mod.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { readFields } from "./script.ts";
@@ -60,8 +62,6 @@ export interface FileTree {
   readonly limit: string | null;
 }
 
-/** The kernel's limit on nested symbolic links; see path_resolution(7). */
-const MAX_LINKS = 40;
 const FIELDS = 9;
 
 /** Returns `/a` and `/a/b` for `/a/b`. */
@@ -83,20 +83,23 @@ export async function readFileTree(
   isUnused: (path: string) => boolean = () => false,
 ): Promise<FileTree> {
   const known = new Map<string, Entry>();
-  const learn = async (paths: readonly string[]): Promise<void> => {
-    const unknown = withParents(paths).filter((path) => !known.has(path));
-    for (const [path, entry] of await readEntries(host, unknown, selection.exclude)) {
-      known.set(path, entry);
-    }
+  const resolver = new PathResolver(async (paths) => {
+    const found = [...(await readEntries(host, paths, selection.exclude)).values()];
+    for (const entry of found) known.set(entry.path, entry);
+    return ok(found.map((entry) => ({ ...entry, target: entry.content })));
+  });
+  const walkAll = async (paths: readonly string[]): Promise<ReadonlyMap<string, Walk<Entry>>> => {
+    const walks = await resolver.resolve(paths);
+    return walks.ok ? walks.value : host.fail(walks.problem);
   };
   const pruned = { ...selection, exclude: [...selection.exclude, ...NUMBERED_FILES] };
   const current = await list(host, pruned);
   const holders = current.paths.filter(mayHoldNumbered);
-  await learn(holders);
+  const ways = await walkAll(holders);
   // Behind a link, the files have other paths, by which no other code would recognize them.
   const { archives = [], linked = [] } = Object.groupBy(
     holders,
-    (path) => prefixesOf(path).some((one) => known.get(one)?.type === "l") ? "linked" : "archives",
+    (path) => ways.get(path)?.links.length ? "linked" : "archives",
   );
   const whole = [...linked, ...selection.paths.filter(isNumbered)];
   const listed = [...current.paths, ...(await list(host, { ...selection, paths: whole })).paths];
@@ -107,27 +110,23 @@ export async function readFileTree(
     new Set(listed),
     (path) => isUnused(path) ? "unused" : "used",
   );
-  let pending = used.map((path) => ({ path: resolve(path), linkedBy: "root" }));
-  for (let links = 0; pending.length > 0 && links <= MAX_LINKS; links += 1) {
-    await learn(pending.map(({ path }) => path));
-    pending = pending.flatMap(({ path, linkedBy }) => {
-      const way = prefixesOf(path).map((prefix) => known.get(prefix));
-      const end = way.find((entry) => entry?.type !== "d" || entry.path === path);
-      if (end === undefined || !"fdl".includes(end.type)) return [];
-      if (prefixesOf(end.path).some((one) => known.get(one)?.isExcluded && !above.has(one))) {
-        return [];
+  for (const { links, end } of (await walkAll(used)).values()) {
+    let linkedBy = "root";
+    for (const [{ path, type, owner }, next] of [...links, ...end ? [[end, ""] as const] : []]) {
+      const isExcluded = prefixesOf(path).some((one) =>
+        known.get(one)?.isExcluded && !above.has(one)
+      );
+      if (isExcluded || !"fdl".includes(type)) break;
+      const [user = ""] = owner.split(":");
+      if (!brings(linkedBy, user, "root")) {
+        foreign.add(path);
+        break;
       }
-      const [user = ""] = end.owner.split(":");
-      if (linkedBy !== "root" && linkedBy !== user) {
-        foreign.add(end.path);
-        return [];
-      }
-      selected.add(end.path);
-      if (end.type !== "l") return [];
-      const target = resolve(dirname(end.path), end.content + path.slice(end.path.length));
+      selected.add(path);
       // Such a link is copied without its target.
-      return isHostFile(target) && !above.has(end.path) ? [] : [{ path: target, linkedBy: user }];
-    });
+      if (isHostFile(next) && !above.has(path)) break;
+      linkedBy = user;
+    }
   }
   const entries = new Map(
     withParents(selected).toSorted().flatMap((path) => {

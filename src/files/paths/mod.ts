@@ -7,6 +7,8 @@ export {
   explainUntrustedPath,
   type HbProcessUidAndGid,
   isReadableByOthers,
+  isTrusted,
   type PathPermissions,
 } from "./trust.ts";
 export { TRUST_FUNCTIONS, trustShellCode } from "./trust_shell.ts";
+export { type Component, type Walk, walk } from "./walk.ts";

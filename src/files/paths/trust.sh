@@ -6,12 +6,13 @@
 # path is trusted if only root can create it.
 is_trusted() (
   links=${2:-0} way='' shared=
-  [ "$links" -lt 40 ] || exit
+  [ "$links" -le 40 ] || exit
   set -f
   IFS=/
-  for name in ${1#/}; do
-    parent=$way way=$way/$name
-    entry=$(ls -ldn -- "$way" 2>/dev/null) || {
+  path=$1
+  for name in $path; do
+    parent=$way way=$way$name
+    entry=$(ls -ldn -- "${way:-/}" 2>/dev/null) || {
       [ -z "$shared" ]
       exit
     }
@@ -24,15 +25,16 @@ is_trusted() (
     case $1,$4 in
       l*)
         target=$(readlink -- "$way")
-        case $target in /*) ;; *) target=$parent/$target ;; esac
-        is_trusted "$target" $((links + 1)) || exit
-        [ ! -k "$way" ] || shared=yes
+        case $target in /*) ;; *) target=$parent$target ;; esac
+        is_trusted "$target${path#"$way"}" $((links + 1))
+        exit
         ;;
       # In a sticky directory, users can add files but cannot replace root's.
       d????????[tT]*) shared=yes ;;
       # With an ACL (+), the group's bits stand for all its entries.
       ????????w* | ?????w????+* | ?????w*,[1-9]*) exit 1 ;;
     esac
+    way=$way/
   done
   [ -z "$shared" ]
 )

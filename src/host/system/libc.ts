@@ -193,6 +193,7 @@ const open = () =>
       /** Only the self-fencing code in `panic.ts` may call this. */
       reboot: { parameters: ["i32"], result: "i32" },
       flock: { parameters: ["i32", "i32"], result: "i32" },
+      lgetxattr: { parameters: ["buffer", "buffer", "buffer", "usize"], result: "isize" },
       fnmatch: { parameters: ["buffer", "buffer", "i32"], result: "i32" },
       strerror: { parameters: ["i32"], result: "pointer" },
       __errno_location: { parameters: [], result: "pointer" },

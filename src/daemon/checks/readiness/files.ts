@@ -2,7 +2,7 @@
  * Verifies the files that a resource needs: its agent, or its systemd unit and what the unit
  * names.
  */
-import { dirname, resolve } from "node:path";
+import { resolve } from "node:path";
 import { agentPath, explainMissingAgent, type HostFacts } from "../../../config/mod.ts";
 import { type AgentRef, fullSystemdUnitName, type Millis } from "../../../model/mod.ts";
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
@@ -14,12 +14,10 @@ import { findMissingSetting, UNIT_SETTINGS } from "./unit_settings.ts";
 
 type Host = Pick<HostFacts, "fileExists" | "commandPath">;
 
-const SYSTEMCTL_TIMEOUT: Millis = 10_000;
+const TIMEOUT: Millis = 10_000;
 const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart," +
   UNIT_SETTINGS.join();
 const REQUIRED_PROGRAM = /^Exec\w+=\{ path=(?=.* ignore_errors=no )(.+?) ; /gm;
-/** The kernel's limit on nested symbolic links; see path_resolution(7). */
-const MAX_LINKS = 40;
 
 export async function verifyAgentInstalled(
   agent: AgentRef,
@@ -43,7 +41,7 @@ async function verifyUnit(
   host: Host,
 ): Promise<StandbyReadinessProblem | null> {
   const { output } = await runForParsing(
-    (argv, keptBytes) => runHostUtility(argv, SYSTEMCTL_TIMEOUT, keptBytes),
+    (argv, keptBytes) => runHostUtility(argv, TIMEOUT, keptBytes),
     [systemctl, "show", PROPERTIES, "--", unit],
     65_536,
   );
@@ -65,9 +63,7 @@ async function verifyUnit(
     if (problem !== null) return problem;
   }
   const missing = await findMissingSetting(unit, output);
-  return missing?.kind === "file"
-    ? { ...missing, path: await followLinks(missing.path, MAX_LINKS) }
-    : missing;
+  return missing?.kind === "file" ? { ...missing, path: await followLinks(missing.path) } : missing;
 }
 
 export async function verifyProgramInstalled(
@@ -82,22 +78,12 @@ export async function verifyProgramInstalled(
 
 const fileProblem = async (path: string, reason: string): Promise<StandbyReadinessProblem> => ({
   kind: "file",
-  path: await followLinks(path, MAX_LINKS),
+  path: await followLinks(path),
   reason,
 });
 
-/**
- * Resolves the symbolic links in a path. Unlike realpath(3), it also follows a link whose target is
- * missing, as on unmounted storage.
- */
-async function followLinks(path: string, limit: number): Promise<string> {
-  for (let prefix = path; prefix !== "/" && limit > 0; prefix = dirname(prefix)) {
-    const target = await Deno.readLink(prefix).catch(() => null);
-    if (target === null) continue;
-    return await followLinks(
-      resolve(dirname(prefix), target + path.slice(prefix.length)),
-      limit - 1,
-    );
-  }
-  return path;
+/** It also follows a link whose target is missing. A child does that, because a mount may hang. */
+async function followLinks(path: string): Promise<string> {
+  const { status, output } = await runHostUtility(["realpath", "-m", "--", path], TIMEOUT);
+  return status === 0 ? output : path;
 }

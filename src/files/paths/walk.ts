@@ -1,0 +1,53 @@
+/** Follows a path through its directories and symbolic links, as the kernel does. */
+import { join } from "node:path";
+
+/** A file, directory or link, under a path that passes through no link. */
+export interface Component {
+  readonly path: string;
+  /** As find's `%y`: `f` is a regular file, `d` a directory and `l` a symbolic link. */
+  readonly type: string;
+  /** Empty unless this is a link. */
+  readonly target: string;
+}
+
+export interface Walk<C> {
+  /** The components that the kernel passes, from `/` to the last one that exists. */
+  readonly way: readonly C[];
+  /** The links among them, each with the whole path that results from it. */
+  readonly links: readonly (readonly [link: C, next: string])[];
+  /** The path without links, as from `realpath -m`. */
+  readonly real: string;
+  /** The component at `real`, or null if it is missing or the links form a loop. */
+  readonly end: C | null;
+}
+
+/** The kernel's limit on nested symbolic links; see path_resolution(7). */
+export const MAX_LINKS = 40;
+
+/** Takes an absolute path. `lookUp` returns null for a missing component. */
+export function walk<C extends Component>(
+  path: string,
+  lookUp: (path: string) => C | null,
+): Walk<C> {
+  const way: C[] = [];
+  const links: [C, string][] = [];
+  const names = [".", ...namesOf(path)];
+  let real = "/";
+  for (let name; (name = names.shift()) !== undefined;) {
+    const next = join(real, name);
+    const component = lookUp(next);
+    if (component !== null) way.push(component);
+    if (component?.type === "l") {
+      if (component.target.startsWith("/")) real = "/";
+      names.unshift(...namesOf(component.target));
+      links.push([component, join(real, ...names)]);
+    } else real = next;
+    if (component === null || links.length > MAX_LINKS) {
+      return { way, links, real: join(real, ...names), end: null };
+    }
+  }
+  return { way, links, real, end: way.at(-1) ?? null };
+}
+
+const namesOf = (path: string): readonly string[] =>
+  path === "/" ? ["."] : path.split("/").filter((name) => name !== "");
