@@ -17,6 +17,10 @@ export const certbotBookkeepingIn = (path: string): readonly string[] =>
 export const certbotDirectoryOf = (path: string): string =>
   /\/letsencrypt\/(\w+)\//.exec(path)?.[1] ?? "";
 
+/** `certbot renew --dry-run` registers such an account on the node where it runs. */
+export const isStagingAccount = (path: string): boolean =>
+  /\/letsencrypt\/accounts\/acme-staging[^/]*(\/|$)/.test(path);
+
 /** Patterns as in `compare_exclude`. */
 export const NUMBERED_FILES: readonly string[] = [
   "*/letsencrypt/archive/*/*[0-9].pem",

@@ -6,6 +6,7 @@ import { basename } from "node:path";
 import { isWithin } from "../base/mod.ts";
 import { matchesGlob } from "../host/mod.ts";
 import { isHostFile, type ResourceConfig } from "../model/mod.ts";
+import { isStagingAccount } from "./certbot.ts";
 import type { FailingShell } from "./names/include_reader.ts";
 import {
   findNamedFiles,
@@ -19,7 +20,7 @@ export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";
 
 export interface FileList extends Pick<NamedFiles, "includes"> {
   readonly files: readonly (NamedFile & { readonly place: Place })[];
-  /** True for a package's or an editor's leftover that the server does not load. */
+  /** True for a leftover of a package, an editor or certbot that the server does not load. */
   readonly isUnused: (path: string) => boolean;
 }
 
@@ -50,7 +51,7 @@ export async function readFileList(
   return {
     files: files.map((file) => ({ ...file, place: placeOf(file) })),
     includes,
-    isUnused: (path) => LEFTOVER.test(path) && !isLoaded(path),
+    isUnused: (path) => (LEFTOVER.test(path) || isStagingAccount(path)) && !isLoaded(path),
   };
 }
 

@@ -33,7 +33,10 @@ export const entryOf = ({ present }: NodeFiles, path: string): Entry | null =>
   present.get(path) ?? null;
 
 /** Undefined if no deployment has covered the path on this node. */
-export const baseOf = ({ record: { versions } }: NodeFiles, path: string): Version | undefined =>
+export const baseOf = (
+  { record: { versions } }: Pick<NodeFiles, "record">,
+  path: string,
+): Version | undefined =>
   versions[path] ??
     (prefixesOf(path).some((one) => one in versions) ? { entry: null, vector: {} } : undefined);
 

@@ -7,6 +7,7 @@
  * user could do on the two nodes after the changes.
  */
 import { Buffer } from "node:buffer";
+import { dirname } from "node:path";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
@@ -33,7 +34,8 @@ export class Outcome {
   readonly #wanted: ReadonlyMap<string, Entry | null>;
   readonly #inodes = new Map<string, Inode | null>();
 
-  constructor(readonly plan: Plan, readonly permissions: Permissions) {
+  /** @param source the outcome of the node with the originals, unless it is this one. */
+  constructor(readonly plan: Plan, readonly permissions: Permissions, readonly source?: Outcome) {
     this.name = plan.node.name;
     this.#wanted = new Map(plan.changes.map(({ path, wanted }) => [path, wanted]));
   }
@@ -54,35 +56,57 @@ export class Outcome {
     return this.plan.node.present.get(path);
   }
 
-  /** As in files.sh: a replaced entry keeps its ACL, and only a new directory inherits one. */
+  /** As in files.sh: a replaced entry keeps its ACL, and a new one may inherit one. */
   #aclOf({ path, type }: Entry): Pick<Inode, "acl" | "ancestor"> {
     const { acls } = this.permissions;
     if (this.#old(path)?.type === type) return { acl: acls.get(path)?.access ?? NO_ACL };
-    const ancestor = prefixesOf(path).findLast((one) => this.#old(one)) ?? "/";
+    const ancestor = prefixesOf(dirname(path)).findLast((one) => this.#old(one)) ?? "/";
     const acl = acls.get(ancestor)?.inherited;
-    return type === "d" && acl?.size ? { acl, ancestor } : { acl: NO_ACL };
+    // If the original has no ACL, each inherited entry would admit more users.
+    const inherits = type === "d" || (type === "f" && this.source?.inodeOf(path)?.acl.size !== 0);
+    return inherits && acl?.size ? { acl, ancestor } : { acl: NO_ACL };
+  }
+
+  /** The plan's changes, in which each file that inherits an ACL is marked. */
+  get changes(): Plan["changes"] {
+    return this.plan.changes.map((one) =>
+      one.wanted?.type === "f" && this.inodeOf(one.path)?.ancestor
+        ? { ...one, inherits: true }
+        : one
+    );
   }
 }
 
-/** @param origin the node whose files are the originals. */
-export async function refuseExposure(
+/**
+ * Returns the plans with the ACLs that new files inherit, or aborts if a copy would be exposed.
+ * @param origin the node whose files are the originals.
+ */
+export async function settleAccess(
   hosts: readonly RootShellHost[],
-  plans: readonly Plan[],
+  plans: readonly NodePlan[],
   origin: NodeName,
-): Promise<void> {
-  const source = plans.find(({ node }) => node.name === origin) as Plan;
+): Promise<readonly NodePlan[]> {
+  const source = plans.find(({ node }) => node.name === origin) as NodePlan;
   const peers = plans.filter((plan) => plan !== source);
-  const copies = peers.flatMap((peer) => copiesOf(peer, source));
-  if (copies.length === 0) return;
+  const copies = plans.flatMap((plan) => copiesOf(plan, source));
+  if (copies.length === 0) return plans;
   const paths = [...new Set(copies.flatMap(({ path }) => prefixesOf(path)))];
   const owners = [...new Set(copies.flatMap(principalsOf))];
-  const [ours, ...others] = await runAllOrAbort([source, ...peers], async (plan) => {
+  const [own, ...read] = await runAllOrAbort([source, ...peers], async (plan) => {
     const host = hosts.find(({ name }) => name === plan.node.name) as RootShellHost;
     const present = paths.filter((path) => plan.node.present.has(path));
-    return new Outcome(plan, await readPermissions(host, present, owners));
+    return await readPermissions(host, present, owners);
   });
-  const problems = others.flatMap((theirs) => describeExposure(ours as Outcome, theirs));
+  const ours = new Outcome(source, own as Permissions);
+  const others = peers.map((plan, at) => new Outcome(plan, read[at] as Permissions, ours));
+  const problems = others.flatMap((theirs) => describeExposure(ours, theirs));
   if (problems.length > 0) abortProcedure(problems.join("\n"));
+  return plans.map((plan) => ({
+    ...plan,
+    changes: (others.find((one) => one.plan === plan) ?? ours).changes,
+    // An edit that is set aside and brought back is a new file too.
+    edits: plan.edits.map((one) => ({ ...one, inherits: !!ours.inodeOf(one.path)?.acl.size })),
+  }));
 }
 
 /** A directory's new mode also affects the copies that are already in it. */
@@ -157,7 +181,7 @@ function explain(
   const [ourAcl, theirAcl] = [ours, theirs].map(({ acl }) => [...acl].map(String).sort().join());
   if (ourAcl !== theirAcl && theirs.ancestor !== undefined) {
     return {
-      reason: `new directories inherit the default ACL of ${theirs.ancestor}`,
+      reason: `new files inherit the default ACL of ${theirs.ancestor}`,
       remedy: `Set the same ACL on both nodes, or run on ${peer}: ` +
         sh`setfacl -k ${theirs.ancestor}`,
     };

@@ -36,6 +36,24 @@ inherit_acl() {
   if [ -L "$2" ] || [ ! -f "$2" ]; then rm -rf "$2"; fi
 }
 
+# inherit_default_acl COPY: the kernel applies a directory's default ACL only to a file created there.
+inherit_default_acl() {
+  sample=$(mktemp ./.hb-deploy-XXXXXX) || return
+  inherit_acl "$sample" "$1" && rm "$sample"
+}
+
+# is_known FILE DIGEST DIGEST: true if the file is absent, or has one of these contents.
+is_known() {
+  if [ -L "$1" ]; then
+    found=$(readlink -n "$1" | sha256sum) found=l${found%% *}
+  elif [ -f "$1" ]; then
+    found=$(sha256sum <"$1") found=f${found%% *}
+  else
+    return 0
+  fi
+  [ "$found" = "$2" ] || [ "$found" = "$3" ]
+}
+
 # back_up FILE BACKUP
 back_up() { ! exists "$1" || cp -a "$1" "$2"; }
 
@@ -52,6 +70,7 @@ put_back() {
 
 # The functions below work on the journal, in which each changed file has a NUMBER.
 journal=/var/lib/hb/deploy
+is_rollback=${1-}
 
 # beside PATH COMMAND...: runs the command in the path's directory.
 beside() {
@@ -69,13 +88,15 @@ make_directory() {
 # remove_directory PATH
 remove_directory() { [ ! -d "$1" ] || beside "$1" rmdir --ignore-fail-on-non-empty "./${1##*/}"; }
 
-# stage PATH OWNER MODE LABEL NUMBER TYPE CONTENT: builds a file in the journal, where no other user
-# can open it, and moves it beside its place. It inherits the ACL of the file that it replaces.
+# stage PATH OWNER MODE LABEL NUMBER TYPE CONTENT [inherits]: builds a file in the journal, where no
+# other user can open it, and moves it beside its place. It gets the ACL of the file that it
+# replaces, or on request the default ACL of its directory.
 stage() {
   if [ "$6" = l ]; then
     ln -s -- "$7" $journal/part
   else
     beside "$1" inherit_acl "./${1##*/}" $journal/part
+    [ -z "$8" ] || [ -e $journal/part ] || beside "$1" inherit_default_acl $journal/part
     printf %s "$7" | base64 -d >$journal/part
   fi
   chown -h "$2" $journal/part
@@ -101,8 +122,28 @@ replace() { beside "$1" mv -fT ".hb-deploy-$2" "./${1##*/}"; }
 # remove PATH
 remove() { beside "$1" rm -f "./${1##*/}"; }
 
-# restore PATH NUMBER
+# note_edit PATH NUMBER DIGEST DIGEST: finds out whether a replaced file has been edited since.
+edited=' '
+note_edit() {
+  [ -d $journal/old ] && ! exists "${1%/*}/.hb-deploy-$2" && ! is_known "$1" "$3" "$4" || return 0
+  printf '%s was edited after hb had replaced it, and was not restored\n' "$1" >&2
+  edited="$edited$2 "
+}
+
+# A manual restore is whole or refused, because a later certificate may need the deployed key.
+refuse_edits() {
+  [ "$edited" != ' ' ] && [ -z "$is_rollback" ] || return 0
+  echo 'No file was restored. Run hb deploy on the node with the files that you want' >&2
+  abandon_journal
+}
+
+# restore PATH NUMBER COPY
 restore() {
+  case $edited in *" $2 "*)
+    keep_copy "$2" "$3"
+    return
+    ;;
+  esac
   [ -d "${1%/*}/" ] || exists "$journal/old/$2" || return 0
   beside "$1" put_back "./${1##*/}" ".hb-deploy-$2" "$journal/old/$2"
 }
@@ -113,7 +154,15 @@ flush() { for path in $journal "$@"; do [ ! -d "$path" ] || sync -f "$path"; don
 # attempt COMMAND...: a restore continues after a failure, but then keeps the journal.
 failed=
 attempt() { "$@" || failed=yes; }
-close_journal() { [ -z "$failed" ] && rm -r $journal; }
+close_journal() { if [ -z "$failed" ]; then rm -r $journal; else abandon_journal; fi; }
+
+abandon_journal() {
+  : >$journal/boot
+  exit 1
+}
+
+# unstage PATH NUMBER
+unstage() { [ ! -d "${1%/*}/" ] || beside "$1" rm -f ".hb-deploy-$2"; }
 
 # keep_copy NUMBER COPY
 keep_copy() {

@@ -6,6 +6,7 @@
  */
 import { dirname } from "node:path";
 import { assert } from "../../base/mod.ts";
+import { certbotDirectoryOf } from "../../files/mod.ts";
 import { isAheadOf, type VersionVector } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
 import { Draft, finish, type NodePlan, vectorAfter } from "./draft.ts";
@@ -161,6 +162,8 @@ function send(file: File, own: Draft<Source>, news: VersionVector): void {
 }
 
 function maySetAside({ path, isLocal }: File, source: Source): boolean {
+  // certbot never repeats a hook, which loads the renewal if the deployment fails.
+  if (certbotDirectoryOf(path) !== "") return false;
   // The source's clients already depend on an edit that its server has loaded.
   if (withPartners(path, source).every((one) => source.loaded.has(one))) return false;
   // Without a base, the origin of a local file is the peer's own version.

@@ -7,8 +7,10 @@ import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import type { NodePlan } from "./draft.ts";
 import { differsFromBase } from "./edits.ts";
-import { refuseExposure } from "./exposure.ts";
-import { prefixesOf, readEntries } from "./file_tree.ts";
+import { settleAccess } from "./exposure.ts";
+import { readEntries, withParents } from "./file_tree.ts";
+import { listLineages, targetOf } from "./lineage.ts";
+import { mayHaveLoaded } from "./loaded.ts";
 import { planMerge } from "./merge.ts";
 import {
   copiesRootOf,
@@ -29,6 +31,8 @@ export interface Proposal {
   readonly problems: readonly string[];
   /** Describes the files that two nodes have changed differently. hb then deploys nothing. */
   readonly conflicts: readonly string[];
+  /** Clients may depend on this node's edits, so only its own rejection sets them aside. */
+  readonly mayBeLoaded: boolean;
 }
 
 type Propose = (
@@ -48,8 +52,10 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
   for (const warning of survey.warnings) io.printError(`Warning: ${warning}`);
   await runPreflight(own, service);
   const stamp = nextStamp([source, ...peers].map(({ record }) => record), source.attempts, io);
-  const plans = planMerge(source, peers, stamp, options);
-  await refuseExposure([own, ...others], plans, own.name);
+  const merged = planMerge(source, peers, stamp, options);
+  const plans = await settleAccess([own, ...others], merged, own.name);
+  const edits = plans.find(({ node }) => node.name === own.name)?.edits ?? [];
+  const mayBeLoaded = await mayHaveLoaded(own, service, source, edits);
   const describe = (why: Exception, title: string, remedy: string): readonly string[] =>
     plans.flatMap(({ node: { name }, kept }) =>
       problemOf(
@@ -83,12 +89,14 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
     survey.untrusted,
     "A file that another user can change names them. Add them to compare or compare_exclude",
   );
-  return { stamp, plans, problems: [...newer, ...issued, ...unlisted, ...untrusted], conflicts };
+  const problems = [...newer, ...issued, ...unlisted, ...untrusted];
+  return { stamp, plans, problems, conflicts, mayBeLoaded };
 };
 
 export const proposeUndo: Propose = async (own, others, { resource, config }, options, io) => {
+  const hosts = [own, ...others];
   const read = await runAllOrAbort(
-    [own, ...others],
+    hosts,
     async (host) => ({ host, record: await readRecord(host, resource.id) }),
   );
   const records = read.map(({ record }) => record);
@@ -96,26 +104,40 @@ export const proposeUndo: Propose = async (own, others, { resource, config }, op
   if (!last.ok) return abortProcedure(whyNoUndo(last.problem, resource.id));
   const revision = last.value;
   io.print(`Undoing the deployment ${nameOf(revision)}`);
-  const paths = Object.keys(revision.before).flatMap(prefixesOf);
-  const nodes = await runAllOrAbort(
-    read,
-    async ({ host, record }) =>
-      readNodeFiles(host, await readEntries(host, paths), record, resource, config),
-  );
+  const nodes = await runAllOrAbort(read, async ({ host, record }) => {
+    const paths = [...Object.keys(revision.before), ...await listLineages(host, revision)];
+    const entries = await readEntries(host, withParents(paths));
+    return readNodeFiles(host, entries, record, resource, config);
+  });
   const stamp = nextStamp(records, await readAttempts(own, resource.id), io);
   const plans = planUndo(revision, nodes, own.name, stamp);
   const edited = plans.flatMap(({ node, changes }) =>
     problemOf(
       `Newer files on ${node.name}`,
-      changes.map(({ path }) => path).filter((path) => differsFromBase(node, path)),
+      changes.map(({ path }) => path)
+        .filter((path) => path in revision.before && differsFromBase(node, path)),
       "They were edited after the deployment. To replace them, add --force",
     )
   );
   if (edited.length > 0 && !options.isForced) abortProcedure(edited.join("\n"));
+  await runAllOrAbort(
+    [...plans.entries()],
+    ([at, plan]) => refuseBrokenLinks(hosts[at] as RootShellHost, plan),
+  );
   const origin = others.find(({ name }) => name === revision.by) ?? own;
-  await refuseExposure([own, ...others], plans, origin.name);
-  return { stamp, plans, problems: [], conflicts: [] };
+  const settled = await settleAccess(hosts, plans, origin.name);
+  return { stamp, plans: settled, problems: [], conflicts: [], mayBeLoaded: false };
 };
+
+/** The old target of a link is no part of a deployment, and may have been pruned since. */
+async function refuseBrokenLinks(host: RootShellHost, { changes }: NodePlan): Promise<void> {
+  const created = new Set(changes.flatMap(({ wanted }) => wanted?.path ?? []));
+  const links = changes.flatMap(({ old, wanted }) => old && wanted?.type === "l" ? [wanted] : []);
+  const targets = links.map(targetOf).filter((path) => !created.has(path));
+  const missing = new Set(targets).difference(await readEntries(host, targets));
+  if (missing.size === 0) return;
+  host.fail(`the undo would link to files that are gone: ${formatAbbreviatedList([...missing])}`);
+}
 
 const nameOf = ({ by, stamp }: Revision): string =>
   `from ${by} at ${formatEventTime(stamp * 1000).slice(0, 19)}`;

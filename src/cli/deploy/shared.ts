@@ -6,6 +6,7 @@ import { CERTBOT_BOOKKEEPING, certbotDirectoryOf, isExcluded } from "../../files
 import {
   DIFFERED,
   type NodeName,
+  ONCE_EQUAL,
   parseJson,
   type ResourceConfig,
   SHARED_FILES_SCHEMA,
@@ -19,7 +20,7 @@ import { forEachPath, readFields } from "./script.ts";
 export interface Shared {
   /** The deployments that the node had received at that time. */
   readonly received: VersionVector;
-  /** The SHA-256 or the size of each file, under a path that passes through no link. */
+  /** The SHA-256 or the size of each file. A path that passes through a link is only `ONCE_EQUAL`. */
   readonly hashes: ReadonlyMap<string, string>;
   /** The values of `compare` and `compare_exclude` at that time. */
   readonly selection: readonly [roots: readonly string[], exclude: readonly string[]];
@@ -53,10 +54,12 @@ export async function readShared(
     if (saved === null || saved.hashes.length === 0) continue;
     const hashes = new Map(saved.hashes);
     const targets = await readFields(host, forEachPath([...hashes.keys()], "realpath -mz --"));
-    const resolved = saved.hashes.map(([path, hash], at) => {
+    const resolved = saved.hashes.flatMap(([path, hash], at): [string, string][] => {
       const target = hash === DIFFERED ? path : targets[at] ?? path;
       // A link may lead to another file by now.
-      return [target, hashes.get(target) ?? hash] as const;
+      return target === path
+        ? [[path, hash]]
+        : [[path, ONCE_EQUAL], [target, hashes.get(target) ?? hash]];
     });
     // A record of 0.8.0 has no selection. A path without a hash may have been added to it since.
     const selection = saved.selection ??

@@ -2,7 +2,6 @@
 import { configuredVipAddresses } from "../../config/mod.ts";
 import { dirname } from "node:path";
 import { clusterMountsLazily } from "../../daemon/mod.ts";
-import { findUnloaded } from "../../host/mod.ts";
 import type { ClusterConfig, ResourceConfig } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
@@ -13,16 +12,8 @@ import { readAdopted } from "./adopted.ts";
 import { compareArchives, readArchive } from "./archive.ts";
 import { type KnownContents, withContents } from "./contents.ts";
 import type { NodeFiles } from "./edits.ts";
+import { type Entries, type Entry, type FileTree, readEntries, readFileTree } from "./file_tree.ts";
 import {
-  type Entries,
-  type Entry,
-  type FileTree,
-  prefixesOf,
-  readEntries,
-  readFileTree,
-} from "./file_tree.ts";
-import {
-  batchesOf,
   type FileList,
   type FileSelection,
   hashFiles,
@@ -30,6 +21,8 @@ import {
   pathsIn,
   readFileList,
 } from "../../files/mod.ts";
+import { isStaged, withAbandoned } from "./journal.ts";
+import { findLoaded } from "./loaded.ts";
 import { type DeploymentRecord, readAttempts, readRecord } from "./record.ts";
 import { readShared } from "./shared.ts";
 import { indexPairs, type Peer, type Source } from "./verdict.ts";
@@ -62,7 +55,7 @@ export async function surveyNodes(
   const { listed, unlisted } = await selectPaths(own, list, resource);
   const selection = select([...listed, ...unlisted]);
   const treeOf = (host: RootShellHost, some: FileSelection): Promise<FileTree> =>
-    readFileTree(host, some, list.isUnused);
+    readFileTree(host, some, (path) => isStaged(path) || list.isUnused(path));
   const tree = await treeOf(own, selection);
   const core = unlisted.length === 0 ? tree : await treeOf(own, select(listed));
   if (core.selected.size === 0) own.fail(`there are no files in ${compare.join(", ")}`);
@@ -150,10 +143,11 @@ export async function readNodeFiles(
   known?: KnownContents,
 ): Promise<NodeFiles> {
   const peers = config.nodes.map(({ name }) => name).filter((name) => name !== host.name);
+  const present = await withContents(host, entries, known);
   return {
     name: host.name,
-    present: await withContents(host, entries, known),
-    record,
+    present,
+    record: await withAbandoned(host, record, present),
     shared: await readShared(host, resource, peers),
     addresses: await readOwnAddresses(host, config),
   };
@@ -169,26 +163,6 @@ async function findRemoved(
     versions[path]?.entry && !entries.has(path)
   );
   return new Set(unseen).difference(await readEntries(host, unseen));
-}
-
-/** A removed path has the change time of its directory. */
-async function findLoaded(
-  host: RootShellHost,
-  { agent }: ResourceConfig,
-  paths: readonly string[],
-  present: Entries,
-): Promise<ReadonlySet<string>> {
-  const unloaded = new Set<string>();
-  for (const batch of batchesOf([...present.keys()])) {
-    const found = await findUnloaded(agent, batch, "entries", host.runUtility);
-    if (found === null) return new Set();
-    for (const path of found) unloaded.add(path);
-  }
-  return new Set(
-    paths.filter((path) =>
-      !unloaded.has(prefixesOf(path).findLast((one) => present.has(one)) ?? path)
-    ),
-  );
 }
 
 const readOwnAddresses = async (

@@ -3,6 +3,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { Draft, finish, type NodePlan, vectorAfter } from "./draft.ts";
 import type { NodeFiles } from "./edits.ts";
+import { lineageChanges } from "./lineage.ts";
 import { type DeploymentRecord, mergeRevisions, type Revision } from "./record.ts";
 import { isLocal } from "./verdict.ts";
 
@@ -30,6 +31,12 @@ export function planUndo(
         nodes.some((other) => isLocal(path, draft.node, other));
       if (isOwn) draft.kept.set(path, "local");
       else draft.receive(path, { entry, vector });
+    }
+  }
+  for (const draft of drafts) {
+    for (const [path, entry] of lineageChanges(revision, draft.node.present)) {
+      if (!(path in draft.versions)) draft.put(path, entry);
+      else draft.receive(path, { entry, vector: vectorAfter(drafts, path, { [by]: stamp }) });
     }
   }
   return finish(drafts, { [by]: stamp }, [{ ...revision, before: {}, isUndone: true }]);

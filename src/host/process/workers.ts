@@ -55,11 +55,16 @@ export async function readWorkers(
   return { invocation, master, isIdle, workers, pool };
 }
 
-/** The server has read its files at this time or later, in seconds since 1970. */
-function loadTimeOf({ master, workers, pool }: Workers): number {
+type Certainty = "possibly" | "certainly";
+
+/**
+ * Returns the time after which a change is possibly, or certainly, not loaded. Null if there is none:
+ * without workers, a reload leaves no trace.
+ */
+function loadTimeOf({ master, workers, pool }: Workers, certainty: Certainty): number | null {
   const starts = workers.map(({ started }) => started);
-  if (pool === undefined) return master.started;
-  return pool === "fixed" ? Math.max(...starts) : Math.min(...starts);
+  if (pool === undefined) return certainty === "possibly" ? master.started : null;
+  return pool === "fixed" || certainty === "certainly" ? Math.max(...starts) : Math.min(...starts);
 }
 
 /**
@@ -72,11 +77,13 @@ export async function findUnloaded(
   paths: readonly string[],
   scope: "entries" | "trees",
   run: RunUtility,
+  certainty: Certainty = "possibly",
 ): Promise<readonly string[] | null> {
   const server = await readWorkers(agent, run);
-  if (typeof server === "string") return null;
+  const time = typeof server === "string" ? null : loadTimeOf(server, certainty);
+  if (time === null) return null;
   const where = scope === "trees" ? ["-L", ...paths] : [...paths, "-maxdepth", "0"];
-  const since = `@${loadTimeOf(server).toFixed(2)}`;
+  const since = `@${time.toFixed(2)}`;
   // find exits with status 1 for a path that is missing.
   const { status, output } = await run(["find", ...where, "-newerct", since], MAX_OUTPUT);
   return status > 1 ? null : output.split("\n").filter((line) => line.startsWith("/"));

@@ -48,7 +48,7 @@ function parse(files: Files, text: string) {
 }
 
 function exposureOf({ source, peer, copied = ["file"], text = "secret" }: Case): string {
-  const outcome = (name: string, files: Files, wanted: readonly Entry[]): Outcome => {
+  const outcome = (name: string, files: Files, wanted: readonly Entry[], of?: Outcome): Outcome => {
     const parsed = parse(files, text);
     const present = new Map(parsed.map(({ entry }) => [entry.path, entry]));
     const changes = wanted.map((one) => ({
@@ -59,15 +59,17 @@ function exposureOf({ source, peer, copied = ["file"], text = "secret" }: Case):
       acls: new Map(parsed.map(({ entry, acls }) => [entry.path, acls])),
       names: new Map(name === "n2" ? [["user:1005", "user:eve"], ["group:1005", "group:www"]] : []),
       members: MEMBERS,
-    });
+    }, of);
   };
   const wanted = parse(source, text).map(({ entry }) => entry)
     .filter(({ path }) => copied.some((name) => PATHS[name] === path));
-  return describeExposure(outcome("n1", source, []), outcome("n2", peer, wanted)).join("\n");
+  const ours = outcome("n1", source, []);
+  return describeExposure(ours, outcome("n2", peer, wanted, ours)).join("\n");
 }
 
 const OPEN = "644 root:root";
 const SHARED = "660 root:www group:=4 user:release=6";
+const INHERITED = "755 root:root default:group:=4 default:user:release=6";
 const CLOSED = { directory: "700 root:root", file: OPEN };
 
 const REFUSED: readonly (readonly [string, Case, RegExp])[] = [
@@ -125,6 +127,11 @@ const REFUSED: readonly (readonly [string, Case, RegExp])[] = [
     /user eve could read .* run on n2: setfacl -k \/d$/,
   ],
   [
+    "a default ACL that admits another user than the original's",
+    { source: { file: SHARED }, peer: { directory: `${INHERITED} default:user:eve=4` } },
+    /user eve could read .* run on n2: setfacl -k \/d\/e$/,
+  ],
+  [
     "a UID that is an account on the peer",
     { source: { file: "600 1005:1005" }, peer: {} },
     /user 1005 has no name on n1, and is user eve on n2.* chown root:root \/d\/e\/f$/,
@@ -148,6 +155,11 @@ const ACCEPTED: readonly (readonly [string, Case])[] = [
     "an owner who enters by a group",
     { source: { directory: "750 root:www", file: "600 www:www" }, peer: {} },
   ],
+  ["an inherited ACL", { source: { file: SHARED }, peer: { directory: INHERITED } }],
+  ["an original without an ACL", {
+    source: { file: "640 root:root" },
+    peer: { directory: INHERITED },
+  }],
   ["equal ACLs", { source: { file: SHARED }, peer: { file: SHARED } }],
   ["a mask for root's group", { source: { file: "640 root:root group:=0 user:a=4" }, peer: {} }],
   [

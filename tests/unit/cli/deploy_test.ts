@@ -46,6 +46,7 @@ class Cluster {
   /** More lines of cluster.toml, after those of the resource nginx. */
   toml = "";
   members: readonly string[] = ["nginx"];
+  exclude: readonly string[] = [];
   /** The status of the units besides nginx. */
   units: readonly UnitView[] = [];
 
@@ -125,7 +126,7 @@ ${
           : ""
       }
 compare = ["${own}/conf", "${own}/tls/live", "${own}/letsencrypt"]
-compare_exclude = ["*.local", "${own}/conf/own"]\n${
+compare_exclude = ${JSON.stringify(["*.local", `${own}/conf/own`, ...this.exclude])}\n${
         this.toml.replaceAll("HOME", own).replaceAll("SELF", home)
       }`,
       changes: {
@@ -288,6 +289,46 @@ test("keeps the old files of a node whose hb is killed", async (c) => {
   assertEquals(await c.files("n2"), old);
 });
 
+/** Kills n2's hb after it has replaced the files. */
+async function interrupt(c: Cluster): Promise<void> {
+  c.third = { witness: true };
+  await c.on("n1", "echo 1 | tee conf/key conf/cert");
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", "echo 2 | tee conf/key conf/cert");
+  c.killed = "n2";
+  await c.deploy("nginx", "--yes");
+  c.killed = "";
+}
+
+test("restores nothing after a later edit, and then accepts a deployment", async (c) => {
+  await interrupt(c);
+  await c.on("n2", "echo later >conf/cert");
+  const output = await c.on("n2", "! sh state/deploy/restore 2>&1; cat conf/key conf/cert");
+  assertMatch(output, /conf.cert was edited[^]*\n2\nlater\n$/);
+  c.from = "n2";
+  assertEquals((await c.deploy("nginx", "--yes", "--force")).code, 0);
+  assertEquals(await c.on("n1", "cat conf/cert"), "later\n");
+});
+
+test("completes a deployment that a power loss has interrupted", async (c) => {
+  await interrupt(c);
+  await c.on("n2", "mv conf/key conf/.hb-deploy-0; echo 1 >conf/key; echo 0 >state/deploy/boot");
+  await c.on("n1", "echo 3 >conf/cert");
+  const interrupted = await c.files("n2");
+  assertNotMatch((await c.deploy("nginx", "--dry-run")).output, /conflict|keep|Cannot/);
+  assertEquals(await c.files("n2"), interrupted);
+  const { code, output } = await c.deploy("nginx", "--yes", "--delete");
+  assertEquals([code, await c.files("n2")], [0, await c.files("n1")], output);
+  assertEquals(await c.on("n2", "cat $(find state -name cert) | sort"), "1\n2\n");
+});
+
+test("keeps a file that was edited while the node tried it, and restores the others", async (c) => {
+  await c.on("n1", "echo new | tee conf/main conf/site");
+  await c.on("n1", `echo 'case $HOME in */n2) echo late >conf/main; exit 1; esac' >../preflight`);
+  assertMatch((await c.deploy("nginx", "--yes")).output, /conf.main was edited/);
+  assertEquals(await c.on("n2", "cat conf/* $(find state -name main)"), "late\nold\n");
+});
+
 test("prints no secret", async (c) => {
   const lines = [
     "stats auth admin:hush1",
@@ -399,6 +440,7 @@ test("does not replace a file that was edited after the comparison", async (c) =
 
 test("sets a rejected edit aside without a reload, and prints how to get it back", async (c) => {
   c.third = { witness: true };
+  c.stopped = ["n1"];
   await c.on("n1", "mkdir tls/live; echo 1 >conf/retired");
   await c.deploy("nginx", "--yes");
   const old = await c.files("n1");
@@ -413,6 +455,16 @@ test("sets a rejected edit aside without a reload, and prints how to get it back
   await c.on("n1", /get them back, run: (.*)/.exec(output)![1]!.replace("/var/lib/hb", "state"));
   assertEquals(await c.files("n1"), edited);
   assertEquals(await c.on("n1", "grep -rhx 'later work' state || :"), "later work\n");
+});
+
+test("keeps a rejected edit that the clients' server may have loaded", async (c) => {
+  c.third = { witness: true };
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", "echo new >conf/main");
+  await c.on("n2", "echo new >reload");
+  const { output } = await c.deploy("nginx", "--yes");
+  assertEquals(await everywhere(c, "cat conf/main"), "new, old, old");
+  assertMatch(output, /n1: rejected files/);
 });
 
 test("keeps the edit if the service cannot reload the old files either", async (c) => {
@@ -453,8 +505,10 @@ test("deletes old copies, but never one that no other node had", async (c) => {
 
 test("skips and names the leftovers that no server would load", async (c) => {
   await c.on("n1", "cd conf; mkdir a.d; touch main.rpmnew .main.swp a.d/site~");
+  await c.on("n1", "mkdir -p letsencrypt/accounts/acme-staging-v02 letsencrypt/accounts/acme-v02");
   const { output } = await c.deploy("nginx", "--yes");
   assertMatch(output, /Skipping leftovers .*main\.rpmnew/);
+  assertEquals(await c.on("n2", "ls letsencrypt/accounts"), "acme-v02\n");
   assertEquals(await c.on("n2", "find conf -type f | sort"), "conf/a.d/site~\nconf/main\n");
 });
 
@@ -602,6 +656,82 @@ test("refuses to copy an old version whose ACL denies a user", async (c) => {
   const { code, output } = await c.deploy("nginx", "--yes");
   assertEquals(code, 1, output);
   assertMatch(output, /Wider access on n2: .*privkey1.pem/);
+});
+
+test("gives a new file its directory's default ACL, if the original has an ACL", async (c) => {
+  c.third = { witness: true };
+  await c.on("n1", "echo 1 >conf/plain; chmod 640 conf/plain");
+  for (const node of NODES) grant(`${c.root}/${node}/conf`, "default");
+  await c.on("n1", "mkdir conf/sub; echo 1 | tee conf/users conf/sub/users");
+  const withAcl = () => c.on("n2", "echo $(ls -l conf/* | grep '^-.........+' | sed 's/.* //')");
+  const { code, output } = await c.deploy("nginx", "--yes");
+  assertEquals([code, await withAcl()], [0, "conf/users users\n"], output);
+  assertEquals(await c.files("n2"), await c.files("n1"));
+  await c.on("n1", "rm conf/users");
+  await c.deploy("nginx", "--yes", "--delete");
+  await c.deploy("nginx", "--yes", "--undo");
+  assertEquals(await withAcl(), "conf/users users\n");
+});
+
+test("sets a rejected edit aside, but not a renewal, which certbot would not repeat", async (c) => {
+  [c.third, c.stopped] = [{ witness: true }, ["n1"]];
+  await c.on("n1", renew(1));
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", `${renew(2)}; echo new >conf/main`);
+  await c.on("n2", "echo new >reload");
+  await c.deploy("nginx", "--yes");
+  assertEquals(await c.on("n1", "cat conf/main"), "old\n");
+  assertEquals(await certificatesOn(c, "n1"), "cert1.pem cert2.pem cert 2 of n1");
+  assertEquals(await certificatesOn(c, "n2"), "cert1.pem cert 1 of n1");
+});
+
+test("undoes a renewal with every later version, which certbot would link again", async (c) => {
+  c.third = { witness: true };
+  await c.on("n1", renew(1));
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", renew(2, 3));
+  await c.deploy("nginx", "--yes");
+  await c.on("n2", `mv ${ARCHIVE}/privkey1.pem .`);
+  const renewed = await c.files("n1");
+  assertMatch((await c.deploy("nginx", "--yes", "--undo")).output, /n2: .*privkey1.pem.*\nNothing/);
+  assertEquals(await c.files("n1"), renewed);
+  await c.on("n2", `mv privkey1.pem ${ARCHIVE}`);
+  const { code, output } = await c.deploy("nginx", "--yes", "--undo");
+  assertEquals(code, 0, output);
+  for (const node of ["n1", "n2"]) {
+    assertEquals(await certificatesOn(c, node), "cert1.pem cert 1 of n1");
+  }
+});
+
+test("undoes a renewal's links that hb does not deploy", async (c) => {
+  c.third = { witness: true };
+  c.exclude = ["cert.pem"];
+  await c.on("n1", renew(1));
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", renew(2));
+  await c.deploy("nginx", "--yes");
+  assertEquals((await c.deploy("nginx", "--yes", "--undo")).code, 0);
+  assertEquals(await certificatesOn(c, "n1"), "cert1.pem cert 1 of n1");
+});
+
+test("undoes a first deployment that changes a link whose content was equal", async (c) => {
+  c.third = { witness: true };
+  const hash = (await c.on("n1", "sha256sum <conf/main")).slice(0, 64);
+  for (const [node, peer] of [["n1", "n2"], ["n2", "n1"]] as const) {
+    const saved = JSON.stringify({
+      ...{ format: 1, received: {}, selection: [[], []] },
+      hashes: [[`${c.root}/node/conf/link`, hash]],
+    });
+    await c.on(
+      node,
+      `ln -s main conf/link; mkdir -p state/deployments/nginx/shared
+      echo '${saved}' >state/deployments/nginx/shared/${peer}.json`,
+    );
+  }
+  await c.on("n1", "echo new >conf/next; ln -sf next conf/link");
+  await c.deploy("nginx", "--yes");
+  const { code, output } = await c.deploy("nginx", "--yes", "--undo");
+  assertEquals([code, await c.on("n1", "cat conf/link")], [0, "old\n"], output);
 });
 
 const ADDRESS =
