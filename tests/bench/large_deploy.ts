@@ -11,13 +11,13 @@ import { replaceSite } from "../system/hosts/host_scenario.ts";
 import { enableSsh } from "../system/hosts/ssh_access.ts";
 
 /** 0.8.0 refuses over 1,000 files, so a baseline runs only on the last shape. */
-const SHAPES = [
+const SHAPES: readonly Shape[] = [
   { sites: 2000, versions: 30 },
   { sites: 200, versions: 30 },
   { sites: 20, versions: 30 },
   { sites: 20, versions: 6 },
-] as const;
-type Shape = (typeof SHAPES)[number];
+];
+type Shape = Readonly<Record<"sites" | "versions", number>>;
 
 /** Writes certbot's tree and a file for each site. A comment makes each PEM file unique. */
 const WRITE_SITES = String.raw`
@@ -75,7 +75,7 @@ export async function measureLargeDeploy(
 }
 
 /** The sites follow the set-up, which a baseline may refuse for so many files. */
-async function setUp(
+export async function setUp(
   hosts: readonly BootedHost[],
   executable: string,
   { sites, versions }: Shape,

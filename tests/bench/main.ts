@@ -4,6 +4,7 @@
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
  * - `idle [MINUTES [EXECUTABLE]]` compares the cost of an idle cluster with keepalived's.
  * - `large-deploy [EXECUTABLE]` deploys one edit beside 20, 200 and 2,000 TLS sites.
+ * - `deploy-floor` compares the cost of a deployment with that of rsync, a test and a reload.
  * - `large-site [EXECUTABLE]` measures the heartbeat's delay beside thousands of compared files.
  * - `baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * - `virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
@@ -19,6 +20,7 @@ import { explainWhyHostCannotRunDemo, type HbExecutableArgv } from "../../src/cl
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { compareWithBaseline } from "./against_baseline.ts";
 import { measureEngine } from "./engine_time.ts";
+import { compareDeployWithFloor } from "./deploy_floor.ts";
 import { compareIdleCost } from "./idle.ts";
 import { compareIncidents } from "./incidents/compare.ts";
 import { measureLargeDeploy } from "./large_deploy.ts";
@@ -54,6 +56,10 @@ if (first === "idle" && Number(second ?? IDLE_MINUTES) > 0) {
 }
 if (first === "large-deploy") {
   await measureLargeDeploy(HB, second);
+  Deno.exit(0);
+}
+if (first === "deploy-floor") {
+  await compareDeployWithFloor(HB);
   Deno.exit(0);
 }
 if (first === "large-site") {
@@ -100,7 +106,7 @@ console.error(
     "idle [MINUTES [EXECUTABLE]] | {large-site|large-deploy} [EXECUTABLE] | " +
     "{memory|memory-uncompiled} [MINUTES] | virtual-ips [COUNT...] | " +
     "cold-starts [STARTS [NODES [DEADTIME]]] | baseline EXECUTABLE [ROUNDS] | " +
-    "scheduler [ROUNDS] | engine}",
+    "deploy-floor | scheduler [ROUNDS] | engine}",
 );
 Deno.exit(2);
 

@@ -19,8 +19,9 @@ import {
   readRecord,
   type Revision,
 } from "./record.ts";
-import { runPreflight, type Service } from "./service.ts";
+import type { Service } from "./service.ts";
 import { readNodeFiles, surveyNodes } from "./survey.ts";
+import { runTrial, type Trial } from "./trial.ts";
 import { entryToUndo, planUndo } from "./undo.ts";
 import type { Exception, Options } from "./verdict.ts";
 
@@ -33,6 +34,7 @@ export interface Proposal {
   readonly conflicts: readonly string[];
   /** Clients may depend on this node's edits, so only its own rejection sets them aside. */
   readonly mayBeLoaded: boolean;
+  readonly trial?: Trial;
 }
 
 type Propose = (
@@ -50,7 +52,7 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
   io.print(`Deploying ${formatAbbreviatedList(survey.paths)}`);
   for (const line of survey.skipped) io.print(line);
   for (const warning of survey.warnings) io.printError(`Warning: ${warning}`);
-  await runPreflight(own, service);
+  const trial = await runTrial(own, service, io);
   const stamp = nextStamp([source, ...peers].map(({ record }) => record), source.attempts, io);
   const merged = planMerge(source, peers, stamp, options);
   const plans = await settleAccess([own, ...others], merged, own.name);
@@ -90,7 +92,7 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
     "A file that another user can change names them. Add them to compare or compare_exclude",
   );
   const problems = [...newer, ...issued, ...unlisted, ...untrusted];
-  return { stamp, plans, problems, conflicts, mayBeLoaded };
+  return { stamp, plans, problems, conflicts, mayBeLoaded, trial };
 };
 
 export const proposeUndo: Propose = async (own, others, { resource, config }, options, io) => {

@@ -36,6 +36,10 @@ export const DEPLOYMENT_JOURNAL = `${STATE_DIRECTORY}/deploy`;
 export const deploymentDirectoryOf = (resource: ResourceId, state = STATE_DIRECTORY): string =>
   `${state}/deployments/${resource}`;
 
+/** An empty file, which a deployment leaves for the daemon if its files have passed the preflight. */
+export const testedMarkOf = (resource: ResourceId, state?: string): string =>
+  `${deploymentDirectoryOf(resource, state)}/tested`;
+
 /** The small file in that directory from which the daemon reads the node's version vector. */
 export const DEPLOYMENT_RECEIPT = {
   name: "received.json",

@@ -28,13 +28,13 @@ async function server(layout: string) {
     scanner.scan({ unit: null, preflight, compare: [], compareExclude: [], mounts: [] });
   const subject = new TestSchedule({ agent: { class: "hb", type: "vip" }, preflight });
   /** Returns `tested` or `omitted`, and the problem's reason. */
-  const run = async (isRequested = false): Promise<string> => {
+  const run = async (isRequested = false, deployment?: "trying" | "passed"): Promise<string> => {
     let action = "omitted";
     const test = async () => {
       action = "tested";
       return (await shell(". ./test")).status === 0 ? null : FAILED;
     };
-    const problem = await subject.run(isRequested, { test, scan });
+    const problem = await subject.run(isRequested, { test, scan, deployment });
     return `${action} ${problem?.reason ?? ""}`.trim();
   };
   const dispose = () => Deno.remove(root, { recursive: true });
@@ -65,6 +65,21 @@ Deno.test(
     assertEquals([await web.run(), await web.run(true)], ["omitted", "tested typo"]);
     await web.change("rm broken");
     assertEquals([await web.run(), await web.run()], ["tested", "omitted"]);
+  },
+);
+
+Deno.test(
+  "a deployment's test replaces a costly one, but hides no later edit",
+  AS_ROOT,
+  async () => {
+    await using web = await server("echo 'sleep 0.7; ! grep -q typo etc/main' >test");
+    await web.scan();
+    assertEquals(await web.run(true, "passed"), "tested");
+    await web.change("echo '# deployed' >etc/main");
+    const runs = [await web.run(false, "trying"), await web.run(true, "passed"), await web.run()];
+    assertEquals(runs, ["omitted", "omitted", "omitted"]);
+    await web.change("echo 'typo;' >etc/main");
+    assertEquals([await web.run(), await web.run(true, "passed")], ["tested typo", "tested typo"]);
   },
 );
 

@@ -179,7 +179,7 @@ test("copies files, modes, links and their targets, and ends on the active node"
   assertMatch(preview.output, /update conf.main \(content\)\n +@@ .*\n +-old\n +\+new\n/);
   assertMatch((await c.deploy("nginx")).output, /no terminal to confirm on; add --yes/);
   assertEquals([preview.code, preview.calls, await c.files("n2")], [0, "preflight n1", old]);
-  const order = ["n2", "n3", "n1"].map((node) => `, preflight ${node}, reload ${node}`).join("");
+  const order = ", preflight n2, reload n2, preflight n3, reload n3, reload n1";
   for (const heading of [/^Differences on n3/m, /^No differences on n3/m]) {
     const { code, calls, output } = await c.deploy("nginx", "--yes");
     assertEquals([code, calls], [0, `preflight n1${order}`], output);
@@ -430,6 +430,16 @@ test("keeps a newer file unless forced, saves a private copy, and can undo", asy
   await c.deploy("nginx", "--yes", "--undo");
   assertEquals(await everywhere(c, "ls conf; cat conf/main"), "main theirs, main theirs, main old");
   assertMatch((await c.deploy("nginx", "--yes", "--undo")).output, /cannot be undone/);
+});
+
+test("tests its own files again only if they have changed, and tells the daemon", async (c) => {
+  c.third = { witness: true };
+  await c.deploy("nginx", "--yes");
+  assertEquals(await c.on("n2", "ls state/deployments/nginx/tested | wc -l"), "1\n");
+  await c.on("n1", `echo 'echo "$HOME" >>${c.root}/log; touch "$HOME/conf/new"' >../preflight`);
+  await c.on("n2", "rm state/deployments/nginx/tested");
+  assertEquals((await c.deploy("nginx", "--yes")).calls.match(/\/n1/g)?.length, 2);
+  assertNotMatch(await c.on("n2", "ls state/deployments/nginx"), /tested/);
 });
 
 test("does not replace a file that was edited after the comparison", async (c) => {

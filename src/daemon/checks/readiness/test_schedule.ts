@@ -1,9 +1,10 @@
 /**
  * Decides when the daemon repeats a known server's syntax test. The first test, and one that a
  * command requests, always run. A periodic test is omitted if it is costly and no input has changed.
- * The last result then stands.
+ * The last result then stands. A deployment's own test takes the place of a costly one.
  */
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
+import type { DeploymentStage } from "../../../host/facts/deployment.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import {
@@ -51,6 +52,7 @@ export type PreflightTest = () => Promise<Problem>;
 interface Actions {
   readonly test: PreflightTest;
   readonly scan: () => Promise<ScanOutcome>;
+  readonly deployment?: DeploymentStage;
 }
 
 export class TestSchedule {
@@ -58,9 +60,17 @@ export class TestSchedule {
 
   constructor(private readonly resource: Pick<ResourceConfig, "agent" | "preflight">) {}
 
-  async run(isRequested: boolean, { test, scan }: Actions): Promise<Problem> {
+  async run(isRequested: boolean, { test, scan, deployment }: Actions): Promise<Problem> {
     const { agent, preflight: [program = ""] = [] } = this.resource;
     const installation = await readInstallation(agent, program);
+    const costly = this.#last?.pause && this.#last.problem === null ? this.#last : null;
+    if (costly !== null && deployment === "trying" && !isRequested) return null;
+    if (costly?.installation === installation && deployment === "passed") {
+      // The scan must have seen the new files before the time from which the result stands.
+      await awaitWithTimeout(SCAN_WAIT, scan());
+      this.#last = { ...costly, began: bootNow() };
+      return null;
+    }
     const last = isRequested ? null : this.#last;
     if (
       last !== null && last.pause > 0 &&

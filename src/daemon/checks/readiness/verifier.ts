@@ -27,6 +27,7 @@ import {
   verifyAgentsAndRunPreflights,
   verifyVipInterfaces,
 } from "./verify.ts";
+import { takeDeploymentStage } from "../../../host/facts/deployment.ts";
 import { guard } from "../../../host/system/guard.ts";
 import {
   clearInterval,
@@ -95,11 +96,13 @@ export class StartPrerequisiteVerifier {
     resources: readonly ResourceConfig[],
     isRequested: boolean,
   ): Promise<readonly ResourceReadinessProblem[]> {
-    const runPreflight: PreflightRunner = (resource, key, test) => {
+    const runPreflight: PreflightRunner = async (resource, key, test) => {
       // hb cannot know the inputs of another command, so that always runs.
-      if (!isSyntaxTest(resource.preflight ?? [])) return test();
+      if (!isSyntaxTest(resource.preflight ?? [])) return await test();
       const schedule = getOrInsertComputed(this.#schedules, key, () => new TestSchedule(resource));
-      return schedule.run(isRequested, { test, scan: () => scanFilesOf(resource, resources) });
+      const deployment = await takeDeploymentStage(resource.id);
+      const scan = () => scanFilesOf(resource, resources);
+      return await schedule.run(isRequested, { test, scan, deployment });
     };
     const [programs, disks] = await Promise.all([
       verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
