@@ -4,8 +4,9 @@
  */
 import process from "node:process";
 import { main } from "./src/cli/mod.ts";
-import { keepHangupIgnored } from "./src/host/mod.ts";
+import { keepHangupIgnored, preventCoreDumps } from "./src/host/mod.ts";
 
+preventCoreDumps();
 keepHangupIgnored();
 
 // Deno 2.4 wrongly flags its own createHmac as deprecated, and would print a warning at every

@@ -48,6 +48,7 @@ export type {
   ShellScriptStdin,
 } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
+export { preventCoreDumps } from "./system/core_dumps.ts";
 export { ignoreHangup, keepHangupIgnored } from "./system/hangup.ts";
 export { runForParsing, type RunUtility } from "./system/utility.ts";
 export {

@@ -7,24 +7,10 @@ import { libc, SIZE_OF_SIGACTION } from "./libc.ts";
 import { reexecOwnProcess } from "./own_process.ts";
 import { awaitWithTimeout } from "./time_limit.ts";
 
-const SIGABRT = 6;
 const SIGTERM = 15;
 
 /** The time that Deno is given to call a signal listener after it has caught the signal. */
 const DELIVERY: Millis = 20;
-
-/**
- * Makes SIGABRT end the process with status 6 and without a core dump, which would contain the
- * cluster key. The handler is _exit(2) itself, so it works while JavaScript is stuck.
- *
- * Agents and their services would inherit RLIMIT_CORE or coredump_filter. PR_SET_DUMPABLE would keep
- * children without CAP_SYS_PTRACE from opening their output in /proc/PID/fd.
- */
-function exitOnAbort(): void {
-  const action = new Uint8Array(SIZE_OF_SIGACTION);
-  new BigUint64Array(action.buffer)[0] = Deno.UnsafePointer.value(libc().exitAddress);
-  libc().sigaction(SIGABRT, action, null);
-}
 
 export class DaemonSignals {
   readonly #shutdown = Promise.withResolvers<true>();
@@ -32,7 +18,6 @@ export class DaemonSignals {
   #reload: () => void = () => this.#isReloadPending = true;
 
   constructor() {
-    exitOnAbort();
     Deno.addSignalListener("SIGTERM", () => this.requestShutdown());
     Deno.addSignalListener("SIGINT", () => this.requestShutdown());
     onHangup(() => this.#reload());

@@ -8,13 +8,16 @@ import type { Alert } from "./alert.ts";
  */
 type TimestampedAlert = Pick<Alert, "facts" | "kind" | "text">;
 
-/**
- * Returns the JSON body of a webhook. It contains all alert variables, and the field `text` that
- * Slack and Mattermost display. Angle brackets in `text` are replaced. Otherwise, agent output
- * could notify a whole channel (`<!channel>`) or disguise a link.
- */
+/** A user's words in a server's error must not notify a channel or disguise a link. */
+const withoutMarkup = (text: string): string =>
+  text.replaceAll("<", "‹").replaceAll(">", "›")
+    // The `@` of a unit's instance or of a mail address stays, except where Discord would react.
+    .replace(/(?<![a-z\d])@|@(?=everyone|here)/gi, "＠")
+    .replace(/\](?=\s?\()/g, "］").replace(/(?<=[\r\n] {0,3})\[/g, "［");
+
+/** Returns a webhook's JSON: all alert variables, and the `text` that chat services display. */
 export const formatAlertWebhookBody = ({ kind, facts, text }: TimestampedAlert): string =>
-  JSON.stringify({ text: text.replaceAll("<", "‹").replaceAll(">", "›"), kind, ...facts });
+  JSON.stringify({ text: withoutMarkup(text), kind, ...facts });
 
 /** The command that shows the details for each kind of alert. */
 const DETAILS_COMMAND: Readonly<Record<Alert["kind"], string>> = {

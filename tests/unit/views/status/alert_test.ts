@@ -110,6 +110,20 @@ Deno.test("a webhook body has the alert variables, and its text cannot trigger a
   });
 });
 
+Deno.test("a mention or a link in a webhook's text stays text", () => {
+  for (
+    const [text, shown = text] of [
+      ['directive "@channel" _@all_ x@everyone', 'directive "＠channel" _＠all_ x＠everyone'],
+      [
+        "[fix](https://a.example) ![](//b) <//c|fix>",
+        "[fix］(https://a.example) ![］(//b) ‹//c|fix›",
+      ],
+      ["[fix]\n [fix]: //a.example", "[fix]\n ［fix]: //a.example"],
+      ["[shop] postgresql@15-main: parsing [/etc/a.cfg:2]: mail root@example.org"],
+    ] as const
+  ) assertEquals(JSON.parse(formatAlertWebhookBody({ ...ALERT, text })).text, shown);
+});
+
 Deno.test("an alert email has the event, node, resource, time and a command to run", () => {
   const [head = "", body = ""] = formatAlertMail(ALERT, ["a@example.org", "root"]).split(
     /\n\n([^]*)/,
