@@ -327,6 +327,7 @@ export class Node {
     });
     const occupied = found === undefined ? observations.withdraw() : found;
     if (occupied !== null) this.#emit(...readiness.noteOccupied(occupied, excluded));
+    this.#emit(...readiness.reviewTimeouts(excluded, now));
   }
 
   #load(input: EngineInput & { kind: "reconfigure" }, now: Instant): void {

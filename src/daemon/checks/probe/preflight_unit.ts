@@ -21,7 +21,6 @@ export const PREFLIGHT_UNIT_PREFIX = "hb-preflight-";
 const SECONDS = 60;
 /** The longest time for all attempts of one preflight. */
 export const PREFLIGHT_TIMEOUT: Millis = (2 * SECONDS + 5) * 1000;
-/** A slow test shows nothing about the start, so its result is unknown. */
 export const PREFLIGHT_TIMED_OUT = `timed out after ${SECONDS} s`;
 const NOT_RUN = "hb-preflight: systemd refused";
 

@@ -44,7 +44,7 @@ export async function runPreflightCommand(
   }
   if (cause === "timeout" || hasPreflightTimedOut(detail)) {
     return {
-      kind: "inconclusive",
+      kind: "timeout",
       reason: `${NO_PREFLIGHT_RESULT}${command[0]} ${PREFLIGHT_TIMED_OUT}`,
     };
   }

@@ -36,7 +36,9 @@ export function pauseAfter(problem: Problem, duration: Millis): Millis {
   const pause = BACKOFF * duration;
   if (pause <= USUAL_PAUSE) return 0;
   if (problem === null) return Math.min(pause, MAX_PAUSE);
-  return problem.kind === "inconclusive" ? Math.min(pause, MAX_UNKNOWN_PAUSE) : 0;
+  return ["inconclusive", "timeout"].includes(problem.kind)
+    ? Math.min(pause, MAX_UNKNOWN_PAUSE)
+    : 0;
 }
 
 interface Result {

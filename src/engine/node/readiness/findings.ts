@@ -28,6 +28,8 @@ export type StandbyReadinessProblem =
     /** `isData` marks a file that is no program, which any earlier resource may create. */
     | { readonly kind: "file"; readonly path: string; readonly isData?: true }
     | { readonly kind: "interface" | "device" | "account" | "preflight" | "inconclusive" }
+    /** The preflight has timed out. `timeouts.ts` decides whether that is a failure. */
+    | { readonly kind: "timeout" }
   );
 
 export type ResourceReadinessProblem = StandbyReadinessProblem & { readonly resource: ResourceId };
@@ -144,6 +146,7 @@ function explains({ resource, related }: Provider, finding: ResourceReadinessPro
     // resource. hb cannot know which files it reads, so any related resource that is not running
     // could explain its failure.
     case "preflight":
+    case "timeout":
       return isRelated;
     case "account":
     case "inconclusive":

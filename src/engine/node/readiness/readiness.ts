@@ -33,6 +33,7 @@ import {
   splitFailedAndInconclusiveChecks,
   unverifiedAfterBug,
 } from "./findings.ts";
+import { isTimeoutExcused, type TestedNode } from "./timeouts.ts";
 
 type Result = Pick<StandbyReadinessReport, "failed" | "inconclusive">;
 
@@ -60,6 +61,9 @@ export class ResourceReadinessTracker {
   #running: Verification | null = null;
   #verified: (Result & { readonly config: ClusterConfig }) | null = null;
   #occupied: ReadonlyMap<ResourceId, string> = new Map();
+  /** The failed resources whose preflight has timed out, and those for which that proves nothing. */
+  #timedOut: readonly ResourceId[] = [];
+  #excused: readonly ResourceId[] = [];
   #peerRequests: StandbyReadinessReport["answered"] = {};
   #ownAnswered = 0;
   readonly #alarms = new Set<ResourceId>();
@@ -182,6 +186,9 @@ export class ResourceReadinessTracker {
       ),
     };
     this.#verified = { ...result, config };
+    this.#timedOut = findings.filter(({ kind }) => kind === "timeout")
+      .map(({ resource }) => resource).filter((id) => id in result.failed);
+    this.#excused = this.#findExcused(config, now);
     this.#ownAnswered = run.request;
     this.#update({ state: "current", answered: run.answered });
     return this.#publish(excluded);
@@ -201,9 +208,35 @@ export class ResourceReadinessTracker {
     return this.#publish(excluded);
   }
 
+  /** Judges the timeouts again, because the active node or its result may have changed. */
+  reviewTimeouts(excluded: () => ReadonlySet<ResourceId>, now: Instant): readonly Event[] {
+    const excused = this.#verified === null ? [] : this.#findExcused(this.#verified.config, now);
+    if (excused.join() === this.#excused.join()) return [];
+    this.#excused = excused;
+    return this.#publish(excluded);
+  }
+
+  #findExcused(config: ClusterConfig, now: Instant): readonly ResourceId[] {
+    if (this.#timedOut.length === 0) return [];
+    const own = this.#active(config, now);
+    const peers = this.membership.onlinePeers.flatMap((name): readonly TestedNode[] => {
+      const report = this.reports.of(name);
+      return report?.readiness === undefined || isWitness(config, name)
+        ? []
+        : [{ readiness: report.readiness, active: activeAmong(config, report.resources) }];
+    });
+    return this.#timedOut.filter((id) => isTimeoutExcused(id, own.has(id), peers));
+  }
+
   #publish(excluded: () => ReadonlySet<ResourceId>): readonly Event[] {
     if (this.#verified === null) return [];
-    const { config, failed, inconclusive } = this.#verified;
+    const { config } = this.#verified;
+    const failed = { ...this.#verified.failed };
+    const inconclusive = { ...this.#verified.inconclusive };
+    for (const id of this.#excused) {
+      inconclusive[id] = failed[id] ?? "";
+      delete failed[id];
+    }
     const result: Result = {
       failed: { ...Object.fromEntries(this.#occupied), ...failed },
       inconclusive: Object.fromEntries(
@@ -232,18 +265,23 @@ export class ResourceReadinessTracker {
     if (JSON.stringify(next) !== JSON.stringify(this.#report)) this.#report = next;
   }
 
-  /**
-   * Returns the resources that are fully active on this node. An unpromoted instance of a
-   * promotable clone does not count, because it may not provide the service. For example, a DRBD
-   * secondary gives no access to its data.
-   */
   #active(config: ClusterConfig, now: Instant): ReadonlySet<ResourceId> {
-    const { resources } = this.executor.changesSince(0, now);
-    return new Set(
-      unitsOf(config).flatMap(({ members, clone }) =>
-        members.map(({ id }) => id)
-          .filter((id) => isUnitFullyActiveOnNode([resources[id]], clone?.meta.promotable === true))
-      ),
-    );
+    return activeAmong(config, this.executor.changesSince(0, now).resources);
   }
 }
+
+/**
+ * Returns the resources that are fully active on a node. An unpromoted instance of a promotable
+ * clone does not count, because it may not provide the service. For example, a DRBD secondary gives
+ * no access to its data.
+ */
+const activeAmong = (
+  config: ClusterConfig,
+  resources: NodeReport["resources"],
+): ReadonlySet<ResourceId> =>
+  new Set(
+    unitsOf(config).flatMap(({ members, clone }) =>
+      members.map(({ id }) => id)
+        .filter((id) => isUnitFullyActiveOnNode([resources[id]], clone?.meta.promotable === true))
+    ),
+  );

@@ -107,6 +107,32 @@ Deno.test("a running service hides unknown readiness, unless its preflight has n
   }
 });
 
+function finishTest(rig: Rig, node: NodeName, hangs: boolean): void {
+  const reason = `${NO_PREFLIGHT_RESULT}nginx timed out`;
+  rig.sendInput(node, { kind: "readinessDue" });
+  rig.sendInput(node, {
+    kind: "readinessVerified",
+    findings: hangs ? [{ kind: "timeout", resource: asResourceId("nginx"), reason }] : [],
+  });
+  rig.run(1000);
+}
+
+Deno.test("a preflight that times out is a failure, unless it does on the active node too", () => {
+  for (const stateless of [false, true]) {
+    const resource = { nginx: [DUMMY, `stateless = ${stateless}`] };
+    const rig = Rig.settled({ nodes: 2, ...WEB, resource });
+    const failed = () => status(rig).snapshot.nodes.map((one) => one.readiness?.failed.length);
+    finishTest(rig, n1, false);
+    finishTest(rig, n2, true);
+    assertEquals(failed(), [0, 1]);
+    finishTest(rig, n1, true);
+    assertEquals(failed(), [0, 0]);
+    assertMatch(nagiosResultOf(status(rig)).line, /Readiness unknown: n[12]/);
+    finishTest(rig, n2, false);
+    assertEquals(failed(), [stateless ? 1 : 0, 0]);
+  }
+});
+
 Deno.test("a command requests every preflight on every node, and the timer does not", () => {
   const rig = cluster({});
   const requests = () =>
