@@ -53,7 +53,6 @@ export {
   clusterMountsLazily,
   findActiveOrEnabledUnitsLazily,
   isVirtualMachineLazily,
-  listUserIncludesLazily,
   queryFenceAgentMetadataLazily,
   redactServerOutputLazily,
   runAgentMetadataOrValidationLazily,
@@ -62,7 +61,6 @@ export {
   runFileScanLazily,
   runLocalHealthCheckLazily,
   runPgsqlLoginLazily,
-  testsAsRootLazily,
   tryLinksLazily,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";
@@ -80,5 +78,6 @@ export {
   preflightShellCode,
   unassignedAddresses,
   wasPreflightRefused,
+  whyNoPreflightResult,
 } from "./checks/probe/preflight_unit.ts";
 export { adviseOnPerl } from "./agent/perl.ts";

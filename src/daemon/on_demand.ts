@@ -5,7 +5,6 @@ import type * as fences from "./fence/run_fence.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as files from "./checks/observe/files.ts";
 import type * as scan from "./checks/scan/scan.ts";
-import type * as account from "./checks/probe/test_account.ts";
 import type * as output from "./checks/readiness/server_output.ts";
 import type * as checks from "./checks/probe/local_check.ts";
 import type * as login from "./databases/pgsql/pgsql_login.ts";
@@ -32,14 +31,8 @@ export const clusterMountsLazily: typeof files.clusterMounts = async (...args) =
 export const runFileScanLazily: typeof scan.runFileScan = async () =>
   await (await import("./checks/scan/scan.ts")).runFileScan();
 
-export const listUserIncludesLazily: typeof scan.listUserIncludes = async (...args) =>
-  await (await import("./checks/scan/scan.ts")).listUserIncludes(...args);
-
 export const redactServerOutputLazily: typeof output.redactServerOutput = async (...args) =>
   await (await import("./checks/readiness/server_output.ts")).redactServerOutput(...args);
-
-export const testsAsRootLazily: typeof account.testsAsRoot = async (...args) =>
-  await (await import("./checks/probe/test_account.ts")).testsAsRoot(...args);
 
 export const tryLinksLazily: typeof trial.tryLinks = async (...args) =>
   await (await import("./link/trial.ts")).tryLinks(...args);

@@ -18,7 +18,7 @@ import {
 /** Where a file that the configuration names stands in the list. Only the first two are in it. */
 export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";
 
-export interface FileList extends Pick<NamedFiles, "includes"> {
+export interface FileList extends Pick<NamedFiles, "includes" | "uses"> {
   readonly files: readonly (NamedFile & { readonly place: Place })[];
   /** True for a leftover of a package, an editor or certbot that the server does not load. */
   readonly isUnused: (path: string) => boolean;
@@ -37,7 +37,7 @@ export async function readFileList(
   startCommand: () => Promise<readonly string[]>,
 ): Promise<FileList> {
   const command = isKnownServer(preflight) ? preflight : await startCommand();
-  const { files, includes } = await findNamedFiles(host, command, compare);
+  const { files, includes, uses } = await findNamedFiles(host, command, compare);
   const names = new Set([...includes, ...files.map(({ path }) => path)]);
   const patterns = [...names].filter((name) => /[\\*?[]/.test(name));
   const placeOf = ({ path, isTrusted }: NamedFile): Place => {
@@ -51,6 +51,7 @@ export async function readFileList(
   return {
     files: files.map((file) => ({ ...file, place: placeOf(file) })),
     includes,
+    uses,
     isUnused: (path) => (LEFTOVER.test(path) || isStagingAccount(path)) && !isLoaded(path),
   };
 }

@@ -29,5 +29,5 @@ export {
 } from "./file_listing.ts";
 export { type FailingShell, TOO_MANY_NAMES } from "./names/include_reader.ts";
 export { PathResolver } from "./path_resolver.ts";
-export { findUserIncludes } from "./user_includes.ts";
 export { brings } from "./user_links.ts";
+export { findUserInfluence } from "./user_influence.ts";

@@ -416,7 +416,7 @@ export const SUITES: readonly Suite[] = [
     repeats: ["journeys", "hosts"],
     files: below(
       "system/hosts",
-      "deploy deploy_rejection drain package unit_kinds power unit pcs preflight_unit",
+      "deploy deploy_rejection drain package unit_kinds power unit pcs preflight_unit confinement",
     ),
     variant: "debian-13",
     ...OTHER_ROOT,

@@ -1,5 +1,5 @@
 /** Works out what a deployment or an undo would change on each node. */
-import type { ResourceId } from "../../model/mod.ts";
+import { NO_PREFLIGHT_RESULT, type ResourceId } from "../../model/mod.ts";
 import { formatAbbreviatedList } from "../../views/status/mod.ts";
 import { formatEventTime } from "../inspect/event_file.ts";
 import type { CliIo } from "../io.ts";
@@ -53,6 +53,7 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
   for (const line of survey.skipped) io.print(line);
   for (const warning of survey.warnings) io.printError(`Warning: ${warning}`);
   const trial = await runTrial(own, service, io);
+  if (trial.doubt?.startsWith(NO_PREFLIGHT_RESULT)) io.printError(`Warning: ${trial.doubt}`);
   const stamp = nextStamp([source, ...peers].map(({ record }) => record), source.attempts, io);
   const merged = planMerge(source, peers, stamp, options);
   const plans = await settleAccess([own, ...others], merged, own.name);

@@ -21,9 +21,14 @@ export const TRIAL_SCHEMA = v.object({
 /** One run of the preflight. */
 export interface Trial extends Infer<typeof TRIAL_SCHEMA> {}
 
-export async function runTrial(host: RootShellHost, service: Service, io: CliIo): Promise<Trial> {
+export async function runTrial(
+  host: RootShellHost,
+  service: Service,
+  io: CliIo,
+  reloads = false,
+): Promise<Trial> {
   const [began, start] = [(await host.run("date +%s.%N")).trim(), io.now()];
-  const doubt = await runPreflight(host, service);
+  const doubt = await runPreflight(host, service, reloads);
   return { began, duration: io.now() - start, doubt };
 }
 

@@ -1,6 +1,10 @@
 /** Chooses `preflight` and `compare` for a known service, from its unit and files on the nodes. */
 import { shellCommand } from "../../base/mod.ts";
-import { hasPreflightTimedOut, preflightShellCode, wasPreflightRefused } from "../../daemon/mod.ts";
+import {
+  hasPreflightTimedOut,
+  wasPreflightRefused,
+  whyNoPreflightResult,
+} from "../../daemon/mod.ts";
 import {
   knownProgramsOf,
   LOAD_ZONES,
@@ -10,6 +14,8 @@ import {
 import { chooseComparedPaths } from "./compared_paths.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
+import { confinedPreflight } from "../ssh/preflight.ts";
+import { confinedPreflight } from "../ssh/preflight.ts";
 import { readServerCommand } from "../ssh/server_command.ts";
 import { redactedLines } from "../ssh/server_output.ts";
 
@@ -57,7 +63,7 @@ export async function chooseReadinessKeys(
   const skipsZones = first.test.includes(LOAD_ZONES) &&
     (await runAllOrAbort(hosts, (host) => host.succeeds(SKIPS_ZONES))).includes(true);
   const test = first.test.filter((word) => !skipsZones || word !== LOAD_ZONES);
-  const isUsable = await tryPreflight(hosts, service, stateless, test, warn);
+  const isUsable = await tryPreflight(hosts, service, stateless, { ...first, test }, warn);
   const hasScript = commands.some(({ source }) => source !== "unit");
   const isOpaque = hasScript && !isUsable;
   const compared = await chooseComparedPaths(hosts, { ...first, isOpaque }, warn);
@@ -83,13 +89,13 @@ async function tryPreflight(
   hosts: readonly RootShellHost[],
   service: string,
   stateless: boolean,
-  test: readonly string[],
+  { test, paths }: Record<"test" | "paths", readonly string[]>,
   warn: Warn,
 ): Promise<boolean> {
   const results = await runAllOrAbort(hosts, async (host) => {
-    const { status, stderr } = await host.shell.run(
-      preflightShellCode({ class: "systemd", type: service }, test),
-    );
+    const agent = { class: "systemd", type: service } as const;
+    const code = await confinedPreflight(host, { agent, preflight: test, compare: paths });
+    const { status, stderr } = await host.shell.run(code);
     return { host, status, stderr, isActive: (await host.unit(service)).isActive };
   });
   // No node has the virtual IP yet. The daemon does not count such a failure to bind either.
@@ -101,7 +107,10 @@ async function tryPreflight(
   const output = (await redactedLines(first.host, first.stderr)).slice(-3).join("; ") ||
     `exit status ${first.status}`;
   const failure = `${shellCommand(test)} fails on ${namesOf(failed)}: ${output}`;
-  if (failed.every(({ stderr }) => wasPreflightRefused(stderr) || hasPreflightTimedOut(stderr))) {
+  const isUntested = ({ stderr }: typeof first): boolean =>
+    wasPreflightRefused(stderr) || hasPreflightTimedOut(stderr) ||
+    whyNoPreflightResult(stderr) !== null;
+  if (failed.every(isUntested)) {
     warn(`the preflight ${shellCommand(test)} is untested on ${namesOf(failed)}: ${output}`);
     return true;
   }

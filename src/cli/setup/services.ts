@@ -4,8 +4,8 @@ import { formatSpellingSuggestion, shellCommand } from "../../base/mod.ts";
 import {
   hasPreflightTimedOut,
   PREFLIGHT_TIMED_OUT,
-  preflightShellCode,
   unassignedAddresses,
+  whyNoPreflightResult,
 } from "../../daemon/mod.ts";
 import {
   type ClusterConfig,
@@ -28,6 +28,7 @@ import { describeUnitPorts, formatPort, readUnitPorts, type ServicePort } from "
 import { listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
+import { confinedPreflight } from "../ssh/preflight.ts";
 import { redactedLines } from "../ssh/server_output.ts";
 
 export const resourceOfVirtualIp = (
@@ -152,16 +153,18 @@ export async function planShorterStops(
 
 /**
  * Aborts if a running service fails its preflight command. Otherwise `hb setup` would stop a working
- * service that hb cannot start again. An unknown result aborts only if the service must stop.
+ * service that hb cannot start again. A timeout aborts only if the service must stop.
  */
 async function checkPreflight(
   host: RootShellHost,
-  { id, agent, preflight, overlap }: ResourceConfig,
+  { id, agent, preflight, compare, overlap }: ResourceConfig,
   mustStop: boolean,
   vips: readonly string[],
 ): Promise<void> {
   if (preflight === undefined) return;
-  const { status, stderr } = await host.shell.run(preflightShellCode(agent, preflight));
+  const code = await confinedPreflight(host, { agent, preflight, compare });
+  const { status, stderr } = await host.shell.run(code);
+  if (whyNoPreflightResult(stderr) !== null) return;
   const awaitsAddress = mustStop && !overlap &&
     unassignedAddresses(stderr).some((one) => vips.includes(one));
   const isUnknown = hasPreflightTimedOut(stderr);

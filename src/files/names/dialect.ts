@@ -1,7 +1,10 @@
 /** What hb knows about the configuration language of one server. */
 
-/** An `include` is read as configuration, and a `list` as HAProxy's list of certificates. */
-export type Role = "include" | "list" | "certificate" | "key" | "data";
+/**
+ * An `include` is read as configuration, and a `list` as HAProxy's list of certificates. The server
+ * runs `code` and creates an `output`. An include whose name has a variable counts as code.
+ */
+export type Role = "include" | "list" | "certificate" | "key" | "data" | "code" | "output";
 
 export interface Reference {
   readonly role: Role;

@@ -17,8 +17,12 @@ function statementsOf(text: string, separators: string): readonly (readonly stri
   return statements;
 }
 
-const refer = (role: Role, name = "", base = "/"): readonly Reference[] =>
-  /^$|\$|^[\w-]+:/.test(name) ? [] : [{ role, pattern: resolve(base, name) }];
+function refer(role: Role, name = "", base = "/"): readonly Reference[] {
+  if (name.includes("$") && /include|code/.test(role)) return [{ role: "code", pattern: name }];
+  // nginx resolves a relative output by a prefix that only its executable knows.
+  const isUnknown = /^$|\$|^[\w-]+:/.test(name) || (role === "output" && !name.startsWith("/"));
+  return isUnknown ? [] : [{ role, pattern: resolve(base, name) }];
+}
 
 /** Parses a language in which a statement's first word decides, and its last word is the file. */
 const byFirstWord =
@@ -27,7 +31,9 @@ const byFirstWord =
     statementsOf(text, separators).flatMap(([directive = "", ...words]) => {
       if (/^ServerRoot$/i.test(directive) && words[0]?.startsWith("/")) bases.set("root", words[0]);
       const [role] = roles.find(([, names]) => names.test(directive)) ?? [];
-      return role === undefined ? [] : refer(role, words.at(-1), bases.get("root"));
+      if (role === undefined) return [];
+      const names = role === "code" ? words : [words.at(role === "output" ? 0 : -1)];
+      return names.flatMap((name) => refer(role, name, bases.get("root")));
     });
 
 const NGINX: Dialect = {
@@ -40,6 +46,8 @@ const NGINX: Dialect = {
     ["key", /^(\w+_)?ssl_certificate_key$/],
     ["data", /^(\w+_)?ssl_((client|trusted)_certificate|crl|password_file)$/],
     ["data", /^(ssl_dhparam|auth_basic_user_file)$/],
+    ["code", /^(load_module|perl_(modules|require)|js_(import|path))$/],
+    ["output", /^((access|error)_log|pid|\w+_(temp|cache)_path)$/],
   ]),
 };
 
@@ -53,6 +61,7 @@ const HTTPD: Dialect = {
     ["certificate", /^SSLCertificateFile$/i],
     ["key", /^SSLCertificateKeyFile$/i],
     ["data", /^(SSL\w+|AuthUser|AuthGroup)File$/i],
+    ["code", /^(Load(Module|File)|Perl(Config)?Require)$/i],
   ]),
 };
 
@@ -66,6 +75,7 @@ const LIGHTTPD: Dialect = {
       ["certificate", /^ssl\.pemfile$/],
       ["key", /^ssl\.privkey$/],
       ["data", /^ssl\.ca-file$/],
+      ["code", /^include_shell$/],
     ])(text.replaceAll("=", " = "), bases),
 };
 
@@ -99,7 +109,11 @@ const HAPROXY: Dialect = {
         if (word === "crt-list") return refer("list", next, root);
         if (word === "key" && words[0] === "load") return refer("key", next, bases.get("key-base"));
         if (/^(ca|crl)-file$/.test(word)) return refer("data", next, bases.get("ca-base") ?? root);
-        if (/^(-f|lua-load|ssl-dh-param-file)$/.test(word)) return refer("data", next, root);
+        if (word === "lua-prepend-path") return refer("code", next?.replace(/[^/]*\?.*/, ""), root);
+        if (word.startsWith("lua-load")) {
+          return [...refer("code", next, root), ...refer("data", next, root)];
+        }
+        if (/^(-f|ssl-dh-param-file)$/.test(word)) return refer("data", next, root);
         if (word === "errorfile") return refer("data", words.at(-1), root);
         return refer("data", /\bmap\w*\(([^,)]+)/.exec(word)?.[1], root);
       })

@@ -20,6 +20,8 @@ export interface NamedFiles {
   readonly files: readonly NamedFile[];
   /** The names of the files that hb has read, as the configuration has them, with wildcards. */
   readonly includes: readonly string[];
+  /** Every name in the configuration. It is trusted if only root could have written it. */
+  readonly uses: readonly (Reference & Pick<NamedFile, "isTrusted">)[];
 }
 
 export const isKnownServer = ([program = ""]: readonly string[]): boolean =>
@@ -37,16 +39,20 @@ export async function findNamedFiles(
   const dialect = DIALECTS.get(basename(command[0] ?? ""));
   // The names in a configuration for a chroot are not the host's.
   const isConfined = dialect?.takesOperand && command.includes("-t");
-  if (dialect === undefined || isConfined) return { files: [], includes: [] };
+  if (dialect === undefined || isConfined) return { files: [], includes: [], uses: [] };
   const [root] = valuesOf(dialect.rootOption, command);
   const bases = new Map(root === undefined ? [] : [["root", root]]);
   const found = new Map<string, NamedFile>();
   const includes = new Set<string>();
+  const uses: NamedFiles["uses"][number][] = [];
+  // Users' files come last, or they could hide root's files by naming them first.
+  const postponed: (() => Promise<void>)[] = [];
   const trust = new FileTrust(host);
   const [asRoot, asNobody] = [new IncludeReader(host, true), new IncludeReader(host, false)];
   const follow = async ({ role, pattern }: Reference, isTrusted: boolean) => {
     if (includes.has(pattern)) return;
     includes.add(pattern);
+    uses.push({ role, pattern, isTrusted });
     const matches = await (isTrusted ? asRoot : asNobody).read(pattern);
     const parse = (path: string, text: string, within: Bases): readonly Reference[] => {
       if (!within.has("root")) within.set("root", dialect.rootOf(path));
@@ -65,17 +71,20 @@ export async function findNamedFiles(
       if (found.has(path)) continue;
       if (found.size > MAX_FILES) host.fail(TOO_MANY_NAMES);
       found.set(path, { path, isTrusted });
-      const references = parse(path, text, bases);
-      if (references.length === 0) continue;
-      const isByRoot = isTrusted && await trust.test(path);
-      const certificates = certificatesOf(references);
-      for (const one of references) {
-        if (isFollowed(one)) await follow(one, isByRoot);
-        else if (!found.has(one.pattern)) {
-          const certificate = certificates.get(one);
-          found.set(one.pattern, { path: one.pattern, isTrusted: isByRoot, certificate });
-        }
+      if (isTrusted && await trust.test(path)) await note(parse(path, text, bases), true);
+      else postponed.push(() => note(parse(path, text, bases), false));
+    }
+  };
+  const note = async (references: readonly Reference[], isTrusted: boolean): Promise<void> => {
+    const certificates = certificatesOf(references);
+    for (const one of references) {
+      if (isFollowed(one)) {
+        await follow(one, isTrusted);
+        continue;
       }
+      uses.push({ ...one, isTrusted });
+      if (one.role === "code" || one.role === "output" || found.has(one.pattern)) continue;
+      found.set(one.pattern, { path: one.pattern, isTrusted, certificate: certificates.get(one) });
     }
   };
   const operands = dialect.takesOperand
@@ -86,7 +95,8 @@ export async function findNamedFiles(
   for (const pattern of given.length > 0 ? given : defaultMains(dialect, command, roots)) {
     if (given.length > 0 || found.size === 0) await follow({ role: "include", pattern }, true);
   }
-  return { files: [...found.values()], includes: [...includes] };
+  for (const read of postponed) await read();
+  return { files: [...found.values()], includes: [...includes], uses };
 }
 
 const isFollowed = ({ role }: Reference): boolean => role === "include" || role === "list";

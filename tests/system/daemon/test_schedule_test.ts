@@ -1,22 +1,16 @@
 /** Tests when the daemon repeats a syntax test, with real files and the real scan. */
-import { assertEquals, assertMatch } from "@std/assert";
-import { adviseOnUserIncludes } from "../../../src/cli/check/user_includes.ts";
+import { assertEquals } from "@std/assert";
 import { FileScanner } from "../../../src/daemon/checks/observe/scanner.ts";
 import { pauseAfter, TestSchedule } from "../../../src/daemon/checks/readiness/test_schedule.ts";
-import { listUserIncludes } from "../../../src/daemon/checks/scan/scan.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
-import { clusterConfig } from "../../support/cluster_config.ts";
 import { HB_FROM_SOURCE } from "../../support/hb_from_source.ts";
 
 const FAILED = { kind: "preflight", reason: "typo" } as const;
 const UNKNOWN = { kind: "inconclusive", reason: "timed out" } as const;
 const AS_ROOT = { ignore: Deno.uid() !== 0 };
 
-const runTool = (argv: readonly [string, ...string[]], keptBytes?: number) =>
-  runHostUtility(argv, undefined, keptBytes);
-
 /** A server with the main file `etc/main`. Each test runs the shell code in the file `test`. */
-async function server(layout: string) {
+async function server(layout: string, compareExclude: string[] = []) {
   const root = await Deno.realPath(await Deno.makeTempDir());
   const shell = (script: string) => runHostUtility(["sh", "-ec", `cd ${root}; ${script}`]);
   const change = async (script: string) =>
@@ -25,7 +19,7 @@ async function server(layout: string) {
   const preflight = [`${root}/nginx`, "-t", "-c", `${root}/etc/main`];
   const scanner = new FileScanner(HB_FROM_SOURCE);
   const scan = () =>
-    scanner.scan({ unit: null, preflight, compare: [], compareExclude: [], mounts: [] });
+    scanner.scan({ unit: null, preflight, compare: [], compareExclude, mounts: [] });
   const subject = new TestSchedule({ agent: { class: "hb", type: "vip" }, preflight });
   /** Returns `tested` or `omitted`, and the problem's reason. */
   const run = async (isRequested = false, deployment?: "trying" | "passed"): Promise<string> => {
@@ -37,8 +31,11 @@ async function server(layout: string) {
     const problem = await subject.run(isRequested, { test, scan, deployment });
     return `${action} ${problem?.reason ?? ""}`.trim();
   };
+  const userIncludes = async (): Promise<readonly string[]> =>
+    (await scan()).scan.influence.includes.map(({ pattern }) => pattern.slice(root.length + 1))
+      .toSorted();
   const dispose = () => Deno.remove(root, { recursive: true });
-  return { root, preflight, change, scan, run, [Symbol.asyncDispose]: dispose };
+  return { root, change, scan, run, userIncludes, [Symbol.asyncDispose]: dispose };
 }
 
 Deno.test("a result stands for 100 times the test's duration, unless it is cheap or failed", () => {
@@ -108,20 +105,34 @@ Deno.test("a fault in a user's include is found, and so is its repair", AS_ROOT,
   assertEquals(await web.run(), "tested");
 });
 
-Deno.test("hb check names a user's include as advice, and none of root's", AS_ROOT, async () => {
-  await using web = await server(CMS);
-  const preflight = `preflight = ["nginx", "-t", "-c", "${web.root}/etc/main"]`;
-  const config = clusterConfig({
-    nodes: 2,
-    alone: ["web"],
-    resource: { web: ['agent = "ocf:heartbeat:nginx"', preflight] },
-  });
-  const parsed = { config, problems: [], locate: () => ({ line: 1, column: 1 }) };
-  const advise = () => adviseOnUserIncludes(parsed, "cluster.toml", { runTool });
-  const [finding] = await advise();
-  assertMatch(`${finding?.isAdvice} ${finding?.message}`, /^true Non-root .*\/site\/own/);
-  await web.change("chown -R 0 site");
-  assertEquals(await advise(), []);
+Deno.test("a change of an excluded key repeats a costly test", AS_ROOT, async () => {
+  const layout = "touch own.key; echo 'ssl_certificate_key ../own.key;' >etc/main";
+  await using web = await server(`${layout}; echo 'sleep 0.7' >test`, ["own.key"]);
+  await web.scan();
+  await web.scan();
+  assertEquals([await web.run(), await web.run()], ["tested", "omitted"]);
+  await web.change("echo wrong >own.key");
+  assertEquals(await web.run(), "tested");
+});
+
+Deno.test("a user cannot hide root's include by naming it first", AS_ROOT, async () => {
+  await using web = await server(`mkdir site; echo 'include ../site/second;' >etc/more
+echo 'include more; ssl_certificate more;' >site/first; chown -R 4711 site
+echo 'include ../site/first; include more;' >etc/main`);
+  assertEquals(await web.userIncludes(), ["site/first", "site/second"]);
+});
+
+Deno.test("a user's code and directories influence the test", AS_ROOT, async () => {
+  await using web = await server(`mkdir site; touch site/a.so
+echo "load_module ../site/a.so; access_log $PWD/site/log main;" >etc/main`);
+  const found = async () => {
+    const { code, directory } = (await web.scan()).scan.influence;
+    return [code, directory === `${web.root}/site`];
+  };
+  await found();
+  assertEquals(await found(), [null, false]);
+  await web.change("chown 4711 site");
+  assertEquals(await found(), [`${web.root}/site/a.so`, true]);
 });
 
 Deno.test("each include is listed that another user can change or add", AS_ROOT, async () => {
@@ -131,13 +142,12 @@ Deno.test("each include is listed that another user can change or add", AS_ROOT,
 touch owned group plain sticky/own user/file tree/file; ln -s user/file link
 chown 4711 owned user home/b tree/file; chgrp 4711 group; chmod 664 group plain
 echo '${includes.map((name) => `include ../${name};`).join(" ")}' >etc/main`);
-  const userIncludes = await listUserIncludes(web, runTool);
   const narrowed = ["owned", "group", "link", "home/b/web", "sticky/*", "user/absent", "tree/file"];
-  assertEquals(userIncludes, narrowed.map((name) => `${web.root}/${name}`));
+  assertEquals(await web.userIncludes(), narrowed.toSorted());
 });
 
 Deno.test("a user's include is listed with `?` for a `[` in its name", AS_ROOT, async () => {
   await using web = await server(`mkdir sites; touch 'sites/a[1].conf' sites/a1.conf
 chown 4711 'sites/a[1].conf'; echo 'include ../sites/*.conf;' >etc/main`);
-  assertEquals(await listUserIncludes(web, runTool), [`${web.root}/sites/a?1].conf`]);
+  assertEquals(await web.userIncludes(), ["sites/a?1].conf"]);
 });

@@ -5,7 +5,6 @@ import {
   preflightShellCode,
   wasPreflightRefused,
 } from "../../../src/daemon/mod.ts";
-import { accountQueryOf } from "../../../src/daemon/checks/probe/preflight_unit.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { HB } from "../e2e/scenario.ts";
@@ -68,7 +67,7 @@ async function play(t: Deno.TestContext, shell: string): Promise<void> {
     }
     await host.shell(`ln -sf ${shell} /bin/sh; systemctl daemon-reload`);
     const codeOf = (...argv: string[]) =>
-      preflightShellCode({ class: "systemd", type: "app" }, argv);
+      preflightShellCode({ class: "systemd", type: "app" }, argv, null);
     const preflight = (...argv: string[]) => host.run("sh", "-c", codeOf(...argv));
 
     await t.step("a passing test starts nothing and logs nothing", async () => {
@@ -109,7 +108,7 @@ async function play(t: Deno.TestContext, shell: string): Promise<void> {
         codeOf("sleep", "9").replace(" other 60 ", " other 1 "),
       );
       assertEquals(hasPreflightTimedOut(slow.output), true, slow.output);
-      const direct = preflightShellCode({ class: "hb", type: "vip" }, ["sleep", "9"]);
+      const direct = preflightShellCode({ class: "hb", type: "vip" }, ["sleep", "9"], null);
       const { output } = await host.run("sh", "-c", direct.replace(" 60 ", " 1 "));
       assertEquals(hasPreflightTimedOut(output), true, output);
       const own = await preflight("timeout", "0.1", "sleep", "9");
@@ -124,7 +123,7 @@ async function play(t: Deno.TestContext, shell: string): Promise<void> {
 
     await host.shell(WEB_FILES);
     const ofWeb = (...argv: string[]) =>
-      host.run("sh", "-c", preflightShellCode({ class: "systemd", type: "web" }, argv));
+      host.run("sh", "-c", preflightShellCode({ class: "systemd", type: "web" }, argv, null));
     const seen = async () =>
       (await host.shell(String.raw`grep -oE '^\w+ (FROM_\w+|DATA|\w+PATH)' /srv/seen |
         LC_ALL=C sort -u; : >/srv/seen`)).trim().split("\n");
@@ -137,11 +136,6 @@ async function play(t: Deno.TestContext, shell: string): Promise<void> {
     await t.step("a server's syntax test runs only as the unit's user", async () => {
       assertEquals((await ofWeb("/srv/bin/nginx", "-t", "-c", "/srv/web/conf")).code, 1);
       assertEquals((await seen()).map((line) => line.split(" ")[0]), Array(9).fill("33"));
-    });
-    await t.step("hb knows which unit has a user", async () => {
-      const codeFor = async (type: string) =>
-        (await host.run(...accountQueryOf({ class: "systemd", type }))).code;
-      assertEquals([await codeFor("web"), await codeFor("app")], [0, 1]);
     });
     await t.step("another command passes with the unit's variables, or without", async () => {
       assertEquals((await ofWeb("sh", "-c", '[ -r /etc/shadow ] && [ -d "$DATA" ]')).code, 0);

@@ -2,6 +2,7 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { runPreflightCommand } from "../../../src/daemon/checks/readiness/preflight.ts";
 import { redactServerOutput } from "../../../src/daemon/checks/readiness/server_output.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
+import { UNKNOWN_INFLUENCE } from "../../../src/model/mod.ts";
 
 const LINE = "set-header X-Api hunter2";
 
@@ -64,12 +65,19 @@ Deno.test("a file that cannot be examined counts as private", async () => {
   assertEquals(await redactServerOutput("'a1' in /mnt/a:1", timedOut), "'****' in /mnt/a:1");
 });
 
+Deno.test("quoted words appear only if their file is known to be public", async () => {
+  for (const place of ["", " in /srv/my file:1", " in /absent:1"]) {
+    assertEquals(await redactServerOutput(`"abc"${place}`, runHostUtility), `"****"${place}`);
+  }
+});
+
 Deno.test("a failed preflight reports the place of a marked line instead of the line", async () => {
   const reason = await withFile([0o755, 0o600], async (file) => {
     const output = `parsing [${file}:2]: unmatched quote:\n  a "hunter2\n    ^\nfound\nfatal`;
     const problem = await runPreflightCommand(
       { class: "ocf", provider: "heartbeat", type: "Dummy" },
       ["sh", "-c", 'echo "$0"; exit 1', output],
+      UNKNOWN_INFLUENCE,
       new Set(),
     );
     return problem?.reason ?? "";

@@ -26,7 +26,7 @@ import {
   type ScanRequest,
 } from "./scan_format.ts";
 
-/** A watch misses a change of the unit's start command, and of a parent directory's owner. */
+/** A watch misses a change of the unit's start command. */
 const MAX_AGE: Millis = 600_000;
 const WATCH_TIMEOUT: Millis = 30_000;
 /** V8 reserves half of this for code, without using it. */

@@ -1,28 +1,36 @@
 # shellcheck shell=sh
 # Runs a preflight as a transient unit.
 #
-# Arguments, from $0: the service's unit, the kind, the seconds for one attempt, and the command.
+# Arguments, from $0: the service's unit, if any, the kind, the seconds for one attempt, the users'
+# influence, and the command.
 #
 # The kind `syntax` is a server's own test. It loads the modules and opens the files that the
-# configuration names, so it runs as the service's user. Any other command runs as root. hb cannot
-# know if that command needs the service's variables or fails on them, so it may pass either way.
-# The kind `account` runs nothing, and succeeds if a syntax test would run as the service's user.
+# configuration names, so it runs as the service's user, or else in confinement. The kind `reload`
+# omits the confinement, because the server is about to read the same files. Any other command runs
+# as root. hb cannot know if that command needs the service's variables or fails on them, so it may
+# pass either way.
 #
 # Invariant: root gets no variable from a file, and no search path, that another user can change.
 #
 # Lists have one item per line, and are split on purpose.
 # shellcheck disable=SC2086,SC2046
+# shellcheck source-path=SCRIPTDIR
 # shellcheck source-path=SCRIPTDIR/../../../files/paths
 . ./trust.sh
+. ./confinement.sh
+. ./syntax_test.sh
 
-kind=$1 seconds=$2
-shift 2
-[ -w /run/systemd/system ] || exec "$@"
-exec >&2
+kind=$1 seconds=$2 influence=$3
+shift 3
 set -f
 newline='
 '
 IFS=$newline
+if [ ! -w /run/systemd/system ]; then
+  [ "$kind" != syntax ] || [ "$(id -u)" != 0 ] || refuse_influence ' without systemd' >&2
+  exec timeout -v -k 1 "$seconds" "$@"
+fi
+exec >&2
 
 refused() {
   unset IFS
@@ -75,11 +83,19 @@ read_unit() {
   [ -n "$user" ] && ! starts_as_root || identity=
 }
 
+# named drops root's rights before it reads its configuration. Sets `identity` from its option -u.
+read_named_user() {
+  user=$({ property ExecStart "$0" && cat /dev/null $files; } 2>&1 |
+    sed -nE "/^\s*#/d; s/.*[ \"'=]-u *([a-z][-_a-z0-9]*).*/\1/p" | head -n 1)
+  [ "${user:-root}" = root ] ||
+    identity=--property=User=$user$newline--property=AmbientCapabilities=CAP_SYS_CHROOT
+}
+
 # Prints the options for the unit's limits. Only the server itself must fit into its memory limits.
 # LimitNPROC= is left out, because the running service's processes would count against the test.
 read_limits() {
   set -- NOFILE
-  [ "$kind" != syntax ] || set -- "$@" AS DATA STACK MEMLOCK
+  [ "$kind" = other ] || set -- "$@" AS DATA STACK MEMLOCK
   systemctl show $(printf -- '--property=Limit%s\n' "$@") \
     $(printf -- '--property=Limit%sSoft\n' "$@") -- "$0" | awk -F= '
     $2 == "18446744073709551615" { $2 = "infinity" }
@@ -116,36 +132,58 @@ withhold_untrusted() {
   done
 }
 
-# attempt OPTION... -- COMMAND...: exits if the command passes, and otherwise sets `status`.
-# A failed unit keeps its status until it is reset. `systemd-run --wait` would need D-Bus, which
-# ends early in a shutdown.
-attempt() {
-  count=$((count + 1))
+time_out() {
+  echo "hb-preflight: timed out after $seconds s"
+  exit 124
+}
+
+fail() {
+  [ -z "$withheld" ] || note="${note:+$note; }ignored, because other users can change them:$withheld"
+  for text in "$output" "$note"; do [ -z "$text" ] || printf '%s\n' "$text"; done
+  exit "$status"
+}
+
+# run_unit OPTION... -- COMMAND...: sets `status`. A failed unit keeps its status until it is reset.
+# `systemd-run --wait` would need D-Bus, which ends early in a shutdown. systemd 239 logs the unit's
+# start and end, because it applies LogLevelMax= only to the unit's processes.
+run_unit() {
+  count=$((count + 1)) status=0
   name=hb-preflight-$$-$began-$count
-  said=$(systemd-run --quiet --no-ask-password --unit=$name --description="Preflight of $0" \
+  said=$(systemd-run --quiet --no-ask-password --unit=$name --description="Preflight of ${0:-$program}" \
     -p Type=oneshot -p DefaultDependencies=no -p TimeoutStartSec=$seconds -p TimeoutStopSec=1 \
-    -p SyslogIdentifier=$name -p SyslogLevelPrefix=no --setenv=LC_ALL=C $account $limits \
-    "$@" 2>&1) && exit 0
+    -p LogLevelMax=crit -p LimitCORE=0 --setenv=LC_ALL=C $account $limits "$@" 2>&1) && return
   result=$(property Result $name.service) status=$(property ExecMainStatus $name.service)
-  systemctl reset-failed 'hb-preflight-*' >/dev/null 2>&1
-  output=
+  systemctl reset-failed $name.service >/dev/null 2>&1
   case $result in
     exit-code) ;;
     signal | core-dump) status=$((128 + status)) ;;
-    timeout) status=124 output="hb-preflight: timed out after $seconds s" ;;
+    timeout) is_late=yes status=124 ;;
     *) refused "${said:-$result}" ;;
   esac
 }
 
-# The first attempts have no output, or a passing test would fill the log. systemd 239 still logs
-# the unit's start and end, because it applies LogLevelMax= only to the unit's processes.
-quietly() { attempt -p StandardOutput=null -p StandardError=null -p LogLevelMax=crit "$@"; }
+# Exits if the command passes. Unlike `attempt`, it does not wait for a process that it leaves.
+quietly() {
+  run_unit -p StandardOutput=null -p StandardError=null "$@"
+  [ "$status" != 0 ] || exit 0
+}
 
-# Also sets `output`. A confined program may not write to hb's pipes, so it writes to the journal.
-with_output() {
-  attempt -p StandardOutput=journal -p StandardError=inherit "$@"
-  journalctl --sync
-  output=${output:-$(journalctl --quiet --boot --all --lines=20 --output=cat --identifier=$name)}
+# Like run_unit, but also sets `output`, through a file that only root can read. Under SELinux, a
+# server may write neither to that file nor to hb's pipes, but to those of a script that starts it.
+attempt() {
+  # shellcheck disable=SC2016
+  capture='[ -d "$$0" ] || exit 226
+exit $$({ { "$$@" 2>&1 3>&-; echo $$? >&3; } | /usr/bin/tail -c 8192 >&2; } 3>&1)'
+  is_option=yes is_late=
+  for word; do
+    shift
+    set -- "$@" "$word"
+    [ "$is_option$word" != yes-- ] || { is_option='' && set -- "$@" $launcher /bin/sh -c "$capture" "$mark"; }
+  done
+  : >"$work/output"
+  run_unit -p StandardOutput="file:$work/output" -p StandardError=inherit "$@"
+  [ -z "$is_late" ] || time_out
+  output=$(tail -n 20 "$work/output")
 }
 
 # hb waits for two attempts of full length.
@@ -156,20 +194,18 @@ has_time() {
 
 # Starts each packaged dependency that creates a missing file in /etc, such as a first certificate.
 # Other dependencies may mount storage or migrate data, so they never start.
+# It fails if there is none.
 create_missing_files() {
+  [ -n "$0" ] || return
+  started=
   for unit in $(property Wants,Requires "$0" | tr ' ' '\n'); do
     case $unit in *.service) file=$(property FragmentPath $unit) ;; *) continue ;; esac
     case $file in /lib/* | /usr/lib/*) ;; *) continue ;; esac
     grep -qx Type=oneshot "$file" && grep -qE '^ConditionPathExists=\|?!/etc/' "$file" &&
-      systemctl start --job-mode=ignore-dependencies -- $unit
+      systemctl start --job-mode=ignore-dependencies -- $unit && started=yes
   done >/dev/null 2>&1
+  [ -n "$started" ]
 }
-
-if [ "$kind" = account ]; then
-  read_unit
-  [ -n "$identity" ]
-  exit
-fi
 
 program=$(command -v "$1") || {
   printf '%s: command not found\n' "$1"
@@ -191,31 +227,49 @@ for word; do
 done
 
 IFS=' ' read -r began _ </proc/uptime
-count=0 withheld='' note=
-read_unit
-limits=$(read_limits)
-if [ "$kind" = syntax ] && [ -n "$identity" ]; then
+count=0 withheld='' note='' output='' is_late='' mark=/
+identity='' variables='' files='' limits='' launcher=''
+if [ -n "$0" ]; then
+  read_unit
+  limits=$(read_limits)
+else
+  # An OCF agent's service has hb's SELinux domain, and so does a program that env starts.
+  launcher=/usr/bin/env
+fi
+if [ "$kind" != other ] && [ -n "$identity" ]; then
   account=$identity
 else
-  account='--property=Environment=HOME=/root USER=root LOGNAME=root'
   withhold_untrusted
+  identity=
+  case $kind,$0,$program in other,* | *,,*) ;; */named-checkconf) read_named_user ;; esac
+  account=${identity:-'--property=Environment=HOME=/root USER=root LOGNAME=root'}
 fi
 for file in $files; do variables=$variables$newline--property=EnvironmentFile=-$file; done
-may_omit_variables() { [ "$kind" != syntax ] && [ -n "$variables" ]; }
+may_omit_variables() { [ "$kind" = other ] && [ -n "$variables" ]; }
 
-quietly $variables -- "$@"
+# A killed run leaves its directory.
+find /run -maxdepth 1 -name 'hb-preflight.*' -mmin +10 -exec rm -rf {} + 2>/dev/null
+work=$(mktemp -d /run/hb-preflight.XXXXXX 2>&1) || no_result "$work"
+trap 'rm -rf "$work"' EXIT
+trap 'exit 143' HUP INT TERM
+umask 022
+
+[ "$kind" != syntax ] || [ -n "$identity" ] || test_confined "$@"
+quietly $variables -- $launcher "$@"
 may_omit_variables && quietly -- "$@"
+[ -z "$is_late" ] || time_out
 if has_time; then
   create_missing_files
-  with_output $variables -- "$@"
+  attempt $variables -- "$@"
+  [ "$status" != 0 ] || exit 0
 fi
-first_status=$status first_output=$output
 if may_omit_variables && has_time; then
-  with_output -- "$@"
+  first_status=$status first_output=$output
+  attempt -- "$@"
+  [ "$status" != 0 ] || exit 0
   last_line=${output##*"$newline"}
   [ "$status $last_line" = "$first_status ${first_output##*"$newline"}" ] ||
     note="without the variables of $0: ${last_line:-exit status $status}"
+  status=$first_status output=$first_output
 fi
-[ -z "$withheld" ] || note="${note:+$note; }ignored, because other users can change them:$withheld"
-for text in "$first_output" "$note"; do [ -z "$text" ] || printf '%s\n' "$text"; done
-exit "$first_status"
+fail

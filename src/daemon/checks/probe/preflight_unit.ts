@@ -13,8 +13,11 @@ import {
   fullSystemdUnitName,
   isSyntaxTest,
   type Millis,
+  type UserInfluence,
 } from "../../../model/mod.ts";
+import CONFINEMENT from "./confinement.sh" with { type: "text" };
 import PREFLIGHT from "./preflight.sh" with { type: "text" };
+import SYNTAX_TEST from "./syntax_test.sh" with { type: "text" };
 
 export const PREFLIGHT_UNIT_PREFIX = "hb-preflight-";
 
@@ -24,7 +27,7 @@ export const PREFLIGHT_TIMEOUT: Millis = (2 * SECONDS + 5) * 1000;
 export const PREFLIGHT_TIMED_OUT = `timed out after ${SECONDS} s`;
 const NOT_RUN = "hb-preflight: systemd refused";
 
-const SCRIPT = shellProgram(TRUST_FUNCTIONS, PREFLIGHT);
+const SCRIPT = shellProgram(TRUST_FUNCTIONS, CONFINEMENT, SYNTAX_TEST, PREFLIGHT);
 
 interface PreflightInvocation {
   readonly command: readonly string[];
@@ -34,52 +37,53 @@ interface PreflightInvocation {
 export const isStartedBySystemd = (agent: AgentRef, hasSystemd: boolean): boolean =>
   hasSystemd && (agent.class === "systemd" || agent.class === "lsb");
 
-/** A command that succeeds if the unit's syntax test runs as another user than root. */
-export const accountQueryOf = (
-  agent: AgentRef,
-): readonly [string, ...string[]] => [
-  "sh",
-  "-c",
-  SCRIPT,
-  fullSystemdUnitName(agent.type),
-  "account",
-  "0",
-  "false",
-];
+/** For confinement.sh. A control character would begin another line. */
+const formatInfluence = ({ includes, code, directory, missing }: UserInfluence): string =>
+  [...includes, { code, directory, missing }].flatMap((one) => Object.entries(one))
+    .flatMap(([kind, path]) => path === null ? [] : `${kind} ${path.replace(/\p{Cc}/gu, "?")}`)
+    .join("\n");
 
-/** A service that an OCF agent starts is a child of hb, so its preflight is one too. */
-export const preflightInvocation = (
+/**
+ * A service that an OCF agent starts is a child of hb, so its preflight is one too, unless it must
+ * be confined.
+ * @param influence null omits the confinement of a syntax test, before an administrator's reload.
+ */
+export function preflightInvocation(
   agent: AgentRef,
   command: readonly string[],
+  influence: UserInfluence | null,
   hasSystemd: boolean,
-): PreflightInvocation =>
-  isStartedBySystemd(agent, hasSystemd)
-    ? {
-      command: [
-        "sh",
-        "-c",
-        SCRIPT,
-        fullSystemdUnitName(agent.type),
-        isSyntaxTest(command) ? "syntax" : "other",
-        `${SECONDS}`,
-        ...command,
-      ],
-      timeout: PREFLIGHT_TIMEOUT,
-    }
-    : { command, timeout: SECONDS * 1000 };
+): PreflightInvocation {
+  const kind = !isSyntaxTest(command) ? "other" : influence === null ? "reload" : "syntax";
+  const unit = isStartedBySystemd(agent, hasSystemd) ? fullSystemdUnitName(agent.type) : "";
+  if (unit === "" && kind !== "syntax") return { command, timeout: SECONDS * 1000 };
+  const paths = influence === null ? "" : formatInfluence(influence);
+  return {
+    command: ["sh", "-c", SCRIPT, unit, kind, `${SECONDS}`, paths, ...command],
+    timeout: PREFLIGHT_TIMEOUT,
+  };
+}
 
 /** The same invocation as shell code, for a command that reaches the node by SSH. */
-export function preflightShellCode(agent: AgentRef, preflight: readonly string[]): string {
-  const { command, timeout } = preflightInvocation(agent, preflight, true);
+export function preflightShellCode(
+  agent: AgentRef,
+  preflight: readonly string[],
+  influence: UserInfluence | null,
+): string {
+  const { command, timeout } = preflightInvocation(agent, preflight, influence, true);
   return `timeout -v -k 1 ${timeout / 1000} ${shellCommand(command)}`;
 }
+
+/** Returns the reason why a syntax test was skipped or incomplete, or null. */
+export const whyNoPreflightResult = (output: string): string | null =>
+  /hb-preflight: no result: (.*)/.exec(output)?.[1] ?? null;
 
 /** True if the output shows that the command itself never ran. */
 export const wasPreflightRefused = (output: string): boolean => output.includes(NOT_RUN);
 
 /** True if the transient unit, or `timeout` in the shell code, ended the command. */
 export const hasPreflightTimedOut = (output: string): boolean =>
-  /hb-preflight: timed out|^timeout: .*\bTERM\b/m.test(output);
+  /hb-preflight: timed out|(^|: )timeout: .*\bTERM\b/m.test(output);
 
 /**
  * Extracts the IP addresses from a "Cannot assign requested address" error. `nginx -t` binds its

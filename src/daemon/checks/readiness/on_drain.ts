@@ -1,5 +1,5 @@
 /** Runs a service's `on_drain` command, which asks its clients to leave a draining node. */
-import type { Millis, ResourceConfig } from "../../../model/mod.ts";
+import type { AgentRef, Millis, ResourceConfig, UserInfluence } from "../../../model/mod.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { findUnloaded } from "../../../host/process/workers.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
@@ -8,6 +8,7 @@ import { fileScanner } from "../observe/scanner.ts";
 import type { CompareFiles } from "../observe/shared_files.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { runPreflightCommand } from "./preflight.ts";
+import { readInfluence } from "./test_scan.ts";
 
 const TIMEOUT: Millis = 20_000;
 
@@ -34,17 +35,33 @@ export async function runOnDrain(
     log("warning", `Clients not asked to leave: ${why}; busy connections to ${id} may be cut`);
     return false;
   };
-  const [problem, edit] = await Promise.all([
-    preflight && runPreflightCommand(agent, preflight, new Set()),
+  const influence = await readInfluence(service, context.resources);
+  const [problem, usersEdit, edit] = await Promise.all([
+    preflight && runPreflightCommand(agent, preflight, influence, new Set()),
+    explainUsersEdit(agent, influence),
     explainPendingEdit(service, context),
   ]);
   if (!isDue()) return false;
   if (problem) return fail(problem.reason);
+  if (usersEdit !== null) return fail(usersEdit);
   if (edit !== null) return fail(edit);
   const { verdict, detail } = await runHealthCheckOnce({ command: onDrain, timeout: TIMEOUT }, {});
   if (verdict !== "passed") return fail(`on_drain failed: ${detail}`);
   log("info", `Draining: on_drain asked the clients of ${id} to leave`);
   return true;
+}
+
+/** A reload reads a user's include as root, which must wait until an administrator asks for it. */
+async function explainUsersEdit(
+  agent: AgentRef,
+  { includes }: UserInfluence,
+): Promise<string | null> {
+  if (includes.length === 0) return null;
+  const paths = includes.map(({ pattern }) => pattern.replace(/\/[^/]*[*?[].*/, ""));
+  const unloaded = await findUnloaded(agent, paths, "trees", run);
+  return unloaded?.length === 0
+    ? null
+    : `on_drain might load another user's edit of ${unloaded?.[0] ?? paths[0]}`;
 }
 
 /**

@@ -2,7 +2,12 @@
  * Runs a resource's `preflight` command, such as `nginx -t`, which tests whether the resource could
  * start on this node.
  */
-import { type AgentRef, type Millis, NO_PREFLIGHT_RESULT } from "../../../model/mod.ts";
+import {
+  type AgentRef,
+  type Millis,
+  NO_PREFLIGHT_RESULT,
+  type UserInfluence,
+} from "../../../model/mod.ts";
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
@@ -13,6 +18,7 @@ import {
   preflightInvocation,
   unassignedAddresses,
   wasPreflightRefused,
+  whyNoPreflightResult,
 } from "../probe/preflight_unit.ts";
 import { redactServerOutput } from "./server_output.ts";
 
@@ -25,19 +31,22 @@ const READ_TIMEOUT: Millis = 5000;
 export async function runPreflightCommand(
   agent: AgentRef,
   command: readonly string[],
+  influence: UserInfluence,
   lateAddresses: ReadonlySet<string>,
   signal?: AbortSignal,
 ): Promise<StandbyReadinessProblem | null> {
   // Name only the program. Its arguments may contain a password, and every user can read this
   // message in the cluster status.
   const name = `preflight ${command[0]}`;
-  const check = preflightInvocation(agent, command, hasSystemd());
+  const check = preflightInvocation(agent, command, influence, hasSystemd());
   const { verdict, cause, detail } = await runHealthCheckOnce(check, {
     killsDaemons: true,
     signal,
     summarize: summarizeFailure,
   });
   if (verdict === "passed") return null;
+  const why = whyNoPreflightResult(detail);
+  if (why !== null) return { kind: "inconclusive", reason: NO_PREFLIGHT_RESULT + why };
   // A unit has its own timeout, so the outer one means that systemd did not respond.
   if (check.command !== command && (cause === "timeout" || wasPreflightRefused(detail))) {
     return { kind: "inconclusive", reason: `${name} did not run: ${detail}` };

@@ -15,7 +15,7 @@ const MAX_LINES = 20;
 
 const IS_PUBLIC = 3;
 /** Prints line $1 of the file $0, unless every user can read it. A child may hang on a mount. */
-const PRINT_PRIVATE_LINE = `[ -f "$0" ] || exit ${IS_PUBLIC}
+const PRINT_PRIVATE_LINE = `[ -f "$0" ] || exit
 path=$(realpath "$0") right=-004
 while [ -n "$(find "$path" -prune -perm $right)" ]; do
   path=\${path%/*} right=-001
@@ -23,7 +23,7 @@ while [ -n "$(find "$path" -prune -perm $right)" ]; do
 done
 head -c 16M "$0" | sed -n "$1{p;q}" | head -c 1024`;
 
-/** Returns the end of the output. A file that hb cannot examine counts as private. */
+/** Returns the end of the output. A file that hb cannot identify or examine counts as private. */
 export async function redactServerOutput(
   output: string,
   run: (argv: readonly [string, ...string[]]) => Promise<UtilityResult>,
@@ -36,6 +36,6 @@ export async function redactServerOutput(
       return status === IS_PUBLIC ? [] : [status === 0 ? output : ""];
     }),
   );
-  const unexamined = positions.length > MAX_POSITIONS ? [""] : [];
+  const unexamined = positions.length === 0 || positions.length > MAX_POSITIONS ? [""] : [];
   return redactQuotedLines(end, [...lines.flat(), ...unexamined]);
 }

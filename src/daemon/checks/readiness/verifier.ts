@@ -18,10 +18,8 @@ import {
   unverifiedAfterBug,
 } from "../../../engine/node/mod.ts";
 import { HostObserver } from "../observe/observer.ts";
-import { clusterMounts, requestFor } from "../observe/files.ts";
-import { fileScanner, type ScanOutcome } from "../observe/scanner.ts";
+import { scanFilesOf } from "./test_scan.ts";
 import { TestSchedule } from "./test_schedule.ts";
-import { runHostUtility } from "../../../host/process/run_tool.ts";
 import {
   type PreflightRunner,
   verifyAgentsAndRunPreflights,
@@ -42,15 +40,6 @@ const INTERVAL: Millis = 60_000;
  * burst of changes then causes only one check.
  */
 const DEBOUNCE: Millis = 200;
-
-/** The request equals the observer's, so both share the child's result. */
-async function scanFilesOf(
-  resource: ResourceConfig,
-  all: readonly ResourceConfig[],
-): Promise<ScanOutcome> {
-  const mounts = await clusterMounts(all, (argv, kept) => runHostUtility(argv, undefined, kept));
-  return await fileScanner.scan(requestFor(resource, mounts));
-}
 
 export class StartPrerequisiteVerifier {
   readonly #closed = new AbortController();

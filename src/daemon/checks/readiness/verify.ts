@@ -20,6 +20,7 @@ import type {
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { SCAN_TIMEOUT } from "../observe/scan_format.ts";
 import { PREFLIGHT_TIMEOUT } from "../probe/preflight_unit.ts";
 import {
   type DrbdResource,
@@ -31,6 +32,7 @@ import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
 import { explainMissingIpv6, type Ipv6Probe, probeIpv6 } from "./ipv6.ts";
 import { runPreflightBesideUnit } from "./outdated_preflight.ts";
 import { runPreflightCommand } from "./preflight.ts";
+import { readInfluence } from "./test_scan.ts";
 import { DECISION_TIMEOUT, type PreflightTest } from "./test_schedule.ts";
 
 /** Runs a preflight's test, or answers without it. Resources with one key share a preflight. */
@@ -91,16 +93,17 @@ export async function verifyAgentsAndRunPreflights(
       // preflight command therefore fails the test if it cannot bind to that address.
       const key = JSON.stringify([agent, preflight, overlap]);
       const test: PreflightTest = () =>
-        runPreflightBesideUnit(
-          resource,
-          (command) => runPreflightCommand(agent, command, overlap ? new Set() : addresses, signal),
-        );
+        runPreflightBesideUnit(resource, async (command) => {
+          const influence = await readInfluence({ ...resource, preflight: command }, resources);
+          const late = overlap ? new Set<string>() : addresses;
+          return await runPreflightCommand(agent, command, influence, late, signal);
+        });
       problem = await once(
         key,
         async () =>
           await verifyProgramInstalled(preflight[0] ?? "", host) ??
             await runPreflight(resource, key, test),
-        BLOCKED_AFTER + DECISION_TIMEOUT + 2 * PREFLIGHT_TIMEOUT,
+        BLOCKED_AFTER + DECISION_TIMEOUT + 2 * (SCAN_TIMEOUT + PREFLIGHT_TIMEOUT),
       );
     }
     if (problem !== null) findings.push({ ...problem, resource: id });
