@@ -15,7 +15,6 @@ import { chooseComparedPaths } from "./compared_paths.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { confinedPreflight } from "../ssh/preflight.ts";
-import { confinedPreflight } from "../ssh/preflight.ts";
 import { readServerCommand } from "../ssh/server_command.ts";
 import { redactedLines } from "../ssh/server_output.ts";
 

@@ -35,7 +35,7 @@ const CASES: readonly (readonly [string, Readonly<Record<string, string>>, strin
       list: "b.pem [alpn h2] example.org",
       "more/b.cfg": "use_backend %[path,map_beg(/paths.map,app)]",
     },
-    "main, /tls/a.pem, /tls/a.pem.key</tls/a.pem, list, /tls/b.pem, /tls/b.pem.key</tls/b.pem, more/b.cfg, /paths.map",
+    "main, more/b.cfg, /tls/a.pem, /tls/a.pem.key</tls/a.pem, list, /paths.map, /tls/b.pem, /tls/b.pem.key</tls/b.pem",
   ],
   ["named-checkconf @/named.conf", {
     "named.conf": `options { directory "@/var"; dump-file "dump"; }; include "@/zones";
@@ -151,7 +151,7 @@ Deno.test("a file's NUL bytes forge no other file, and a large file is read up t
     );
     assertEquals(
       list.files.map(({ path }) => path.replace(`${root}/`, "")).join(" "),
-      "main a.conf /a /b b.conf c.conf /c d.conf /d",
+      "main a.conf b.conf c.conf d.conf /a /b /c /d",
     );
   } finally {
     await Deno.remove(root, { recursive: true });

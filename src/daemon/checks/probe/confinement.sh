@@ -39,7 +39,7 @@ replace() {
   mkdir -p "$view$real" || return
   replaced=$replaced$newline$real
   shift
-  for name; do hidden=$hidden$newline$real/$name; done
+  for name; do hidden=$hidden$newline$real/$name$newline$real/$name/\*; done
 }
 
 # hide_include BOUNDARY PATTERN: puts an empty file in the place of a user's include.
@@ -126,7 +126,8 @@ CAP_NET_BIND_SERVICE CAP_SETGID CAP_SETUID CAP_SYS_CHROOT CAP_SYS_RESOURCE
 # root's counts, because its owner could link to any other user's file.
 include_owner() {
   [ -n "$(influence_of code)" ] || owners=$(namei -l -- $(influence_of boundary) | awk '
-    /^f: / { found = 0 }
+    /^f: / { if (NR > 1 && !found) print 65534; found = 0 }
+    END { if (!found) print 65534 }
     found || !/^[-dl]/ { next }
     $2 != "root" { found = 1; print $2; next }
     /^[-d](....w|.......w)/ { found = 1; print 65534 }' | sort -u)
