@@ -7,7 +7,8 @@ import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { HB } from "../e2e/scenario.ts";
 
 const SITE = "/var/www/site";
-const LAYOUT = `ln -sf bash /bin/sh; mkdir -m 700 /srv/marker; mkdir -p /var/log/nginx/shop
+const LAYOUT = `ln -sf bash /bin/sh; ln -s apache2 /usr/sbin/httpd
+mkdir -m 700 /srv/marker; mkdir -p /var/log/nginx/shop
 install -d -o www-data ${SITE} ${SITE}/tls /var/lib/nginx/tmp
 install -o www-data -m 600 /dev/null ${SITE}/nginx.conf; install -o www-data /dev/null ${SITE}/httpd.conf
 umask 077; echo 'MARKER;' >/root/private
@@ -18,14 +19,15 @@ const FILES = {
   "/etc/nginx/conf.d/site.conf": `proxy_temp_path /var/lib/nginx/tmp/proxy;
 server { listen 443 ssl; ssl_certificate ${SITE}/tls/shop.crt; ssl_certificate_key shop.key;
   access_log /var/log/nginx/shop/access.log; include ${SITE}/nginx.conf; }`,
-  "/etc/apache2/conf-enabled/site.conf": `ServerName shop\nInclude ${SITE}/httpd.conf\n`,
+  "/etc/httpd.conf": `LoadModule mpm_event_module /usr/lib/apache2/modules/mod_mpm_event.so
+ErrorLog /var/log/httpd.log\nServerName shop\nInclude ${SITE}/httpd.conf\n`,
   "/etc/haproxy/lua.cfg": `global\n lua-load ${SITE}/a.lua\nlisten a\n bind :81\n`,
   "/etc/haproxy/private.cfg": 'listen a\n stats auth "admin:MARKER\n',
   "/etc/systemd/system/named.service": "[Service]\nExecStart=/bin/echo -f -u www-data\n",
 };
 
 const NGINX = ["nginx", "/usr/sbin/nginx", "-t"] as const;
-const APACHE = ["apache2", "/usr/sbin/apachectl", "-t"] as const;
+const APACHE = ["httpd", "/usr/sbin/httpd", "-t", "-d", "/etc", "-f", "/etc/httpd.conf"] as const;
 const haproxy = (name: string) =>
   ["haproxy", "/usr/sbin/haproxy", "-c", "-f", `/etc/haproxy/${name}.cfg`] as const;
 

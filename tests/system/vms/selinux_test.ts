@@ -43,9 +43,9 @@ scenario(
     await startHb(lab.guests);
     const active = await awaitServingGuest(lab, lab.guests);
     const standby = lab.guest(3 - active.number);
-    // The preflight must leave a PID file that nginx may write.
+    // The preflight must pass in its confinement, and leave no PID file.
     await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
-    assertMatch(await standby.sh("ls -Z /run/nginx.pid"), /:httpd_(runtime|var_run)_t:/);
+    assertEquals(await standby.sh("find /run -maxdepth 1 -name nginx.pid"), "");
     await active.powerOff();
     await awaitServingGuest(lab, [standby]);
     await standby.until(`grep -E '^Subject: .*Node declared dead: ${active.name}' /var/mail/root`);
