@@ -224,6 +224,11 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "A [listed file](../operate/readiness.md#files) differs between nodes. Run `hb deploy`, " +
     "or add it to `compare_exclude`.",
   ],
+  files_not_loaded: [
+    ["Files not loaded"],
+    "A server [runs with older files](../operate/readiness.md#unloaded-files) than its peer. " +
+    "Run `hb reload` on its node.",
+  ],
   failback_waiting: [
     ["Failback waiting"],
     "A [failback](../operate/constraints.md#failback) waits for equal files. Run `hb deploy` on the node with the correct ones.",

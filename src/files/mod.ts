@@ -17,6 +17,7 @@ export {
   NUMBERED_FILES,
   numberOf,
 } from "./certbot.ts";
+export { areForDifferentHosts } from "./certificate_names.ts";
 export { type FileHashes, hashFiles, listSelectedFiles } from "./file_hashes.ts";
 export { type FileList, isExcluded, pathsIn, readFileList } from "./file_list.ts";
 export {
@@ -27,7 +28,10 @@ export {
   MAX_FILES,
   watchSelection,
 } from "./file_listing.ts";
+export { isGenerated, mayBeGenerated } from "./generated.ts";
+export { describeLoadable } from "./loadable.ts";
 export { type FailingShell, TOO_MANY_NAMES } from "./names/include_reader.ts";
+export { findPerHost } from "./per_host.ts";
 export { PathResolver } from "./path_resolver.ts";
 export { brings } from "./user_links.ts";
 export { findUserInfluence } from "./user_influence.ts";

@@ -95,6 +95,7 @@ export const CONDITIONS = {
   readiness_unknown: notice("partition", "Test a move to the node"),
   port_closed: warning("partition", "Open the port in the node's firewall"),
   files_differ: warning("partition", "Deploy the correct files with hb deploy"),
+  files_not_loaded: warning("partition", "Run hb reload on the node"),
   deployment_pending: notice("partition", "Wait for the deployment, or repeat it"),
   deployment_missed: warning("partition", "Run hb deploy on a node with the newer files"),
   failback_waiting: notice("partition", "Make the files equal with hb deploy"),

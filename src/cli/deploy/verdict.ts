@@ -7,7 +7,13 @@ import { Buffer } from "node:buffer";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import { DIFFERED, isAheadOf } from "../../model/mod.ts";
 import type { ArchiveDifference } from "./archive.ts";
-import { areForDifferentHosts } from "./certificate_names.ts";
+import {
+  areForDifferentHosts,
+  CERTBOT_BOOKKEEPING,
+  certbotDirectoryOf,
+  isGenerated,
+  mayBeGenerated,
+} from "../../files/mod.ts";
 import { isSame } from "./changes.ts";
 import {
   baseOf,
@@ -18,8 +24,6 @@ import {
   type NodeFiles,
 } from "./edits.ts";
 import type { Entry } from "./file_tree.ts";
-import { isGenerated, mayBeGenerated } from "./generated.ts";
-import { CERTBOT_BOOKKEEPING, certbotDirectoryOf } from "../../files/mod.ts";
 
 type Pair = readonly [key: string, certificate: string];
 /** The pairs to which each path belongs. */

@@ -5,11 +5,12 @@ import {
   type FileList,
   type FileSelection,
   hashFiles,
+  isGenerated,
+  mayBeGenerated,
   pathsIn,
   readFileList,
 } from "../../files/mod.ts";
 import type { ResourceConfig } from "../../model/mod.ts";
-import { isGenerated, mayBeGenerated } from "../deploy/generated.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import { type RootShellHost, SSH_FAILED } from "../ssh/host.ts";
 

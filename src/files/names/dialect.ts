@@ -2,9 +2,18 @@
 
 /**
  * An `include` is read as configuration, and a `list` as HAProxy's list of certificates. The server
- * runs `code` and creates an `output`. An include whose name has a variable counts as code.
+ * runs `code`, creates an `output`, and reads `users` for each request. An include whose name has a
+ * variable counts as code.
  */
-export type Role = "include" | "list" | "certificate" | "key" | "data" | "code" | "output";
+export type Role =
+  | "include"
+  | "list"
+  | "certificate"
+  | "key"
+  | "data"
+  | "users"
+  | "code"
+  | "output";
 
 export interface Reference {
   readonly role: Role;

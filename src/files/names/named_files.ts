@@ -2,7 +2,7 @@
 import { basename, dirname, resolve } from "node:path";
 import { MAX_FILES } from "../file_listing.ts";
 import { optionsAmong } from "../../model/mod.ts";
-import type { Bases, Dialect, Reference } from "./dialect.ts";
+import type { Bases, Dialect, Reference, Role } from "./dialect.ts";
 import { DIALECTS, parseCertificateList } from "./directives.ts";
 import { FileTrust } from "../file_trust.ts";
 import { type FailingShell, IncludeReader, TOO_MANY_NAMES } from "./include_reader.ts";
@@ -10,6 +10,9 @@ import { type FailingShell, IncludeReader, TOO_MANY_NAMES } from "./include_read
 export interface NamedFile {
   /** It may not exist. */
   readonly path: string;
+  readonly role: Role;
+  /** The first file that names it. Absent for a main file. */
+  readonly namedBy?: string;
   /** False if another user could have named it. hb then neither copies it nor parses it as root. */
   readonly isTrusted: boolean;
   /** For a private key, the path of its certificate. */
@@ -49,7 +52,7 @@ export async function findNamedFiles(
   const postponed: (() => Promise<void>)[] = [];
   const trust = new FileTrust(host);
   const [asRoot, asNobody] = [new IncludeReader(host, true), new IncludeReader(host, false)];
-  const follow = async ({ role, pattern }: Reference, isTrusted: boolean) => {
+  const follow = async ({ role, pattern }: Reference, isTrusted: boolean, namedBy?: string) => {
     if (includes.has(pattern)) return;
     includes.add(pattern);
     uses.push({ role, pattern, isTrusted });
@@ -70,21 +73,26 @@ export async function findNamedFiles(
     for (const [path, text] of matches) {
       if (found.has(path)) continue;
       if (found.size > MAX_FILES) host.fail(TOO_MANY_NAMES);
-      found.set(path, { path, isTrusted });
-      if (isTrusted && await trust.test(path)) await note(parse(path, text, bases), true);
-      else postponed.push(() => note(parse(path, text, bases), false));
+      found.set(path, { path, role, namedBy, isTrusted });
+      if (isTrusted && await trust.test(path)) await note(parse(path, text, bases), true, path);
+      else postponed.push(() => note(parse(path, text, bases), false, path));
     }
   };
-  const note = async (references: readonly Reference[], isTrusted: boolean): Promise<void> => {
+  const note = async (
+    references: readonly Reference[],
+    isTrusted: boolean,
+    namedBy: string,
+  ): Promise<void> => {
     const certificates = certificatesOf(references);
     for (const one of references) {
       if (isFollowed(one)) {
-        await follow(one, isTrusted);
+        await follow(one, isTrusted, namedBy);
         continue;
       }
       uses.push({ ...one, isTrusted });
       if (one.role === "code" || one.role === "output" || found.has(one.pattern)) continue;
-      found.set(one.pattern, { path: one.pattern, isTrusted, certificate: certificates.get(one) });
+      const file = { path: one.pattern, role: one.role, namedBy, isTrusted };
+      found.set(one.pattern, { ...file, certificate: certificates.get(one) });
     }
   };
   const operands = dialect.takesOperand

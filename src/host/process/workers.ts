@@ -67,6 +67,12 @@ function loadTimeOf({ master, workers, pool }: Workers, certainty: Certainty): n
   return pool === "fixed" || certainty === "certainly" ? Math.max(...starts) : Math.min(...starts);
 }
 
+/** Returns null if the server is stopped, or if its reloads leave no trace. */
+export async function readLoadTime(agent: AgentRef, run: RunUtility): Promise<number | null> {
+  const server = await readWorkers(agent, run);
+  return typeof server === "string" || server.pool === undefined ? null : loadTimeOf(server);
+}
+
 /**
  * Returns the paths that have changed since the server last loaded its files, or null if that is
  * unknown. It compares the inode's change time, because `mv` and `cp -p` keep the modification time.

@@ -53,7 +53,7 @@ export const DEPLOYMENT_RECEIPT = {
 
 /**
  * The *adopted* files: those outside `compare` that the configuration named at the set-up. Each counts
- * as listed for as long as it is named, whereas a file that is named later may differ on purpose.
+ * as listed for as long as it is named, whereas `hb deploy` replaces a later one only if forced.
  */
 export const ADOPTED_FILES = {
   name: "adopted.json",

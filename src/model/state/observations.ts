@@ -42,7 +42,7 @@ export interface FirewallVerdict extends Infer<typeof FIREWALL_VERDICT> {}
 const LISTED_FILES = v.array(v.object({
   path: LENGTH_LIMITED_TEXT_SCHEMA,
   digest: LENGTH_LIMITED_NAME_SCHEMA,
-  /** This node has never seen the file equal, so that a difference may be intended. */
+  /** The file may belong to this host. 0.9.0 sets it for each that it has never seen equal. */
   mayDiffer: v.optional(v.boolean()),
 }));
 
@@ -58,6 +58,11 @@ const FILE_DIGESTS = v.object({
   format: v.optional(WHOLE_NUMBER_SCHEMA),
   /** The node lacks a deployment, and that is no longer in progress. */
   isBehind: v.optional(v.boolean()),
+  /**
+   * The server runs with these files, or has long run with older ones than a peer that does.
+   * Absent in any other case, and up to 0.9.0.
+   */
+  load: v.optional(v.picklist(["current", "outdated"])),
   /** The deployments whose files the node has. Absent if that is unknown, as with hb 0.5.0. */
   received: v.optional(VERSION_VECTOR_SCHEMA),
   /** The buckets with a lasting difference. `files` is null if the report has no room for them. */

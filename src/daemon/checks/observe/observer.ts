@@ -22,6 +22,7 @@ import { readText } from "../../../host/file/text_file.ts";
 import { readRuleSetGeneration } from "../../../host/net/nftables.ts";
 import { readOnLinkRoutes } from "../../../host/net/routes.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { readLoadTime } from "../../../host/process/workers.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { guard } from "../../../host/system/guard.ts";
@@ -32,6 +33,7 @@ import { DrainTrial } from "./drain_trial.ts";
 import { clusterMounts, hashComparedFiles, hasNewDeployment } from "./files.ts";
 import { FirewallWatch } from "./firewall_watch.ts";
 import { ListenerScanner } from "./listeners.ts";
+import { LoadWatch } from "./load_watch.ts";
 import { findMissingRequirements } from "./requirements.ts";
 import { fileScanner } from "./scanner.ts";
 
@@ -67,6 +69,7 @@ export class HostObserver {
     { runTool: runSlowly, readFile: readText },
     readRuleSetGeneration,
   );
+  readonly #loads = new LoadWatch();
   readonly #drainTrial = new DrainTrial();
   readonly #listenerTask = new PeriodicTask(async () => {
     await this.#scanListeners(false);
@@ -217,7 +220,10 @@ export class HostObserver {
     const [resources, scanRequest] = [this.#resources, this.#scanRequest];
     const isComparing = resources.some(({ compare }) => compare !== undefined);
     const mounts = isComparing ? await clusterMounts(resources, runSlowly) : [];
-    const { cost, ...hashed } = await hashComparedFiles(resources, mounts, fileScanner);
+    const { cost, ...hashed } = await hashComparedFiles(resources, mounts, fileScanner, {
+      isLoaded: async ({ id, agent }, seen) =>
+        this.#loads.isLoaded(id, seen, await readLoadTime(agent, runSlowly)),
+    });
     // A deployment may have begun during the pass.
     if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;

@@ -31,8 +31,8 @@ async function readSaved(path: string): Promise<Saved | null> {
 }
 
 /** The paths that have ever been equal on this node and a peer, and are still in its list. */
-export async function readOnceEqual(id: ResourceId): Promise<readonly string[]> {
-  const directory = `${deploymentDirectoryOf(id)}/shared`;
+export async function readOnceEqual(id: ResourceId, state?: string): Promise<readonly string[]> {
+  const directory = `${deploymentDirectoryOf(id, state)}/shared`;
   const entries = await Array.fromAsync(Deno.readDir(directory)).catch(() => []);
   const all = await Promise.all(entries.map(({ name }) => readSaved(`${directory}/${name}`)));
   return all.flatMap((saved) => saved?.hashes ?? [])

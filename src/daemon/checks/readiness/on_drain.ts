@@ -74,7 +74,9 @@ async function explainPendingEdit(
 ): Promise<string | null> {
   const { agent, compare = [] } = service;
   if (compare.length === 0) return null;
-  const adopted = await readAdopted(service.id);
+  const record = await readAdopted(service.id);
+  if (!record.ok) return `on_drain might load an edit, and ${record.problem}`;
+  const adopted = record.value;
   const unloaded = await findUnloaded(agent, [...compare, ...adopted], "trees", run);
   if (unloaded?.length === 0) return null;
   const { files: [own], fileGaps: [gap] } = await hashComparedFiles(

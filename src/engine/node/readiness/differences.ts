@@ -35,6 +35,8 @@ export interface NodeDifferences {
     /** The deployment may still be in progress. */
     readonly isPending?: true;
   }[];
+  /** The nodes have the same files, but only the server on `other` has loaded them. */
+  readonly unloadedFiles?: readonly { readonly resource: ResourceId; readonly other: NodeName }[];
   /** Describes each file or program that a key needs and the node lacks. */
   readonly missing?: readonly string[];
   /** The paths in `compare` that the node lacks. */
@@ -134,7 +136,17 @@ export function differencesOf(
       ...isPending(resource) && { isPending: true as const },
     }))
   ).filter((one, at, all) => all.findIndex(({ resource }) => resource === one.resource) === at);
+  const unloadedFiles = own.files.filter(({ load }) => load === "outdated").flatMap(
+    ({ resource, buckets }) =>
+      nodes.filter(([, { files }]) =>
+        files.some((one) =>
+          one.resource === resource && one.load === "current" &&
+          one.buckets.join() === buckets.join()
+        )
+      ).slice(0, 1).map(([other]) => ({ resource, other })),
+  );
   return {
+    ...unloadedFiles.length > 0 && { unloadedFiles },
     ...missedDeployments.length > 0 && { missedDeployments },
     ...closedPorts.length > 0 && { closedPorts },
     ...differentFiles.length > 0 && { differentFiles },

@@ -31,6 +31,15 @@ export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Co
       ...[...byResource].map(([resource, files]) =>
         conditionOf("files_differ", describeFiles(name, resource, files), { node: name, resource })
       ),
+      ...(readiness?.unloadedFiles ?? []).map(({ resource, other }) =>
+        conditionOf(
+          "files_not_loaded",
+          `Files not loaded: ${resource} has loaded its changed files on ${other}, but not on ` +
+            `${name}, so it may behave differently after a failover. Run on ${name}: ` +
+            `hb reload ${resource}`,
+          { node: name, resource },
+        )
+      ),
       ...(readiness?.missedDeployments ?? []).map(({ resource, other, isPending }) =>
         isPending
           ? conditionOf(

@@ -517,7 +517,7 @@ const filesOf = (files: Readonly<Record<string, string>>) => (
   { resource: nginx, selection: "/etc", hashes: new Map(Object.entries(files)), received: {} }
 );
 
-Deno.test("a named file warns only if it was once equal, and its neighbours can become so", () => {
+Deno.test("a host's own file does not warn, and its neighbours can become equal", () => {
   const cluster = new Cluster();
   // These two paths share a bucket.
   const own = (node: NodeName, certificate: string, common: string[]) => ({
@@ -545,6 +545,30 @@ Deno.test("a node has missed a deployment of named files, unless they may differ
     assertMatch(warnings, common.length > 0 ? /^Deployment missed: n2 /m : /^$/);
     assertEquals(cluster.observe(n2, { files: [own("2", {})] }).wait(10).warnings(), "");
   }
+});
+
+const loading = (isLoaded: boolean | undefined, files = NEW_FILES): Partial<ObservedHost> => (
+  { files: [{ ...filesOf(files), isLoaded }] }
+);
+
+Deno.test("a server that has not loaded its peer's files warns after three minutes, until it does", () => {
+  const cluster = new Cluster().observe(n1, loading(true)).observe(n2, loading(false));
+  assertEquals(cluster.wait(160).warnings(), "");
+  cluster.wait(30);
+  for (const node of [n1, n2]) {
+    assertMatch(cluster.warnings(node), /^Files not loaded: .* on n1, .* on n2: hb reload nginx$/);
+  }
+  assertEquals(cluster.observe(n2, loading(true)).wait(10).warnings(), "");
+});
+
+Deno.test("unloaded files do not warn unless a peer is known to have loaded the same ones", () => {
+  // 0.9.0 and a stopped server report nothing.
+  for (const [one, other] of [[false, false], [undefined, false], [true, undefined]]) {
+    const cluster = new Cluster().observe(n1, loading(one)).observe(n2, loading(other));
+    assertEquals(cluster.wait(200).warnings(), "");
+  }
+  const edited = new Cluster().observe(n1, loading(true, OLD_FILES)).observe(n2, loading(false));
+  assertMatch(edited.wait(200).warnings(), /^Files differ: .*$/);
 });
 
 Deno.test("an unused leftover causes no warning", () => {

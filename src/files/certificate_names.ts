@@ -1,4 +1,4 @@
-/** Compares the names for which two certificates are valid. */
+/** Reads the names for which a certificate is valid. */
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
 
@@ -23,6 +23,19 @@ export function areForDifferentHosts(one: string, other: string): boolean {
   return ours !== null && theirs !== null && ours.isSelfSigned === theirs.isSelfSigned &&
     !ours.names.values().some((name) => suits(theirs, name)) &&
     !theirs.names.values().some((name) => suits(ours, name));
+}
+
+/** True if the file begins with a certificate for this host's name, in any domain, and for no site. */
+export function isOnlyForHost(text: string, hostname: string): boolean {
+  const labelOf = (name: string): string => name.replace(/\..*/, "").toLowerCase();
+  const own = labelOf(hostname);
+  // Parsing is slow, and a server may have thousands of certificates.
+  const der = Buffer.from(FIRST_CERTIFICATE.exec(text)?.[1] ?? "", "base64");
+  if (!der.toString("latin1").toLowerCase().includes(own)) return false;
+  const labels = [...parse(text)?.names ?? []].filter((name) => !/^[\d.]+$/.test(name)).map(
+    labelOf,
+  );
+  return labels.includes(own) && labels.every((label) => label === own || label === "localhost");
 }
 
 /** Returns null unless the text has a certificate with a name. */
