@@ -61,7 +61,10 @@ type Certainty = "possibly" | "certainly";
  * Returns the time after which a change is possibly, or certainly, not loaded. Null if there is none:
  * without workers, a reload leaves no trace.
  */
-function loadTimeOf({ master, workers, pool }: Workers, certainty: Certainty): number | null {
+export function loadTimeOf(
+  { master, workers, pool }: Workers,
+  certainty: Certainty,
+): number | null {
   const starts = workers.map(({ started }) => started);
   if (pool === undefined) return certainty === "possibly" ? master.started : null;
   return pool === "fixed" || certainty === "certainly" ? Math.max(...starts) : Math.min(...starts);
