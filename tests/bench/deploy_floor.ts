@@ -28,7 +28,9 @@ export async function compareDeployWithFloor(hb: HbExecutableArgv): Promise<void
     const [n1] = hosts as [BootedHost];
     for (const host of hosts) await host.shell(COUNT_CALLS);
     await setUp(hosts, Deno.realPathSync(hb[0]), { sites: 2000, versions: 6 });
-    await n1.shell(`hb deploy nginx --yes && ${AFTERMATH}`);
+    // On a busy machine, the reload command needs more than the default.
+    await n1.shell("hb set resource.nginx.timeouts.reload 3m");
+    await n1.shell(`hb deploy nginx --yes --no-reload && ${AFTERMATH}`);
     console.log(`hb deploy: ${await measure(hosts, "hb deploy nginx --yes")}`);
     await n1.shell("hb maintenance on");
     for (const host of hosts) await host.shell("systemctl stop hb");
