@@ -29,7 +29,7 @@ export async function compareDeployWithFloor(hb: HbExecutableArgv): Promise<void
     for (const host of hosts) await host.shell(COUNT_CALLS);
     await setUp(hosts, Deno.realPathSync(hb[0]), { sites: 2000, versions: 6 });
     // On a busy machine, the reload command needs more than the default.
-    await n1.shell("hb set resource.nginx.timeouts.reload 3m");
+    await n1.shell("hb set defaults.timeouts.reload 3m");
     await n1.shell(`hb deploy nginx --yes --no-reload && ${AFTERMATH}`);
     console.log(`hb deploy: ${await measure(hosts, "hb deploy nginx --yes")}`);
     await n1.shell("hb maintenance on");
