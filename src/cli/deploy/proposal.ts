@@ -34,6 +34,7 @@ export interface Proposal {
   readonly conflicts: readonly string[];
   /** Clients may depend on this node's edits, so only its own rejection sets them aside. */
   readonly mayBeLoaded: boolean;
+  /** Absent if the test was confined for a preview, which can hide an error. */
   readonly trial?: Trial;
 }
 
@@ -41,7 +42,10 @@ type Propose = (
   own: RootShellHost,
   others: readonly RootShellHost[],
   service: Service,
-  options: Options,
+  options: Options & {
+    /** No question lies between the test and the reload, so this test can be the node's only one. */
+    readonly willReload: boolean;
+  },
   io: CliIo,
 ) => Promise<Proposal>;
 
@@ -52,7 +56,7 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
   io.print(`Deploying ${formatAbbreviatedList(survey.paths)}`);
   for (const line of survey.skipped) io.print(line);
   for (const warning of survey.warnings) io.printError(`Warning: ${warning}`);
-  const trial = await runTrial(own, service, io);
+  const trial = await runTrial(own, service, io, options.willReload);
   if (trial.doubt?.startsWith(NO_PREFLIGHT_RESULT)) io.printError(`Warning: ${trial.doubt}`);
   const stamp = nextStamp([source, ...peers].map(({ record }) => record), source.attempts, io);
   const merged = planMerge(source, peers, stamp, options);
@@ -93,7 +97,7 @@ export const proposeDeployment: Propose = async (own, others, service, options, 
     "A file that another user can change names them. Add them to compare or compare_exclude",
   );
   const problems = [...newer, ...issued, ...unlisted, ...untrusted];
-  return { stamp, plans, problems, conflicts, mayBeLoaded, trial };
+  return { stamp, plans, problems, conflicts, mayBeLoaded, ...options.willReload && { trial } };
 };
 
 export const proposeUndo: Propose = async (own, others, { resource, config }, options, io) => {

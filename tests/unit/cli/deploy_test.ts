@@ -186,7 +186,10 @@ test("copies files, modes, links and their targets, and ends on the active node"
     assertMatch(output, heading);
     for (const node of ["n2", "n3"]) assertEquals(await c.files(node), await c.files("n1"));
   }
-  assert(!(await c.deploy("nginx", "--yes", "--no-reload")).calls.includes("reload"));
+  assertEquals(
+    (await c.deploy("nginx", "--yes", "--no-reload")).calls,
+    "preflight n1, preflight n2, preflight n3, preflight n1",
+  );
 });
 
 test("restores a node whose preflight or reload fails, and stops", async (c) => {
