@@ -138,7 +138,8 @@ export function differencesOf(
   ).filter((one, at, all) => all.findIndex(({ resource }) => resource === one.resource) === at);
   const unloadedFiles = own.files.filter(({ load }) => load === "outdated").flatMap(
     ({ resource, buckets }) =>
-      nodes.filter(([, { files }]) =>
+      nodes.filter(([, { files, namedFiles }]) =>
+        compareNamed(resource, own.namedFiles, namedFiles) === "same" &&
         files.some((one) =>
           one.resource === resource && one.load === "current" &&
           one.buckets.join() === buckets.join()

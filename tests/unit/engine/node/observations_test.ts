@@ -561,6 +561,15 @@ Deno.test("a server that has not loaded its peer's files warns after three minut
   assertEquals(cluster.observe(n2, loading(true)).wait(10).warnings(), "");
 });
 
+Deno.test("each host's own certificate does not delay the warning of unloaded files", () => {
+  const cluster = new Cluster();
+  for (const node of [n1, n2]) {
+    const named = { ...filesOf({ "/tls/own": node }), common: new Set<string>() };
+    cluster.observe(node, { files: [{ ...filesOf(NEW_FILES), named, isLoaded: node === n1 }] });
+  }
+  assertMatch(cluster.wait(200).warnings(), /^Files not loaded: .*$/);
+});
+
 Deno.test("unloaded files do not warn unless a peer is known to have loaded the same ones", () => {
   // 0.9.0 and a stopped server report nothing.
   for (const [one, other] of [[false, false], [undefined, false], [true, undefined]]) {
