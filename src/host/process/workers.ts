@@ -70,10 +70,15 @@ export function loadTimeOf(
   return pool === "fixed" || certainty === "certainly" ? Math.max(...starts) : Math.min(...starts);
 }
 
-/** Returns null if the server is stopped, or if its reloads leave no trace. */
-export async function readLoadTime(agent: AgentRef, run: RunUtility): Promise<number | null> {
+/** Returns the bounds of the last load. They are null if the server is stopped or shows none. */
+export async function readLoadTimes(
+  agent: AgentRef,
+  run: RunUtility,
+): Promise<readonly [earliest: number | null, latest: number | null]> {
   const server = await readWorkers(agent, run);
-  return typeof server === "string" || server.pool === undefined ? null : loadTimeOf(server);
+  return typeof server === "string" || server.pool === undefined
+    ? [null, null]
+    : [loadTimeOf(server, "possibly"), loadTimeOf(server, "certainly")];
 }
 
 /**

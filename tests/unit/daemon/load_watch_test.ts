@@ -42,3 +42,9 @@ Deno.test("loaded files: a change of compare is no edit", () => {
     assertEquals(watch.isLoaded(id, { request, files, at }, 50), true);
   }
 });
+
+Deno.test("loaded files: workers from before and after an edit prove nothing", () => {
+  const seen = { request: "", files: { digest: "a", modified: 60, changed: 60 }, at: 100 };
+  assertEquals(new LoadWatch().isLoaded(id, seen, 50, 70), undefined);
+  assertEquals(new LoadWatch().isLoaded(id, seen, 50, 55), false);
+});

@@ -29,15 +29,25 @@ interface Content extends Sighting {
 export class LoadWatch {
   readonly #last = new Map<ResourceId, Content>();
 
-  /** @param loadedAt when the server last loaded its files, or null if that is unknown. */
-  isLoaded(id: ResourceId, seen: Sighting, loadedAt: number | null): boolean | undefined {
+  /**
+   * @param loadedAt when the server last loaded its files, or null if that is unknown.
+   * @param latest a later time at which it may have. httpd also starts workers without a reload.
+   */
+  isLoaded(
+    id: ResourceId,
+    seen: Sighting,
+    loadedAt: number | null,
+    latest: number | null = loadedAt,
+  ): boolean | undefined {
     const known = this.#last.get(id);
     const last = known?.request === seen.request ? known : undefined;
     const next = { ...seen, since: dateOf(seen, last) };
     const read = [next, last].find((one) => one && (loadedAt ?? 0) + PRECISION >= one.since);
     const loaded = read?.files.digest ?? last?.loaded ?? null;
     this.#last.set(id, { ...next, loaded });
-    return loadedAt === null ? undefined : loaded === seen.files.digest;
+    if (loadedAt === null) return undefined;
+    if (loaded === seen.files.digest) return true;
+    return (latest ?? 0) >= next.since ? undefined : false;
   }
 }
 

@@ -22,7 +22,7 @@ import { readText } from "../../../host/file/text_file.ts";
 import { readRuleSetGeneration } from "../../../host/net/nftables.ts";
 import { readOnLinkRoutes } from "../../../host/net/routes.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
-import { readLoadTime } from "../../../host/process/workers.ts";
+import { readLoadTimes } from "../../../host/process/workers.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { guard } from "../../../host/system/guard.ts";
@@ -222,7 +222,7 @@ export class HostObserver {
     const mounts = isComparing ? await clusterMounts(resources, runSlowly) : [];
     const { cost, ...hashed } = await hashComparedFiles(resources, mounts, fileScanner, {
       isLoaded: async ({ id, agent }, seen) =>
-        this.#loads.isLoaded(id, seen, await readLoadTime(agent, runSlowly)),
+        this.#loads.isLoaded(id, seen, ...await readLoadTimes(agent, runSlowly)),
     });
     // A deployment may have begun during the pass.
     if (await isTryingFiles()) return RECHECK;
