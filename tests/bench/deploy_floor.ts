@@ -12,8 +12,9 @@ import { setUp } from "./large_deploy.ts";
 /** The servers and the daemons are still at work when a command ends. */
 const AFTERMATH = "sleep 25";
 
+/** The journal drops a preflight's messages of a lower priority. */
 const COUNT_CALLS = `mkdir /usr/sbin/real; mv /usr/sbin/nginx /usr/sbin/real
-printf '%s\\n' '#!/bin/sh' 'logger -t nginx-call -- "$*"' 'exec /usr/sbin/real/nginx "$@"' \\
+printf '%s\\n' '#!/bin/sh' 'logger -p crit -t nginx-call -- "$*"' 'exec /usr/sbin/real/nginx "$@"' \\
   >/usr/sbin/nginx; chmod 755 /usr/sbin/nginx`;
 
 const FLOOR = `nginx -t && rsync -a /etc/nginx /etc/letsencrypt n2:/etc &&
