@@ -53,7 +53,6 @@ export {
   clusterMountsLazily,
   findActiveOrEnabledUnitsLazily,
   isVirtualMachineLazily,
-  listUserIncludesLazily,
   queryFenceAgentMetadataLazily,
   redactServerOutputLazily,
   runAgentMetadataOrValidationLazily,
@@ -62,7 +61,6 @@ export {
   runFileScanLazily,
   runLocalHealthCheckLazily,
   runPgsqlLoginLazily,
-  testsAsRootLazily,
   tryLinksLazily,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";
@@ -78,11 +76,8 @@ export {
   hasPreflightTimedOut,
   PREFLIGHT_TIMED_OUT,
   preflightShellCode,
-  TRUST_FUNCTIONS,
-  trustShellCode,
   unassignedAddresses,
   wasPreflightRefused,
+  whyNoPreflightResult,
 } from "./checks/probe/preflight_unit.ts";
-export { readStartCommand } from "./checks/observe/start_command.ts";
 export { adviseOnPerl } from "./agent/perl.ts";
-export { type FileList, isExcluded, pathsIn, readFileList } from "./checks/scan/file_list.ts";

@@ -2,11 +2,11 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { isWithin } from "../../base/mod.ts";
-import { isExcluded } from "../../daemon/mod.ts";
+import { CERTBOT_BOOKKEEPING, certbotDirectoryOf, isExcluded } from "../../files/mod.ts";
 import {
-  CERTBOT_BOOKKEEPING,
   DIFFERED,
   type NodeName,
+  ONCE_EQUAL,
   parseJson,
   type ResourceConfig,
   SHARED_FILES_SCHEMA,
@@ -20,7 +20,7 @@ import { forEachPath, readFields } from "./script.ts";
 export interface Shared {
   /** The deployments that the node had received at that time. */
   readonly received: VersionVector;
-  /** The SHA-256 or the size of each file, under a path that passes through no link. */
+  /** The SHA-256 or the size of each file. A path that passes through a link is only `ONCE_EQUAL`. */
   readonly hashes: ReadonlyMap<string, string>;
   /** The values of `compare` and `compare_exclude` at that time. */
   readonly selection: readonly [roots: readonly string[], exclude: readonly string[]];
@@ -30,9 +30,6 @@ export interface Shared {
 export const wasCompared = ({ selection: [roots, exclude] }: Shared, path: string): boolean =>
   roots.some((root) => isWithin(path, root)) && !isExcluded(path, exclude) &&
   !CERTBOT_BOOKKEEPING.includes(certbotDirectoryOf(path));
-
-export const certbotDirectoryOf = (path: string): string =>
-  /\/letsencrypt\/(\w+)\//.exec(path)?.[1] ?? "";
 
 /** False for a mark, and for a large file, of which the daemon saves only the size. */
 export const isDigest = (hash: string): boolean => /^[\da-f]{64}$/.test(hash);
@@ -57,10 +54,12 @@ export async function readShared(
     if (saved === null || saved.hashes.length === 0) continue;
     const hashes = new Map(saved.hashes);
     const targets = await readFields(host, forEachPath([...hashes.keys()], "realpath -mz --"));
-    const resolved = saved.hashes.map(([path, hash], at) => {
+    const resolved = saved.hashes.flatMap(([path, hash], at): [string, string][] => {
       const target = hash === DIFFERED ? path : targets[at] ?? path;
       // A link may lead to another file by now.
-      return [target, hashes.get(target) ?? hash] as const;
+      return target === path
+        ? [[path, hash]]
+        : [[path, ONCE_EQUAL], [target, hashes.get(target) ?? hash]];
     });
     // A record of 0.8.0 has no selection. A path without a hash may have been added to it since.
     const selection = saved.selection ??

@@ -154,8 +154,6 @@ const open = () =>
       },
       poll: { parameters: ["buffer", "u64", "i32"], result: "i32" },
       sigaction: { parameters: ["i32", "buffer", "buffer"], result: "i32" },
-      /** The address of _exit(2), for use as a signal handler. */
-      exitAddress: { name: "_exit", type: "pointer" },
       epoll_create1: { parameters: ["i32"], result: "i32" },
       epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
       epollWaitBeside: {
@@ -193,6 +191,7 @@ const open = () =>
       /** Only the self-fencing code in `panic.ts` may call this. */
       reboot: { parameters: ["i32"], result: "i32" },
       flock: { parameters: ["i32", "i32"], result: "i32" },
+      lgetxattr: { parameters: ["buffer", "buffer", "buffer", "usize"], result: "isize" },
       fnmatch: { parameters: ["buffer", "buffer", "i32"], result: "i32" },
       strerror: { parameters: ["i32"], result: "pointer" },
       __errno_location: { parameters: [], result: "pointer" },

@@ -36,6 +36,10 @@ export const DEPLOYMENT_JOURNAL = `${STATE_DIRECTORY}/deploy`;
 export const deploymentDirectoryOf = (resource: ResourceId, state = STATE_DIRECTORY): string =>
   `${state}/deployments/${resource}`;
 
+/** An empty file, which a deployment leaves for the daemon if its files have passed the preflight. */
+export const testedMarkOf = (resource: ResourceId, state?: string): string =>
+  `${deploymentDirectoryOf(resource, state)}/tested`;
+
 /** The small file in that directory from which the daemon reads the node's version vector. */
 export const DEPLOYMENT_RECEIPT = {
   name: "received.json",
@@ -49,7 +53,7 @@ export const DEPLOYMENT_RECEIPT = {
 
 /**
  * The *adopted* files: those outside `compare` that the configuration named at the set-up. Each counts
- * as listed for as long as it is named, whereas a file that is named later may differ on purpose.
+ * as listed for as long as it is named, whereas `hb deploy` replaces a later one only if forced.
  */
 export const ADOPTED_FILES = {
   name: "adopted.json",
@@ -89,6 +93,3 @@ export const DEPLOYMENT_REPORT_SCHEMA = v.object({
 });
 /** The result of a deployment on one node. */
 export interface DeploymentReport extends Infer<typeof DEPLOYMENT_REPORT_SCHEMA> {}
-
-/** The directories that certbot prunes or rewrites by itself. A server reads only `live`. */
-export const CERTBOT_BOOKKEEPING: readonly string[] = ["archive", "csr", "keys", "renewal"];

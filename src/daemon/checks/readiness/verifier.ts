@@ -18,15 +18,14 @@ import {
   unverifiedAfterBug,
 } from "../../../engine/node/mod.ts";
 import { HostObserver } from "../observe/observer.ts";
-import { clusterMounts, requestFor } from "../observe/files.ts";
-import { fileScanner, type ScanOutcome } from "../observe/scanner.ts";
+import { scanFilesOf } from "./test_scan.ts";
 import { TestSchedule } from "./test_schedule.ts";
-import { runHostUtility } from "../../../host/process/run_tool.ts";
 import {
   type PreflightRunner,
   verifyAgentsAndRunPreflights,
   verifyVipInterfaces,
 } from "./verify.ts";
+import { takeDeploymentStage } from "../../../host/facts/deployment.ts";
 import { guard } from "../../../host/system/guard.ts";
 import {
   clearInterval,
@@ -41,15 +40,6 @@ const INTERVAL: Millis = 60_000;
  * burst of changes then causes only one check.
  */
 const DEBOUNCE: Millis = 200;
-
-/** The request equals the observer's, so both share the child's result. */
-async function scanFilesOf(
-  resource: ResourceConfig,
-  all: readonly ResourceConfig[],
-): Promise<ScanOutcome> {
-  const mounts = await clusterMounts(all, (argv, kept) => runHostUtility(argv, undefined, kept));
-  return await fileScanner.scan(requestFor(resource, mounts));
-}
 
 export class StartPrerequisiteVerifier {
   readonly #closed = new AbortController();
@@ -95,11 +85,13 @@ export class StartPrerequisiteVerifier {
     resources: readonly ResourceConfig[],
     isRequested: boolean,
   ): Promise<readonly ResourceReadinessProblem[]> {
-    const runPreflight: PreflightRunner = (resource, key, test) => {
+    const runPreflight: PreflightRunner = async (resource, key, test) => {
       // hb cannot know the inputs of another command, so that always runs.
-      if (!isSyntaxTest(resource.preflight ?? [])) return test();
+      if (!isSyntaxTest(resource.preflight ?? [])) return await test();
       const schedule = getOrInsertComputed(this.#schedules, key, () => new TestSchedule(resource));
-      return schedule.run(isRequested, { test, scan: () => scanFilesOf(resource, resources) });
+      const deployment = await takeDeploymentStage(resource.id);
+      const scan = () => scanFilesOf(resource, resources);
+      return await schedule.run(isRequested, { test, scan, deployment });
     };
     const [programs, disks] = await Promise.all([
       verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),

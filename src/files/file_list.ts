@@ -3,18 +3,24 @@
  * `compare`, and those that the server's configuration *names* outside of it.
  */
 import { basename } from "node:path";
-import { isWithin } from "../../../base/mod.ts";
-import { matchesGlob } from "../../../host/file/glob.ts";
-import { isHostFile, type ResourceConfig } from "../../../model/mod.ts";
-import type { FailingShell } from "./include_reader.ts";
-import { findNamedFiles, isKnownServer, type NamedFile, type NamedFiles } from "./named_files.ts";
+import { isWithin } from "../base/mod.ts";
+import { matchesGlob } from "../host/mod.ts";
+import { isHostFile, type ResourceConfig } from "../model/mod.ts";
+import { isStagingAccount } from "./certbot.ts";
+import type { FailingShell } from "./names/include_reader.ts";
+import {
+  findNamedFiles,
+  isKnownServer,
+  type NamedFile,
+  type NamedFiles,
+} from "./names/named_files.ts";
 
 /** Where a file that the configuration names stands in the list. Only the first two are in it. */
 export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";
 
-export interface FileList extends Pick<NamedFiles, "includes"> {
+export interface FileList extends Pick<NamedFiles, "includes" | "uses"> {
   readonly files: readonly (NamedFile & { readonly place: Place })[];
-  /** True for a package's or an editor's leftover that the server does not load. */
+  /** True for a leftover of a package, an editor or certbot that the server does not load. */
   readonly isUnused: (path: string) => boolean;
 }
 
@@ -31,7 +37,7 @@ export async function readFileList(
   startCommand: () => Promise<readonly string[]>,
 ): Promise<FileList> {
   const command = isKnownServer(preflight) ? preflight : await startCommand();
-  const { files, includes } = await findNamedFiles(host, command, compare);
+  const { files, includes, uses } = await findNamedFiles(host, command, compare);
   const names = new Set([...includes, ...files.map(({ path }) => path)]);
   const patterns = [...names].filter((name) => /[\\*?[]/.test(name));
   const placeOf = ({ path, isTrusted }: NamedFile): Place => {
@@ -45,7 +51,8 @@ export async function readFileList(
   return {
     files: files.map((file) => ({ ...file, place: placeOf(file) })),
     includes,
-    isUnused: (path) => LEFTOVER.test(path) && !isLoaded(path),
+    uses,
+    isUnused: (path) => (LEFTOVER.test(path) || isStagingAccount(path)) && !isLoaded(path),
   };
 }
 
