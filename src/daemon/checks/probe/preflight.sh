@@ -170,10 +170,12 @@ quietly() {
 
 # Like run_unit, but also sets `output`, through a file that only root can read. Under SELinux, a
 # server may write neither to that file nor to hb's pipes, but to those of a script that starts it.
+# BIND's line for each good zone would displace the error.
 attempt() {
   # shellcheck disable=SC2016
   capture='[ -d "$$0" ] || exit 226
-exit $$({ { "$$@" 2>&1 3>&-; echo $$? >&3; } | /usr/bin/tail -c 8192 >&2; } 3>&1)'
+exit $$({ { "$$@" 2>&1 3>&-; echo $$? >&3; } | /bin/grep -av ": loaded serial " |
+  /usr/bin/tail -c 8192 >&2; } 3>&1)'
   is_option=yes is_late=
   for word; do
     shift
